@@ -90,41 +90,41 @@ func containsName(full, short []string) bool {
 // countVoters returns the number of people who could vote: those listed as present or represented by proxy, or the
 // stated head count if that is larger.
 func countVoters(draft *apiv1.ReadDocumentResponse) uint64 {
-	var named uint64
+	var listedVoters uint64
 	for _, person := range draft.People {
 		if !person.Absent || person.ByProxy {
-			named++
+			listedVoters++
 		}
 	}
-	return max(named, uint64(draft.Present))
+	return max(listedVoters, uint64(draft.Present))
 }
 
-// readList adds the people of an attendance list to the draft. If any part of the list may be misread, readList only
-// suggests its lines, for a person to check.
-func (b *builder) readList(list *section) {
+// readList adds the people of an attendance list to the draft. If any part of the list may be misread, the lines only
+// become suggestions for the user to check. Doubtful names in an otherwise reliable list are treated the same way.
+func (b *draftBuilder) readList(list *section) {
 	style := newListStyle(list)
-	isCertain := b.isMarkedByUser || b.isPlainList(list, style)
-	listStart, namesPeople := len(b.draft.People), false
+	canTrustList := b.isMarkedByUser || b.isReliableList(list, style)
+	firstPersonIndex, hasPeople := len(b.draft.People), false
 
 	for i, entry := range list.sentences {
 		people := parseEntries(entry.text)
-		namesPeople = namesPeople || len(people) > 0
+		hasPeople = hasPeople || len(people) > 0
 
 		switch {
-		case b.isMarkedByUser:
+		case b.isMarkedByUser: // the user says that these are people, so no checks are needed
 			withoutTick := finalTickPattern().ReplaceAllString(entry.text, "")
 			people = withoutJobs(parseEntries(withoutTick))
 		case len(people) == 0:
-		case !isCertain, b.mayBeHeading(list, i):
+		case !canTrustList, b.mayBeHeading(list, i):
 			b.suggestPeopleIn(entry)
 			continue
 		default:
-			namedInLine := len(people)
-			oddNames := b.findOddNames(entry.text, people, style)
+			parsedCount := len(people)
+			doubtfulNames := b.findDoubtfulNames(entry.text, people, style)
 			people = slices.DeleteFunc(people, func(p *apiv1.GuessedPerson) bool {
-				return oddNames[p.Name] || mayIncludeAffiliation(p.Name) || sharesSurname(p.Name, entry.text)
+				return doubtfulNames[p.Name] || mayIncludeAffiliation(p.Name) || sharesSurname(p.Name, entry.text)
 			})
-			if len(people) < namedInLine {
+			if len(people) < parsedCount {
 				b.suggestPeopleIn(entry)
 			}
 		}
@@ -134,15 +134,15 @@ func (b *builder) readList(list *section) {
 			person.ByProxy = person.ByProxy || list.presence == byProxy
 			person.Absent = list.isAbsent(person)
 
-			index := b.roster.add(person, listStart)
+			index := b.roster.add(person, firstPersonIndex)
 			if listed := b.draft.People[index]; listed.Absent && person.ByProxy {
 				listed.ByProxy = true // an earlier list may have recorded only the absence
 			}
 		}
 	}
 
-	if _, ok := b.firstItemByPresence[list.presence]; !ok && namesPeople {
-		b.firstItemByPresence[list.presence] = list.item
+	if _, ok := b.firstItemByPresence[list.presence]; !ok && hasPeople {
+		b.firstItemByPresence[list.presence] = list.item // lists under later agenda items will not be trusted
 	}
 }
 
@@ -152,9 +152,9 @@ func (s *section) isAbsent(person *apiv1.GuessedPerson) bool {
 }
 
 // suggestPeopleIn suggests a line as a list of people, and notes that the draft's attendance is incomplete.
-func (b *builder) suggestPeopleIn(line sentence) {
+func (b *draftBuilder) suggestPeopleIn(line sentence) {
 	b.hasIncompleteAttendance = true
-	b.suggestAs(suggestedPeople, line)
+	b.suggestAs(peopleSuggestion, line)
 }
 
 // parseEntries returns the people in one line of an attendance list. A name with an empty checkbox is absent.
@@ -181,8 +181,8 @@ func isCheckedList(text string) bool {
 	return options != nil && !slices.ContainsFunc(options, lacksName)
 }
 
-// officeStatements match the sentences which say that a person holds an office in this meeting, such as "Presiede Ada
-// Riva". A mere title, as in "ha scritto il presidente Valli", does not match.
+// officeStatements match sentences that give a person a role in this meeting (chair, secretary, …), such as "Chaired by
+// Ada Riva". A mere title, as in "ha scritto il presidente Valli" (President Valli wrote), does not match.
 var officeStatements = []struct {
 	words  pattern
 	office eventv1.Office
@@ -205,7 +205,7 @@ var officeStatements = []struct {
 }
 
 // readOffices gives the people listed as present their offices (chair, secretary, …) from the opening sentences.
-func (b *builder) readOffices(opening []sentence) {
+func (b *draftBuilder) readOffices(opening []sentence) {
 	const maxLinesBelowList = 6 // further down, an office is usually the result of an election
 
 	if len(b.draft.People) == 0 {
@@ -238,7 +238,7 @@ func (b *builder) readOffices(opening []sentence) {
 
 // dropDoubtfulOffices removes the offices of absent people, and each office that several people hold. Such a title
 // names a position in the organisation or elsewhere, not a task in this meeting.
-func (b *builder) dropDoubtfulOffices() {
+func (b *draftBuilder) dropDoubtfulOffices() {
 	holders := map[eventv1.Office]int{}
 	for _, person := range b.draft.People {
 		for _, office := range person.Offices {

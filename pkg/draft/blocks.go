@@ -13,8 +13,8 @@ const (
 	blockParagraph blockKind = iota
 	blockHeading             // marked as a heading, as in Markdown
 	blockBullet
-	blockNumbered // "3. Orto"
-	blockItem     // "Punto 3: Orto"
+	blockNumbered // a line that starts with a number: "3. Garden"
+	blockItem     // an explicit agenda item: "Item 3: Garden"
 	blockRow      // a row of a table
 )
 

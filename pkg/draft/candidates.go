@@ -6,46 +6,47 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// builder collects the filled-in values and the suggestions of a draft.
-type builder struct {
+// draftBuilder builds a draft of the minutes. It fills in the values that are certain, and lists doubtful sentences as
+// suggestions for the user to check.
+type draftBuilder struct {
 	draft  *apiv1.ReadDocumentResponse
 	roster *roster
 
-	vocabulary              vocabulary
+	lowerCaseWords          vocabulary // words that the document writes in lower case, so probably not names
 	isEnglish               bool
 	isRunningText           bool // the document is a text, not a spreadsheet
-	hasCertainItems         bool // the agenda is filled in, so a decision is filled in only under one of its items
-	isPDF                   bool // lines and cells were guessed from the positions of the text
-	hasIncompleteAttendance bool // a line of an attendance list is only suggested, so the number of voters is unknown
+	hasReliableAgenda       bool // an agenda was recognized, so a decision outside its items is only suggested
+	isPDF                   bool // the file is a PDF, so its line breaks and table cells may be wrong
+	hasIncompleteAttendance bool // some attendees may be missing, so the number of voters is unknown
 
-	// isMarkedByUser is set if a person has marked the text as a list of people or as a decision, so that the text
-	// needs no further evidence. The client sends such a text as a single labelled line.
+	// isMarkedByUser is set if the user said that the text is a list of people or a decision, so no evidence is needed.
 	isMarkedByUser bool
 
-	claims              presenceClaims    // what the whole document says about who came
-	isCertainItem       []bool            // by index in outline.items; see findCertainItems
-	firstItemByPresence map[presence]int  // the agenda item under which the first list of each presence stands
-	isCovered           map[sentence]bool // the sentences that a filled-in value or a suggestion already covers
-	decisionsByLine     map[int][]string  // the sentences of filled-in and suggested decisions, by line number
+	attendance          attendanceEvidence // what the whole document says about who came
+	isReliableItem      []bool             // by index in outline.items: whether the title is surely an agenda item
+	firstItemByPresence map[presence]int   // for "present", "absent" and "by proxy": the agenda item of the first list
+	isHandled           map[sentence]bool  // the sentences already in the draft as a decision or a suggestion
+	decisionTextsByLine map[int][]string   // the sentences of certain and possible decisions, by line number
 }
 
-func newBuilder() *builder {
+func newBuilder() *draftBuilder {
 	draft := &apiv1.ReadDocumentResponse{}
-	return &builder{
+	return &draftBuilder{
 		draft: draft, roster: newRoster(draft),
-		firstItemByPresence: map[presence]int{}, isCovered: map[sentence]bool{}, decisionsByLine: map[int][]string{},
+		firstItemByPresence: map[presence]int{}, isHandled: map[sentence]bool{},
+		decisionTextsByLine: map[int][]string{},
 	}
 }
 
 // readOutline builds the draft of a text. It reads the people before the decisions, because votes refer to people and
-// an attendance list can stand at the end. day selects a column of an attendance register. inferredCells is set if
-// table cells were guessed from positions, as in a PDF.
-func readOutline(doc outline, day string, inferredCells bool) *apiv1.ReadDocumentResponse {
+// an attendance list can stand at the end. day selects a column of an attendance register.
+func readOutline(doc outline, day string, isPDF bool) *apiv1.ReadDocumentResponse {
 	b := newBuilder()
-	b.vocabulary, b.isEnglish = doc.vocabulary, isEnglish(doc)
-	b.isRunningText, b.isPDF, b.isMarkedByUser = true, inferredCells, doc.isOneLine
-	b.isCertainItem = findCertainItems(doc, b.isEnglish)
-	b.hasCertainItems = slices.Contains(b.isCertainItem, true)
+	b.lowerCaseWords, b.isEnglish = doc.lowerCaseWords, isEnglish(doc)
+	// Text that the user marked as people or as a decision arrives as one line with a label.
+	b.isRunningText, b.isPDF, b.isMarkedByUser = true, isPDF, doc.isOneLabelledLine
+	b.isReliableItem = findReliableItems(doc, b.isEnglish)
+	b.hasReliableAgenda = slices.Contains(b.isReliableItem, true)
 	for _, title := range doc.items {
 		b.draft.Items = append(b.draft.Items, &apiv1.GuessedItem{Title: title.text, Line: uint32(title.line)})
 	}
@@ -53,7 +54,7 @@ func readOutline(doc outline, day string, inferredCells bool) *apiv1.ReadDocumen
 	opening := openingSentences(doc)
 	b.readDetails(opening, doc)
 
-	b.claims = findClaims(doc)
+	b.attendance = findAttendanceEvidence(doc)
 
 	var tableItems []*apiv1.GuessedItem
 	for _, part := range doc.sections {
@@ -67,9 +68,9 @@ func readOutline(doc outline, day string, inferredCells bool) *apiv1.ReadDocumen
 	b.readOffices(opening)
 	b.dropDoubtfulOffices()
 
-	meeting := newMeetingBody(opening)
+	meeting := newMeetingGroup(opening)
 	b.readDecisions(doc, meeting)
-	b.dropUncertainItems()
+	b.dropUnreliableItems()
 	b.draft.Items = append(b.draft.Items, tableItems...)
 
 	b.suggestPeople(doc)
@@ -78,8 +79,8 @@ func readOutline(doc outline, day string, inferredCells bool) *apiv1.ReadDocumen
 	return b.draft
 }
 
-// maxOpening is how many sentences at the start of a document are searched for the title, day, hours and place.
-const maxOpening = 40
+// maxOpeningSentences is how many of the first sentences or lines are searched for the title, day, hours and place.
+const maxOpeningSentences = 40
 
 // openingSentences returns the sentences before the first agenda item. It reduces attendance lists to their labels.
 func openingSentences(doc outline) (opening []sentence) {
@@ -93,5 +94,5 @@ func openingSentences(doc outline) (opening []sentence) {
 		}
 	}
 
-	return opening[:min(len(opening), maxOpening)]
+	return opening[:min(len(opening), maxOpeningSentences)]
 }

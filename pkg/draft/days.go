@@ -13,7 +13,7 @@ import (
 // The day of a meeting is filled in only if the document states it and no other date competes with it. Otherwise the
 // draft offers the dates that it found. Choosing an offered date takes one tap, as does confirming a filled-in day.
 
-// maxOfferedDays is the number of dates that a person can compare at a glance.
+// maxOfferedDays is the most dates that the user is offered when the day is unclear. More are hard to compare.
 const maxOfferedDays = 4
 
 var (
@@ -28,18 +28,18 @@ var (
 	// earlierMinutesPattern matches a sentence about another meeting's minutes: "The minutes of 3 May were read."
 	earlierMinutesPattern = lazy(`(?i)\b(?:minutes|verbale)\b.*\b(?:read|circulated|signed|confirmed|accepted|agreed|adopted` +
 		`|approv\pL+|lett[oi])\b`)
-	// precedingNumberPattern matches a number just before a date, such as "14-" before the 15th of March. The date then
-	// ends a range, or the spacing of a PDF has split the digits of its day.
+	// precedingNumberPattern matches a number just before a date, such as the "14-" of "14-15 March". Such a number
+	// shows a range of days, or a day whose digits were split by the spacing of a PDF.
 	precedingNumberPattern = lazy(`(?:^|\s)\d{1,2}(?:st|nd|rd|th)?(?: |\s?[-–/&]\s?| (?:e|and|to) )$`)
 )
 
-// readDay fills in the day of the meeting from the opening sentences. It fills in nothing if the opening states two
-// different days, or if a date without an explanation stands above the stated day.
-func (b *builder) readDay(opening []sentence, doc outline) {
+// readDay sets the day of the meeting from the first sentences of the minutes. A sentence must clearly state the day,
+// as "Date: 3 May 2026" does. The day stays empty if two days are stated, or if a different date comes first.
+func (b *draftBuilder) readDay(opening []sentence, doc outline) {
 	firstList := slices.IndexFunc(doc.sections, func(s *section) bool { return s.kind == sectionAttendance })
 
 	var statedDay *apiv1.Guess
-	competingDays, hasDateAboveList := map[string]bool{}, false
+	possibleMeetingDays, hasDateAboveList := map[string]bool{}, false
 	for i, s := range opening {
 		// Dates below the attendance list usually belong to other meetings.
 		isBelowList := firstList >= 0 && s.line > doc.sections[firstList].label.line
@@ -51,7 +51,7 @@ func (b *builder) readDay(opening []sentence, doc outline) {
 		if ok && !isBelowList {
 			hasDateAboveList = true
 		}
-		if !ok || isOtherOccasion(s.text, date) {
+		if !ok || isDateOfOtherEvent(s.text, date) {
 			continue
 		}
 
@@ -61,29 +61,29 @@ func (b *builder) readDay(opening []sentence, doc outline) {
 				return
 			}
 			statedDay = cmp.Or(statedDay, newGuess(date.day, s))
-			competingDays[date.day] = true
+			possibleMeetingDays[date.day] = true
 		case statedDay == nil && !letterheadTownPattern().MatchString(s.text[:date.start]):
-			competingDays[date.day] = true
+			possibleMeetingDays[date.day] = true
 		}
 	}
 
-	if len(competingDays) == 1 {
+	if len(possibleMeetingDays) == 1 {
 		b.draft.Day = statedDay
 	}
 }
 
-// isOtherOccasion reports whether the words around a date show that it belongs to another meeting or document.
-func isOtherOccasion(text string, mentioned date) bool {
+// isDateOfOtherEvent reports whether the words around a date show that it belongs to another meeting or document.
+func isDateOfOtherEvent(text string, mentioned date) bool {
 	before, after := text[:mentioned.start], text[mentioned.end:]
-	if otherOccasionPattern().MatchString(before) || timestampPattern().MatchString(after) {
+	if otherEventPattern().MatchString(before) || timestampPattern().MatchString(after) {
 		return true
 	}
-	return earlierMinutesPattern().MatchString(text) && endsSentence(text) && !openingFormulaPattern().MatchString(text)
+	return earlierMinutesPattern().MatchString(text) && endsSentence(text) && !openingPhrasePattern().MatchString(text)
 }
 
-// statesMeetingDay reports whether the last of the sentences gives its date as the day of the meeting. That is so if
-// the date has a label, stands in the opening formula or in the title, or stands alone just below the title.
-func (b *builder) statesMeetingDay(sentences []sentence, mentioned date) bool {
+// statesMeetingDay reports whether mentioned, a date in the last of the sentences, is the day of the meeting. The date
+// must follow "Date:" or words like "meeting held on", be in the title, or start a line just below the title.
+func (b *draftBuilder) statesMeetingDay(sentences []sentence, mentioned date) bool {
 	last := len(sentences) - 1
 	text, before := sentences[last].text, sentences[last].text[:mentioned.start]
 	isMeetingTitle := func(s sentence) bool {
@@ -94,7 +94,8 @@ func (b *builder) statesMeetingDay(sentences []sentence, mentioned date) bool {
 	if linkPattern().MatchString(text) { // the address of a page often has the day of its publication
 		return false
 	}
-	if dateLabelPattern().MatchString(text) || conveningPattern().MatchString(text) || isMeetingTitle(sentences[last]) {
+	if dateLabelPattern().MatchString(text) || meetingHeldPattern().MatchString(text) ||
+		isMeetingTitle(sentences[last]) {
 		return true
 	}
 
@@ -114,11 +115,11 @@ func isAmbiguousDate(text string, mentioned date, isEnglish bool) bool {
 // mistake remains when a secretary overwrites the minutes of an earlier meeting.
 func contradictsWeekday(before, day string) bool {
 	italian := strings.Fields("domenica lunedi martedi mercoledi giovedi venerdi sabato") // as time.Weekday counts
-	written := lastString(foldedWords(before))
+	wordBeforeDate := lastString(foldedWords(before))
 	parsed, _ := time.Parse(time.DateOnly, day) // findDate has validated the day
 
 	for weekday := time.Sunday; weekday <= time.Saturday; weekday++ {
-		if written == italian[weekday] || strings.EqualFold(written, weekday.String()) {
+		if wordBeforeDate == italian[weekday] || strings.EqualFold(wordBeforeDate, weekday.String()) {
 			return weekday != parsed.Weekday()
 		}
 	}
@@ -129,20 +130,20 @@ func contradictsWeekday(before, day string) bool {
 func isEnglish(doc outline) bool {
 	english, italian := newWordSet("the of and to was minutes meeting"), newWordSet("il la di del della e verbale")
 
-	englishLead := 0
+	englishMinusItalian := 0
 	for _, part := range doc.sections {
-		for _, s := range part.sentences[:min(len(part.sentences), maxOpening)] {
+		for _, s := range part.sentences[:min(len(part.sentences), maxOpeningSentences)] {
 			for _, word := range foldedWords(s.text) {
 				if english[word] {
-					englishLead++
+					englishMinusItalian++
 				} else if italian[word] {
-					englishLead--
+					englishMinusItalian--
 				}
 			}
 		}
 	}
 
-	return englishLead > 0
+	return englishMinusItalian > 0
 }
 
 var (
@@ -173,7 +174,7 @@ func checkDayAgainstFileName(draft *apiv1.ReadDocumentResponse, fileName string)
 	}
 
 	daysInText := daysAtStart(draft.Text, name)
-	nameStatesDay := len(daysInName) == 1 && namesMeetingDay(name)
+	nameStatesDay := len(daysInName) == 1 && hasMeetingWordBeforeDate(name)
 	if dayInText == "" && nameStatesDay && stringAt(daysInText, 0) == daysInName[0] {
 		draft.Day = &apiv1.Guess{Value: daysInName[0]}
 		return
@@ -187,11 +188,11 @@ func checkDayAgainstFileName(draft *apiv1.ReadDocumentResponse, fileName string)
 	}
 }
 
-// namesMeetingDay reports whether a word such as "verbale" or "minutes" precedes the date in a file name. A date at the
+// hasMeetingWordBeforeDate reports whether a word such as "minutes" precedes the date in a file name. A date at the
 // start of a file name is often only the day of publication.
-func namesMeetingDay(name string) bool {
-	found, _ := findDate(name)
-	return meetingWordPattern().MatchString(name[:found.start])
+func hasMeetingWordBeforeDate(fileName string) bool {
+	found, _ := findDate(fileName) // without a date, found.start is 0 and nothing matches
+	return meetingWordPattern().MatchString(fileName[:found.start])
 }
 
 // daysAtStart returns the days that the first lines of a text mention. A day without a year gets the first year that

@@ -12,23 +12,23 @@ import (
 // maxDecisionText is the longest text of a decision that the client's form accepts, in characters.
 const maxDecisionText = 2_000
 
-// candidate is a run of sentences that may describe one decision: its proposal, its vote totals and its result.
-type candidate struct {
+// decisionCandidate is a run of sentences that may describe one decision: its proposal, vote totals and result.
+type decisionCandidate struct {
 	sentences []sentence
 	line      int // the line of the first sentence that has a vote or a deciding verb
-	statement statement
+	statement decisionStatement
 	votes     votes
 
 	nextSentence string // the sentence that follows the candidate, or ""
 
-	isResolutionList bool // the sentences continue a formula such as "L'assemblea DELIBERA"
-	followsRival     bool // an amendment or a withdrawn motion stands shortly before the result
-	followsResult    bool // the sentence before the candidate gave a result, which the candidate may only spell out
-	followsOnlyProse bool // only whole sentences precede the candidate in its section, so no heading was missed
+	isResolutionList     bool // the sentences are entries of an Italian list under "DELIBERA" (resolves)
+	followsRivalMotion   bool // an amendment or a withdrawn motion stands shortly before the result
+	followsResult        bool // the previous sentence gave a result, so this may be the same decision again
+	followsFullSentences bool // no earlier line of the section lacks final punctuation, as a heading would
 }
 
 // text returns the sentences of the candidate as one text.
-func (c *candidate) text() string {
+func (c *decisionCandidate) text() string {
 	texts := make([]string, len(c.sentences))
 	for i, s := range c.sentences {
 		texts[i] = s.text
@@ -36,21 +36,22 @@ func (c *candidate) text() string {
 	return strings.Join(texts, " ")
 }
 
-// absorb merges the candidate of the next sentence into c if that sentence continues the same decision, and reports
-// whether it did. nextHasTopic says whether the next sentence names what is decided.
-func (c *candidate) absorb(next *candidate, nextHasTopic bool) bool {
-	repeatsSentence := c.sentences[len(c.sentences)-1].text == next.sentences[0].text // the result of another motion
-	if c.votes.overlaps(next.votes) || next.statement.certainty == notDecidedHere || repeatsSentence {
+// mergeNext appends next, the following sentence, to c if both describe the same decision, as "5 for, 2 against." and
+// "Carried." do. It reports whether it merged them. nextHasTopic says whether next names what is decided.
+func (c *decisionCandidate) mergeNext(next *decisionCandidate, nextHasTopic bool) bool {
+	// "Carried." twice in a row reports two motions.
+	isSameSentence := c.sentences[len(c.sentences)-1].text == next.sentences[0].text
+	if c.votes.overlaps(next.votes) || next.statement.certainty == notDecidedInMeeting || isSameSentence {
 		return false
 	}
 
-	hasResult, nextHasResult := c.statement.certainty == decidedHere, next.statement.certainty == decidedHere
-	nextIsVerdict := nextHasResult && next.statement.isVerdict
-	awaitsResult := !c.votes.isEmpty() && !hasResult
+	isDecided, nextIsDecided := c.statement.certainty == decidedInMeeting, next.statement.certainty == decidedInMeeting
+	nextGivesResult := nextIsDecided && next.statement.acceptsOrRejects
+	hasOnlyVotes := !c.votes.isEmpty() && !isDecided
 	switch {
 	case !nextHasTopic && !next.votes.isEmpty(): // further totals of the same vote
-	case !nextHasTopic && nextIsVerdict: // a bare result, such as "Carried."
-	case awaitsResult && nextIsVerdict && next.votes.isEmpty(): // the result of the totals before it
+	case !nextHasTopic && nextGivesResult: // a bare result, such as "Carried."
+	case hasOnlyVotes && nextGivesResult && next.votes.isEmpty(): // the result of the totals before it
 	default:
 		return false
 	}
@@ -59,9 +60,9 @@ func (c *candidate) absorb(next *candidate, nextHasTopic bool) bool {
 	c.votes.merge(next.votes)
 
 	switch {
-	case nextHasResult && hasResult:
+	case nextIsDecided && isDecided:
 		c.statement.conflict = c.statement.conflict || c.statement.outcome != next.statement.outcome
-	case nextHasResult && c.statement.certainty != notDecidedHere:
+	case nextIsDecided && c.statement.certainty != notDecidedInMeeting:
 		c.statement = next.statement
 	}
 
@@ -74,7 +75,8 @@ var (
 	// resolutionStartPattern matches the start of a resolution in an Italian list: "di approvare" (to approve).
 	resolutionStartPattern = lazy(`^\W*([dD]i (?:non )?\p{Ll}+r(?:e|si)\b)`)
 
-	// formalityResolutionPattern matches a resolution that only administers another one: "di trasmettere copia".
+	// formalityResolutionPattern matches an Italian resolution that is only paperwork, such as "di trasmettere copia"
+	// (to send a copy).
 	formalityResolutionPattern = lazy(`(?i)^\W*di (?:(?:dare|prendere) atto|trasmettere|dichiarare|pubblicare|demandare)\b`)
 
 	// proposalPattern matches the words that put a proposal, such as "moved" or "motion to".
@@ -105,56 +107,57 @@ func findProposal(before []sentence) int {
 func secondsProposal(text, before string) bool {
 	words := foldedWords(text)
 	statesMotion := slices.Contains(words, "to") || slices.Contains(words, "that")
-	onlySeconds := slices.Contains(words, "seconded") && !statesMotion
-	return onlySeconds && proposalPattern().MatchString(before) && !statesResult(before)
+	isOnlySeconding := slices.Contains(words, "seconded") && !statesMotion
+	return isOnlySeconding && proposalPattern().MatchString(before) && !statesResult(before)
 }
 
-// findVoteOnList returns the candidate that precedes a list of resolutions if it has vote totals but no result, because
-// that vote adopts the list. Otherwise it returns nil.
-func findVoteOnList(before *candidate) *candidate {
-	if before == nil || before.votes.isEmpty() || before.statement.certainty > possibleDecision {
+// findVoteOnList is given the possible decision directly above a list of resolutions. If that text has vote totals but
+// no clear result, it is the vote on the whole list, and findVoteOnList returns it. Otherwise it returns nil.
+func findVoteOnList(previous *decisionCandidate) *decisionCandidate {
+	if previous == nil || previous.votes.isEmpty() || previous.statement.certainty > possibleDecision {
 		return nil
 	}
-	return before
+	return previous
 }
 
-// addResolution adds one resolution to a candidate whose vote adopts a whole list. The first resolution that states a
-// decision gives the outcome.
-func (c *candidate) addResolution(point *candidate) {
-	c.sentences, c.isResolutionList = append(c.sentences, point.sentences...), true
-	if c.statement.certainty != decidedHere && point.statement.certainty == decidedHere {
-		c.statement = point.statement
+// addResolution appends one entry of a list of resolutions to c, which is the vote on the whole list. The first entry
+// that clearly states a decision of the meeting gives c its outcome.
+func (c *decisionCandidate) addResolution(resolution *decisionCandidate) {
+	c.sentences, c.isResolutionList = append(c.sentences, resolution.sentences...), true
+	if c.statement.certainty != decidedInMeeting && resolution.statement.certainty == decidedInMeeting {
+		c.statement = resolution.statement
 	}
 }
 
 // findIntroducingVerb returns the verb with which a sentence such as "L'assemblea DELIBERA" (the assembly resolves)
 // introduces a list of resolutions in the sentences after it. It returns "" for any other sentence.
-func findIntroducingVerb(text string, following []sentence, meeting meetingBody) string {
+func findIntroducingVerb(text string, following []sentence, meeting meetingGroup) string {
 	match := resolutionIntroPattern().FindStringSubmatch(text)
 	if match == nil || len(following) == 0 || !resolutionStartPattern().MatchString(following[0].text) {
 		return ""
 	}
 
-	// A dummy resolution ("to do") completes the sentence, so that its subject can be checked.
-	completed := newPhrase(strings.TrimRight(text, ": ") + " di fare")
-	if parseStatement(completed, meeting, false).certainty != decidedHere {
+	// The parser needs a full sentence to check who decides, so the placeholder "di fare" (to act) is appended.
+	fullSentence := newPhrase(strings.TrimRight(text, ": ") + " di fare")
+	if parseStatement(fullSentence, meeting, false).certainty != decidedInMeeting { // false: no vote totals
 		return ""
 	}
 	return match[1]
 }
 
-// findCandidates returns the possible decisions in the sentences of a section.
-func findCandidates(sentences []sentence, meeting meetingBody, people *roster) (candidates []*candidate) {
-	var previous *candidate // the candidate of the previous sentence
-	introducingVerb := ""   // the verb of the current list of resolutions, or "" outside such a list
-	var listVote *candidate // the vote that adopts the current list as a whole, if there is one
-	firstUnfinished := slices.IndexFunc(sentences, func(s sentence) bool { return !endsSentence(s.text) })
+// findCandidates returns the possible decisions in the sentences of a section. Each sentence with vote totals or a verb
+// such as "approved" either continues the previous decision or starts a new one.
+func findCandidates(sentences []sentence, meeting meetingGroup, people *roster) (candidates []*decisionCandidate) {
+	var previous *decisionCandidate // the candidate of the previous sentence
+	introducingVerb := ""           // the verb of the current list of resolutions, or "" outside such a list
+	var listVote *decisionCandidate // the vote that adopts the current list as a whole, if there is one
+	firstFragmentIndex := slices.IndexFunc(sentences, func(s sentence) bool { return !endsSentence(s.text) })
 
 	for i, s := range sentences {
 		if verb := findIntroducingVerb(s.text, sentences[i+1:], meeting); verb != "" {
 			introducingVerb, listVote, previous = verb, findVoteOnList(previous), nil
 			if votesInLine := parseVotes(newPhrase(s.text), people); listVote == nil && !votesInLine.isEmpty() {
-				listVote = &candidate{sentences: []sentence{s}, line: s.line, votes: votesInLine}
+				listVote = &decisionCandidate{sentences: []sentence{s}, line: s.line, votes: votesInLine}
 				candidates = append(candidates, listVote)
 			} else if listVote != nil {
 				listVote.sentences = append(listVote.sentences, s)
@@ -170,45 +173,47 @@ func findCandidates(sentences []sentence, meeting meetingBody, people *roster) (
 			introducingVerb, listVote = "", nil
 		}
 
-		next := &candidate{sentences: []sentence{s}, line: s.line, votes: parseVotes(p, people)}
+		next := &decisionCandidate{sentences: []sentence{s}, line: s.line, votes: parseVotes(p, people)}
 		next.isResolutionList = introducingVerb != ""
-		next.followsOnlyProse = firstUnfinished < 0 || firstUnfinished >= i
+		next.followsFullSentences = firstFragmentIndex < 0 || firstFragmentIndex >= i
 		if i+1 < len(sentences) {
 			next.nextSentence = sentences[i+1].text
 		}
 		mayReportVote := len(next.votes.counts) > 0 || (previous != nil && !mentionsTopic(p))
 		next.statement = parseStatement(p, meeting, mayReportVote)
-		restsOnVerbAlone := next.statement.certainty == decidedHere && next.votes.isEmpty() && !next.statement.unanimous
-		if restsOnVerbAlone && mentionsTopic(p) && needsConfirmation(sentences, i, next.isResolutionList) {
-			next.statement = statement{certainty: possibleDecision}
+		isDecidedWithoutVote := next.statement.certainty == decidedInMeeting && next.votes.isEmpty() &&
+			!next.statement.unanimous
+		if isDecidedWithoutVote && mentionsTopic(p) && needsConfirmation(sentences, i, next.isResolutionList) {
+			next.statement = decisionStatement{certainty: possibleDecision}
 		}
 
 		if listVote != nil {
 			listVote.addResolution(next)
 			continue
 		}
-		if next.votes.isEmpty() && next.statement.certainty == noStatement {
+		if next.votes.isEmpty() && next.statement.certainty == noDecisionVerb {
 			previous = nil
 			continue
 		}
-		if previous != nil && previous.absorb(next, mentionsTopic(p)) {
+		if previous != nil && previous.mergeNext(next, mentionsTopic(p)) {
 			continue
 		}
 
-		// A bare result ("Approvato.") refers to the sentences before it, or else to the title of its agenda item.
-		isBareResult := i > 0 && !mentionsTopic(p)
-		if previous == nil && isBareResult {
+		// A lone "Approved." refers to the sentences before it, or else to the title of its agenda item.
+		isResultWithoutTopic := i > 0 && !mentionsTopic(p)
+		if previous == nil && isResultWithoutTopic {
 			proposal := findProposal(sentences[:i])
 			next.sentences = slices.Clone(sentences[proposal : i+1])
 		}
-		if i > 0 && !isBareResult && secondsProposal(s.text, sentences[i-1].text) {
+		if i > 0 && !isResultWithoutTopic && secondsProposal(s.text, sentences[i-1].text) {
 			next.sentences = slices.Clone(sentences[i-1 : i+1])
-			if previous != nil && len(previous.sentences) == 1 && previous.statement.certainty != decidedHere {
+			if previous != nil && len(previous.sentences) == 1 && previous.statement.certainty != decidedInMeeting {
 				candidates = candidates[:len(candidates)-1] // the proposal is no candidate of its own
 			}
 		}
-		next.followsRival = hasRivalMotion(sentences[max(0, i-rivalReach):i])
-		if previous != nil && previous.statement.certainty == decidedHere && next.votes.isEmpty() {
+		// An amendment or another result shortly before makes it doubtful which motion this sentence decides.
+		next.followsRivalMotion = hasRivalMotion(sentences[max(0, i-maxRivalMotionDistance):i])
+		if previous != nil && previous.statement.certainty == decidedInMeeting && next.votes.isEmpty() {
 			before := sentences[i-1]
 			next.followsResult = before.line == s.line || !mentionsTopic(newPhrase(before.text))
 		}
@@ -218,32 +223,35 @@ func findCandidates(sentences []sentence, meeting meetingBody, people *roster) (
 	return candidates
 }
 
-// needsConfirmation reports whether the context makes the deciding sentence at an index doubtful, so that a person must
-// confirm it. isResolutionPoint is set if the sentence is one point in a list of resolutions.
-func needsConfirmation(sentences []sentence, index int, isResolutionPoint bool) bool {
-	text, before := sentences[index].text, ""
+// needsConfirmation reports whether the user must confirm the decision in sentences[index], because it may be a
+// quotation, paperwork or a follow-up step. isListEntry is set if the sentence is in a list of resolutions.
+func needsConfirmation(sentences []sentence, index int, isListEntry bool) bool {
+	text, previousText := sentences[index].text, ""
 	if index > 0 {
-		before = sentences[index-1].text
+		previousText = sentences[index-1].text
 	}
 
-	if !isResolutionPoint {
-		return introducesQuotation(before)
+	if !isListEntry {
+		return introducesQuotation(previousText)
 	}
 
-	hasVerdict := slices.ContainsFunc(foldedWords(text), func(word string) bool { return verbs[word].form == infinitive })
-	isFirstPoint := resolutionIntroPattern().MatchString(before)
-	onlyImplements := !isFirstPoint && !hasVerdict // such a point mostly carries out the first one
-	return introducesQuotation(before) || formalityResolutionPattern().MatchString(text) || onlyImplements
+	hasDecisionInfinitive := slices.ContainsFunc(foldedWords(text), func(word string) bool { // such as "to approve"
+		return verbs[word].form == infinitive
+	})
+	isFirstResolution := resolutionIntroPattern().MatchString(previousText)
+	isFollowUpStep := !isFirstResolution && !hasDecisionInfinitive // later entries mostly implement the first
+	return introducesQuotation(previousText) || formalityResolutionPattern().MatchString(text) || isFollowUpStep
 }
 
-// readDecisions fills in the decisions that have enough evidence, and suggests the other candidates.
-func (b *builder) readDecisions(doc outline, meeting meetingBody) {
+// readDecisions adds the clearly stated decisions to the draft. Doubtful and repeated decisions become suggestions for
+// the user to check.
+func (b *draftBuilder) readDecisions(doc outline, meeting meetingGroup) {
 	voters := countVoters(b.draft)
 	if b.hasIncompleteAttendance {
 		voters = uint64(b.draft.Present)
 	}
 
-	var filledIn decisionWordings
+	var addedDecisions seenDecisions
 	for _, part := range doc.sections {
 		if part.kind != sectionOpening && part.kind != sectionDiscussion {
 			continue
@@ -251,14 +259,14 @@ func (b *builder) readDecisions(doc outline, meeting meetingBody) {
 
 		for _, found := range findCandidates(part.sentences, meeting, b.roster) {
 			item := part.item
-			if !b.canFileUnder(doc, item, found) {
+			if !b.belongsToItem(doc, item, found) {
 				item = noItem
 			}
 
 			labelText, _, _ := strings.Cut(found.sentences[0].text, ":")
 			if b.isMarkedByUser && isDecisionLabel(labelText) { // a person has marked the sentence as a decision
-				found.votes.readMarkedScore(found.text())
-			} else if !b.isCertainDecision(found, doc, item) || !filledIn.addIfNew(found) {
+				found.votes.readLooseTotals(found.text())
+			} else if !b.isCertainDecision(found, doc, item) || !addedDecisions.addIfNew(found) {
 				b.suggestCandidate(found)
 				continue
 			}
@@ -266,10 +274,10 @@ func (b *builder) readDecisions(doc outline, meeting meetingBody) {
 			decision, hasAllVotes := found.decision(voters)
 			for _, s := range found.sentences {
 				if !hasAllVotes && !parseVotes(newPhrase(s.text), b.roster).isEmpty() {
-					b.suggest(s)
+					b.suggest(s) // its votes were not fully understood, so the user must check them
 				}
-				b.isCovered[s] = true
-				b.decisionsByLine[s.line] = append(b.decisionsByLine[s.line], s.text)
+				b.isHandled[s] = true
+				b.decisionTextsByLine[s.line] = append(b.decisionTextsByLine[s.line], s.text)
 			}
 
 			if item == noItem {
@@ -282,7 +290,7 @@ func (b *builder) readDecisions(doc outline, meeting meetingBody) {
 
 // addDecision adds a decision to the agenda item at an index. If the index is noItem, it creates an item whose title is
 // the start of the decision.
-func (b *builder) addDecision(item int, decision *apiv1.GuessedDecision) {
+func (b *draftBuilder) addDecision(item int, decision *apiv1.GuessedDecision) {
 	if item == noItem {
 		title := shorten(strings.TrimRight(decision.Words, " .;"), maxDerivedTitle)
 		item = len(b.draft.Items)
@@ -294,14 +302,14 @@ func (b *builder) addDecision(item int, decision *apiv1.GuessedDecision) {
 
 // decision converts a candidate to a decision of the draft. voters is the number of people who could vote, or 0 if
 // unknown. hasAllVotes is false if the text mentions votes that could not be turned into totals or ballots.
-func (c *candidate) decision(voters uint64) (decision *apiv1.GuessedDecision, hasAllVotes bool) {
+func (c *decisionCandidate) decision(voters uint64) (decision *apiv1.GuessedDecision, hasAllVotes bool) {
 	decision = &apiv1.GuessedDecision{Words: shorten(c.text(), maxDecisionText), Line: uint32(c.line)}
 
-	if c.statement.certainty == decidedHere {
+	if c.statement.certainty == decidedInMeeting {
 		decision.Outcome = c.statement.outcome
 	}
-	mayAdoptRefusal := decision.Outcome == adopted && isReversed(decision.Words) // "approves the postponement"
-	if c.statement.conflict || mayAdoptRefusal {
+	adoptsRefusalOrDelay := decision.Outcome == adopted && mentionsRefusalOrDelay(decision.Words) // "deferral approved"
+	if c.statement.conflict || adoptsRefusalOrDelay {
 		decision.Doubts = append(decision.Doubts, apiv1.Doubt_DOUBT_WORDS_UNCLEAR)
 	}
 
@@ -314,7 +322,7 @@ func (c *candidate) decision(voters uint64) (decision *apiv1.GuessedDecision, ha
 		decision.How, decision.Tally = apiv1.HowDecided_HOW_DECIDED_COUNTED, c.votes.tally(voters, isAgreed)
 		mayOmitAbstentions := strings.Contains(decision.Words, "dei votanti") // "of those who voted"
 		if decision.Tally != nil && mayOmitAbstentions && !c.votes.mentions(choiceAbstain) {
-			decision.Tally.AbstainUnknown = decision.Tally.For != voters
+			decision.Tally.AbstainUnknown = decision.Tally.For != voters // unless everyone voted in favour
 		}
 		if decision.Tally == nil {
 			decision.PartialTally = c.votes.partialTally()
@@ -327,7 +335,7 @@ func (c *candidate) decision(voters uint64) (decision *apiv1.GuessedDecision, ha
 }
 
 // ballots returns a ballot for each voter whom the candidate names, ordered by person.
-func (c *candidate) ballots() (ballots []*apiv1.GuessedBallot) {
+func (c *decisionCandidate) ballots() (ballots []*apiv1.GuessedBallot) {
 	for choice, people := range c.votes.votersByChoice {
 		for _, person := range people {
 			ballots = append(ballots, &apiv1.GuessedBallot{Person: uint32(person), Choice: choice})
@@ -355,8 +363,9 @@ func stems(text string) wordSet {
 	return wordStems
 }
 
-// markDoubts flags each decision whose totals contradict its wording, or exceed the number of voters. It clears the
-// outcome of a contradictory or unclear decision, so that a person has to choose it.
+// markDoubts flags each decision whose vote totals contradict its wording (VOTES_AGAINST_WORDS) or exceed the number of
+// voters. It clears the outcome of a contradictory or unclear decision, so that the user has to choose it. Too many
+// votes leave the outcome in place, because they do not contradict it.
 func markDoubts(draft *apiv1.ReadDocumentResponse) {
 	voters := countVoters(draft)
 

@@ -11,7 +11,7 @@ import (
 var (
 	// adjournmentPattern matches a motion that only ends or interrupts the meeting, such as "to adjourn".
 	adjournmentPattern = lazy(`(?i)\badjourn|\b(?:close|end) the meeting|\b(?:executive|closed) session|\brecess\b`)
-	// reportTitlePattern matches the title of an agenda item about events elsewhere, such as "Treasurer's report".
+	// reportTitlePattern matches the title of an agenda item that only gives information, such as "Treasurer's report".
 	reportTitlePattern = lazy(`(?i)\b(?:reports?|updates?|correspondence|matters arising|announcements|news|comunicazioni` +
 		`|aggiornament[oi]|notizie|e-?mail votes)\b`)
 	// catchAllTitlePattern matches the title of an agenda item that names no topic, such as "Any other business".
@@ -23,24 +23,25 @@ var (
 	dissentPattern = lazy(`(?i)\b(?:meno un[oa]|tranne|eccetto|except|compared to|abst[ae]\pL+|recus\pL+|oppos\pL+|against)\b`)
 )
 
-// isCertainDecision reports whether a candidate has enough evidence to enter the draft as a decision, and not only as a
-// suggestion. item is the index of the agenda item to which the candidate certainly belongs, or noItem.
-func (b *builder) isCertainDecision(c *candidate, doc outline, item int) bool {
+// isCertainDecision reports whether c is clear enough to enter the draft as a decision, and not only as a suggestion.
+// item is the index of the agenda item to which c certainly belongs, or noItem.
+func (b *draftBuilder) isCertainDecision(c *decisionCandidate, doc outline, item int) bool {
 	text, title := c.text(), doc.title(item)
-	isStated := c.statement.certainty == decidedHere
-	isVote := c.statement.certainty != notDecidedHere && c.votes.isVote() && !pollWords.anyIn(foldedWords(text))
-	lacksItsItem := item == noItem && b.hasCertainItems
+	isDecided := c.statement.certainty == decidedInMeeting
+	hasFullVote := c.statement.certainty != notDecidedInMeeting && // not another body's vote, or an earlier one
+		c.votes.isVote() && !pollWords.anyIn(foldedWords(text)) // and not a survey
+	isOutsideAgenda := item == noItem && b.hasReliableAgenda
 
-	// English minutes also count shows of hands and candidates' votes, so their totals need a stated result.
-	mayCountOtherVotes := b.isEnglish && !c.votes.isEmpty() && (!isVote || !isStated)
-	hasDoubtfulVotes := c.votes.unclear || mayCountOtherVotes
+	// In English minutes, numbers can be a show of hands or votes for candidates, so they need a stated result.
+	mayBeInformalCount := b.isEnglish && !c.votes.isEmpty() && (!hasFullVote || !isDecided)
+	hasDoubtfulVotes := c.votes.unclear || mayBeInformalCount
 
 	switch {
-	case !isStated && !isVote, lacksItsItem, adjournmentPattern().MatchString(text + " " + title):
+	case !isDecided && !hasFullVote, isOutsideAgenda, adjournmentPattern().MatchString(text + " " + title):
 		return false
 	case c.isResolutionList: // only the final punctuation shows that the resolution is not cut off
 		return strings.HasSuffix(text, ".") || strings.HasSuffix(text, ";")
-	case !c.hasPlainText(doc.continuesBelow), c.followsResult, c.hasRival(), hasDoubtfulVotes:
+	case !c.hasIntactText(doc.continuesBelow), c.followsResult, c.mayMixMotions(), hasDoubtfulVotes:
 		return false
 	case c.votes.isEmpty() && dissentPattern().MatchString(text+" "+c.nextSentence):
 		return false
@@ -51,12 +52,13 @@ func (b *builder) isCertainDecision(c *candidate, doc outline, item int) bool {
 	return c.isActOfMeeting(title, b.isEnglish) && c.saysWhatWasDecided(isUnderTopic)
 }
 
-// rivalReach is the number of sentences before a result that are searched for a rival motion.
-const rivalReach = 4
+// maxRivalMotionDistance is how many sentences before a result are searched for an amendment or a withdrawn motion.
+const maxRivalMotionDistance = 4
 
-// hasRival reports whether the result of a candidate of several sentences may belong to another motion.
-func (c *candidate) hasRival() bool {
-	return len(c.sentences) > 1 && (c.followsRival || hasRivalMotion(c.sentences))
+// mayMixMotions reports whether c may combine the proposal of one motion with the result of another. That can happen if
+// c has several sentences and an amendment or a withdrawn motion is mentioned nearby.
+func (c *decisionCandidate) mayMixMotions() bool {
+	return len(c.sentences) > 1 && (c.followsRivalMotion || hasRivalMotion(c.sentences))
 }
 
 // hasRivalMotion reports whether one of the sentences mentions an amendment or a withdrawn motion.
@@ -65,23 +67,23 @@ func hasRivalMotion(sentences []sentence) bool {
 }
 
 var (
-	// plainSentencePattern matches a sentence that starts with a capital letter or a number, and has only letters,
+	// cleanSentencePattern matches a sentence that starts with a capital letter or a number, and has only letters,
 	// digits and ordinary punctuation: "The budget was approved."
-	plainSentencePattern = lazy(`^(?:\p{Lu}|\d+ \p{Ll}|\(\p{Lu})[\pL\d .,;:'"“”«»()/%&£$€°→–-]*$`)
+	cleanSentencePattern = lazy(`^(?:\p{Lu}|\d+ \p{Ll}|\(\p{Lu})[\pL\d .,;:'"“”«»()/%&£$€°→–-]*$`)
 	// runOnPattern matches a missing full stop ("Budget It was agreed") or a heading in capitals in a sentence.
 	runOnPattern = lazy(`[\pL\d)] (?:It was|The \pL|All agreed|Motion |Il \p{Ll}|La \p{Ll})|\p{Lu}{4,}:? \p{Lu}`)
 )
 
-// hasPlainText reports whether the candidate consists of a few short, whole sentences in neighbouring lines. A line can
-// end anywhere, so the candidate must end in a full stop, in totals or in a bare result.
-func (c *candidate) hasPlainText(continuesBelow map[int]bool) bool {
+// hasIntactText reports whether c consists of a few short, whole sentences in neighbouring lines. To rule out a text
+// that was cut off, c must end in a full stop, in vote totals or in a result such as "Carried".
+func (c *decisionCandidate) hasIntactText(continuesBelow map[int]bool) bool {
 	const maxWords, maxLineDistance = 60, 3
 
 	for i, s := range c.sentences {
-		isDistant := i > 0 && s.line > c.sentences[i-1].line+maxLineDistance
+		isFarFromPrevious := i > 0 && s.line > c.sentences[i-1].line+maxLineDistance
 		isFragment := continuesBelow[s.line-1] || (continuesBelow[s.line] && !endsSentence(s.text))
 		isRunOn := runOnPattern().MatchString(strings.TrimPrefix(s.text, "RESOLVED"))
-		if isDistant || isFragment || isRunOn || !plainSentencePattern().MatchString(s.text) {
+		if isFarFromPrevious || isFragment || isRunOn || !cleanSentencePattern().MatchString(s.text) {
 			return false
 		}
 	}
@@ -89,32 +91,33 @@ func (c *candidate) hasPlainText(continuesBelow map[int]bool) bool {
 	text, last := c.text(), c.sentences[len(c.sentences)-1].text
 	endsInBareResult := len(c.sentences) > 1 && !mentionsTopic(newPhrase(last)) // such as "Carried"
 	endsInResult := (!c.votes.isEmpty() || endsInBareResult) && !strings.HasSuffix(last, ":")
-	isEnded := strings.HasSuffix(last, ".") || endsInResult
-	return isEnded && wordCount(text) <= maxWords && strings.Count(text, "(") == strings.Count(text, ")")
+	hasProperEnding := strings.HasSuffix(last, ".") || endsInResult
+	return hasProperEnding && wordCount(text) <= maxWords && strings.Count(text, "(") == strings.Count(text, ")")
 }
 
 var (
-	// informalDecisionPattern matches a sentence such as "It was agreed to buy a tent". No other English wording is
-	// filled in without a motion, a vote, unanimity or a label.
+	// informalDecisionPattern matches a sentence such as "It was agreed to buy a tent". Every other English sentence
+	// needs a motion, a vote, unanimity or a label such as "Decision:" to count as a decision.
 	informalDecisionPattern = lazy(`^(?:It was|The \pL+) (?:agreed|decided|resolved) (?:to|that) `)
 	// refusalOrDelayPattern matches the English words that may refuse or postpone something: "agreed to wait".
 	refusalOrDelayPattern = lazy(`(?i)\b(?:not |next|later|future|further|until|wait|hold|pending|revisit|table)`)
 )
 
-// isActOfMeeting reports whether the candidate is a formal act of this meeting, and not news or a passing agreement.
-// title is the title of the candidate's agenda item, or "".
-func (c *candidate) isActOfMeeting(title string, isEnglish bool) bool {
+// isActOfMeeting reports whether c is a formal decision of this meeting, as opposed to a report or a casual agreement.
+// title is the title of c's agenda item, or "".
+func (c *decisionCandidate) isActOfMeeting(title string, isEnglish bool) bool {
 	text := c.text()
 	if isEnglish && c.statement.outcome == adopted && refusalOrDelayPattern().MatchString(text) {
-		return false
+		return false // "agreed to wait" does not adopt the proposal
 	}
 
 	words := foldedWords(text)
-	isMotion := slices.ContainsFunc(words, func(word string) bool { return proposalNouns[word] && word != "it" })
+	// proposalNouns includes the pronoun "it", which is too weak a sign here.
+	mentionsMotion := slices.ContainsFunc(words, func(word string) bool { return proposalNouns[word] && word != "it" })
 	isLabelled := decisionLabels[stringAt(words, 0)] && title != "" // "Decision: …"
 
 	switch {
-	case !c.votes.isEmpty(), c.statement.unanimous, isMotion, isLabelled:
+	case !c.votes.isEmpty(), c.statement.unanimous, mentionsMotion, isLabelled:
 		return true
 	case isEnglish:
 		return title != "" && informalDecisionPattern().MatchString(text)
@@ -122,87 +125,86 @@ func (c *candidate) isActOfMeeting(title string, isEnglish bool) bool {
 		return false
 	}
 
-	// Italian minutes use the present tense only for the acts of the meeting.
+	// In Italian minutes, a past tense (an auxiliary such as "has") outside an agenda item may report an earlier event.
 	hasPastAuxiliary := slices.ContainsFunc(words, func(word string) bool { return auxiliaries[word]&auxPast != 0 })
 	isPast := hasPastAuxiliary || strings.Contains(strings.ToLower(text), "si è ")
 	return title != "" || !isPast
 }
 
 var (
-	// proposedActionPattern matches a proposal that is spelt out after its verb, in English or in Italian: "moved to
-	// buy a tent", "decide di aprire il sabato", "La richiesta del pulmino".
+	// proposedActionPattern matches English or Italian text that says what is proposed: "moved to buy a tent", "decide
+	// di aprire il sabato" (decides to open on Saturdays), "La richiesta del pulmino" (the request for the minibus).
 	proposedActionPattern = lazy(`(?i:\b(?:motion(?:ed)?|mov(?:ed?|es)|proposed|agreed|decided|resolved)\b)[^.]*?` +
 		` (?:to|[Tt]hat) \p{Ll}{2,}(?: [^\s.,;]+){2}` +
 		`|(?i:\b(?:deci[ds]|deliber|stabili|conv[ie]+n|concord|propo[ns]|approv))[^.]* ` +
 		`(?:di \p{Ll}+r(?:e|si)|che) [^\s.,;]+ [^\s.,;]+` +
 		`|^La (?:richiesta|proposta|domanda) d\pL+ \p{Ll}`)
-	// vagueActionPattern matches an action that does not say what is proposed: "to a vote", "to accept the offer."
+	// vagueActionPattern matches an action that needs context: "to a vote", or "to accept the offer." (which offer?).
 	vagueActionPattern = lazy(`\bto (?:(?:a|the) (?:vote|\pL+ and)|(?:accept|approve|adopt|support) (?:the|as) \pL+[.,;])`)
-	// routineSubjectPattern matches the subject of a routine approval or election, such as "minutes" or "accounts".
-	routineSubjectPattern = lazy(`(?i)\b(?:minutes|agenda|accounts|financials` +
+	// routineTopicPattern matches a word for what meetings regularly decide on: "minutes", "accounts", an election.
+	routineTopicPattern = lazy(`(?i)\b(?:minutes|agenda|accounts|financials` +
 		`|verbale|bilancio|rendiconto|calendario|elett[oaie])\b`)
 	// backReferencePattern matches a word that takes its meaning from another sentence, such as "this" or "above".
 	backReferencePattern = lazy(`(?i)\b(?:this|these|those|them|they|he|she|him|both|same|above|such|said|following|so` +
 		`|quest[oaie]|quell[oaie]|tal[ei]|ciò|suddett\pL|sopra|seguent[ei])\b|\b(?:to \pL+|that) it\b`)
 )
 
-// saysWhatWasDecided reports whether the first sentence of the candidate words the proposal without referring to other
-// text. Directly under the title of its topic (isUnderTopic), the candidate can be a bare result like "Approvato."
-func (c *candidate) saysWhatWasDecided(isUnderTopic bool) bool {
+// saysWhatWasDecided reports whether the first sentence of c states the proposal without referring to other text.
+// Directly under a title that names the topic (isUnderTopic), a lone "Approved." is enough.
+func (c *decisionCandidate) saysWhatWasDecided(isUnderTopic bool) bool {
 	first := c.sentences[0].text
-	if date, ok := findDate(first); ok && date.start == 0 { // a decision that was taken between two meetings
+	if date, ok := findDate(first); ok && date.start == 0 { // a leading date marks a decision of another day
 		return false
 	}
 
-	// A first sentence that neither proposes nor decides is only part of the discussion.
-	p := newPhrase(first)
-	givesResult := statesResult(first) || !parseTotals(p).isEmpty() || !mentionsTopic(p)
-	isPartOfDecision := len(c.sentences) == 1 || isProposal(first) || givesResult
-	if !isPartOfDecision {
+	firstPhrase := newPhrase(first)
+	isResultOrProcedure := statesResult(first) || !parseTotals(firstPhrase).isEmpty() || !mentionsTopic(firstPhrase)
+	isPartOfDecision := len(c.sentences) == 1 || isProposal(first) || isResultOrProcedure
+	if !isPartOfDecision { // the first sentence is only discussion
 		return false
 	}
 	if isUnderTopic {
 		return true
 	}
 
-	spellsOutAction := proposedActionPattern().MatchString(first) && !vagueActionPattern().MatchString(first)
-	namesProposal := spellsOutAction || routineSubjectPattern().MatchString(first)
-	return namesProposal && !backReferencePattern().MatchString(first)
+	statesAction := proposedActionPattern().MatchString(first) && !vagueActionPattern().MatchString(first)
+	saysWhatIsProposed := statesAction || routineTopicPattern().MatchString(first)
+	return saysWhatIsProposed && !backReferencePattern().MatchString(first)
 }
 
 // requestPattern matches the Italian words that put a matter before the meeting, such as "chiede" (asks).
 var requestPattern = lazy(`(?i)\b(?:proposta|(?:ri)?chied|illustra|presenta |sottopone|si vota\b|mette ai voti)`)
 
-// isProposal reports whether a sentence words a proposal or a request, so that a later bare result ("Approvato.") can
-// refer to it. Any other sentence before a result is often only a detail of the discussion.
+// isProposal reports whether a sentence makes a proposal or a request, to which a later "Approved." can refer. Any
+// other sentence before a result is often only a detail of the discussion.
 func isProposal(text string) bool {
 	return proposalPattern().MatchString(text) || requestPattern().MatchString(text)
 }
 
-// decisionWordings holds the word stems of each decision that was filled in. It detects a decision that the minutes
-// repeat, for example in a summary at their end.
-type decisionWordings []wordSet
+// seenDecisions has one set of word stems for each decision in the draft. The sets are used to detect a decision that
+// the minutes repeat, for example in a summary at their end.
+type seenDecisions []wordSet
 
-// addIfNew records the wording of a candidate and reports true, unless the candidate repeats an earlier decision.
-// A candidate with totals is always new, because it reports a vote of its own.
-func (w *decisionWordings) addIfNew(c *candidate) bool {
+// addIfNew records the word stems of c and reports true, unless c repeats an earlier decision. If c has votes of its
+// own or comes from a list of resolutions, it always counts as new.
+func (seen *seenDecisions) addIfNew(c *decisionCandidate) bool {
 	const maxCompared = 100 // the latest decisions, so that the time stays linear
 
-	wording := stems(decidingWordPattern().ReplaceAllString(c.text(), ""))
-	isRepeated := func(earlier wordSet) bool {
-		shared := 0
-		for stem := range wording {
-			if earlier[stem] {
-				shared++
+	newStems := stems(decidingWordPattern().ReplaceAllString(c.text(), ""))
+	hasSimilarStems := func(oldStems wordSet) bool {
+		sharedStems := 0
+		for stem := range newStems {
+			if oldStems[stem] {
+				sharedStems++
 			}
 		}
-		return shared > 1 && 4*shared >= 3*min(len(wording), len(earlier)) // three quarters of the shorter wording
+		return sharedStems > 1 && 4*sharedStems >= 3*min(len(newStems), len(oldStems)) // 3/4 of the smaller set
 	}
-	latest := (*w)[max(0, len(*w)-maxCompared):]
-	if c.votes.isEmpty() && !c.isResolutionList && slices.ContainsFunc(latest, isRepeated) {
+	recentDecisions := (*seen)[max(0, len(*seen)-maxCompared):]
+	if c.votes.isEmpty() && !c.isResolutionList && slices.ContainsFunc(recentDecisions, hasSimilarStems) {
 		return false
 	}
 
-	*w = append(*w, wording)
+	*seen = append(*seen, newStems)
 	return true
 }

@@ -13,8 +13,9 @@ const (
 	maxMeetingTitle = 120 // characters
 	maxPlaceLength  = 100 // characters
 
-	// openingFormulaExpr is the part of a pattern that matches the verbs and first words of an opening formula.
-	openingFormulaExpr = `\bsi (?:è|sono) (?:riunit|tenut|svolt)|\bsi (?:riunisc|tiene|svolge)|\baddì|\bcall(?:ed)? to order` +
+	// openingPhraseExpr matches the stock phrases with which minutes begin, such as "called to order" or the Italian
+	// "si è riunito" (has met).
+	openingPhraseExpr = `\bsi (?:è|sono) (?:riunit|tenut|svolt)|\bsi (?:riunisc|tiene|svolge)|\baddì|\bcall(?:ed)? to order` +
 		`|^(?:il giorno|l'anno|oggi)\b`
 
 	// clockExpr is the part of a pattern that matches a time. Its groups are the hours, the minutes and am or pm.
@@ -33,14 +34,14 @@ var (
 	meetingWordPattern = lazy(`(?i)verbale|riunion|incontro|seduta|assemblea|adunanza|presenze|minutes|meeting|\bnotes\b`)
 	// minutesTitlePattern matches the start of an Italian title such as "Verbale della" (minutes of the).
 	minutesTitlePattern = lazy(`(?i)^verbale (?:n\S* ?\d+ )?(?:di|del|dell'|della|degli)\b`)
-	// conveningPattern matches the words that say when a meeting took place, such as "Meeting held on".
-	conveningPattern = lazy(`(?i)` + openingFormulaExpr + `|\b(?:meeting|minutes|agm)\b.*\bheld\b|^\W*held\b` +
+	// meetingHeldPattern matches the words that introduce the day of the meeting, such as "Meeting held on" or "Date:".
+	meetingHeldPattern = lazy(`(?i)` + openingPhraseExpr + `|\b(?:meeting|minutes|agm)\b.*\bheld\b|^\W*held\b` +
 		`|^\W*(?-i:Data|DATA|Date|DATE|Giorno|GIORNO)\s*:|seconda convocazione`)
-	// openingFormulaPattern matches words that open this meeting, never an earlier one: "called to order".
-	openingFormulaPattern = lazy(`(?i)` + openingFormulaExpr)
-	// otherOccasionPattern matches a word such as "previous" or "next". A date or hour after such a word belongs to
+	// openingPhrasePattern matches a phrase such as "called to order", which minutes use only of their own meeting.
+	openingPhrasePattern = lazy(`(?i)` + openingPhraseExpr)
+	// otherEventPattern matches a word such as "previous" or "next". A date or hour after such a word belongs to
 	// another document or meeting.
-	otherOccasionPattern = lazy(`(?i)\b(?:prot|protocollo|avviso|lettera|nota|delibera\pL*|decreto|legge|precedente|scors[oa]` +
+	otherEventPattern = lazy(`(?i)\b(?:prot|protocollo|avviso|lettera|nota|delibera\pL*|decreto|legge|precedente|scors[oa]` +
 		`|prossim[oa]|entro|approva\pL+|previous|last|next|approved|ref|issued|printed|will|updated|revised|posted` +
 		`|fondat[oa]|iscritt[oa]|founded|established|registered|since)\b`)
 	// firstCallPattern matches "prima convocazione", the first date for which an Italian assembly is called.
@@ -92,22 +93,22 @@ func newGuess(value string, source sentence) *apiv1.Guess {
 
 // readDetails fills in the title, day, hours, place and number of people from the opening sentences. The closing hour
 // can stand anywhere outside an annex.
-func (b *builder) readDetails(opening []sentence, doc outline) {
+func (b *draftBuilder) readDetails(opening []sentence, doc outline) {
 	b.readTitle(doc)
 
-	opening = dropFirstCall(opening)
+	opening = dropFirstCall(opening) // drops the first of two announced dates of an Italian assembly
 	b.readDay(opening, doc)
 
 	for _, s := range opening {
 		b.readHeadCount(s.text)
-		otherOccasion := otherOccasionPattern().FindStringIndex(s.text)
-		isCut := otherOccasion != nil
-		if isCut { // the rest of the sentence is about another meeting or document
-			s.text = s.text[:otherOccasion[0]]
+		otherEventSpan := otherEventPattern().FindStringIndex(s.text)
+		isTruncated := otherEventSpan != nil
+		if isTruncated { // the rest of the sentence is about another meeting or document
+			s.text = s.text[:otherEventSpan[0]]
 		}
 		b.readHours(s)
 		if !doc.continuesBelow[s.line] {
-			b.readPlace(s, isCut)
+			b.readPlace(s, isTruncated)
 		}
 	}
 
@@ -119,22 +120,22 @@ func (b *builder) readDetails(opening []sentence, doc outline) {
 
 // dropContradictedStart clears the starting hour if a sentence calls the meeting to order at another hour. The first
 // hour was then only the planned one.
-func (b *builder) dropContradictedStart(doc outline) {
+func (b *draftBuilder) dropContradictedStart(doc outline) {
 	for _, next := range doc.allBlocks {
 		start := b.draft.From
 		if start == nil || next.line == int(start.Line) || !calledToOrderPattern().MatchString(next.text) {
 			continue
 		}
-		calledAt := b.findHour(introducedHourPattern, next.asSentence())
-		if anyTimePattern().MatchString(next.text) && calledAt.GetValue() != start.Value {
+		actualStart := b.findHour(introducedHourPattern, next.asSentence())
+		if anyTimePattern().MatchString(next.text) && actualStart.GetValue() != start.Value {
 			b.draft.From = nil
 		}
 	}
 }
 
 // readClosingHour fills in the end of the meeting if exactly one sentence closes the meeting at a certain hour.
-func (b *builder) readClosingHour(doc outline) {
-	var closings []*apiv1.Guess
+func (b *draftBuilder) readClosingHour(doc outline) {
+	var closingTimes []*apiv1.Guess
 	for _, part := range doc.sections {
 		for _, s := range part.sentences {
 			closesMeeting := meetingEndPattern().MatchString(s.text) && !interruptionPattern().MatchString(s.text)
@@ -142,44 +143,44 @@ func (b *builder) readClosingHour(doc outline) {
 				continue
 			}
 			if hour := b.findHour(introducedHourPattern, s); hour != nil {
-				closings = append(closings, hour)
+				closingTimes = append(closingTimes, hour)
 			}
 		}
 	}
 
-	if len(closings) == 1 && closings[0].Value > b.draft.From.GetValue() {
-		b.draft.Until = closings[0]
+	if len(closingTimes) == 1 && closingTimes[0].Value > b.draft.From.GetValue() {
+		b.draft.Until = closingTimes[0]
 	}
 }
 
-// readTitle fills in the first line as the title, if it is a whole heading that says which body met.
-func (b *builder) readTitle(doc outline) {
+// readTitle takes the first line as the title if it is a complete heading such as "Board meeting, 9 June".
+func (b *draftBuilder) readTitle(doc outline) {
 	if len(doc.allBlocks) == 0 {
 		return
 	}
 
 	first := doc.allBlocks[0]
 	isHeading := (first.kind == blockParagraph || first.kind == blockHeading) && len(first.sentences()) == 1
-	isWhole := !doc.isWrapped(first.line) && !hasSecondLine(doc.allBlocks)
-	mayBeLetterhead := b.isPDF && firstDayIn(first.text) == ""
-	if isHeading && isWhole && !mayBeLetterhead && isPlainTitle(first.text) {
+	fitsOneLine := !doc.isWrapped(first.line) && !hasSecondLine(doc.allBlocks)
+	mayBeLetterhead := b.isPDF && firstDayIn(first.text) == "" // PDFs often start with a letterhead, which has no date
+	if isHeading && fitsOneLine && !mayBeLetterhead && isPlainTitle(first.text) {
 		b.draft.Title = newGuess(first.text, first.asSentence())
 	}
 }
 
-// dropFirstCall removes the text about the first call (prima convocazione) if the opening also mentions a second call.
-// Italian assemblies usually lack a quorum at the first call, and really meet at the second.
+// dropFirstCall removes the text about the first date of an Italian assembly ("first call") if a fallback date ("second
+// call") is also mentioned. Assemblies usually lack a quorum on the first date, and meet on the second.
 func dropFirstCall(opening []sentence) (remaining []sentence) {
-	secondCallIndex := slices.IndexFunc(opening, func(s sentence) bool { return secondCallPattern().MatchString(s.text) })
+	fallbackIndex := slices.IndexFunc(opening, func(s sentence) bool { return secondCallPattern().MatchString(s.text) })
 
 	for i, s := range opening {
-		if i <= secondCallIndex && firstCallPattern().MatchString(s.text) {
-			if i < secondCallIndex {
+		if i <= fallbackIndex && firstCallPattern().MatchString(s.text) {
+			if i < fallbackIndex {
 				continue
 			}
-			secondCallStart := secondCallPattern().FindStringIndex(s.text)[0] // this sentence has both calls
-			if fromSecondCall := s.text[secondCallStart:]; firstDayIn(fromSecondCall) != "" {
-				s.text = fromSecondCall
+			fallbackStart := secondCallPattern().FindStringIndex(s.text)[0] // the sentence mentions both dates
+			if fallbackText := s.text[fallbackStart:]; firstDayIn(fallbackText) != "" {
+				s.text = fallbackText
 			}
 		}
 		remaining = append(remaining, s)
@@ -189,7 +190,7 @@ func dropFirstCall(opening []sentence) (remaining []sentence) {
 }
 
 // readHours fills in the start and the end of the meeting from a sentence, unless they are already known.
-func (b *builder) readHours(s sentence) {
+func (b *draftBuilder) readHours(s sentence) {
 	if b.draft.Until == nil {
 		b.draft.Until = b.findHour(endTimeLabelPattern, s)
 	}
@@ -212,21 +213,21 @@ func (b *builder) readHours(s sentence) {
 	b.draft.From = b.findHour(introducedHourPattern, s)
 }
 
-// readPlace fills in the place from a labelled line, the opening formula, or the line that gave the day or the starting
-// hour. isCut is set if the end of the sentence was removed.
-func (b *builder) readPlace(s sentence, isCut bool) {
+// readPlace sets the place of the meeting from a sentence that has a label such as "Venue:", says that the meeting was
+// held, or gave the day or the starting hour. isTruncated is set if the caller removed the end of the sentence.
+func (b *draftBuilder) readPlace(s sentence, isTruncated bool) {
 	gaveDayOrHour := uint32(s.line) == b.draft.Day.GetLine() || uint32(s.line) == b.draft.From.GetLine()
-	mayGivePlace := gaveDayOrHour || placeLabelPattern().MatchString(s.text) || conveningPattern().MatchString(s.text)
+	mayGivePlace := gaveDayOrHour || placeLabelPattern().MatchString(s.text) || meetingHeldPattern().MatchString(s.text)
 	if b.draft.Place != nil || !mayGivePlace {
 		return
 	}
 
 	if match := placeNamePattern().FindStringSubmatch(s.text); match != nil {
 		place := strings.Trim(strings.Join(match[1:], ""), " .,;`") // only one of the groups has matched
-		isLabelled := match[1] != ""
-		mayBeCut := isCut && strings.HasSuffix(strings.TrimSpace(s.text), place)
-		mayRunOn := !isLabelled && furtherClausePattern().MatchString(place)
-		if isPlainPlace(place) && !mayBeCut && !mayRunOn {
+		hasPlaceLabel := match[1] != ""                             // group 1 is the text after "Venue:"
+		placeMayBeIncomplete := isTruncated && strings.HasSuffix(strings.TrimSpace(s.text), place)
+		mayIncludeExtraWords := !hasPlaceLabel && innerLinkWordPattern().MatchString(place)
+		if isPlainPlace(place) && !placeMayBeIncomplete && !mayIncludeExtraWords {
 			b.draft.Place = newGuess(place, s)
 		}
 	} else if place := remotePlacePattern().FindString(s.text); place != "" && !mixedAttendancePattern().MatchString(s.text) {
@@ -235,7 +236,7 @@ func (b *builder) readPlace(s sentence, isCut bool) {
 }
 
 // readHeadCount fills in the number of people present from a text such as "Sono presenti 27 soci".
-func (b *builder) readHeadCount(text string) {
+func (b *draftBuilder) readHeadCount(text string) {
 	match := headCountPattern().FindStringSubmatch(text)
 	if match == nil || b.draft.Present > 0 {
 		return

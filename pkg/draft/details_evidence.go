@@ -20,25 +20,24 @@ var (
 	notInTitlePattern = lazy(`(?i)\b(?:page|pagina|held (?:at|in)|tenuta|room|date|time|start\w*|ended|reading|approv\w+` +
 		`|next|previous|last|adjourn\w*|oggetto|prossim\w+|precedente|convocazione|notice|agenda|link|id` +
 		`|estratto|meetings|goals?|attend\w+|v\d)\b|\d\pL{3}|\d ?[ap]\.?m\b|[!?:=|]|(?:[,–-]|\s(?:[ae]|at|on|of|del))$`)
-	// bodyPattern matches a deciding body or a kind of meeting, such as "board" or "annual".
-	bodyPattern = lazy(`(?i)\b(?:assemblea|consiglio|direttivo|comitato|consulta|collegio|commissione|giunta|tavolo|cda` +
+	// groupWordPattern matches a word for a group or its general meeting, such as "board" or "annual".
+	groupWordPattern = lazy(`(?i)\b(?:assemblea|consiglio|direttivo|comitato|consulta|collegio|commissione|giunta|tavolo|cda` +
 		`|coordinamento|board|committee|council|forum|panel|trustees?|association|club|society|group|general|annual)\b`)
 )
 
-// isPlainTitle reports whether a line names the meeting of a body and says nothing else: "Board meeting, 9 June".
+// isPlainTitle reports whether a line is only the title of a group's meeting, such as "Board meeting, 9 June".
 func isPlainTitle(line string) bool {
 	const maxWords = 12
 
-	// In "Forum on meeting times", the meeting is only part of a topic.
-	words := foldedWords(line)
-	outerWords := stringAt(words, 0) + " " + lastString(words)
-	isAboutMeeting := meetingWordPattern().MatchString(outerWords) ||
+	titleWords := foldedWords(line)
+	firstAndLastWord := stringAt(titleWords, 0) + " " + lastString(titleWords)
+	isAboutMeeting := meetingWordPattern().MatchString(firstAndLastWord) || // excludes "Forum on meeting times"
 		(meetingWordPattern().MatchString(line) && firstDayIn(line) != "")
 
 	hasTitleForm := wordCount(line) <= maxWords && !startsLower(line) && !endsSentence(line)
-	hasOtherText := proseWordPattern().MatchString(line) || markupPattern().MatchString(line) ||
-		notInTitlePattern().MatchString(line) || openingFormulaPattern().MatchString(line) || statesResult(line)
-	return isAboutMeeting && bodyPattern().MatchString(line) && hasTitleForm && !hasOtherText
+	hasNonTitleText := proseWordPattern().MatchString(line) || markupPattern().MatchString(line) ||
+		notInTitlePattern().MatchString(line) || openingPhrasePattern().MatchString(line) || statesResult(line)
+	return isAboutMeeting && groupWordPattern().MatchString(line) && hasTitleForm && !hasNonTitleText
 }
 
 // hasSecondLine reports whether the heading in the first block goes on below, as in "Parish Council Meeting" above
@@ -50,9 +49,9 @@ func hasSecondLine(blocks []block) bool {
 
 	first, second := blocks[0], blocks[1]
 	isSameParagraph := !second.afterGap && second.kind == first.kind && second.level == first.level
-	isText := leadingLabelPattern().MatchString(second.text) || proseWordPattern().MatchString(second.text) ||
+	isProseOrLabel := leadingLabelPattern().MatchString(second.text) || proseWordPattern().MatchString(second.text) ||
 		endsSentence(second.text)
-	return isSameParagraph && !isText && meetingWordPattern().MatchString(second.text)
+	return isSameParagraph && !isProseOrLabel && meetingWordPattern().MatchString(second.text)
 }
 
 // findContinuedLines returns the numbers of the lines whose text may continue in the line directly below. Such a line
@@ -91,9 +90,9 @@ var (
 
 // statesStart reports whether an hour in a sentence is the start of the meeting. The sentence must have a label, open
 // the meeting, or give the meeting's day.
-func (b *builder) statesStart(s sentence) bool {
+func (b *draftBuilder) statesStart(s sentence) bool {
 	announcesStart := startWordPattern().MatchString(s.text) && meetingWordPattern().MatchString(s.text)
-	opensMeeting := announcesStart || openingFormulaPattern().MatchString(s.text)
+	opensMeeting := announcesStart || openingPhrasePattern().MatchString(s.text)
 	givesDay := b.draft.Day != nil && firstDayIn(s.text) == b.draft.Day.Value
 
 	return opensMeeting || givesDay || hourLabelPattern().MatchString(s.text)
@@ -101,7 +100,7 @@ func (b *builder) statesStart(s sentence) bool {
 
 // findHour returns the only time that a pattern matches in a sentence. It returns nil if there are several times, or
 // if the time is ambiguous. The pattern must contain clockExpr exactly once.
-func (b *builder) findHour(hourPattern pattern, s sentence) *apiv1.Guess {
+func (b *draftBuilder) findHour(hourPattern pattern, s sentence) *apiv1.Guess {
 	var times []string
 	for _, match := range hourPattern().FindAllStringSubmatch(s.text, -1) {
 		hours, minutes, meridiem := match[1], match[2], match[3]
@@ -111,8 +110,8 @@ func (b *builder) findHour(hourPattern pattern, s sentence) *apiv1.Guess {
 		}
 	}
 	isRange := hourRangePattern().MatchString(s.text) || endTimeLabelPattern().MatchString(s.text)
-	hasRivalTime := !isRange && len(anyTimePattern().FindAllString(s.text, 2)) > 1
-	if len(times) != 1 || times[0] == "" || hasRivalTime {
+	hasSecondTime := !isRange && len(anyTimePattern().FindAllString(s.text, 2)) > 1
+	if len(times) != 1 || times[0] == "" || hasSecondTime {
 		return nil
 	}
 	return newGuess(times[0], s)
@@ -120,7 +119,7 @@ func (b *builder) findHour(hourPattern pattern, s sentence) *apiv1.Guess {
 
 // certainTime formats a time as hh:mm. It returns "" for a time at night, which is usually a mistake, and for an
 // English time such as "7:10", which can be in the morning or in the evening.
-func (b *builder) certainTime(hours, minutes, meridiem string) string {
+func (b *draftBuilder) certainTime(hours, minutes, meridiem string) string {
 	value := formatTime(hours, minutes, meridiem)
 	isAmbiguous := b.isEnglish && meridiem == "" && value < "13:00" && !strings.HasPrefix(hours, "0")
 	isMidnight := hours == "12" && strings.HasPrefix(strings.ToLower(meridiem), "a")
@@ -132,20 +131,20 @@ func (b *builder) certainTime(hours, minutes, meridiem string) string {
 }
 
 var (
-	// notInPlacePattern matches a sign that the name of a place has run into other text ("Hall 7pm"), is cut off ("12
-	// Main St") or is a placeholder ("TBC").
-	notInPlacePattern = lazy(`(?i):|\d ?[ap]\.?m\b|\b(?:19|20)\d\d\b|,\s*\d+$|\b(?:tb[acd]|assemblea|riunione)\b` +
+	// badPlaceNamePattern matches a place name that includes other text ("Hall 7pm"), is a placeholder ("TBC"), or may
+	// have been cut at the full stop of an abbreviation ("Church of St").
+	badPlaceNamePattern = lazy(`(?i):|\d ?[ap]\.?m\b|\b(?:19|20)\d\d\b|,\s*\d+$|\b(?:tb[acd]|assemblea|riunione)\b` +
 		`|\b(?:st|ste|mt|ft|rd|ave|blvd|rm|bldg|no|co|ss|loc|fraz|located|situated|sit[oa])$|(?-i:\p{Ll}\p{Lu})$`)
-	// furtherClausePattern matches a preposition or conjunction that may either continue the name of a place ("il
-	// Centro per le famiglie") or start the next part of the sentence ("la sede per il bilancio").
-	furtherClausePattern = lazy(`(?i)\s(?:con|per|at|on|with|from|to|for|by|and)\s`)
+	// innerLinkWordPattern matches a word such as "for" or "and". The word may belong to the name of a place ("the
+	// Centre for Families") or start the next part of the sentence ("the office for the budget talks").
+	innerLinkWordPattern = lazy(`(?i)\s(?:con|per|at|on|with|from|to|for|by|and)\s`)
 	// mixedAttendancePattern matches a word which shows that a meeting was not only online, such as "hybrid".
 	mixedAttendancePattern = lazy(`(?i)\b(?:presenza|anche|mista|person|hybrid|also|both)\b`)
 )
 
 // isPlainPlace reports whether a text is the whole name of a place and nothing else.
 func isPlainPlace(place string) bool {
-	hasOtherText := notInPlacePattern().MatchString(place) || markupPattern().MatchString(place) ||
+	hasOtherText := badPlaceNamePattern().MatchString(place) || markupPattern().MatchString(place) ||
 		proseWordPattern().MatchString(place)
 	isCutOff := finalLinkingWordPattern().MatchString(place)
 	return place != "" && utf8.RuneCountInString(place) <= maxPlaceLength && !hasOtherText && !isCutOff

@@ -69,21 +69,22 @@ func isEncrypted(manifest *zip.File) bool {
 
 // textWriter builds the lines of a document. Each table row becomes one line, with tabs between its cells.
 type textWriter struct {
-	lines        []string
-	line         strings.Builder
-	bytesWritten int // the bytes written so far
-	tableDepth   int // nesting depth in tables
-	font         string
-	mutedDepth   int // above 0 inside a checkbox control, whose own text is skipped
+	lines         []string
+	line          strings.Builder
+	bytesWritten  int // the bytes written so far
+	tableDepth    int // nesting depth in tables
+	font          string
+	checkboxDepth int // above 0 inside a checkbox control, whose own text is skipped
 
 	cellStart  int            // start of the current cell in the line
 	cellColumn int            // column of the cell, from 0
 	mergedText map[int]string // text of cells that continue in the rows below, by column
 }
 
-// writeText appends text of the document, and converts it to Unicode if the current font is a symbol font.
+// writeText appends text of the document, and converts it to Unicode if the current font is a symbol font. It drops
+// text inside a checkbox control.
 func (w *textWriter) writeText(s string) {
-	if w.mutedDepth == 0 {
+	if w.checkboxDepth == 0 {
 		w.write(toUnicode(w.font, strings.ReplaceAll(s, "\n", " ")))
 	}
 }
@@ -121,12 +122,12 @@ func joinParagraphs(cell string) string {
 	isEmpty := func(text string) bool { return strings.TrimSpace(text) == "" }
 	paragraphs := slices.DeleteFunc(strings.Split(cell, "\n"), isEmpty)
 	isPerson := func(text string) bool { return parsePerson(strings.TrimSpace(text)) != nil }
-	canBeList := wordCount(cell) > 2
+	isLongerThanOneName := wordCount(cell) > 2
 
 	for i := range paragraphs {
 		text := strings.TrimSpace(paragraphs[i])
 		lacksSeparator := i+1 < len(paragraphs) && !endsSentence(text) && !strings.ContainsAny(text[len(text)-1:], ",;")
-		if canBeList && lacksSeparator && isPerson(text) && isPerson(paragraphs[i+1]) {
+		if isLongerThanOneName && lacksSeparator && isPerson(text) && isPerson(paragraphs[i+1]) {
 			text += ","
 		}
 		paragraphs[i] = text

@@ -78,7 +78,7 @@ func (o *openDocumentReader) start(element xml.StartElement) {
 	case "content-control":
 		if attribute(element, "checkbox") == "true" {
 			o.writeCheckbox(attribute(element, "checked") == "true")
-			o.mutedDepth++
+			o.checkboxDepth++
 		}
 	case "s", "tab": // "s" stands for spaces
 		o.write(" ")
@@ -119,7 +119,7 @@ func (o *openDocumentReader) end(name string) {
 	case "p", "h":
 		o.endParagraph()
 	case "content-control":
-		o.mutedDepth = max(0, o.mutedDepth-1)
+		o.checkboxDepth = max(0, o.checkboxDepth-1)
 	case "list-item":
 		o.listDepth--
 	case "table-cell", "covered-table-cell":

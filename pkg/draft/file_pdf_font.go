@@ -58,9 +58,9 @@ func (f *pdfFont) readCompositeWidths(descendant pdf.Value) {
 		f.defaultWidth = declared.Float64()
 	}
 
-	entries := descendant.Key("W")
-	for i := 0; i+1 < entries.Len(); i += 2 {
-		firstCode, next := int(entries.Index(i).Int64()), entries.Index(i+1)
+	widthEntries := descendant.Key("W")
+	for i := 0; i+1 < widthEntries.Len(); i += 2 {
+		firstCode, next := int(widthEntries.Index(i).Int64()), widthEntries.Index(i+1)
 		if next.Kind() == pdf.Array {
 			for k := range next.Len() {
 				f.widths[firstCode+k] = next.Index(k).Float64()
@@ -70,7 +70,7 @@ func (f *pdfFont) readCompositeWidths(descendant pdf.Value) {
 
 		lastCode := int(next.Int64())
 		for code := max(firstCode, 0); code <= min(lastCode, maxCode); code++ {
-			f.widths[code] = entries.Index(i + 2).Float64()
+			f.widths[code] = widthEntries.Index(i + 2).Float64()
 		}
 		i++ // this form has a third element
 	}

@@ -7,18 +7,18 @@ import (
 	"strings"
 )
 
-// Distances as multiples of the font size.
+// Distances in em, that is, as multiples of the font size.
 const (
-	wordGap      = 0.14 // a wider gap between two characters is a space
-	cellGap      = 2.0  // a wider gap between two characters separates table cells
-	paragraphGap = 1.9  // a larger distance between two lines usually separates paragraphs
-	doubleSpaced = 2.6  // the largest distance between two lines of one paragraph
+	wordGapEm        = 0.14 // a wider gap between two characters is a space
+	cellGapEm        = 2.0  // a wider gap between two characters separates table cells
+	paragraphGapEm   = 1.9  // a larger distance between two lines usually separates paragraphs
+	maxLineSpacingEm = 2.6  // the largest distance between two lines of one paragraph
 )
 
-// Lengths of lines as shares of the page width.
+// Limits that tell a wrapped line of a paragraph from a short line.
 const (
-	minFullLine = 0.7  // a line that fills the page ends to the right of this position
-	minProse    = 0.35 // the shortest line of running text, even in a narrow column
+	minFullLineShare   = 0.7  // a line is full if it ends beyond this share of the page width
+	minProseWidthShare = 0.35 // lines of paragraphs, even in columns, are wider than this share of the page
 )
 
 // pdfLine is a line of a PDF page: the characters at about the same height.
@@ -55,7 +55,7 @@ func layOutPage(characters []character, width float64) (texts []string) {
 		switch {
 		case i > 0 && line.continues(lines[i-1], width, rightEdge):
 			texts[len(texts)-1] = joinLines(texts[len(texts)-1], text)
-		case i > 0 && !inTable && lines[i-1].y-line.y > paragraphGap*line.fontSize:
+		case i > 0 && !inTable && lines[i-1].y-line.y > paragraphGapEm*line.fontSize:
 			texts = append(texts, "", text)
 		default:
 			texts = append(texts, text)
@@ -71,7 +71,7 @@ func (l *pdfLine) continues(above *pdfLine, width, rightEdge float64) bool {
 	distance := (above.y - l.y) / l.fontSize
 	isInTable := len(above.cells) > 1 || len(l.cells) > 1
 	changesFontSize := math.Abs(above.fontSize-l.fontSize) > l.fontSize/8
-	if isInTable || changesFontSize || distance > doubleSpaced {
+	if isInTable || changesFontSize || distance > maxLineSpacingEm {
 		return false
 	}
 
@@ -80,11 +80,11 @@ func (l *pdfLine) continues(above *pdfLine, width, rightEdge float64) bool {
 		return false
 	}
 
-	rightWithFirstWord := above.right() + wordGap*l.fontSize + l.firstWordWidth
-	aboveIsFull := above.right() > minFullLine*width && rightWithFirstWord > rightEdge
-	aboveIsProse := above.right()-above.cells[0].left > minProse*width
+	endIfWordAppended := above.right() + wordGapEm*l.fontSize + l.firstWordWidth // if l's first word were above
+	aboveIsFull := above.right() > minFullLineShare*width && endIfWordAppended > rightEdge
+	aboveIsLong := above.right()-above.cells[0].left > minProseWidthShare*width
 	isMidSentence := !endsSentence(textAbove) && (startsLower(text) || finalLinkingWordPattern().MatchString(textAbove))
-	return (aboveIsFull && distance <= paragraphGap) || (aboveIsProse && isMidSentence)
+	return (aboveIsFull && distance <= paragraphGapEm) || (aboveIsLong && isMidSentence)
 }
 
 // groupLines returns the lines of a page from top to bottom. It omits those that have only spaces.
@@ -147,10 +147,10 @@ func (l *pdfLine) splitCells() {
 		switch gap := c.x - cell.right; {
 		case text.Len() == 0:
 			cell.left = c.x
-		case gap > cellGap*l.fontSize:
+		case gap > cellGapEm*l.fontSize:
 			endCell()
 			cell.left, inFirstWord = c.x, false
-		case afterSpace || gap > wordGap*c.size:
+		case afterSpace || gap > wordGapEm*c.size:
 			text.WriteByte(' ')
 			inFirstWord = false
 		}
@@ -198,8 +198,8 @@ func alignCells(cells, columns []pdfCell) string {
 
 	texts, column := make([]string, len(columns)), 0
 	for i, cell := range cells {
-		lastFree := len(columns) - (len(cells) - i) // the remaining cells need the columns after this one
-		for column < lastFree && distance(cell, columns[column+1]) < distance(cell, columns[column]) {
+		lastAllowedColumn := len(columns) - (len(cells) - i) // the remaining cells need the columns after this one
+		for column < lastAllowedColumn && distance(cell, columns[column+1]) < distance(cell, columns[column]) {
 			column++
 		}
 		texts[column] = cell.text

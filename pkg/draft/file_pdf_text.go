@@ -39,7 +39,7 @@ type graphicsState struct {
 	transform                        matrix
 	font                             *pdfFont
 	size, letterSpacing, wordSpacing float64
-	stretch, leading, rise           float64 // the horizontal scale, the line distance and the baseline shift
+	horizontalScale, leading, rise   float64 // leading is the line distance, rise the baseline shift
 }
 
 // painter interprets the drawing operators of a PDF page, and collects the characters that they draw.
@@ -57,7 +57,9 @@ type painter struct {
 const maxFormDepth = 12
 
 func newPainter() *painter {
-	return &painter{graphicsState: graphicsState{transform: identity, stretch: 1}, cursor: identity, lineStart: identity}
+	return &painter{
+		graphicsState: graphicsState{transform: identity, horizontalScale: 1}, cursor: identity, lineStart: identity,
+	}
 }
 
 // paintPage collects the characters of a page and of its annotations. It returns false if the page is damaged. The
@@ -96,9 +98,10 @@ func (p *painter) paintAnnotation(annotation, resources pdf.Value) {
 		return
 	}
 
-	// Move the corner of the appearance's own box to the annotation's place on the page.
-	box := appearance.Key("BBox")
-	x, y := pageRect.Index(0).Float64()-box.Index(0).Float64(), pageRect.Index(1).Float64()-box.Index(1).Float64()
+	// The annotation is drawn inside its bounding box. Shift that box to the annotation's place on the page.
+	boundingBox := appearance.Key("BBox")
+	x, y := pageRect.Index(0).Float64()-boundingBox.Index(0).Float64(),
+		pageRect.Index(1).Float64()-boundingBox.Index(1).Float64()
 	p.transform = translation(x, y).times(p.transform)
 	p.paintObject(appearance, resources)
 }
@@ -122,9 +125,9 @@ func (p *painter) paint(stream []byte, resources pdf.Value) {
 	fonts := map[string]*pdfFont{}
 
 	for operator, operands := range operations(stream) {
-		var numbers matrix
-		for i := range min(len(operands), len(numbers)) {
-			numbers[i] = operands[i].number
+		var numericOperands matrix // used as an array of up to six numbers
+		for i := range min(len(operands), len(numericOperands)) {
+			numericOperands[i] = operands[i].number
 		}
 
 		switch {
@@ -137,12 +140,12 @@ func (p *painter) paint(stream []byte, resources pdf.Value) {
 			if fonts[name] == nil {
 				fonts[name] = newPDFFont(resources.Key("Font").Key(name))
 			}
-			p.font, p.size = fonts[name], numbers[1]
+			p.font, p.size = fonts[name], numericOperands[1]
 		case slices.Contains([]string{"Tj", "TJ", "'", `"`}, operator) && len(operands) > 0: // these draw text
-			p.setState(operator, numbers)
+			p.setState(operator, numericOperands)
 			p.showText(operands[len(operands)-1])
 		default:
-			p.setState(operator, numbers)
+			p.setState(operator, numericOperands)
 		}
 	}
 }
@@ -207,7 +210,7 @@ func (p *painter) setState(operator string, numbers matrix) {
 	case "Tw":
 		p.wordSpacing = numbers[0]
 	case "Tz":
-		p.stretch = numbers[0] / 100
+		p.horizontalScale = numbers[0] / 100
 	case "Ts":
 		p.rise = numbers[0]
 	}
@@ -226,7 +229,7 @@ func (p *painter) showText(value operand) {
 		p.showText(part)
 	}
 
-	kerning := -value.number / 1000 * p.size * p.stretch // a number is a distance in thousandths of the font size
+	kerning := -value.number / 1000 * p.size * p.horizontalScale // a number is a distance in 1/1000 of the font size
 	p.cursor = translation(kerning, 0).times(p.cursor)
 	if !value.isString || p.font == nil {
 		return
@@ -236,7 +239,7 @@ func (p *painter) showText(value operand) {
 		code := raw[:p.font.codeLength]
 		text, width := p.font.decode(code)
 
-		fontScale := matrix{p.size * p.stretch, 0, 0, p.size, 0, p.rise}
+		fontScale := matrix{p.size * p.horizontalScale, 0, 0, p.size, 0, p.rise}
 		onPage := fontScale.times(p.cursor).times(p.transform)
 		x, y, horizontalScale, size := onPage[4], onPage[5], onPage[0], math.Hypot(onPage[2], onPage[3])
 		p.characters = append(p.characters, character{
@@ -247,6 +250,6 @@ func (p *painter) showText(value operand) {
 		if code == " " {
 			advance += p.wordSpacing
 		}
-		p.cursor = translation(advance*p.stretch, 0).times(p.cursor)
+		p.cursor = translation(advance*p.horizontalScale, 0).times(p.cursor)
 	}
 }

@@ -35,11 +35,11 @@ func standardWidth(fontName, text string) float64 {
 		widths = &helveticaBold
 	}
 
-	plain, _ := utf8.DecodeRuneInString(norm.NFD.String(plainSigns.Replace(text)))
-	if plain < ' ' || plain > '~' {
+	baseLetter, _ := utf8.DecodeRuneInString(norm.NFD.String(plainSigns.Replace(text)))
+	if baseLetter < ' ' || baseLetter > '~' {
 		return average
 	}
-	return float64(widths[plain-' '])
+	return float64(widths[baseLetter-' '])
 }
 
 var (

@@ -47,7 +47,7 @@ func toUnicode(font, text string) string {
 }
 
 // privateToUnicode replaces private-use characters whose font is unknown, as in copied text. Word's bullets, checkboxes
-// and ticks become their Unicode equivalents, and characters below U+F000 become the unreadable mark.
+// and ticks become their Unicode equivalents. U+E000 to U+EFFF become the replacement character U+FFFD.
 func privateToUnicode(text string) string {
 	return strings.Map(func(c rune) rune {
 		if c >= 0xe000 && c < 0xf000 { // often a ligature, which cannot be decoded without the font

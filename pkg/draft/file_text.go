@@ -40,11 +40,11 @@ func decodeText(data []byte) (string, bool) {
 		data = bytes.ToValidUTF8(data, []byte("\ufffd"))
 	}
 	if !utf8.Valid(data) {
-		windows, err := charmap.Windows1252.NewDecoder().Bytes(data)
+		decoded, err := charmap.Windows1252.NewDecoder().Bytes(data)
 		if err != nil {
 			return "", false
 		}
-		data = windows
+		data = decoded
 	}
 	text := lineEnds.Replace(string(data))
 	return text, !strings.ContainsAny(text, "\x00\x01\x02\x03\x04\x05\x06\x07\x08\x0e\x0f")

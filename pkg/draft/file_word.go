@@ -21,8 +21,8 @@ type wordReader struct {
 	ticked          bool
 }
 
-// wordMarginFilePattern matches the files of a .docx archive with notes, headers or footers: "word/header1.xml".
-var wordMarginFilePattern = lazy(`^word/(?:footnotes|endnotes|header\d*|footer\d*)\.xml$`)
+// docxExtraTextPattern matches the files of a .docx archive with notes, headers or footers: "word/header1.xml".
+var docxExtraTextPattern = lazy(`^word/(?:footnotes|endnotes|header\d*|footer\d*)\.xml$`)
 
 // openWord returns the text of a .docx file: first the body, then the footnotes, headers and footers.
 func openWord(archive *zip.Reader, body *zip.File) (*document, error) {
@@ -35,7 +35,7 @@ func openWord(archive *zip.Reader, body *zip.File) (*document, error) {
 	}
 
 	for _, part := range archive.File {
-		if !wordMarginFilePattern().MatchString(part.Name) {
+		if !docxExtraTextPattern().MatchString(part.Name) {
 			continue
 		}
 
@@ -75,7 +75,7 @@ func (r *wordReader) start(element xml.StartElement) {
 		r.write("-")
 	case "sym": // a character of a symbol font
 		code, err := strconv.ParseUint(attribute(element, "char"), 16, 32)
-		if sign, ok := dingbat(attribute(element, "font"), rune(code)); ok && err == nil && r.mutedDepth == 0 {
+		if sign, ok := dingbat(attribute(element, "font"), rune(code)); ok && err == nil && r.checkboxDepth == 0 {
 			r.write(string(sign) + " ")
 		}
 	case "tbl", "tr", "tc", "vMerge", "gridSpan":
@@ -118,8 +118,8 @@ func (r *wordReader) startCheckboxPart(name, value string) {
 		r.ticked = value != "0" && value != "false" && value != "off"
 	case "sdtContent":
 		isCheckboxControl := r.checkboxElement == "checkbox"
-		if isCheckboxControl || r.mutedDepth > 0 {
-			r.mutedDepth++ // skip the control's own text, which only draws the box
+		if isCheckboxControl || r.checkboxDepth > 0 {
+			r.checkboxDepth++ // skip the control's own text, which only draws the box
 		}
 		if isCheckboxControl {
 			r.writeCheckbox(r.ticked)
@@ -137,7 +137,7 @@ func (r *wordReader) end(name string) {
 		r.writeCheckbox(r.ticked)
 		r.checkboxElement = ""
 	case "sdtContent":
-		r.mutedDepth = max(0, r.mutedDepth-1)
+		r.checkboxDepth = max(0, r.checkboxDepth-1)
 	case "tc":
 		if r.tableDepth == 1 {
 			r.endCell(r.cellColumnSpan, r.startsMerge, r.continuesMerge)

@@ -37,12 +37,12 @@ var (
 func joinWrappedLines(lines []string) []string {
 	width := estimatePageWidth(lines)
 
-	// A sentence that continues in lower case on the next line shows that the text has the line breaks of a page.
-	isWrapped := false
-	for i := 1; width > 0 && i < len(lines) && !isWrapped; i++ {
-		isWrapped = isWrappedLine(lines[i-1], lines[i], width) && startsLower(lines[i])
+	// The text is hard-wrapped if a sentence continues in lower case after a full line.
+	isHardWrapped := false
+	for i := 1; width > 0 && i < len(lines) && !isHardWrapped; i++ {
+		isHardWrapped = isWrappedLine(lines[i-1], lines[i], width) && startsLower(lines[i])
 	}
-	if !isWrapped {
+	if !isHardWrapped {
 		return lines
 	}
 
@@ -104,8 +104,8 @@ func isWrappedLine(above, line string, width int) bool {
 	hasEntryMark := listMarkPattern().MatchString(line) || leadingLabelPattern().MatchString(line)
 	startsEntry := hasEntryMark && !finalLinkingWordPattern().MatchString(above)
 	isTableOrHeading := strings.Contains(above+line, "\t") || strings.ContainsAny(above[:1], "#|")
-	areTwoFields := oneWordLabelPattern().MatchString(above) && oneWordLabelPattern().MatchString(line)
-	if startsEntry || isTableOrHeading || areTwoFields || endsSentence(above) {
+	bothStartWithLabel := oneWordLabelPattern().MatchString(above) && oneWordLabelPattern().MatchString(line)
+	if startsEntry || isTableOrHeading || bothStartWithLabel || endsSentence(above) {
 		return false
 	}
 

@@ -14,13 +14,13 @@ import (
 type itemSource int
 
 const (
-	fromLayout     itemSource = iota // a line that only looks like a heading
-	fromAgenda                       // an entry of a list under a label such as "Ordine del giorno"
-	fromNumber                       // a numbered line
-	fromFormatting                   // a heading of the file format, or a table row with a result
+	fromGuess  itemSource = iota // an unmarked line that only looks like a heading
+	fromAgenda                   // an entry of a list under a label such as "Ordine del giorno"
+	fromNumber                   // a numbered line
+	fromMarkup                   // a marked heading ("# Budget"), or the first cell of a row that states a decision
 )
 
-// itemOrigin is the evidence for the title of an item.
+// itemOrigin describes where and how the title of an agenda item was found, which shows how reliable the title is.
 type itemOrigin struct {
 	source            itemSource
 	number            int  // the number before the title, or 0
@@ -29,20 +29,20 @@ type itemOrigin struct {
 	firstTextLine int // the line in which the text under the title starts, or 0 if there is no text
 }
 
-// findCertainItems reports for each item of an outline whether it is certainly an agenda item. The entries of a
-// labelled agenda qualify. Without an agenda, headings qualify if they are numbered 1, 2, 3 without a gap. One doubtful
-// title disqualifies the whole list, because the list may then be something else.
-func findCertainItems(doc outline, isEnglish bool) []bool {
+// findReliableItems reports for each title in doc.items whether it is surely an agenda item. The entries under a label
+// such as "Agenda" qualify. Without such a label, headings qualify if they are numbered 1, 2, 3 without a gap. One
+// doubtful title disqualifies the whole list, because the list may then be something else.
+func findReliableItems(doc outline, isEnglish bool) []bool {
 	source := fromNumber
 	if slices.ContainsFunc(doc.origins, func(origin itemOrigin) bool { return origin.source == fromAgenda }) {
 		source = fromAgenda
 	}
 
-	isCertain, noneCertain := make([]bool, len(doc.items)), make([]bool, len(doc.items))
-	titleCount, discussedTitles := 0, 0
+	isReliableByItem, allFalse := make([]bool, len(doc.items)), make([]bool, len(doc.items))
+	titleCount, titlesWithText := 0, 0
 	for i, origin := range doc.origins {
-		if origin.source == fromFormatting && source == fromNumber && titleCount > 0 { // the numbers were an inner list
-			return noneCertain
+		if origin.source == fromMarkup && source == fromNumber && titleCount > 0 {
+			return allFalse // the document marks its headings, so the numbered lines were only a list
 		}
 		if origin.source != source {
 			continue
@@ -55,45 +55,44 @@ func findCertainItems(doc outline, isEnglish bool) []bool {
 
 		isUnnumberedEntry := source == fromAgenda && origin.number == 0
 		isInOrder := origin.number == titleCount || isUnnumberedEntry
-		isWhole := !origin.hasTextAfterTitle && !doc.continuesBelow[doc.items[i].line]
-		mayBeLong := source == fromAgenda && !isEnglish // under "Agenda", long entries are often the notes themselves
-		if !isInOrder || !isWhole || !isPlainItem(doc.items[i].text, mayBeLong) {
-			return noneCertain
+		isCompleteTitle := !origin.hasTextAfterTitle && !doc.continuesBelow[doc.items[i].line]
+		allowLongTitle := source == fromAgenda && !isEnglish // in English, long entries are often notes, not titles
+		if !isInOrder || !isCompleteTitle || !isCleanItemTitle(doc.items[i].text, allowLongTitle) {
+			return allFalse
 		}
 		if origin.firstTextLine > 0 {
-			discussedTitles++
+			titlesWithText++
 		}
-		isCertain[i] = true
+		isReliableByItem[i] = true
 	}
 
-	if titleCount < 2 { // mostly the start of an agenda that was cut off
-		return noneCertain
+	if titleCount < 2 { // a single title usually means that the rest of the agenda was missed
+		return allFalse
 	}
 
-	// Numbered lines without text between them are an ordinary list. Titles that start after the discussion are an
-	// inner list, or the agenda of the next meeting.
-	isDiscussed := discussedTitles >= 2 && 2*discussedTitles >= titleCount
-	isOrdinaryList := source == fromNumber && !isDiscussed
-	if isOrdinaryList || startsLate(doc, isCertain) {
-		return noneCertain
+	// Numbered lines are headings only if at least two, and at least half, have text under them.
+	hasTextUnderTitles := titlesWithText >= 2 && 2*titlesWithText >= titleCount
+	isOrdinaryList := source == fromNumber && !hasTextUnderTitles
+	if isOrdinaryList || startsLate(doc, isReliableByItem) { // a late list is nested, or is the next meeting's agenda
+		return allFalse
 	}
-	return isCertain
+	return isReliableByItem
 }
 
-// startsLate reports whether the first certain agenda item comes after too many sentences for an opening.
-func startsLate(doc outline, isCertain []bool) bool {
+// startsLate reports whether more than maxSentences sentences of prose precede the first reliable agenda item.
+func startsLate(doc outline, isReliableByItem []bool) bool {
 	const maxSentences = 12
 
-	first := slices.Index(isCertain, true)
+	first := slices.Index(isReliableByItem, true)
 	if first < 0 {
 		return false
 	}
 
 	sentencesBefore := 0
 	for _, part := range doc.sections {
-		isText := part.kind == sectionOpening || part.kind == sectionDiscussion
+		isProseSection := part.kind == sectionOpening || part.kind == sectionDiscussion
 		for _, s := range part.sentences {
-			if isText && s.line < doc.items[first].line {
+			if isProseSection && s.line < doc.items[first].line {
 				sentencesBefore++
 			}
 		}
@@ -109,66 +108,66 @@ var (
 	partOfMinutesPattern = lazy(`(?i)^(?:verbale(?: della riunione)?|argoment[oi]|decisioni(?: prese)?|decisions?|agenda` +
 		`|ordine del giorno|present[ei]?|discussione?|notes)$|\b(?:sintesi|riassunto|summary|informazioni generali` +
 		`|partecipanti|attendees|decisioni|conclusion[is]?)\b`)
-	// bareReferencePattern matches a title that is only the number of an item: "Agenda item 4/12".
-	bareReferencePattern = lazy(`(?i)^(?:(?:agenda|item|minute|topic|no|punto|argomento|delibera|n)\PL+)+$`)
+	// numberOnlyTitlePattern matches a title that is only the number of an item: "Agenda item 4/12".
+	numberOnlyTitlePattern = lazy(`(?i)^(?:(?:agenda|item|minute|topic|no|punto|argomento|delibera|n)\PL+)+$`)
 	// remarkPattern matches an exclamation, thanks, or a note of when something happened: "Ann arrived at 7".
 	remarkPattern = lazy(`(?i)!$|^(?:thanks?|grazie)\b|\pLed\b.* at \d|\pL[aiu]t[oa] alle (?:ore )?\d`)
 )
 
 // namesNoTopic reports whether a title is only a number, a remark to the reader or a note that the meeting ended.
 func namesNoTopic(title string) bool {
-	return bareReferencePattern().MatchString(title) || remarkPattern().MatchString(title) ||
+	return numberOnlyTitlePattern().MatchString(title) || remarkPattern().MatchString(title) ||
 		meetingEndPattern().MatchString(title)
 }
 
-// isPlainItem reports whether a text is the whole title of an item and nothing else. Unless mayBeLong is set, a title
-// must also be short and start with a capital letter.
-func isPlainItem(title string, mayBeLong bool) bool {
+// isCleanItemTitle reports whether a text is the whole title of an agenda item and nothing else. Unless allowLong is
+// set, the title must also be short and must not start in lower case.
+func isCleanItemTitle(title string, allowLong bool) bool {
 	const maxHeadingWords = 8
 
-	if !mayBeLong && (wordCount(title) > maxHeadingWords || startsLower(title)) {
+	if !allowLong && (wordCount(title) > maxHeadingWords || startsLower(title)) {
 		return false
 	}
 
-	mainClause, _, _ := strings.Cut(title, " che ")
-	hasStrayText := brokenItemTitlePattern().MatchString(title) || markupPattern().MatchString(title)
+	mainClause, _, _ := strings.Cut(title, " che ") // a title may have verbs after "che" (which)
+	isMalformed := brokenItemTitlePattern().MatchString(title) || markupPattern().MatchString(title)
 	isCutOff := finalLinkingWordPattern().MatchString(title) || strings.Count(title, "(") != strings.Count(title, ")")
 	isSentence := proseWordPattern().MatchString(mainClause) || statesResult(title)
 	hasNoTopic := partOfMinutesPattern().MatchString(title) || namesNoTopic(title)
-	return !hasStrayText && !isCutOff && !isSentence && !hasNoTopic
+	return !isMalformed && !isCutOff && !isSentence && !hasNoTopic
 }
 
-// canFileUnder reports whether a candidate decision certainly belongs to an agenda item. Formatted and consecutively
-// numbered headings are reliable. Under any other title, the candidate must directly follow the title or the item's
-// last decision, because the parser may have missed a heading in between.
-func (b *builder) canFileUnder(doc outline, item int, found *candidate) bool {
+// belongsToItem reports whether a possible decision surely belongs to the agenda item above it. The risk is that the
+// parser missed a heading between the two. That is ruled out if the headings are marked or consecutively numbered, or
+// if the decision directly follows the title or the item's last decision.
+func (b *draftBuilder) belongsToItem(doc outline, item int, candidate *decisionCandidate) bool {
 	if item == noItem {
 		return false
 	}
 
-	origin, title, line := doc.origins[item], doc.items[item], found.sentences[0].line
-	filed := b.draft.Items[item].Decisions
-	followsDecision := len(filed) > 0 && line <= int(filed[len(filed)-1].Line)+1
-	isDirectlyBelow := origin.firstTextLine == line || followsDecision
-	if b.isCertainItem[item] {
-		return origin.source == fromNumber || isDirectlyBelow || found.followsOnlyProse
+	origin, title, line := doc.origins[item], doc.items[item], candidate.sentences[0].line
+	itemDecisions := b.draft.Items[item].Decisions
+	followsLastDecision := len(itemDecisions) > 0 && line <= int(itemDecisions[len(itemDecisions)-1].Line)+1
+	isDirectlyBelow := origin.firstTextLine == line || followsLastDecision
+	if b.isReliableItem[item] {
+		return origin.source == fromNumber || isDirectlyBelow || candidate.followsFullSentences // no heading between
 	}
 
-	isWhole := !origin.hasTextAfterTitle && !doc.continuesBelow[title.line]
-	mayBeAnyLine := b.isPDF && origin.number != item+1 // a PDF has many short or numbered lines that are no headings
-	isHeading := origin.source == fromFormatting || isDirectlyBelow && !mayBeAnyLine
-	return isWhole && isHeading && isPlainItem(title.text, false)
+	isCompleteTitle := !origin.hasTextAfterTitle && !doc.continuesBelow[title.line]
+	isDoubtfulPDFTitle := b.isPDF && origin.number != item+1 // many short lines of a PDF are not headings
+	isHeading := origin.source == fromMarkup || isDirectlyBelow && !isDoubtfulPDFTitle
+	return isCompleteTitle && isHeading && isCleanItemTitle(title.text, false)
 }
 
 // headingNumberPattern matches the heading numbers that numberMarkPattern rejects: "105. ", "82/19 ", "3.1 ", "III. ".
 var headingNumberPattern = lazy(`^(?:\d[\d./]*|[IVX]+\.)\s+`)
 
-// itemForHeading makes the line directly above a candidate decision an agenda item, and returns the item's index. It
-// returns noItem unless that line is clearly a heading and shares a word with the decision.
-func (b *builder) itemForHeading(doc outline, found *candidate) int {
+// itemForHeading makes the line directly above a decision an agenda item, and returns the item's index. It returns
+// noItem unless that line is clearly a short heading and shares a word with the decision.
+func (b *draftBuilder) itemForHeading(doc outline, decision *decisionCandidate) int {
 	const minLetters = 5 // shorter words are shared by chance
 
-	index, _ := slices.BinarySearchFunc(doc.allBlocks, found.sentences[0].line, func(next block, line int) int {
+	index, _ := slices.BinarySearchFunc(doc.allBlocks, decision.sentences[0].line, func(next block, line int) int {
 		return next.line - line
 	})
 	if index < 2 { // the first block is the title of the document
@@ -179,16 +178,16 @@ func (b *builder) itemForHeading(doc outline, found *candidate) int {
 	title := strings.TrimSuffix(headingNumberPattern().ReplaceAllString(heading.text, ""), ":")
 	isEntry := heading.kind == blockBullet || heading.kind == blockRow
 	standsApart := heading.kind == blockHeading || (heading.afterGap && !isEntry)
-	isWhole := !doc.isWrapped(heading.line) && !endsSentence(title)
-	isOtherText := strings.Contains(title, ":") || firstDayIn(title) != ""
-	if !standsApart || !isWhole || isOtherText {
+	isOneLinePhrase := !doc.isWrapped(heading.line) && !endsSentence(title)
+	hasColonOrDate := strings.Contains(title, ":") || firstDayIn(title) != ""
+	if !standsApart || !isOneLinePhrase || hasColonOrDate {
 		return noItem
 	}
 
-	decisionWords := newWordSet(foldedKey(found.text()))
+	decisionWords := newWordSet(foldedKey(decision.text()))
 	isShared := func(word string) bool { return len(word) >= minLetters && decisionWords[word] }
 	withoutBrackets := strings.NewReplacer("[", "", "]", "").Replace(title)
-	if !isPlainItem(withoutBrackets, false) || !slices.ContainsFunc(foldedWords(title), isShared) {
+	if !isCleanItemTitle(withoutBrackets, false) || !slices.ContainsFunc(foldedWords(title), isShared) {
 		return noItem
 	}
 
@@ -199,13 +198,13 @@ func (b *builder) itemForHeading(doc outline, found *candidate) int {
 	return len(b.draft.Items) - 1
 }
 
-// dropUncertainItems removes the uncertain items that have no decision from the draft.
-func (b *builder) dropUncertainItems() {
+// dropUnreliableItems removes from the draft each doubtful agenda item that has no decision.
+func (b *draftBuilder) dropUnreliableItems() {
 	items := b.draft.Items
 	b.draft.Items = nil
 
 	for i, item := range items {
-		if len(item.Decisions) > 0 || b.isCertainItem[i] {
+		if len(item.Decisions) > 0 || b.isReliableItem[i] {
 			b.draft.Items = append(b.draft.Items, item)
 		}
 	}

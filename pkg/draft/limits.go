@@ -27,7 +27,7 @@ var (
 	errOldOffice = decider.Refuse("draft/old-office")
 	errPicture   = decider.Refuse("draft/picture")
 	errNoText    = decider.Refuse("draft/no-text")
-	errFileType  = decider.Refuse("draft/kind")
+	errFileType  = decider.Refuse("draft/kind") // this kind of file is not supported
 )
 
 // TooLarge returns the error for a file, or a decompressed part of one, that exceeds its limit. Both sizes are in
@@ -64,8 +64,8 @@ func checkTableSize(rows [][]string) error {
 	return nil
 }
 
-// Said serializes an error of Read as one line, such as "draft/too-long found 250 most 200", so that a child process
-// can pass the error to its parent. Refusal is the inverse. Said returns "" if the error is not a *decider.Refusal.
+// Said is the encoder for the errors of Read: it returns one line, such as "draft/too-long found 250 most 200", that a
+// child process can pass to its parent. Refusal decodes the line. Said returns "" if err is not a *decider.Refusal.
 func Said(err error) string {
 	var refusal *decider.Refusal
 	if !errors.As(err, &refusal) {
@@ -80,10 +80,10 @@ func Said(err error) string {
 	return strings.Join(fields, " ")
 }
 
-// Refusal rebuilds an error of Read from a line such as "draft/too-long found 250 most 200". It is the inverse of the
-// function Said, and returns nil if the line has no known error code.
+// Refusal decodes an error of Read from a line such as "draft/too-long found 250 most 200", as encoded by the function
+// Said. It returns nil if the line has no known error code.
 func Refusal(encoded string) error {
-	// Pairs of a name and a value follow the code, sorted by name. The padding makes three pairs safe to index.
+	// A line has up to 7 fields: the code and three name-value pairs, sorted by name. Padding makes all safe to index.
 	fields := append(strings.Fields(encoded), make([]string, 7)...)
 	code, firstValue, secondValue, thirdValue := fields[0], fields[2], fields[4], fields[6]
 

@@ -13,13 +13,13 @@ import (
 var (
 	// minutesFilePattern matches the line that identifies a structured minutes file: "format: tavolo-minutes/1".
 	minutesFilePattern = lazy(`(?m)^\s*["{]*format["']?:\s*["']?tavolo-minutes/1`)
-	// keyNotInFormPattern matches a key that has no field in the form for past meetings, such as "amendments:".
-	keyNotInFormPattern = lazy(`\b(?:text|rule|charter|acts|options|amendments|proxy|tally_by_constituency|excused` +
+	// unsupportedKeyPattern matches a YAML or JSON key whose value a draft cannot hold, such as "amendments:".
+	unsupportedKeyPattern = lazy(`\b(?:text|rule|charter|acts|options|amendments|proxy|tally_by_constituency|excused` +
 		`|refused_because|admitted_because|disputes|lot)["']?:`)
 )
 
-// readMinutesFile converts a structured minutes file (see package minutes) into a draft. Lines that the client's form
-// cannot represent become unused text. It returns nil if the data is not such a file.
+// readMinutesFile converts a structured minutes file (see package minutes) into a draft. Lines that a draft cannot
+// represent are listed in draft.Unused for the user to see. It returns nil if the data is not such a file.
 func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocumentResponse, error) {
 	firstLines := strings.Join(lines[:min(len(lines), 20)], "\n")
 	if !minutesFilePattern().MatchString(firstLines) {
@@ -30,9 +30,9 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 		return nil, errBroken
 	}
 
-	// The parser keeps no positions, so each value is located by searching on from the previous match.
+	// The parser keeps no line numbers, so each value is looked up in the text.
 	lastMatch := 0
-	lineWith := func(value string) uint32 { // the next line that contains the value
+	findLineNumber := func(value string) uint32 { // searches from the previous match, and wraps around
 		for n := range lines {
 			if index := (lastMatch + n) % len(lines); value != "" && strings.Contains(lines[index], value) {
 				lastMatch = index
@@ -45,7 +45,7 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 		if value == "" {
 			return nil
 		}
-		return &apiv1.Guess{Value: value, Line: lineWith(searchText)}
+		return &apiv1.Guess{Value: value, Line: findLineNumber(searchText)}
 	}
 
 	session, draft := file.Session, &apiv1.ReadDocumentResponse{}
@@ -67,7 +67,7 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 	indexByID := map[string]uint32{} // into draft.People, by participant id
 	for _, participant := range file.Participants {
 		converted := &apiv1.GuessedPerson{
-			Name: cmp.Or(participant.Name, participant.ID), Line: lineWith(participant.ID),
+			Name: cmp.Or(participant.Name, participant.ID), Line: findLineNumber(participant.ID),
 			Constituency: string(participant.Constituency), Absent: participant.Absent,
 		}
 		for _, appointed := range participant.Appointed {
@@ -78,23 +78,23 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 		draft.People = append(draft.People, converted)
 	}
 	if session.PresentCount != nil {
-		unnamed := int64(0)
+		unnamedAttendees := int64(0)
 		for _, n := range *session.PresentCount {
-			unnamed += n
+			unnamedAttendees += n
 		}
-		draft.Present = uint32(countVoters(draft)) + uint32(unnamed)
+		draft.Present = uint32(countVoters(draft)) + uint32(unnamedAttendees)
 	}
 
 	for _, fileItem := range file.Items {
-		item := &apiv1.GuessedItem{Title: fileItem.Title, Line: lineWith(fileItem.ID)}
+		item := &apiv1.GuessedItem{Title: fileItem.Title, Line: findLineNumber(fileItem.ID)}
 		for _, decision := range fileItem.Decisions {
-			item.Decisions = append(item.Decisions, convertDecision(&decision, indexByID, lineWith(decision.ID)))
+			item.Decisions = append(item.Decisions, convertDecision(&decision, indexByID, findLineNumber(decision.ID)))
 		}
 		draft.Items = append(draft.Items, item)
 	}
 
 	for n, text := range lines {
-		if keyNotInFormPattern().MatchString(text) {
+		if unsupportedKeyPattern().MatchString(text) {
 			draft.Unused = append(draft.Unused, &apiv1.UnusedText{Line: uint32(n + 1), Words: strings.TrimSpace(text)})
 		}
 	}

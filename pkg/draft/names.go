@@ -43,8 +43,9 @@ var (
 	nameParticles = newWordSet("de di da del della dal dalla dei degli delle delli dello dalle la lo",
 		"van von der den el al bin")
 
-	// commonNouns start a description or a heading even when capitalized. The set omits words that are also surnames.
-	commonNouns = newWordSet("presidente vicepresidente vice segretario segretaria tesoriere tesoriera consigliere",
+	// nonNameWords are roles, institutions and heading words, such as "chair", "council" and "agenda". A text that
+	// starts with one is not a name, even if it is capitalized. The set omits words that are also surnames.
+	nonNameWords = newWordSet("presidente vicepresidente vice segretario segretaria tesoriere tesoriera consigliere",
 		"consigliera sindaco assessore assessora direttore direttrice utente utenti familiare familiari operatore",
 		"operatrice operatori infermiere infermiera psichiatra psicologo psicologa educatore educatrice assistente",
 		"volontario volontaria comune regione provincia associazione cooperativa azienda servizio centro comitato",
@@ -74,7 +75,8 @@ func parseName(text string) string {
 	if len(words) == 0 || len(words) > maxNameWords || len(text) > maxNameBytes {
 		return ""
 	}
-	if strings.ContainsAny(text, "0123456789:?!@/") || commonNouns[strings.ToLower(words[0])] || officesIn(text) != nil {
+	if strings.ContainsAny(text, "0123456789:?!@/") || nonNameWords[strings.ToLower(words[0])] ||
+		officesIn(text) != nil {
 		return ""
 	}
 
@@ -195,7 +197,7 @@ func parsePeople(list string) (people []*apiv1.GuessedPerson) {
 // for names. "Ada Riva: Parks; Leo Dini: Library" becomes "Ada Riva ( Parks); Leo Dini ( Library)".
 func bracketDescriptions(list string) string {
 	entries := strings.Split(list, ";")
-	if isPaired(entries) {
+	if isPaired(entries) { // commas can take the place of the colons: "Ada Riva, Parks; Leo Dini, Library"
 		for i, entry := range entries {
 			if name, description, ok := strings.Cut(entry, ","); ok {
 				entries[i] = name + " (" + description + ")"
@@ -206,8 +208,8 @@ func bracketDescriptions(list string) string {
 	for i, entry := range entries {
 		name, description, ok := strings.Cut(entry, ":")
 		isGroup := constituencyIn(name) != "" || groupLabelPattern().MatchString(name)
-		mayBeDescribedPerson := ok && len(entries) > 1 && !isGroup
-		if mayBeDescribedPerson && hasSeveralWords(parseName(name)) && !strings.Contains(description, ",") {
+		looksLikePersonEntry := ok && len(entries) > 1 && !isGroup
+		if looksLikePersonEntry && hasSeveralWords(parseName(name)) && !strings.Contains(description, ",") {
 			entries[i] = name + " (" + description + ")"
 		}
 	}
@@ -231,7 +233,7 @@ func isPaired(entries []string) bool {
 func blankOut(text string) string { return strings.Repeat(" ", len(text)) }
 
 // startsWithNoun reports whether the first word of a text is a common noun such as "presidente", and so not a name.
-func startsWithNoun(text string) bool { return commonNouns[stringAt(foldedWords(text), 0)] }
+func startsWithNoun(text string) bool { return nonNameWords[stringAt(foldedWords(text), 0)] }
 
 // parsePerson parses one entry of a list of people, with its descriptions. It returns nil if the entry has no name.
 func parsePerson(entry string) *apiv1.GuessedPerson {
@@ -261,8 +263,8 @@ func parsePerson(entry string) *apiv1.GuessedPerson {
 	return person
 }
 
-// splitDescribedName splits an entry in which the description precedes the name, such as "l'educatrice Carla Neri". It
-// returns empty strings for other entries.
+// splitDescribedName splits an entry in which the description precedes the name, such as "l'educatrice Carla Neri". If
+// the name starts with initials, it drops the description. It returns empty strings for other entries.
 func splitDescribedName(text string) (name, description string) {
 	if match := initialedNamePattern().FindStringSubmatch(text); match != nil {
 		return parseName(match[1]), ""
@@ -284,10 +286,11 @@ func splitDescribedName(text string) (name, description string) {
 	return name, description
 }
 
-// applyDescription sets the stakeholder group, the offices and the absence that the words beside a person's name state.
+// applyDescription reads the words beside a name, such as "nurse", "chair" or "excused". It sets the person's
+// stakeholder group, offices and absence from them.
 func applyDescription(person *apiv1.GuessedPerson, description string) {
 	person.Constituency = cmp.Or(person.Constituency, certainConstituencyIn(description))
-	if !officeElsewherePattern().MatchString(description) {
+	if !officeElsewherePattern().MatchString(description) { // "Chair, Finance Committee" does not chair this meeting
 		person.Offices = append(person.Offices, officesIn(description)...)
 	}
 
@@ -313,8 +316,9 @@ func isNameList(text string, needsSurname bool) bool {
 	return startsWithName && 3*len(people) >= len(entries)
 }
 
-// hasCommaList reports whether a text, or its part after a label, lists at least three comma-separated entries that are
-// mostly names. First names are enough.
+// hasCommaList reports whether a text, or its part after a label, is a list of names with at least three
+// comma-separated entries. First names are enough, because requireSurname rejects only a list whose sole name is one
+// word.
 func hasCommaList(text string) bool {
 	return strings.Count(text, ",") > 1 && (isNameList(text, requireSurname) || isNameList(afterLabel(text), requireSurname))
 }

@@ -7,46 +7,48 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// An attendance list is filled in only as a whole: its label must be about this meeting, every word of every line must
-// be explained, and nothing else in the document may contradict it. One odd line shows that the list may be misread,
-// so all its lines are then suggested, and a person can accept them with one tap.
+// This file checks attendance lists. One doubtful line shows that a whole list may be misread, so all its lines are
+// then only suggested, and the user can accept them with one tap.
 
-// isPlainList reports whether an attendance list is certain enough to be filled in.
-func (b *builder) isPlainList(list *section, style listStyle) bool {
+// isReliableList reports whether an attendance list is clear enough to add its people to the draft without asking the
+// user. Every line must be understood, and the rest of the document must not contradict the list.
+func (b *draftBuilder) isReliableList(list *section, style listStyle) bool {
 	if !b.isListOfMeeting(list) || repeatsName(list) {
 		return false
 	}
 
-	oddNames := 0
+	doubtfulCount := 0
 	for i, entry := range list.sentences {
 		if entry.text == "" || b.mayBeHeading(list, i) {
 			continue
 		}
-		if strings.ContainsAny(entry.text, emptyBoxes) && !b.claims.hasTickedBox { // nobody filled in the form
+		if strings.ContainsAny(entry.text, emptyBoxes) && !b.attendance.hasTickedBox { // nobody filled in the form
 			return false
 		}
 
 		people := parseEntries(entry.text)
-		isContradicted := func(p *apiv1.GuessedPerson) bool { return b.claims.contradict(p.Name, list.isAbsent(p)) }
-		if slices.ContainsFunc(people, isContradicted) || !b.isPlainLine(entry.text, people, style) {
+		isContradicted := func(p *apiv1.GuessedPerson) bool {
+			return b.attendance.contradicts(p.Name, list.isAbsent(p))
+		}
+		if slices.ContainsFunc(people, isContradicted) || !b.isReliableLine(entry.text, people, style) {
 			return false
 		}
 		if b.hasUnclearParts(list, entry.text, style) || breaksName(list, i) {
 			return false
 		}
 
-		oddInLine := len(b.findOddNames(entry.text, people, style))
-		if oddInLine > 0 && wordCount(entry.text) == 1 { // the word may be a heading over other people
+		doubtfulInLine := len(b.findDoubtfulNames(entry.text, people, style))
+		if doubtfulInLine > 0 && wordCount(entry.text) == 1 { // the word may be a heading over other people
 			return false
 		}
-		oddNames += oddInLine
+		doubtfulCount += doubtfulInLine
 	}
 
-	const namesPerOddName = 6 // a list may have one doubtful name for every six names
-	return oddNames <= style.people/namesPerOddName
+	const namesPerDoubtful = 6 // a list may have one doubtful name for every six names
+	return doubtfulCount <= style.people/namesPerDoubtful
 }
 
-// repeatsName reports whether a list has the same name twice. Only a person can tell a slip from two namesakes.
+// repeatsName reports whether a list has the same name twice. Only the user knows if that is a mistake or two people.
 func repeatsName(list *section) bool {
 	seen := wordSet{}
 	for _, entry := range list.sentences {
@@ -61,27 +63,28 @@ func repeatsName(list *section) bool {
 	return false
 }
 
-// findOddNames returns the names in a line that may be misread, because they are oddly spelt or a single word.
-func (b *builder) findOddNames(line string, people []*apiv1.GuessedPerson, style listStyle) wordSet {
-	odd := style.findFragments(line, people)
+// findDoubtfulNames returns the names in a line that may be misread, because they are oddly spelt or a single word.
+func (b *draftBuilder) findDoubtfulNames(line string, people []*apiv1.GuessedPerson, style listStyle) wordSet {
+	doubtfulNames := style.findNameFragments(line, people)
 	for _, person := range people {
-		isOrdinaryWord := b.vocabulary[strings.ToLower(person.Name)]
-		if isOrdinaryWord || hasSuspectSpelling(person.Name) || b.isLoneWord(person, line, style) {
-			odd[person.Name] = true
+		isOrdinaryWord := b.lowerCaseWords[strings.ToLower(person.Name)]
+		if isOrdinaryWord || hasSuspectSpelling(person.Name) || b.mayBePlaceholder(person, line, style) {
+			doubtfulNames[person.Name] = true
 		}
 	}
-	return odd
+	return doubtfulNames
 }
 
-// isPlainLine reports whether a line of an attendance list holds only plain names and harmless descriptions.
-func (b *builder) isPlainLine(line string, people []*apiv1.GuessedPerson, style listStyle) bool {
+// isReliableLine reports whether a line of an attendance list has only names of people and known notes such as "chair".
+// Nothing in the line may put a person's attendance in doubt.
+func (b *draftBuilder) isReliableLine(line string, people []*apiv1.GuessedPerson, style listStyle) bool {
 	for _, person := range people {
-		isOneOrdinaryWord := b.vocabulary[strings.ToLower(person.Name)] // such as "Will"; findOddNames judges it
-		if !b.vocabulary.isPlainName(person.Name) && !isOneOrdinaryWord {
+		isEverydayWord := b.lowerCaseWords[strings.ToLower(person.Name)] // such as "Will"; the caller checks these
+		if !b.lowerCaseWords.isPlainName(person.Name) && !isEverydayWord {
 			return false
 		}
 	}
-	if strings.HasSuffix(line, ":") || !explainsEveryWord(line) || mayQualifyPresence(line, style) {
+	if strings.HasSuffix(line, ":") || !hasOnlyExpectedWords(line) || hasUnparsedPresenceNote(line, style) {
 		return false
 	}
 
@@ -89,8 +92,8 @@ func (b *builder) isPlainLine(line string, people []*apiv1.GuessedPerson, style 
 	return style.fits(line, people) && (isOneDescribedPerson || hasOnlyPeople(line))
 }
 
-// harmlessWords can stand beside a name without denying that the person came, such as "dr", "late" or "zoom".
-var harmlessWords = newWordSet("dott dr ssa prof sig ra avv ing op ed cui classe rappresentanti persone miss mayor jr",
+// nameNoteWords are titles and notes that can stand beside the name of an attendee, such as "dr", "late" or "zoom".
+var nameNoteWords = newWordSet("dott dr ssa prof sig ra avv ing op ed cui classe rappresentanti persone miss mayor jr",
 	"councilmember dalle ore entra esce arriva late arrived joined left until part am pm via zoom phone remote",
 	"remotely virtual virtually teams skype telematica minutes minuting notes chairing acting ex officio large",
 	"delayed early candidate delegata")
@@ -98,9 +101,9 @@ var harmlessWords = newWordSet("dott dr ssa prof sig ra avv ing op ed cui classe
 // listSigns are the signs that separate the entries of a list, or that belong to a name or a checkbox.
 const listSigns = ",;.:()[]-–—&/|" + emptyBoxes + ticks + crosses
 
-// explainsEveryWord reports whether a line has only the signs of a list, capitalized words, numbers and known
-// descriptions. Any other word or sign could say that a person did not come.
-func explainsEveryWord(line string) bool {
+// hasOnlyExpectedWords reports whether a line has only list punctuation, capitalized words, numbers and known notes
+// such as "chair". Any other word or symbol could say that a person did not come.
+func hasOnlyExpectedWords(line string) bool {
 	p := newPhrase(line)
 	for i, word := range p.words {
 		isUnknownSign := isPunctuation(word) && !strings.Contains(listSigns, word)
@@ -113,45 +116,47 @@ func explainsEveryWord(line string) bool {
 	return true
 }
 
-// isDescriptionWord reports whether a word is known from the labels of lists or from the descriptions of people.
+// isDescriptionWord reports whether a word is expected in an attendance list, such as "present", "dr" or "nurse".
 func isDescriptionWord(word string) bool {
-	return harmlessWords[word] || isLabelWord(word) || commonNouns[word] || jobWords[word] || nameParticles[word] ||
+	return nameNoteWords[word] || isLabelWord(word) || nonNameWords[word] || jobWords[word] || nameParticles[word] ||
 		constituencyIn(word) != "" || officesIn(word) != nil
 }
 
 // isListOfMeeting reports whether a list records the attendance of the meeting itself. A further list under a later
 // agenda item usually belongs to a vote, an event or another meeting.
-func (b *builder) isListOfMeeting(list *section) bool {
+func (b *draftBuilder) isListOfMeeting(list *section) bool {
 	if firstItem, ok := b.firstItemByPresence[list.presence]; ok && list.item != firstItem && list.item != noItem {
 		return false
 	}
 
-	labelText, isSentence := strings.CutSuffix(list.label.text, list.sentences[0].text)
-	if !isSentence { // the label is a table cell, in which parseLabel accepts only the words of a label
+	textBeforeNames, namesFollowLabel := strings.CutSuffix(list.label.text, list.sentences[0].text)
+	if !namesFollowLabel { // the label is a table cell, in which parseLabel accepts only the words of a label
 		return true
 	}
 
-	words := foldedWords(labelText)
-	endsOpeningFormula := openingFormulaPattern().MatchString(labelText) || hourMentionPattern().MatchString(labelText)
-	if endsOpeningFormula { // the label starts at its word for presence
+	words := foldedWords(textBeforeNames)
+	includesIntroduction := openingPhrasePattern().MatchString(textBeforeNames) ||
+		hourMentionPattern().MatchString(textBeforeNames)
+	if includesIntroduction { // "Called to order at 6 pm, present:" is checked only from "present" on
 		labelStart := slices.IndexFunc(words, func(word string) bool { return presentWords[word] })
 		words = words[max(0, labelStart):]
 	}
 
-	isOtherWord := func(word string) bool { return !isLabelWord(word) && !isNumber(word) && !memberWords[word] }
-	return !slices.ContainsFunc(words, isOtherWord) && !phrase{words: words}.hasAny("to present", "non voting")
+	isUnexpected := func(word string) bool { return !isLabelWord(word) && !isNumber(word) && !extraLabelWords[word] }
+	return !slices.ContainsFunc(words, isUnexpected) &&
+		!phrase{words: words}.hasAny("to present", "non voting") // these labels introduce speakers or observers
 }
 
-// memberWords are harmless further words in the label of an attendance list, as in "those present". They are not in
-// labelFillers, because parseLabel would then mistake too many sentences for labels.
-var memberWords = newWordSet("those following member director executive sent s hanno stati totale accepted")
+// extraLabelWords are further words allowed in the label of an attendance list: "those present", "apologies sent". They
+// are not in labelFillers, because parseLabel would then mistake too many sentences for labels.
+var extraLabelWords = newWordSet("those following member director executive sent s hanno stati totale accepted")
 
-// presenceClaims holds what the lists and the sentences of a document say about who came.
-type presenceClaims struct {
+// attendanceEvidence holds what the lists and the sentences of a document say about who came.
+type attendanceEvidence struct {
 	// listedPresent and listedAbsent have the names of all attendance lists, as foldedKey returns them.
 	listedPresent, listedAbsent wordSet
-	// nearArrival and nearAbsence have the words of the other sentences that mention an arrival or an absence.
-	nearArrival, nearAbsence wordSet
+	// arrivalWords and absenceWords have all words of sentences such as "Ann arrived late" and "Tom was absent".
+	arrivalWords, absenceWords wordSet
 	// hasTickedBox is set if a line of an attendance list has a tick or a cross.
 	hasTickedBox bool
 }
@@ -159,17 +164,20 @@ type presenceClaims struct {
 // arrivalWordPattern matches a word which says that someone came after the start, such as "arrived".
 var arrivalWordPattern = lazy(`(?i)\b(?:raggiung\pL+|arriva\pL*|entra(?:no)?|arrive[ds]|join(?:ed|s)|entered|late(?:ness)?)\b`)
 
-// findClaims collects what the sections of a document say about who came.
-func findClaims(doc outline) presenceClaims {
-	claims := presenceClaims{listedPresent: wordSet{}, listedAbsent: wordSet{}, nearArrival: wordSet{}, nearAbsence: wordSet{}}
+// findAttendanceEvidence collects the names in a document's attendance lists, and the words of sentences about arrivals
+// and absences. An arrival noted in a list of those present contradicts nothing, so it is skipped.
+func findAttendanceEvidence(doc outline) attendanceEvidence {
+	evidence := attendanceEvidence{
+		listedPresent: wordSet{}, listedAbsent: wordSet{}, arrivalWords: wordSet{}, absenceWords: wordSet{},
+	}
 
 	for _, part := range doc.sections {
 		for _, s := range part.sentences {
 			if part.kind == sectionAttendance {
-				claims.hasTickedBox = claims.hasTickedBox || strings.ContainsAny(s.text, ticks+crosses)
+				evidence.hasTickedBox = evidence.hasTickedBox || strings.ContainsAny(s.text, ticks+crosses)
 				for _, person := range parseEntries(s.text) {
-					names := claims.listed(part.isAbsent(person))
-					names[foldedKey(person.Name)] = true
+					listedNames := evidence.listedNames(part.isAbsent(person))
+					listedNames[foldedKey(person.Name)] = true
 				}
 			}
 
@@ -179,42 +187,43 @@ func findClaims(doc outline) presenceClaims {
 				continue
 			}
 			for _, word := range foldedWords(s.text) {
-				claims.nearArrival[word] = claims.nearArrival[word] || isArrival
-				claims.nearAbsence[word] = claims.nearAbsence[word] || isAbsence
+				evidence.arrivalWords[word] = evidence.arrivalWords[word] || isArrival
+				evidence.absenceWords[word] = evidence.absenceWords[word] || isAbsence
 			}
 		}
 	}
 
-	return claims
+	return evidence
 }
 
-// listed returns the set of the names that are listed as absent if isAbsent is set, and otherwise as present.
-func (c presenceClaims) listed(isAbsent bool) wordSet {
+// listedNames returns the set of the names that are listed as absent if isAbsent is set, and otherwise as present.
+func (e attendanceEvidence) listedNames(isAbsent bool) wordSet {
 	if isAbsent {
-		return c.listedAbsent
+		return e.listedAbsent
 	}
-	return c.listedPresent
+	return e.listedPresent
 }
 
-// contradict reports whether another list or a sentence says the opposite about a person's presence.
-func (c presenceClaims) contradict(name string, isAbsent bool) bool {
-	if c.listed(!isAbsent)[foldedKey(name)] {
+// contradicts reports whether the document disagrees with isAbsent for a person. For example, an absent person is also
+// listed as present, or a sentence says that the person arrived.
+func (e attendanceEvidence) contradicts(name string, isAbsent bool) bool {
+	if e.listedNames(!isAbsent)[foldedKey(name)] {
 		return true
 	}
 
-	isIndistinct := func(word string) bool { return len(word) < 3 || nameParticles[word] }
-	nameWords := slices.DeleteFunc(foldedWords(name), isIndistinct)
+	isShortOrParticle := func(word string) bool { return len(word) < 3 || nameParticles[word] }
+	nameWords := slices.DeleteFunc(foldedWords(name), isShortOrParticle)
 	if isAbsent {
-		return c.nearArrival.anyIn(nameWords)
+		return e.arrivalWords.anyIn(nameWords)
 	}
-	// A present person is contradicted only if every word of the name occurs in sentences about an absence.
-	isNotMentioned := func(word string) bool { return !c.nearAbsence[word] }
-	return len(nameWords) > 0 && !slices.ContainsFunc(nameWords, isNotMentioned)
+	// To doubt that a person was present, every word of the name must occur in sentences about an absence.
+	notInAbsenceText := func(word string) bool { return !e.absenceWords[word] }
+	return len(nameWords) > 0 && !slices.ContainsFunc(nameWords, notInAbsenceText)
 }
 
 // mayBeHeading reports whether the line at an index is the last of a list, and may be the heading of the text below it.
 // An English heading in title case looks like a name.
-func (b *builder) mayBeHeading(list *section, index int) bool {
+func (b *draftBuilder) mayBeHeading(list *section, index int) bool {
 	line := list.sentences[index].text
 	hasHeadingCase := b.isEnglish || line == strings.ToUpper(line)
 	isDoubtfulLastLine := index+1 == len(list.sentences) && list.mayEndInHeading
@@ -229,32 +238,31 @@ func breaksName(list *section, index int) bool {
 	}
 
 	line, below := list.sentences[index].text, splitEntries(list.sentences[index+1].text)
-	startsWithFragment := wordCount(below[0]) == 1 && len(parsePeople(line)) > 1
-	return startsWithFragment && !strings.ContainsAny(line[len(line)-1:], ",;.)")
+	nextLineMayEndName := wordCount(below[0]) == 1 && len(parsePeople(line)) > 1
+	return nextLineMayEndName && !strings.ContainsAny(line[len(line)-1:], ",;.)")
 }
 
 // hasUnclearParts reports whether a line of an attendance list can be split into people in more than one way.
-func (b *builder) hasUnclearParts(list *section, line string, style listStyle) bool {
-	// In a list of the absent, a further label such as "Guests:" starts people who were present.
+func (b *draftBuilder) hasUnclearParts(list *section, line string, style listStyle) bool {
+	// In a list of absent people or proxies, a second label such as "Guests:" introduces people who were present.
 	if list.presence != present && strings.Contains(line, ":") {
 		return true
 	}
 
 	// In "Red Cross - Ada Riva", the person comes second.
 	_, afterDash, _ := strings.Cut(plainDashes.Replace(line), " - ")
-	isDescription := constituencyIn(afterDash) != "" || !b.vocabulary.isPlainName(afterDash)
+	isDescription := constituencyIn(afterDash) != "" || !b.lowerCaseWords.isPlainName(afterDash)
 	people := parsePeople(line)
 	if len(people) == 1 && hasSeveralWords(parseName(afterDash)) && !isDescription {
 		return true
 	}
 
-	// "Ada Riva, Red Cross" and "Riva, Ada" look like two people, but are one.
 	hasOneInnerComma := strings.Count(line, ",") == 1 && !strings.HasSuffix(line, ",")
-	isPair := len(people) == 2 && hasOneInnerComma && !strings.ContainsAny(line, "(:")
+	isPair := len(people) == 2 && hasOneInnerComma && !strings.ContainsAny(line, "(:") // may be one person: "Riva, Ada"
 	isListOfPairs := style.lines > 1 && style.mostInOneLine == 2
-	isFurtherPresentList := list.presence == present && len(b.draft.People) > 0
-	isListOfGuests := b.isEnglish && isFurtherPresentList && style.lines == 1
-	return isPair && (isListOfPairs || isListOfGuests)
+	isExtraPresentList := list.presence == present && len(b.draft.People) > 0 // an earlier list already gave people
+	mayListGuests := b.isEnglish && isExtraPresentList && style.lines == 1    // guests come with their organisation
+	return isPair && (isListOfPairs || mayListGuests)
 }
 
 // capitalizeWords converts a line in capital letters to the spelling of a name. It returns other lines unchanged.
@@ -271,19 +279,20 @@ func capitalizeWords(line string) string {
 }
 
 var (
-	// presenceRemarkPattern matches a remark on a name that may override its list's label: "ill", "(A)".
+	// presenceRemarkPattern matches a note beside a name that may say whether the person came, such as "ill" or "(A)".
 	presenceRemarkPattern = lazy(`(?i)\b(?:not|non|no|unable|away|ill|sick|leave|regrets?|missing|vacant|replac\pL+|represented` +
 		`|substitut\pL+|behalf|sostitu\pL+|rappresentat[oa]|ass|giust|exc|scusat\pL|assenti|giustificati` +
 		`|absence|apology|except|eccetto|tranne|invited|vacation|sabbatical|holiday|conflict|out|yes|here|present[ei]?)\b` +
 		`|[-–:,] ?[PAYNEXpx]$|[(\[](?:\pL|ag|ab|abs|ex|n/a)[)\]]`)
-	// plainAbsencePattern matches a note of absence after a name, without other words: " (excused)".
-	plainAbsencePattern = lazy(`(?i)[\s(,–-]+(?:(?:assente|(?:in)?giustificat[oa]|absent|apologies|excused) ?)+(?:[),;.]|$)`)
+	// simpleAbsenceNotePattern matches a note of absence after a name, without other words: " (excused)".
+	simpleAbsenceNotePattern = lazy(
+		`(?i)[\s(,–-]+(?:(?:assente|(?:in)?giustificat[oa]|absent|apologies|excused) ?)+(?:[),;.]|$)`)
 )
 
-// mayQualifyPresence reports whether a line of a list has a remark about presence that the parser does not understand.
-func mayQualifyPresence(line string, style listStyle) bool {
-	withoutPlainAbsences := plainAbsencePattern().ReplaceAllString(line, ",")
-	hasOtherAbsenceNote := absenceNotePattern().MatchString(withoutPlainAbsences)
+// hasUnparsedPresenceNote reports whether a line of a list has a note on attendance that the parser cannot interpret.
+func hasUnparsedPresenceNote(line string, style listStyle) bool {
+	withoutSimpleNotes := simpleAbsenceNotePattern().ReplaceAllString(line, ",") // "(excused)" is understood
+	hasOtherAbsenceNote := absenceNotePattern().MatchString(withoutSimpleNotes)
 	hasCrossAmongTicks := style.hasTicks && strings.ContainsAny(line, crosses)
 	return presenceRemarkPattern().MatchString(line) || hasOtherAbsenceNote || hasCrossAmongTicks
 }
@@ -293,12 +302,12 @@ func mayQualifyPresence(line string, style listStyle) bool {
 var nameWordPattern = lazy(`^(?:(?:\p{Lu}\.-?){0,3}\p{Lu}?|\p{Ll}+|(?:\p{Lu}\.)*` +
 	`(?:(?:Ma?c|D[aeiu]|L[aeo]|Van|Fitz|\pL+')?\p{Lu}\p{Ll}+'?(?:-\p{Ll}+)?(?:-|$))+)$`)
 
-// hasSuspectSpelling reports whether a name has a sign or a capital letter in an unusual position. The spacing of a
-// PDF produces such names when it glues two words together or mixes their letters. Initials alone are no name.
+// hasSuspectSpelling reports whether a name has a symbol or a capital letter in an unusual position, as when a PDF
+// glues two words together or mixes their letters. A name entirely in capitals is suspect too, as it may be initials.
 func hasSuspectSpelling(name string) bool {
-	isMisspelt := func(word string) bool { return !nameWordPattern().MatchString(word) }
-	isOnlyCapitals := name == strings.ToUpper(name)
-	return strings.HasSuffix(name, "-") || isOnlyCapitals || slices.ContainsFunc(strings.Fields(name), isMisspelt)
+	isNotNameShaped := func(word string) bool { return !nameWordPattern().MatchString(word) }
+	isAllCapitals := name == strings.ToUpper(name)
+	return strings.HasSuffix(name, "-") || isAllCapitals || slices.ContainsFunc(strings.Fields(name), isNotNameShaped)
 }
 
 // doubleNameStarts are the given names that commonly start a double given name, as in "Anna Maria".
@@ -325,12 +334,12 @@ func sharesSurname(name, line string) bool {
 	return conjunction != "" && followsDirectly && hasSeveralWords(leadingName(afterConjunction))
 }
 
-// isLoneWord reports whether a list consists of a single word, as in "Apologies: Nil". Such a word counts as a name
-// only if it has a title or a description, or if an earlier list also names a person by one word.
-func (b *builder) isLoneWord(person *apiv1.GuessedPerson, line string, style listStyle) bool {
+// mayBePlaceholder reports whether a list's only name is a single word that may be no name, as in "Apologies: Nil". It
+// reports false if the line has a further word, such as a title, or if the draft already has a one-word name.
+func (b *draftBuilder) mayBePlaceholder(person *apiv1.GuessedPerson, line string, style listStyle) bool {
 	isOneWord := func(other *apiv1.GuessedPerson) bool { return !hasSeveralWords(other.Name) }
-	isWholeList := style.people == 1 && len(foldedWords(line)) == 1
-	return isWholeList && isOneWord(person) && !slices.ContainsFunc(b.draft.People, isOneWord)
+	listHasOneWord := style.people == 1 && len(foldedWords(line)) == 1
+	return listHasOneWord && isOneWord(person) && !slices.ContainsFunc(b.draft.People, isOneWord)
 }
 
 // isMostlyNames reports whether a text has at least three full names, and these make up at least half of it.

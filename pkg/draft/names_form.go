@@ -12,11 +12,12 @@ import (
 // Capital letters alone do not make a person: attendance lists also hold job titles, organisations and places. A line
 // is plain only if all its entries are plain names in the form that the rest of its list has.
 
-// maxPlainNameWords limits the words of a name, apart from particles such as "de". A longer name may be two people.
-const maxPlainNameWords = 3
+// maxReliableNameWords is the most words in one name, not counting particles such as "de". More may be two people.
+const maxReliableNameWords = 3
 
 var (
-	// presenceMarks are the contents of attendance cells. They follow the name when a table has lost its columns.
+	// presenceMarks are the entries of an attendance column. In a table copied as plain text, they look like part of
+	// the name: "Ada Riva X".
 	presenceMarks = newWordSet("si sì no x p a ag y n yes")
 
 	// capitalsWordPattern matches a word of two or more capital letters, such as "RIVA".
@@ -47,22 +48,22 @@ func (v vocabulary) isPlainName(name string) bool {
 	isParticle := func(word string) bool { return nameParticles[word] }
 	words := slices.DeleteFunc(strings.Fields(strings.ToLower(name)), isParticle)
 	hasOddSpelling := abbreviationPattern().MatchString(name) || strings.ContainsAny(name, unreadable+"()<>")
-	if len(words) == 0 || len(words) > maxPlainNameWords || hasOddSpelling {
+	if len(words) == 0 || len(words) > maxReliableNameWords || hasOddSpelling {
 		return false
 	}
 	endsInPresenceMark := len(words) > 2 && presenceMarks[lastString(words)] // "Ada Riva X"
-	hasNonNameWord := commonNouns.anyIn(words) || jobWords.anyIn(words) || headingWords.anyIn(words)
+	hasNonNameWord := nonNameWords.anyIn(words) || jobWords.anyIn(words) || headingWords.anyIn(words)
 	if endsInPresenceMark || hasNonNameWord {
 		return false
 	}
 
-	ordinaryWords := 0
+	everydayWordCount := 0
 	for _, word := range words {
 		if v[word] {
-			ordinaryWords++
+			everydayWordCount++
 		}
 	}
-	return ordinaryWords == 0 || (ordinaryWords == 1 && len(words) == 2)
+	return everydayWordCount == 0 || (everydayWordCount == 1 && len(words) == 2)
 }
 
 // listStyle counts how the entries of one attendance list are written, in order to detect unusual entries.
@@ -123,29 +124,29 @@ func (f *listStyle) fits(line string, people []*apiv1.GuessedPerson) bool {
 	return !slices.ContainsFunc(people, func(p *apiv1.GuessedPerson) bool { return acronyms.anyIn(foldedWords(p.Name)) })
 }
 
-// findFragments returns the one-word names of a line if the list mostly has full names. Such a word can be a place, or
-// part of a name that a comma or a line break cut off. The word is accepted if it has a title ("Mrs Reed") or a
-// stakeholder group, or if it is the first entry of the list.
-func (f *listStyle) findFragments(line string, people []*apiv1.GuessedPerson) wordSet {
-	fragments := wordSet{}
+// findNameFragments returns the suspect one-word names of a line in a list that mostly has full names. Such a word can
+// be a place, or part of a name that a comma or a line break cut off. A word is not suspect if it has a title ("Mrs
+// Reed"), a stakeholder group or a shared surname, or if it starts the list and a full name follows.
+func (f *listStyle) findNameFragments(line string, people []*apiv1.GuessedPerson) wordSet {
+	nameFragments := wordSet{}
 	isSurnameFirst := isPaired(strings.Split(line, ";")) // "Riva, Ada; Dini, Leo"
 	mostNamesAreOneWord := 2*f.fullNames < f.people
 	if !isSurnameFirst && mostNamesAreOneWord {
-		return fragments
+		return nameFragments
 	}
 
-	acceptedWords := titledSurnames(line)
+	knownNames := titledSurnames(line)
 	if len(people) > 1 && line == f.firstLine && hasSeveralWords(people[1].Name) {
-		acceptedWords[people[0].Name] = true
+		knownNames[people[0].Name] = true
 	}
 
 	for _, person := range people {
-		isAccepted := acceptedWords[person.Name] || person.Constituency != "" || sharesSurname(person.Name, line)
-		if !hasSeveralWords(person.Name) && !isAccepted {
-			fragments[person.Name] = true
+		isRealName := knownNames[person.Name] || person.Constituency != "" || sharesSurname(person.Name, line)
+		if !hasSeveralWords(person.Name) && !isRealName {
+			nameFragments[person.Name] = true
 		}
 	}
-	return fragments
+	return nameFragments
 }
 
 // wordsInCapitals returns the words of a line, outside brackets, that have only capital letters.
@@ -172,12 +173,12 @@ func titledSurnames(line string) wordSet {
 	return names
 }
 
-// hasOnlyPeople reports whether every entry of a line that looks like a full name was parsed as a person. If one such
-// entry is an organisation or a job, the other entries may not be people either.
+// hasOnlyPeople reports false if an entry of a line looks like a full name but could not be parsed as a person. Such an
+// entry is an organisation or a job, so the other entries may not be people either.
 func hasOnlyPeople(line string) bool {
 	entries, colons := strings.Count(line, ";")+1, strings.Count(line, ":")
 	mostEntriesHaveColon := entries > 2 && 2*colons > entries
-	if mostEntriesHaveColon && colons < entries { // one "name: description" pair has lost its colon
+	if mostEntriesHaveColon && colons < entries { // most entries are "name: description", but not all
 		return false
 	}
 
@@ -193,7 +194,7 @@ func withoutJobs(people []*apiv1.GuessedPerson) []*apiv1.GuessedPerson {
 	for _, person := range people {
 		words := strings.Fields(person.Name)
 		for i, word := range slices.Backward(words) {
-			if word = strings.ToLower(word); commonNouns[word] || jobWords[word] {
+			if word = strings.ToLower(word); nonNameWords[word] || jobWords[word] {
 				person.Name = strings.Join(words[i+1:], " ")
 				break
 			}
@@ -203,7 +204,7 @@ func withoutJobs(people []*apiv1.GuessedPerson) []*apiv1.GuessedPerson {
 	return slices.DeleteFunc(people, func(person *apiv1.GuessedPerson) bool { return person.Name == "" })
 }
 
-// jobWords are titles, and words that end the name of a job or an organisation, such as "officer" or "society".
+// jobWords show that a text names a job, a title or an organisation, such as "officer", "mrs" or "society".
 var jobWords = newWordSet("officer councillor councilor engineer captain lieutenant sergeant attorney administrator",
 	"assistant coordinator representative rep liaison chief advisor adviser consultant professor student executive",
 	"public parish borough district department association society club group team services trust school university",

@@ -21,11 +21,11 @@ var numberWords = func() map[string]uint64 {
 		tens := uint64(10 * (i + 2))
 		valueByWord[tensWord] = tens
 		for units := 1; units < 10; units++ {
-			stem := tensWord
+			tensPrefix := tensWord
 			if units == 1 || units == 8 { // the final vowel is dropped: "ventuno", "ventotto"
-				stem = tensWord[:len(tensWord)-1]
+				tensPrefix = tensWord[:len(tensWord)-1]
 			}
-			valueByWord[stem+belowTwenty[units]] = tens + uint64(units)
+			valueByWord[tensPrefix+belowTwenty[units]] = tens + uint64(units)
 		}
 	}
 	for i, word := range strings.Fields("one two three four five six seven eight nine ten eleven twelve") {

@@ -13,7 +13,7 @@ type pattern func() *regexp.Regexp
 var allPatterns []pattern
 
 // lazy returns a pattern that compiles the expression at its first use, and panics then if the expression is invalid.
-// It is only for package variables.
+// Call it only to initialize package variables: it appends to allPatterns, a list for tests, without a lock.
 func lazy(expression string) pattern {
 	p := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expression) })
 	allPatterns = append(allPatterns, p)

@@ -48,12 +48,12 @@ func constituencyIn(description string) string {
 	return ""
 }
 
-// vagueRolePattern matches a word that does not always name a stakeholder group. For example, a "director" can be any
-// member of a board, an "ospite" can be a guest, and "family commitments" is a reason for an absence.
+// vagueRolePattern matches a role word with several meanings. For example, a "director" can be any board member, the
+// Italian "ospite" means a resident in care or a visitor, and "family commitments" is a reason for an absence.
 var vagueRolePattern = lazy(`(?i)\b(?:director|council(?:lor)?|staff|ospit[ei]|universit\pL+|association|family \pL+)`)
 
-// certainConstituencyIn returns the code of the stakeholder group that a person's description names, or "". It accepts
-// only an unambiguous word for the group, and only among the first two words.
+// certainConstituencyIn is like constituencyIn, but returns "" if the description has an ambiguous role word, or if its
+// first two words name no stakeholder group.
 func certainConstituencyIn(description string) string {
 	words := strings.Fields(description)
 	firstTwoWords := strings.Join(words[:min(len(words), 2)], " ")

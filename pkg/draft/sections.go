@@ -28,8 +28,8 @@ type section struct {
 	label     sentence // the sentence that introduces an attendance list
 	rows      []block  // the rows, if the section is a table
 
-	// isAnnounced is set if the headings of a table, or the text above it, have a word for attendance.
-	isAnnounced bool
+	// hasAttendanceWord is set if the headings of a table, or the text above it, have a word for attendance.
+	hasAttendanceWord bool
 
 	// mayEndInHeading is set if the layout of a list leaves open whether its last line is the heading of the next text.
 	mayEndInHeading bool
@@ -50,13 +50,13 @@ type outline struct {
 	origins  []itemOrigin // where each title was found
 	sections []*section
 
-	vocabulary vocabulary
-	isOneLine  bool // the document is a single line that starts with a label
+	lowerCaseWords    vocabulary // the words that occur in lower case, and so are probably not names
+	isOneLabelledLine bool       // the document is a single line that starts with a label
 
-	continuesBelow map[int]bool // by line number: the line's text may go on in the next line
-	allBlocks      []block      // the whole document, whichever sections its blocks belong to
-	nearAttendance []sentence   // the sentences that may list participants, judged by their position
-	underDecisions []sentence   // the lines under a heading or in a table column that speaks of decisions
+	continuesBelow  map[int]bool // by line number: the line's text may go on in the next line
+	allBlocks       []block      // the whole document, whichever sections its blocks belong to
+	attendanceHints []sentence   // the sentences that may list participants, judged by their position
+	decisionHints   []sentence   // the lines below a heading or a column heading such as "Decisions"
 }
 
 // isWrapped reports whether the line with this number may be only part of a text that spans several lines.
@@ -84,14 +84,16 @@ type outliner struct {
 	countByText map[string]int // how often each line occurs; a repeated line is probably a page header
 }
 
-// splitSections groups blocks into sections. It offers each block to the take methods in turn. A take method consumes
-// the blocks that it recognizes, and reports whether it recognized any. The front matter is searched only for people.
+// splitSections groups blocks (parsed lines) into sections such as attendance lists and agenda items. It tries
+// takeAttendance, takeAgenda and takeHeading on each block; a block that none of them consumes is plain text.
 func splitSections(frontMatter, blocks []block) outline {
 	o := &outliner{blocks: blocks, item: noItem, itemByTitle: map[string]int{}, countByText: map[string]int{}}
-	o.nearAttendance = append(findNearAttendance(frontMatter), findNearAttendance(blocks)...)
-	o.underDecisions = append(findUnderDecisions(blocks), findInDecisionColumns(blocks)...)
-	o.allBlocks, o.vocabulary, o.continuesBelow = blocks, newVocabulary(blocks), findContinuedLines(blocks)
-	o.isOneLine = len(blocks) == 1 && leadingLabelPattern().MatchString(blocks[0].text)
+
+	// Collect facts about the whole document first. The front matter is used only here, to look for people.
+	o.attendanceHints = append(findAttendanceHints(frontMatter), findAttendanceHints(blocks)...)
+	o.decisionHints = append(findDecisionListLines(blocks), findInDecisionColumns(blocks)...)
+	o.allBlocks, o.lowerCaseWords, o.continuesBelow = blocks, newVocabulary(blocks), findContinuedLines(blocks)
+	o.isOneLabelledLine = len(blocks) == 1 && leadingLabelPattern().MatchString(blocks[0].text)
 	for _, next := range blocks {
 		o.countByText[next.text]++
 	}
@@ -164,13 +166,13 @@ func (o *outliner) takeTable(statedPresence presence) {
 		return
 	}
 
-	// A column of names can also list authors, candidates or tasks, so the table needs a further sign of attendance or
-	// votes. A table that starts the document is kept, because its cells may give that sign (see recordsAttendance).
 	headingRow := findHeadingRow(cells)
 	hasNames := headingRow >= 0 && headingRow+1 < len(rows) && hasNameColumn(cells[headingRow])
-	isAnnounced := o.item == noItem && o.announcesAttendance(rows[:headingRow+1])
-	hasAttendanceLabel := statedPresence != presenceUnstated || isAnnounced
+	hasAttendanceWord := o.item == noItem && o.announcesAttendance(rows[:headingRow+1])
+	hasAttendanceLabel := statedPresence != presenceUnstated || hasAttendanceWord
 	startsDocument := o.item == noItem && len(o.sections) == 0
+	// Names can also be authors, candidates or task owners, so the table needs a sign of attendance or votes. If the
+	// table starts the document, recordsAttendance looks for that sign in its cells later.
 	if hasNames &&
 		(hasAttendanceLabel || startsDocument || slices.ContainsFunc(cells[headingRow], isAttendanceOrVoteHeading)) {
 		tableStart := firstHeadingRow(cells, headingRow)
@@ -182,7 +184,8 @@ func (o *outliner) takeTable(statedPresence presence) {
 		}
 
 		o.sections = append(o.sections, &section{
-			kind: sectionTable, item: noItem, presence: statedPresence, rows: rows[tableStart:], isAnnounced: isAnnounced,
+			kind: sectionTable, item: noItem, presence: statedPresence, rows: rows[tableStart:],
+			hasAttendanceWord: hasAttendanceWord,
 		})
 		return
 	}
@@ -218,8 +221,8 @@ func totalsAsText(rows [][]string) string {
 	return strings.Join(totals, ", ")
 }
 
-// takeRow consumes one row of a table without a column of names, which is often only a page layout. statedPresence is
-// what a label in an earlier row, such as "Absent", says. takeRow returns the presence that applies to the next row.
+// takeRow consumes one row of a table that has no column of names. Such a table often only arranges text on the page.
+// statedPresence comes from a label in an earlier row, such as "Absent". The result applies to the next row.
 func (o *outliner) takeRow(row block, statedPresence presence) presence {
 	text := joinFilled(row.cells, ": ")
 	if label, ok := parseLabel(text); ok {
@@ -233,9 +236,9 @@ func (o *outliner) takeRow(row block, statedPresence presence) presence {
 	}
 
 	// A row with a topic, a proposal and a result is an agenda item of its own.
-	hasThreeParts := row.cells[0] != "" && countFilled(row.cells) > 2
-	if !o.hasAgenda && hasThreeParts && statesResult(joinFilled(row.cells[2:], ": ")) {
-		o.beginItem(sentence{row.line, row.cells[0]}, itemOrigin{source: fromFormatting})
+	hasTopicAndTwoCells := row.cells[0] != "" && countFilled(row.cells) > 2
+	if !o.hasAgenda && hasTopicAndTwoCells && statesResult(joinFilled(row.cells[2:], ": ")) {
+		o.beginItem(sentence{row.line, row.cells[0]}, itemOrigin{source: fromMarkup})
 		text = joinFilled(row.cells[1:], ": ")
 	}
 

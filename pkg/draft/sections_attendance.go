@@ -23,7 +23,8 @@ var (
 		"absence regrets excused")
 	proxyWords = newWordSet("delega deleghe proxy proxies")
 
-	// labelFillers are the neutral words of attendance labels. With any other word, a label may be about another event.
+	// labelFillers may accompany "present" or "absent" in the label of an attendance list: "Board members present".
+	// Other words may refer to another event: "Present at the fair".
 	labelFillers = newWordSet(articleList, prepositionList, "sono è erano c risultano risulta hanno si anche inoltre",
 		"altresì e o seguenti signori signore sigg sig ri soci associati membri componenti consiglieri invitati ospiti",
 		"elenco lista foglio riunione seduta incontro assemblea collegamento remoto videoconferenza online tramite",
@@ -32,7 +33,7 @@ var (
 		"visitors voting consiglio direttivo comitato interni esterni")
 )
 
-// isLabelWord reports whether a word states a presence, or is neutral in the label of a list.
+// isLabelWord reports whether a word can occur in the label of an attendance list, such as "present" or "members".
 func isLabelWord(word string) bool {
 	return labelFillers[word] || presentWords[word] || absentWords[word] || proxyWords[word]
 }
@@ -45,7 +46,7 @@ type label struct {
 
 // parseLabel parses a label such as "Present:" at the start of a text, and reports whether there is one. The label may
 // have only the usual words of attendance labels.
-func parseLabel(text string) (label, bool) { return parseLabelIn(text, false) }
+func parseLabel(text string) (label, bool) { return parseAttendanceLabel(text, false) }
 
 // startsWithLabel reports whether a text starts with the label of an attendance list, such as "Present:".
 func startsWithLabel(text string) bool {
@@ -53,10 +54,10 @@ func startsWithLabel(text string) bool {
 	return ok
 }
 
-// parseLabelIn parses the label of an attendance list at the start of a text, and reports whether there is one. In the
-// opening of the minutes (inOpening), any clause that ends like "the following were present:" is a label. Elsewhere a
-// label may have only the usual words, because "attending the trip:" is not about the meeting.
-func parseLabelIn(text string, inOpening bool) (label, bool) {
+// parseAttendanceLabel parses a label such as "Present:" at the start of a text, and reports whether there is one.
+// Before the first agenda item, a whole sentence can be a label: "At 6 pm the following were present:". Later, every
+// word must pass isLabelWord, because a label such as "Attending the trip:" is not about the meeting.
+func parseAttendanceLabel(text string, beforeFirstItem bool) (label, bool) {
 	p := newPhrase(text)
 
 	// The label ends at its colon, or where the first name or number starts.
@@ -74,7 +75,7 @@ func parseLabelIn(text string, inOpening bool) (label, bool) {
 
 		colon := slices.Index(p.words, ":")
 		switch {
-		case !inOpening:
+		case !beforeFirstItem:
 			return label{}, false
 		case colon > 0 && labelPresence(lastLabelWords(p.words[:colon])) != presenceUnstated:
 			end, labelWords = colon, lastLabelWords(p.words[:colon])
@@ -103,20 +104,20 @@ const maxLabelWords = 10
 // lastLabelWords returns the last maxLabelWords words.
 func lastLabelWords(words []string) []string { return words[max(0, len(words)-maxLabelWords):] }
 
-// labelPresence returns the presence that the words of a label state. A label with both "present" and "absent" yields
-// presenceUnstated.
+// labelPresence returns whether a label introduces people who are present, absent or represented by proxy. A label with
+// both "present" and "absent" yields presenceUnstated.
 func labelPresence(words []string) presence {
 	p := phrase{words: words}
-	isPresent, isAbsent := presentWords.anyIn(words) || p.hasAny("c erano"), absentWords.anyIn(words)
+	isPresent, isAbsent := presentWords.anyIn(words) || p.hasAny("c erano"), absentWords.anyIn(words) // "there were"
 	if p.hasAny("persona", "person", "proprio") && !p.hasAny("di persona", "in person", "in proprio", "presenti") {
-		isPresent = false // "person" states a presence only in phrases such as "in person"
+		isPresent = false // "person" and its Italian equivalents mean presence only in phrases such as "in person"
 	}
 
 	switch {
 	case isPresent && isAbsent:
 		return presenceUnstated
-	case proxyWords.anyIn(words) && !p.hasAny("o per delega", "e per delega", "or by proxy"): // not a mixed list
-		return byProxy
+	case proxyWords.anyIn(words) && !p.hasAny("o per delega", "e per delega", "or by proxy"):
+		return byProxy // but "in person or by proxy" introduces everyone, and counts as present
 	case isAbsent, isPresent && p.hasAny("non", "not"):
 		return absent
 	case isPresent:
@@ -128,22 +129,22 @@ func labelPresence(words []string) presence {
 
 // takeAttendance consumes the attendance lists that start in a block, and reports whether there were any. A list may
 // stand anywhere in the document.
-func (o *outliner) takeAttendance(start block) bool {
-	inOpening := o.item == noItem
-	if inOpening && isCheckedList(start.text) { // names with checkboxes need no label
-		o.addList(present, sentence{start.line, start.text}, sentence{start.line, start.text})
+func (o *outliner) takeAttendance(firstBlock block) bool {
+	beforeFirstItem := o.item == noItem
+	if beforeFirstItem && isCheckedList(firstBlock.text) { // names with checkboxes serve as both label and entries
+		o.addList(present, sentence{firstBlock.line, firstBlock.text}, sentence{firstBlock.line, firstBlock.text})
 		return true
 	}
 
-	sentences := splitAtLabels(start.sentences())
+	sentences := splitAtLabels(firstBlock.sentences())
 	labels := make([]label, len(sentences))
 	for i, s := range sentences {
-		labels[i], _ = parseLabelIn(s.text, inOpening)
+		labels[i], _ = parseAttendanceLabel(s.text, beforeFirstItem)
 	}
 	if !slices.ContainsFunc(labels, func(l label) bool { return l.presence != presenceUnstated }) {
 		return false
 	}
-	if !inOpening && parseTotals(newPhrase(start.text)).isVote() { // "Ayes: 4; Nays: 1; Absent: 1"
+	if !beforeFirstItem && parseTotals(newPhrase(firstBlock.text)).isVote() { // "Ayes: 4; Nays: 1; Absent: 1"
 		return false
 	}
 
@@ -156,14 +157,14 @@ func (o *outliner) takeAttendance(start block) bool {
 	}
 
 	if last := labels[len(labels)-1]; last.presence != presenceUnstated {
-		o.continueList(last, start)
+		o.continueList(last, firstBlock)
 	}
 
 	return true
 }
 
-// takeLabelledRow consumes an attendance list that is aligned with tabs and starts in the row of its label, as in
-// "Presenti: Ada Riva | Comune". It reports whether the next row starts such a list.
+// takeLabelledRow consumes an attendance list whose first table row holds both the label and the first person, as in
+// "Present: | Ada Riva | Town council". It reports whether the next row starts such a list.
 func (o *outliner) takeLabelledRow() bool {
 	row := o.blocks[0]
 	labelCell := parseBlock(row.cells[0]).text
@@ -171,7 +172,7 @@ func (o *outliner) takeLabelledRow() bool {
 		labelCell = row.cells[1]
 	}
 
-	rowLabel, ok := parseLabel(labelCell)
+	listLabel, ok := parseLabel(labelCell)
 	hasSecondLabel := slices.ContainsFunc(row.cells[1:], func(cell string) bool {
 		return cell != labelCell && startsWithLabel(cell)
 	})
@@ -180,15 +181,15 @@ func (o *outliner) takeLabelledRow() bool {
 	}
 
 	labelColumn := slices.IndexFunc(row.cells, func(cell string) bool { return strings.HasSuffix(cell, labelCell) })
-	entryCells := append([]string{rowLabel.rest}, row.cells[labelColumn+1:]...)
-	rowLabel.rest = rowAsEntry(entryCells)
-	if rowLabel.rest == "" {
+	entryCells := append([]string{listLabel.rest}, row.cells[labelColumn+1:]...)
+	listLabel.rest = rowAsEntry(entryCells) // the text after the label now includes the other cells
+	if listLabel.rest == "" {
 		return false
 	}
 
 	o.takeBlock()
-	o.addList(rowLabel.presence, row.asSentence(), sentence{row.line, rowLabel.rest})
-	o.continueList(rowLabel, row)
+	o.addList(listLabel.presence, row.asSentence(), sentence{row.line, listLabel.rest})
+	o.continueList(listLabel, row)
 	return true
 }
 
@@ -228,30 +229,31 @@ func (o *outliner) continueList(listLabel label, labelBlock block) {
 	}
 
 	list := o.sections[len(o.sections)-1]
-	previous := block{text: listLabel.rest}
+	previousEntry := block{text: listLabel.rest}
 	if labelStandsAlone {
-		previous.bullet = labelBlock.bullet
+		previousEntry.bullet = labelBlock.bullet
 	}
 
-	for isFirst := labelStandsAlone; len(o.blocks) > 0; isFirst = false {
+	for isFirstEntry := labelStandsAlone; len(o.blocks) > 0; isFirstEntry = false {
 		next := o.blocks[0]
 		isEntryWithTabs := next.kind == blockRow && !hasNameColumn(next.cells)
-		if isEntryWithTabs && !next.afterGap && !isFirst {
-			next.kind, next.text = previous.kind, rowAsEntry(next.cells)
+		if isEntryWithTabs && !next.afterGap && !isFirstEntry {
+			next.kind, next.text = previousEntry.kind, rowAsEntry(next.cells)
 		}
 		isLabel := startsWithLabel(next.text)
-		// Below a list of absent people, a label such as "Guests:" starts people who were present.
-		startsGroup := listLabel.presence != present && leadingLabelPattern().MatchString(next.text)
-		if isLabel || startsGroup || !continuesList(previous, next, isFirst) {
-			// The last line of the list may really be a heading, if text follows directly or if the line stands alone.
-			isBeforeText := !isLabel && !next.afterGap && looksLikeBodyText(next)
-			isOnlyLine := labelStandsAlone && len(list.sentences) == 2 && previous.afterGap // the label and one line
-			list.mayEndInHeading = previous.line > 0 && previous.kind != blockBullet && (isBeforeText || isOnlyLine)
+		// Below absent people or proxies, a label such as "Guests:" introduces people who were present.
+		hasOtherGroupLabel := listLabel.presence != present && leadingLabelPattern().MatchString(next.text)
+		if isLabel || hasOtherGroupLabel || !continuesList(previousEntry, next, isFirstEntry) {
+			bodyTextFollows := !isLabel && !next.afterGap && looksLikeBodyText(next)
+			isOnlyLine := labelStandsAlone && len(list.sentences) == 2 && previousEntry.afterGap // label + one line
+			// In both cases, the last line of the list may really be a heading.
+			list.mayEndInHeading = previousEntry.line > 0 && previousEntry.kind != blockBullet &&
+				(bodyTextFollows || isOnlyLine)
 			return
 		}
 
 		o.takeBlock()
-		previous = next
+		previousEntry = next
 		list.sentences = append(list.sentences, sentence{next.line, next.text})
 	}
 }
@@ -259,27 +261,27 @@ func (o *outliner) continueList(listLabel label, labelBlock block) {
 // looksLikeBodyText reports whether a block is a bullet, a long line or a sentence, as the text under a heading is.
 func looksLikeBodyText(b block) bool {
 	isSentence := endsSentence(b.text) && !strings.HasSuffix(b.text, ":")
-	return b.kind == blockBullet || len(b.text) > maxPlainHeading || isSentence
+	return b.kind == blockBullet || len(b.text) > maxBareHeadingLength || isSentence
 }
 
 // continuesList reports whether the next block is a further line of an attendance list. isFirst is set if the list has
 // no entry yet; previous then has the bullet of the label.
 func continuesList(previous, next block, isFirst bool) bool {
-	hasOtherForm := next.kind == blockHeading || next.kind == blockItem || next.kind == blockRow
-	if hasOtherForm || agendaLabelPattern().MatchString(next.text) {
+	isHeadingOrRow := next.kind == blockHeading || next.kind == blockItem || next.kind == blockRow
+	if isHeadingOrRow || agendaLabelPattern().MatchString(next.text) {
 		return false
 	}
 	needsSurname := next.kind == blockParagraph
 	listsPeople := func() bool { return isNameList(next.text, needsSurname) || isCheckedList(next.text) }
 	if isFirst {
-		isSiblingOfLabel := next.kind == blockBullet && next.bullet == previous.bullet
-		return next.number <= 1 && !isSiblingOfLabel && listsPeople()
+		hasSameBullet := next.kind == blockBullet && next.bullet == previous.bullet // so it is not nested
+		return next.number <= 1 && !hasSameBullet && listsPeople()
 	}
 
 	keepsNumbering := next.number == 0 || next.number == previous.number+1
 	hasSameForm := next.kind == previous.kind && next.bullet == previous.bullet && keepsNumbering
-	isSeparated := next.afterGap && next.kind != blockBullet
-	if isSeparated || !hasSameForm || len(next.sentences()) > 1 {
+	followsEmptyLine := next.afterGap && next.kind != blockBullet
+	if followsEmptyLine || !hasSameForm || len(next.sentences()) > 1 {
 		return false
 	}
 

@@ -10,11 +10,11 @@ import (
 // This file finds the lines in which people or decisions are likely to stand, independently of the sections. These
 // lines are only suggested, never filled in.
 
-// Distances, counted in blocks.
+// Distances, counted in non-empty lines (blocks).
 const (
-	maxListGap      = 3  // how far a name may stand below the previous name or a word for attendance
-	maxDecisionList = 40 // how far a list of decisions may reach
-	maxOneDecision  = 3  // how far the text under a heading such as "Decisione" may reach
+	maxListGapLines      = 3  // the most lines from one name, or from a label like "Present", to the next name
+	maxDecisionListLines = 40 // the lines that are searched below a heading such as "Decisions"
+	maxDecisionLines     = 3  // the lines that are searched below the heading of a single decision
 )
 
 // maxListLineWords is the most words that a line may have to count as one entry of a list of people.
@@ -23,55 +23,55 @@ const maxListLineWords = 12
 // finalTickPattern matches a tick or an X at the end of a line, as in "Ada Riva X".
 var finalTickPattern = lazy(`\s[xX` + ticks + `]$`)
 
-// peopleLabelPattern matches a label that can introduce the participants although it has no word for attendance: "Board
-// members", "Call to order", or the key "members_present" of front matter.
+// peopleLabelPattern matches a label that is often followed by the attendees' names: "Board members", the metadata key
+// "members_present", or "Call to order", under which minutes often give the roll call.
 var peopleLabelPattern = lazy(`(?i)\b(?:members|directors|trustees|councill?ors|officers|observers|visitors|delegates|staff` +
 	`|apology|missing|chair(?:man|person)?|roll-call|to order|introductions|presidenza` +
 	`|membri|componenti|soci|consiglieri|ospiti|invitati|uditori)\b|_(?:present|absent|attend)`)
 
-// findNearAttendance returns the sentences that may list participants. These are the sentences with a word for
-// attendance, the ticked names, and the lines of names shortly below the start of a list or below another such line.
-func findNearAttendance(blocks []block) (near []sentence) {
-	distance := maxListGap // blocks since the last line of a list, or since a line that can start one
+// findAttendanceHints returns the sentences that may list participants: sentences with a word such as "present", ticked
+// names, and lines of names. A line of names must closely follow a label or another line of names.
+func findAttendanceHints(blocks []block) (hints []sentence) {
+	linesSinceList := maxListGapLines // reset to 0 by a label or a line of names; starts out of range
 
 	for i, next := range blocks {
 		hasAttendanceWord := attendanceWordPattern().MatchString(next.text)
-		isDirectlyBelow := distance == 0 && (!next.afterGap || next.kind == blockBullet)
-		distance++
-		isInList := distance <= maxListGap || finalTickPattern().MatchString(next.text)
+		isDirectlyBelow := linesSinceList == 0 && (!next.afterGap || next.kind == blockBullet)
+		linesSinceList++
+		isInList := linesSinceList <= maxListGapLines || finalTickPattern().MatchString(next.text)
 		if isInList && !hasAttendanceWord && looksLikeListEntry(next, isDirectlyBelow) {
-			near, distance = append(near, next.asSentence()), 0
+			hints, linesSinceList = append(hints, next.asSentence()), 0
 			continue
 		}
 
-		isLabel := i < maxOpening && isPeopleLabel(next.text) // such as "Trustees"
+		isLabel := i < maxOpeningSentences && isPeopleLabel(next.text) // such as "Trustees"
 		if isLabel || hasNameColumn(next.cells) {
-			distance = 0
+			linesSinceList = 0
 		}
 		if !hasAttendanceWord {
 			_, names, _ := strings.Cut(next.text, ":")
 			if isLabel && isNameList(strings.Trim(names, " ["), allowOneWord) {
-				near = append(near, next.asSentence())
+				hints = append(hints, next.asSentence())
 			}
 			continue
 		}
 
 		if next.kind == blockRow {
-			near, distance = append(near, next.asSentence()), 0
+			hints, linesSinceList = append(hints, next.asSentence()), 0
 			continue
 		}
 		isShort := wordCount(next.text) <= maxListLineWords
 		if isShort || strings.HasSuffix(next.text, ":") || leadingLabelPattern().MatchString(next.text) {
-			distance = 0
+			linesSinceList = 0
 		}
 		for _, s := range next.sentences() {
 			if isShort || attendanceWordPattern().MatchString(s.text) || isMostlyNames(s.text) {
-				near = append(near, s)
+				hints = append(hints, s)
 			}
 		}
 	}
 
-	return near
+	return hints
 }
 
 // looksLikeListEntry reports whether a block has the form of a line in a list of people. Directly below another line
@@ -111,9 +111,10 @@ var (
 	sectionNumberPattern = lazy(`^(\d{1,2})(?:\.\d{1,2})*\.? \p{Lu}`)
 )
 
-// blocksUnderDecisionHeading returns how many blocks to search for decisions below a heading such as "3. Conclusions
-// and next steps". It returns 0 if the block is no heading, or does not mention decisions.
-func blocksUnderDecisionHeading(heading block) int {
+// decisionLinesBelow returns how many lines to search for decisions below a heading such as "3. Conclusions and next
+// steps". It returns 0 if the block is no heading, or does not mention decisions. A singular noun such as "Outcome"
+// counts only in a marked or very short heading; a plural also counts in a longer one.
+func decisionLinesBelow(heading block) int {
 	const maxWords, maxLabelWords = 8, 4
 
 	if heading.kind == blockRow {
@@ -124,18 +125,19 @@ func blocksUnderDecisionHeading(heading block) int {
 		heading.text = stringAt(heading.cells, firstCapitalized)
 	}
 
-	words := wordCount(heading.text)
-	isMarked := heading.kind == blockHeading || strings.HasSuffix(heading.text, ":")
-	isText := strings.HasSuffix(heading.text, ".") || startsLower(heading.text) || proseWordPattern().MatchString(heading.text)
-	isShortLabel := !isText && words <= maxLabelWords
-	isLongHeading := !isText && words <= maxWords && heading.kind != blockBullet
-	isLabel := isMarked || isShortLabel
+	length := wordCount(heading.text)
+	hasMarkOrColon := heading.kind == blockHeading || strings.HasSuffix(heading.text, ":")
+	isProse := strings.HasSuffix(heading.text, ".") || startsLower(heading.text) ||
+		proseWordPattern().MatchString(heading.text)
+	isShortLabel := !isProse && length <= maxLabelWords
+	fitsHeadingLength := !isProse && length <= maxWords && heading.kind != blockBullet
+	isLabel := hasMarkOrColon || isShortLabel
 
 	switch {
-	case (isLabel || isLongHeading) && severalDecisionsPattern().MatchString(heading.text):
-		return maxDecisionList
+	case (isLabel || fitsHeadingLength) && severalDecisionsPattern().MatchString(heading.text):
+		return maxDecisionListLines
 	case isLabel && oneDecisionPattern().MatchString(heading.text):
-		return maxOneDecision
+		return maxDecisionLines
 	}
 	return 0
 }
@@ -161,8 +163,8 @@ func endsSection(heading, next block, lastNumber int) bool {
 	return isHeadingInCapitals || (hasNextNumber && !continuesInnerList)
 }
 
-// findUnderDecisions returns the lines under each heading that speaks of decisions.
-func findUnderDecisions(blocks []block) (entries []sentence) {
+// findDecisionListLines returns the lines below each heading such as "Decisions" or "Outcome".
+func findDecisionListLines(blocks []block) (entries []sentence) {
 	var heading block
 	remainingBlocks, lastNumber := 0, 0
 
@@ -171,16 +173,16 @@ func findUnderDecisions(blocks []block) (entries []sentence) {
 			remainingBlocks = 0
 		}
 
-		switch reach := blocksUnderDecisionHeading(next); {
-		case reach > remainingBlocks:
-			heading, remainingBlocks, lastNumber = next, reach, 0
+		switch linesToSearch := decisionLinesBelow(next); {
+		case linesToSearch > remainingBlocks:
+			heading, remainingBlocks, lastNumber = next, linesToSearch, 0
 			if len(next.cells) > 1 && severalDecisionsPattern().MatchString(next.cells[0]) { // "Decisioni | Si compra la tenda"
 				entries = append(entries, next.asSentence())
 			}
 		case remainingBlocks > 0 && !pageFooterPattern().MatchString(next.text):
 			remainingBlocks, lastNumber = remainingBlocks-1, cmp.Or(next.number, lastNumber)
-			words := len(foldedWords(next.text))
-			if words > 2 || (words == 2 && next.kind != blockParagraph) { // a shorter line cannot state a decision
+			wordTotal := len(foldedWords(next.text))
+			if wordTotal > 2 || (wordTotal == 2 && next.kind != blockParagraph) { // anything shorter states no decision
 				entries = append(entries, next.asSentence())
 			}
 		}
@@ -199,7 +201,7 @@ func findInDecisionColumns(blocks []block) (rows []sentence) {
 				column = -1
 			}
 		case column < 0:
-			isAboutDecisions := func(cell string) bool { return blocksUnderDecisionHeading(parseBlock(cell)) > 0 }
+			isAboutDecisions := func(cell string) bool { return decisionLinesBelow(parseBlock(cell)) > 0 }
 			column = slices.IndexFunc(next.cells, isAboutDecisions)
 		case stringAt(next.cells, column) != "":
 			rows = append(rows, next.asSentence())

@@ -7,10 +7,10 @@ import (
 
 // Maximum lengths of the titles of agenda items, in characters.
 const (
-	maxTitle        = 400 // the longest title that the client's form accepts
-	maxHeading      = 140 // a longer first sentence is discussion, not a heading
-	maxPlainHeading = 80  // the longest heading that has neither a number nor a heading mark
-	maxDerivedTitle = 70  // the length to which a sentence is cut when it serves as a title
+	maxTitle             = 400 // the longest title that the client's form accepts
+	maxHeading           = 140 // a longer first sentence is discussion, not a heading
+	maxBareHeadingLength = 80  // characters in a heading that has neither a number nor a heading mark
+	maxDerivedTitle      = 70  // the length to which a sentence is cut when it serves as a title
 )
 
 var (
@@ -67,12 +67,11 @@ func (o *outliner) takeAgenda(start block) bool {
 
 		previous = new(o.takeBlock())
 
-		// A line without a bullet or a number can be any text below the label. Under the English label, bullets are
-		// often the notes themselves.
 		origin := itemOrigin{source: fromAgenda, number: next.number, hasTextAfterTitle: len(next.sentences()) > 1}
-		isEnglishBullet := next.kind == blockBullet && newPhrase(start.text).hasAny("agenda")
-		if next.kind == blockParagraph || isEnglishBullet {
-			origin.source = fromLayout
+		isBulletUnderAgenda := next.kind == blockBullet && newPhrase(start.text).hasAny("agenda")
+		if next.kind == blockParagraph || isBulletUnderAgenda {
+			// An unmarked line can be any text, and bullets under the word "Agenda" are often notes and not titles.
+			origin.source = fromGuess
 		}
 		o.addItem(sentence{next.line, next.text}, origin)
 	}
@@ -86,8 +85,8 @@ func (o *outliner) takeAgenda(start block) bool {
 
 // continuesAgenda reports whether a block is the next title of an agenda. previous is nil for the first title.
 func continuesAgenda(previous *block, next block) bool {
-	hasOtherForm := next.kind == blockHeading || next.kind == blockRow || next.text == ""
-	if hasOtherForm || startsWithLabel(next.text) || statesResult(next.text) {
+	cannotBeEntry := next.kind == blockHeading || next.kind == blockRow || next.text == ""
+	if cannotBeEntry || startsWithLabel(next.text) || statesResult(next.text) {
 		return false
 	}
 	if next.kind == blockParagraph && (len(next.text) > maxHeading || len(next.sentences()) > 1) {
@@ -140,7 +139,7 @@ func (o *outliner) takeHeading(next block) bool {
 	if next.number > 0 {
 		origin.source = fromNumber
 	} else if next.kind == blockHeading {
-		origin.source = fromFormatting
+		origin.source = fromMarkup
 	}
 	o.beginItem(sentence{next.line, title}, origin)
 	o.addText(sentences...)
@@ -149,42 +148,42 @@ func (o *outliner) takeHeading(next block) bool {
 
 // startsItem reports whether a block has the form of the heading of a new item.
 func (o *outliner) startsItem(next block) bool {
-	mayBeInOpening := len(o.items) == 0 && next.number == 0
-	isLoneResolvingVerb := resolutionIntroPattern().MatchString(next.text) && !hasSeveralWords(next.text) // "DELIBERA"
+	isUnnumberedAtTop := len(o.items) == 0 && next.number == 0
+	isListIntro := resolutionIntroPattern().MatchString(next.text) && !hasSeveralWords(next.text) // "DELIBERA"
 
 	switch {
-	case mayBeInOpening && len(o.sections) == 0: // the title of the document
+	case isUnnumberedAtTop && len(o.sections) == 0: // the title of the document
 		return false
-	case resolutionStartPattern().MatchString(next.text), isLoneResolvingVerb:
+	case resolutionStartPattern().MatchString(next.text), isListIntro: // an entry or the start of a list of resolutions
 		return false
 	case o.kind == sectionAnnex: // the clauses of an annex are numbered too
 		continuesNumbering := next.number == o.lastNumber+1 && !strings.HasSuffix(next.text, ".")
-		return next.kind == blockItem || (continuesNumbering && len(next.text) <= maxPlainHeading)
-	case mayBeInOpening && o.precedesAttendance():
+		return next.kind == blockItem || (continuesNumbering && len(next.text) <= maxBareHeadingLength)
+	case isUnnumberedAtTop && o.precedesAttendance(): // a heading over the attendance list
 		return false
 	case next.kind == blockHeading: // a heading with a date above the first item is the title of the meeting
 		return len(o.items) > 0 || firstDayIn(next.text) == ""
-	case o.hasAgenda:
+	case o.hasAgenda: // the items are already known, and findListedItem matches them
 		return false
 	case next.number > 0:
 		return true
 	}
 
-	// A short line after a gap and directly above a paragraph is a heading, but only after the opening of the minutes.
+	// A short line between a gap and a paragraph is a heading, unless it is part of the introduction of the minutes.
 	standsAboveText := next.kind == blockParagraph && next.afterGap && !next.beforeGap
-	isPageHeader := o.countByText[next.text] > 1
-	if !standsAboveText || isPageHeader || len(next.text) > maxPlainHeading {
+	isRepeatedLine := o.countByText[next.text] > 1 // probably a page header
+	if !standsAboveText || isRepeatedLine || len(next.text) > maxBareHeadingLength {
 		return false
 	}
 	if strings.ContainsAny(next.text, ":.,;?!") || statesResult(next.text) || firstDayIn(next.text) != "" {
 		return false
 	}
-	return len(o.items) > 0 || !o.openingContinues()
+	return len(o.items) > 0 || !o.introductionContinues()
 }
 
 // precedesAttendance reports whether an attendance list follows before the next full sentence.
 func (o *outliner) precedesAttendance() bool {
-	for _, next := range o.blocks[:min(len(o.blocks), maxOpening)] {
+	for _, next := range o.blocks[:min(len(o.blocks), maxOpeningSentences)] {
 		if startsWithLabel(next.text) {
 			return true
 		}
@@ -195,9 +194,9 @@ func (o *outliner) precedesAttendance() bool {
 	return false
 }
 
-// openingContinues reports whether the next paragraph still belongs to the opening, because it mentions the meeting or
-// starts the first attendance list.
-func (o *outliner) openingContinues() bool {
+// introductionContinues reports whether the next paragraph still introduces the minutes, because it mentions the
+// meeting or starts the attendance list. The introduction is over once an attendance list has been read.
+func (o *outliner) introductionContinues() bool {
 	if slices.ContainsFunc(o.sections, func(s *section) bool { return s.kind == sectionAttendance }) {
 		return false
 	}
@@ -206,8 +205,9 @@ func (o *outliner) openingContinues() bool {
 		if next.afterGap {
 			break
 		}
-		const inOpening = true
-		if _, isLabel := parseLabelIn(next.text, inOpening); isLabel || meetingWordPattern().MatchString(next.text) {
+		const beforeFirstItem = true
+		if _, isLabel := parseAttendanceLabel(next.text, beforeFirstItem); isLabel ||
+			meetingWordPattern().MatchString(next.text) {
 			return true
 		}
 	}
@@ -239,9 +239,10 @@ func (o *outliner) findListedItem(next block) (item int, rest string) {
 		}
 	}
 
-	// A number that does not advance the agenda, or that stands in an annex, belongs to a nested list.
-	isInner := next.kind == blockNumbered && (number <= o.item || o.kind == sectionAnnex)
-	if number < 1 || number > len(o.items) || isInner {
+	// A number that does not advance the agenda, or that stands in an annex, belongs to a nested list. o.item is
+	// the current item's index, so its number is o.item+1.
+	isNestedListEntry := next.kind == blockNumbered && (number <= o.item || o.kind == sectionAnnex)
+	if number < 1 || number > len(o.items) || isNestedListEntry {
 		return noItem, ""
 	}
 	return number - 1, next.text

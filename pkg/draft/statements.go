@@ -7,54 +7,55 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// certainty says how clearly the grammar of a sentence shows that the meeting takes a decision in it.
+// certainty says whether a sentence reports a decision of this meeting, judging by its grammar.
 type certainty int
 
 const (
-	noStatement      certainty = iota // the sentence has no deciding verb
-	possibleDecision                  // a deciding verb whose subject or meaning is open
-	notDecidedHere                    // another body decides, or the decision is earlier, later or conditional
-	decidedHere                       // the meeting decides
+	noDecisionVerb      certainty = iota // the sentence has no verb such as "approved" or "decided"
+	possibleDecision                     // it is unclear who decides, or whether anything is decided
+	notDecidedInMeeting                  // someone else decides, or the decision is earlier, later or conditional
+	decidedInMeeting                     // this meeting takes the decision
 )
 
-// statement is the result of parsing one sentence for a decision.
-type statement struct {
-	certainty certainty
-	outcome   eventv1.Outcome
-	isVerdict bool // the verb accepts or rejects something, so it can be the result of a preceding vote
-	unanimous bool
-	conflict  bool // the sentence has opposite outcomes, or an exception to its unanimity
+// decisionStatement is what one sentence says about a decision: whether the meeting took it, and with which outcome.
+type decisionStatement struct {
+	certainty        certainty
+	outcome          eventv1.Outcome
+	acceptsOrRejects bool // the verb accepts or rejects something, so it can be the result of a preceding vote
+	unanimous        bool
+	conflict         bool // the sentence has opposite outcomes, or an exception to its unanimity
 }
 
-// meetingBody identifies the group that holds the meeting, such as a board, by the words of the opening.
-type meetingBody struct {
-	words         wordSet
-	namesAnyGroup bool // one of the words is a noun such as "board"
+// meetingGroup identifies the group that holds the meeting, such as a board, by the words of the document's title.
+type meetingGroup struct {
+	nameWords    wordSet
+	hasGroupNoun bool // nameWords includes a noun such as "board"
 }
 
-// newMeetingBody collects the words with which the opening sentences name the meeting.
-func newMeetingBody(opening []sentence) meetingBody {
+// newMeetingGroup collects the words, without punctuation, of the title lines and of sentences such as "The board
+// meeting was held on …". opening has the sentences before the first agenda item.
+func newMeetingGroup(opening []sentence) meetingGroup {
 	const titleLines = 3
 
-	named := meetingBody{words: wordSet{}}
+	group := meetingGroup{nameWords: wordSet{}}
 	for i, s := range opening {
 		isTitle := i < titleLines && !strings.HasSuffix(s.text, ".")
-		if isTitle || conveningPattern().MatchString(s.text) || minutesTitlePattern().MatchString(s.text) {
+		if isTitle || meetingHeldPattern().MatchString(s.text) || minutesTitlePattern().MatchString(s.text) {
 			for _, word := range newPhrase(s.text).words {
-				named.words[word] = !isPunctuation(word)
-				named.namesAnyGroup = named.namesAnyGroup || groupNouns[word]
+				group.nameWords[word] = !isPunctuation(word)
+				group.hasGroupNoun = group.hasGroupNoun || groupNouns[word]
 			}
 		}
 	}
 
-	return named
+	return group
 }
 
-// isMeeting reports whether a noun refers to the meeting itself. A noun such as "consiglio" does so if the opening uses
-// it, or if the opening names no group at all.
-func (b meetingBody) isMeeting(noun string) bool {
-	fitsOpening := b.words[noun] || !b.namesAnyGroup
-	return ownMeetingNouns[noun] || (groupNouns[noun] && fitsOpening)
+// isMeeting reports whether a noun refers to the group that is meeting. A noun such as "council" does so if the title
+// of the minutes uses it, or if the title names no group at all.
+func (g meetingGroup) isMeeting(noun string) bool {
+	matchesTitle := g.nameWords[noun] || !g.hasGroupNoun
+	return attendeeNouns[noun] || (groupNouns[noun] && matchesTitle)
 }
 
 // statesResult reports whether a text on its own states a decision or a vote. Such a text cannot be a title.
@@ -62,52 +63,53 @@ func statesResult(text string) bool {
 	p := newPhrase(text)
 	totals := parseTotals(p)
 	hasVotes := !totals.isEmpty()
-	return totals.isVote() || parseStatement(p, meetingBody{}, hasVotes).certainty == decidedHere
+	return totals.isVote() || parseStatement(p, meetingGroup{}, hasVotes).certainty == decidedInMeeting
 }
 
 // isDecisionLabel reports whether a text is only a label such as "Decisione" or "Resolved".
 func isDecisionLabel(text string) bool { return decisionLabels[foldedKey(text)] }
 
-// parseStatement determines whether a sentence states a decision. Of several deciding verbs, the most certain wins.
-// hasVotes says whether vote totals accompany the sentence.
-func parseStatement(p phrase, meeting meetingBody, hasVotes bool) statement {
+// parseStatement determines whether a sentence states a decision. If it has several verbs such as "approved", the verb
+// with the highest certainty value wins. hasVotes says whether vote totals accompany the sentence.
+func parseStatement(p phrase, meeting meetingGroup, hasVotes bool) decisionStatement {
 	everyoneAgrees := p.hasAny("tutti d accordo", "tutte d accordo", "d accordo tutti", "ok per tutti")
-	best := statement{unanimous: everyoneAgrees || claimsUnanimity(p)}
+	best := decisionStatement{unanimous: everyoneAgrees || claimsUnanimity(p)}
 
 	// Italian minutes end in "Letto, approvato e sottoscritto" (read, approved and signed), which decides nothing.
 	isClosingFormula := p.hasAny("sottoscritto", "il presente verbale", "del presente verbale") &&
 		p.hasAny("letto", "verbale")
 	if isClosingFormula {
-		return statement{}
+		return decisionStatement{}
 	}
 
 	hasVotes = hasVotes || best.unanimous || p.hasAny("a maggioranza", "by majority", "by a majority")
-	for i := range p.words[:min(len(p.words), maxSentenceWords)] {
+	for i := range p.words[:min(len(p.words), maxSentenceTokens)] {
 		c, ok := newClause(p, i, meeting, hasVotes)
 		if !ok {
 			continue
 		}
 
-		level, outcome := c.judge()
-		if level == decidedHere && best.certainty == decidedHere {
+		verbCertainty, outcome := c.judge()
+		if verbCertainty == decidedInMeeting && best.certainty == decidedInMeeting {
 			best.conflict = best.conflict || outcome != best.outcome
-		} else if level > best.certainty {
-			best.certainty, best.outcome = level, outcome
-			best.isVerdict = c.verb.class != choiceVerb || strings.HasPrefix(p.at(i), "deliber")
+		} else if verbCertainty > best.certainty {
+			best.certainty, best.outcome = verbCertainty, outcome
+			best.acceptsOrRejects = c.verb.class != decideToVerb || strings.HasPrefix(p.at(i), "deliber") // "resolves"
 		}
 	}
 
 	// A label such as "Decision:", or "everyone agrees", can state a decision without a deciding verb.
 	hasDecisionLabel := decisionLabels[p.at(0)] && p.at(1) == ":" && len(p.words) > 2
-	statesAgreement := everyoneAgrees && !p.hasAny("?", "erano", "sarebbero")
-	isUnqualified := !negativeWords.anyIn(p.words) && !conditionWords.anyIn(p.words) && !relativeWords.anyIn(p.words)
+	statesAgreement := everyoneAgrees && !p.hasAny("?", "erano", "sarebbero") // Italian "were", "would be"
+	isSimpleAssertion := !negativeWords.anyIn(p.words) && !conditionWords.anyIn(p.words) &&
+		!subclauseWords.anyIn(p.words)
 	switch {
-	case best.certainty == decidedHere:
-	case best.certainty == noStatement && isUnqualified && (hasDecisionLabel || statesAgreement):
-		best.certainty, best.outcome = decidedHere, adopted
+	case best.certainty == decidedInMeeting:
+	case best.certainty == noDecisionVerb && isSimpleAssertion && (hasDecisionLabel || statesAgreement):
+		best.certainty, best.outcome = decidedInMeeting, adopted
 	case hasDecisionLabel: // "Decision: none", "Decision: refused"
 		best.certainty, best.outcome = possibleDecision, 0
-	case best.unanimous && best.certainty == noStatement:
+	case best.unanimous && best.certainty == noDecisionVerb:
 		best.certainty = possibleDecision
 	}
 
@@ -124,34 +126,34 @@ func claimsUnanimity(p phrase) bool {
 		p.hasAny("da tutti", "tutti insieme", "di comune accordo", "per consenso", "by all", "by consensus")
 }
 
-// maxSentenceWords is how many tokens of a sentence are searched for deciding verbs. It bounds the work for a text
-// without full stops. A decision beyond the limit is only suggested.
-const maxSentenceWords = 400
+// maxSentenceTokens is how many tokens of a sentence are searched for verbs such as "approved". It bounds the work for
+// a text without full stops. A decision beyond the limit is left for the user to confirm.
+const maxSentenceTokens = 400
 
-// clause is one deciding verb of a sentence, with the grammar around that verb.
+// clause is the part of a sentence around one verb of decision, such as "was not approved".
 type clause struct {
 	phrase
-	meeting  meetingBody
+	meeting  meetingGroup
 	hasVotes bool
 
 	verb       verb
-	verbIndex  int // the position of the verb in the phrase
-	start      int // the position of the first auxiliary or modifier before the verb
-	auxiliary  auxiliary
+	verbIndex  int       // the position of the verb in the phrase
+	start      int       // the position of the first auxiliary or modifier before the verb
+	auxFlags   auxiliary // the voice and tense that words such as "was" or "will" give the verb
 	negated    bool
-	impersonal bool // the verb has no named subject: "si decide" (it is decided), "abbiamo deciso"
+	impersonal bool // no subject is named: Italian "si decide" (it is decided), "abbiamo deciso" (have decided)
 }
 
-// newClause returns the clause around the word at an index, or false if the word is not used as a deciding verb.
-func newClause(p phrase, index int, meeting meetingBody, hasVotes bool) (clause, bool) {
+// newClause returns the clause around the word at an index, or false if that word is not a verb such as "approved".
+func newClause(p phrase, index int, meeting meetingGroup, hasVotes bool) (clause, bool) {
 	word, before := p.at(index), p.at(index-1)
 	decidingVerb, ok := verbs[word]
 
-	// "Esprime parere" (gives its opinion) is a verdict if the opinion is either favourable or unfavourable.
+	// "Esprime parere" (gives its opinion) approves or rejects if the opinion is either favourable or unfavourable.
 	if (word == "esprime" || word == "esprimono") && p.hasAny("parere") {
 		isFor := p.hasAny("parere favorevole", "parere positivo")
 		isAgainst := p.hasAny("parere contrario", "parere negativo", "parere sfavorevole")
-		decidingVerb, ok = verb{class: verdictVerb, form: finite, outcome: adopted}, isFor != isAgainst
+		decidingVerb, ok = verb{class: verdictVerb, form: presentTense, outcome: adopted}, isFor != isAgainst
 		if isAgainst {
 			decidingVerb.outcome = rejected
 		}
@@ -162,7 +164,7 @@ func newClause(p phrase, index int, meeting meetingBody, hasVotes bool) (clause,
 	}
 
 	c := clause{phrase: p, meeting: meeting, hasVotes: hasVotes, verb: decidingVerb, verbIndex: index, start: index}
-	if decidingVerb.class == commonVerb && c.hasParticle() {
+	if decidingVerb.class == ambiguousVerb && c.hasParticle() {
 		return clause{}, false
 	}
 
@@ -178,9 +180,9 @@ func newClause(p phrase, index int, meeting meetingBody, hasVotes bool) (clause,
 		}
 
 		c.start--
-		c.auxiliary |= auxiliaries[word]
+		c.auxFlags |= auxiliaries[word]
 		c.negated = c.negated || word == "non" || word == "not"
-		c.impersonal = c.impersonal || word == "si" || word == "abbiamo"
+		c.impersonal = c.impersonal || word == "si" || word == "abbiamo" // Italian needs no subject with these
 	}
 }
 
@@ -202,22 +204,22 @@ func (c clause) hasParticle() bool {
 
 // judge returns how certain it is that the meeting decides in this clause, and the outcome of that decision.
 func (c clause) judge() (certainty, eventv1.Outcome) {
-	if c.isHypothetical() || c.isEarlier() {
-		return notDecidedHere, 0
+	if c.isHypothetical() || c.isEarlierDecision() {
+		return notDecidedInMeeting, 0
 	}
 
-	level := c.judgeSubject()
-	outcome, isClear := c.outcome()
-	if level != decidedHere {
-		return level, outcome
+	subjectCertainty := c.judgeSubject()
+	outcome, isOutcomeKnown := c.outcome()
+	if subjectCertainty != decidedInMeeting {
+		return subjectCertainty, outcome
 	}
-	if !isClear || !c.isComplete() {
+	if !isOutcomeKnown || !c.hasNeededComplement() {
 		return possibleDecision, 0
 	}
-	if c.isRuleOrOpinion() || c.agreesOnFact() || c.isNarrated() {
+	if c.isHabitOpinionOrQuote() || c.agreesOnFact() || c.isNarrated() {
 		return possibleDecision, 0
 	}
-	return decidedHere, outcome
+	return decidedInMeeting, outcome
 }
 
 // wordsBeforeVerb returns the likely subject: the words from the last comma, semicolon or colon up to the verb group.
@@ -234,15 +236,15 @@ func (c clause) isHypothetical() bool {
 	before := c.textBefore(c.verbIndex)
 	inTypographicQuotes := strings.LastIndexAny(before, "«“") > strings.LastIndexAny(before, "»”")
 	isQuoted := inTypographicQuotes || strings.Count(before, `"`)%2 == 1
-	isConditional := c.auxiliary&auxHypothetical != 0 || conditionWords.anyIn(c.words[:c.verbIndex])
+	isConditional := c.auxFlags&auxHypothetical != 0 || conditionWords.anyIn(c.words[:c.verbIndex])
 
 	return isConditional || isQuoted || strings.HasSuffix(c.text, "?")
 }
 
-// isEarlier reports whether a verb in the past tense refers to a decision on an earlier day.
-func (c clause) isEarlier() bool {
-	isImpersonalPast := c.impersonal && c.verb.form == participle // "si è deciso"
-	isPast := c.auxiliary&auxPast != 0 || c.verb.form == englishPast || isImpersonalPast
+// isEarlierDecision reports whether the clause is in the past tense and refers to a decision of an earlier day.
+func (c clause) isEarlierDecision() bool {
+	isImpersonalPast := c.impersonal && c.verb.form == pastParticiple // "si è deciso"
+	isPast := c.auxFlags&auxPast != 0 || c.verb.form == englishPast || isImpersonalPast
 	if !isPast {
 		return false
 	}
@@ -251,57 +253,56 @@ func (c clause) isEarlier() bool {
 		return true
 	}
 
-	// In "the minutes of 3 May were approved", the date belongs to the minutes, so only "already" counts.
-	words := c.words[:c.verbIndex]
-	if c.hasAny("verbale", "minutes") && c.verb.class != choiceVerb {
-		return slices.Contains(words, "già") || slices.Contains(words, "already")
+	wordsToSearch := c.words[:c.verbIndex]
+	if c.hasAny("verbale", "minutes") && c.verb.class != decideToVerb {
+		// In "the minutes of 3 May were approved", the date is not the decision's, so only "already" is a sign.
+		return slices.Contains(wordsToSearch, "già") || slices.Contains(wordsToSearch, "already")
 	}
-	if c.verb.class != choiceVerb && c.verb.outcome != postponed {
-		words = c.words // after "decided" or "postponed", a date would belong to the planned action
+	if c.verb.class != decideToVerb && c.verb.outcome != postponed {
+		wordsToSearch = c.words // a date after "approved" dates the decision, unlike after "decided" or "postponed"
 	}
 
-	for i, word := range words {
+	for i, word := range wordsToSearch {
 		isMonthName := months[word] != 0 && len(word) > 3 // shorter forms, such as "may", are also other words
 		isMonthOfDate := isMonthName && (prepositions[c.at(i-1)] || isNumber(c.at(i-1)))
-		if earlierWords[word] || isMonthOfDate {
+		if pastTimeWords[word] || isMonthOfDate {
 			return true
 		}
 	}
-	return firstDayIn(strings.Join(words, " ")) != ""
+	return firstDayIn(strings.Join(wordsToSearch, " ")) != ""
 }
 
-// judgeSubject uses the subject of the verb to tell who decides: the meeting (decidedHere), someone else
-// (notDecidedHere), or someone unclear (possibleDecision).
+// judgeSubject uses the subject of the verb to tell who decides: the meeting, someone else, or someone unclear.
 func (c clause) judgeSubject() certainty {
 	subject := c.wordsBeforeVerb()
-	isPassive := c.auxiliary&auxPassive != 0 && c.verb.form != finite
-	isBareParticiple := c.verb.form == participle && c.auxiliary == 0
-	isBareEnglishPast := c.verb.form == englishPast && len(subject) == 0 && !c.subjectIsMeeting()
-	isSubordinate := relativeWords.anyIn(subject) && !c.isMainVerbAfterTopic(subject)
+	isPassive := c.auxFlags&auxPassive != 0 && c.verb.form != presentTense
+	isLoneParticiple := c.verb.form == pastParticiple && c.auxFlags == 0
+	isPastWithoutSubject := c.verb.form == englishPast && len(subject) == 0 && !c.subjectIsMeeting()
+	isSubordinate := subclauseWords.anyIn(subject) && !c.isMainVerbAfterTopic(subject)
 	isAboutMotion := (proposalNouns.anyIn(subject) || c.hasVotes) && !groupNouns.anyIn(subject)
 
 	switch {
-	case c.isRelativeClauseOnMeeting() && c.verb.form == finite && c.hasVotes:
-		return decidedHere
-	case c.hasOtherAgent():
-		return notDecidedHere
-	case negativeWords.anyIn(subject), isSubordinate:
+	case c.isRelativeClauseOnMeeting() && c.verb.form == presentTense && c.hasVotes:
+		return decidedInMeeting
+	case c.hasOtherAgent(): // "approved by the treasurer"
+		return notDecidedInMeeting
+	case negativeWords.anyIn(subject), isSubordinate: // "nobody approved", "the plan that was approved"
 		return possibleDecision
-	case c.impersonal:
-		return decidedHere
+	case c.impersonal: // "si decide" (it is decided)
+		return decidedInMeeting
 	case isPassive:
 		return c.judgePassive(subject)
-	case isBareParticiple, isBareEnglishPast:
-		return c.judgeBareResult(subject)
-	case c.subjectIsMeeting(), c.verb.class == commonVerb && isAboutMotion: // "The motion passed"
-		return decidedHere
-	case c.start == 0 && c.verb.form == finite: // "DELIBERA di …" continues the line above
-		return decidedHere
-	case c.verb.class == commonVerb:
+	case isLoneParticiple, isPastWithoutSubject: // "Approved."
+		return c.judgeLoneParticiple(subject)
+	case c.subjectIsMeeting(), c.verb.class == ambiguousVerb && isAboutMotion: // "The motion passed"
+		return decidedInMeeting
+	case c.start == 0 && c.verb.form == presentTense: // "DELIBERA di …" continues the line above
+		return decidedInMeeting
+	case c.verb.class == ambiguousVerb: // "Ann passed" may have an everyday meaning
 		return possibleDecision
 	}
 
-	return notDecidedHere
+	return notDecidedInMeeting
 }
 
 // isRelativeClauseOnMeeting reports whether the clause has the Italian form "… the assembly, which approves".
@@ -314,7 +315,7 @@ func (c clause) isRelativeClauseOnMeeting() bool {
 // it, as in "The motion that we open on Saturdays was carried".
 func (c clause) isMainVerbAfterTopic(subject []string) bool {
 	startsWithProposal := len(subject) > 2 && articles[subject[0]] && proposalNouns[subject[1]]
-	return startsWithProposal && c.hasVotes && !relativeWords[lastString(subject)]
+	return startsWithProposal && c.hasVotes && !subclauseWords[lastString(subject)]
 }
 
 // hasOtherAgent reports whether a passive verb names an agent other than the meeting, as in "approvato dal tesoriere".
@@ -322,8 +323,8 @@ func (c clause) hasOtherAgent() bool {
 	const maxDistance = 5 // words between the verb and its agent
 
 	// In "agreed to finish by May", the "by" belongs to the action and not to the deciding verb.
-	isFollowedByAction := c.verb.class == choiceVerb && !agentWords[c.at(c.verbIndex+1)]
-	if c.verb.form == finite || isFollowedByAction {
+	isFollowedByAction := c.verb.class == decideToVerb && !agentWords[c.at(c.verbIndex+1)]
+	if c.verb.form == presentTense || isFollowedByAction {
 		return false
 	}
 
@@ -332,13 +333,13 @@ func (c clause) hasOtherAgent() bool {
 			continue
 		}
 
-		agent := i + 1
-		if articles[c.at(agent)] {
-			agent++
+		indexAfterBy := i + 1
+		if articles[c.at(indexAfterBy)] {
+			indexAfterBy++
 		}
-		isManner := isNumber(c.at(agent)) || mannerWords[c.at(agent)]
-		isThisMeeting := c.meeting.isMeeting(c.at(agent)) && !c.isQualified(agent)
-		return !isManner && !isThisMeeting
+		saysHowNotWho := isNumber(c.at(indexAfterBy)) || mannerWords[c.at(indexAfterBy)] // "by 5 votes", "by consensus"
+		isThisMeeting := c.meeting.isMeeting(c.at(indexAfterBy)) && !c.isPartOfLongerName(indexAfterBy)
+		return !saysHowNotWho && !isThisMeeting
 	}
 
 	return false
@@ -347,41 +348,41 @@ func (c clause) hasOtherAgent() bool {
 // mannerWords follow "by" to say how a decision was taken, not who took it.
 var mannerWords = newWordSet("consensus majority unanimous vote show acclamation roll voice")
 
-// isQualified reports whether the word after the noun at an index makes it the name of another group, as "regionale"
-// does in "il Consiglio regionale".
-func (c clause) isQualified(noun int) bool {
-	next := c.at(noun + 1)
-	return !isPunctuation(next) && !c.meeting.words[next] && !voteFillers[next] && !verbModifiers[next]
+// isPartOfLongerName reports whether a noun and the next word together name another group, as in "Consiglio regionale"
+// (regional council). Punctuation, filler words and words from the meeting's own title do not extend a name.
+func (c clause) isPartOfLongerName(nounIndex int) bool {
+	next := c.at(nounIndex + 1)
+	return !isPunctuation(next) && !c.meeting.nameWords[next] && !voteFillers[next] && !verbModifiers[next]
 }
 
 // judgePassive returns how certain it is that the meeting decides in a passive clause that does not say by whom.
 func (c clause) judgePassive(subject []string) certainty {
-	isPresentTense := c.auxiliary&auxPast == 0 && c.verb.form != englishPast
-	isRule := phrase{words: c.words[c.verbIndex:]}.hasAny("quando")              // "sono respinte quando …" (are rejected when)
-	isPresentVerdict := isPresentTense && c.verb.class == verdictVerb && !isRule // "è approvato"
-	hasNoSubject := c.verb.class == choiceVerb && len(subject) == 0              // "è stato deciso di"
-	mayBeNews := c.verb.class != choiceVerb && c.at(c.start-1) == "it"           // "It was approved"
-	isAboutProposal := proposalNouns.anyIn(subject) && !mayBeNews
+	isPresentTense := c.auxFlags&auxPast == 0 && c.verb.form != englishPast
+	hasWhenClause := phrase{words: c.words[c.verbIndex:]}.hasAny("quando")          // "quando" (when) introduces a rule
+	isVerdictNow := isPresentTense && c.verb.class == verdictVerb && !hasWhenClause // "è approvato" (is approved)
+	hasNoSubject := c.verb.class == decideToVerb && len(subject) == 0               // "was decided to"
+	mayReportOtherEvent := c.verb.class != decideToVerb && c.at(c.start-1) == "it"  // "It was approved"
+	isAboutProposal := proposalNouns.anyIn(subject) && !mayReportOtherEvent
 
-	if c.hasVotes || isPresentVerdict || hasNoSubject || isAboutProposal {
-		return decidedHere
+	if c.hasVotes || isVerdictNow || hasNoSubject || isAboutProposal {
+		return decidedInMeeting
 	}
 	return possibleDecision
 }
 
-// judgeBareResult returns the certainty of a participle without an auxiliary, such as "Resolved to …". A lone
-// "Approvato" needs a vote or a motion, because it can also be the status of a document or one person's answer.
-func (c clause) judgeBareResult(subject []string) certainty {
+// judgeLoneParticiple judges whether words such as "Approved" or "Resolved to …" state a decision of the meeting.
+// "Approved" needs a vote or a motion, because it can also be the status of a document or one person's answer.
+func (c clause) judgeLoneParticiple(subject []string) certainty {
 	onlyResultFollows := !mentionsTopic(newPhrase(c.textFrom(c.verbIndex)))
 	followsMotionNoun := len(subject) == 1 && proposalNouns[subject[0]] // "Motion carried"
-	startsClause := (len(subject) == 0 || followsMotionNoun) && c.at(c.start-1) != ","
+	verbComesFirst := (len(subject) == 0 || followsMotionNoun) && c.at(c.start-1) != ","
 	isMotionResult := followsMotionNoun && onlyResultFollows
 
 	switch {
-	case startsClause && (c.hasVotes || isMotionResult || c.verb.class == choiceVerb):
-		return decidedHere
+	case verbComesFirst && (c.hasVotes || isMotionResult || c.verb.class == decideToVerb):
+		return decidedInMeeting
 	case c.hasVotes && onlyResultFollows: // "Bilancio approvato all'unanimità."
-		return decidedHere
+		return decidedInMeeting
 	}
 	return possibleDecision
 }
@@ -392,44 +393,46 @@ func (c clause) subjectIsMeeting() bool {
 		return true
 	}
 
-	for noun := c.start - 1; noun >= 0; noun-- {
-		subjectStart := noun
-		if articles[c.at(noun-1)] {
+	for nounIndex := c.start - 1; nounIndex >= 0; nounIndex-- {
+		subjectStart := nounIndex
+		if articles[c.at(nounIndex-1)] {
 			subjectStart--
 		}
 		before := c.at(subjectStart - 1)
 		followsPreposition := prepositions[before] && before != "all" // "all" is also English, as in "all the members"
-		if !c.meeting.isMeeting(c.at(noun)) || followsPreposition || groupNouns[before] {
+		if !c.meeting.isMeeting(c.at(nounIndex)) || followsPreposition || groupNouns[before] {
 			continue
 		}
-		followsOtherWord := subjectStart == noun && !isPunctuation(before) // "the finance committee", "all'assemblea"
-		if followsOtherWord && c.at(noun) != "we" {
+		lacksArticleMidClause := subjectStart == nounIndex && !isPunctuation(before) // "finance committee"
+		if lacksArticleMidClause && c.at(nounIndex) != "we" {
 			continue
 		}
-		return c.isSubjectOfVerb(subjectStart, noun)
+		return c.isSubjectOfVerb(subjectStart, nounIndex)
 	}
 
 	return false
 }
 
-// isSubjectOfVerb reports whether a name for the meeting is the subject of the clause's verb. The name starts at the
-// token index nameStart, and has its noun at the index noun.
-func (c clause) isSubjectOfVerb(nameStart, noun int) bool {
-	continuesName := func(word string) bool { return c.meeting.words[word] || ownMeetingNouns[word] || word == "dei" }
-	nameEnd := noun + 1
+// isSubjectOfVerb reports whether a phrase such as "the board" is the subject of the clause's verb. nameStart is the
+// token index of "the", and nounIndex is the token index of "board".
+func (c clause) isSubjectOfVerb(nameStart, nounIndex int) bool {
+	continuesName := func(word string) bool {
+		return c.meeting.nameWords[word] || attendeeNouns[word] || word == "dei" // "of the"
+	}
+	nameEnd := nounIndex + 1
 	for nameEnd < c.start && continuesName(c.at(nameEnd)) {
 		nameEnd++
 	}
 	afterName, beforeVerb := c.at(nameEnd), c.at(c.start-1)
-	isAsideBetween := afterName == "," && beforeVerb == "," // "The board, after a debate, approves"
-	if nameEnd == c.start || isAsideBetween {
+	hasAsideBeforeVerb := afterName == "," && beforeVerb == "," // "The board, after a debate, approves"
+	if nameEnd == c.start || hasAsideBeforeVerb {
 		return true
 	}
 
 	// The verb can be the second of two, as in "The board discusses and approves".
-	isSecondVerb := (beforeVerb == "e" || beforeVerb == "and") && c.auxiliary == 0
-	namesOtherGroup := groupQualifiers[afterName] || prepositions[afterName]
-	return nameStart == 0 && isSecondVerb && !namesOtherGroup && !relativeWords.anyIn(c.words[:c.start])
+	isSecondVerb := (beforeVerb == "e" || beforeVerb == "and") && c.auxFlags == 0
+	isOtherGroup := groupQualifiers[afterName] || prepositions[afterName] // "the board of the school"
+	return nameStart == 0 && isSecondVerb && !isOtherGroup && !subclauseWords.anyIn(c.words[:c.start])
 }
 
 // groupQualifiers are adjectives that turn a noun such as "consiglio" into the name of a particular group.
@@ -445,35 +448,36 @@ func (c clause) complementIndex() int {
 	return next
 }
 
-// isComplete reports whether the verb has the complement that it needs to state a decision. For example, "decide" needs
-// "di" or "che", and "passed" needs a vote or a proposal.
-func (c clause) isComplete() bool {
+// hasNeededComplement reports whether the verb has the words that it needs to state a decision. For example, "decided"
+// needs "to" or "that", and "passed" needs a vote or a proposal.
+func (c clause) hasNeededComplement() bool {
 	next := c.at(c.complementIndex())
 
 	switch {
-	case c.verb.outcome == postponed && prepositions[next]: // "si rimanda all'allegato" postpones nothing
+	case c.verb.outcome == postponed && prepositions[next]: // the Italian verb also means "see (the annex)"
 		const maxDistance = 6 // words
 		wordsFromVerb := c.words[c.verbIndex:min(len(c.words), c.verbIndex+maxDistance)]
-		return laterWords.anyIn(wordsFromVerb) || c.auxiliary&auxPassive != 0
-	case c.verb.outcome == postponed && c.at(c.verbIndex+1) == "all": // may be "all'unanimità" or "all'allegato"
+		return futureTimeWords.anyIn(wordsFromVerb) || c.auxFlags&auxPassive != 0
+	case c.verb.outcome == postponed && c.at(c.verbIndex+1) == "all": // "all" starts "unanimously" or "to the"
 		return c.hasVotes
-	case c.verb.class == choiceVerb:
-		// In "scelta di un nome", a noun follows "di" in place of an action.
-		lacksAction := next == "di" && !infinitiveStartPattern().MatchString(c.textAfter(c.complementIndex()))
-		introducesAction := choiceLinks[next] && !lacksAction
+	case c.verb.class == decideToVerb:
+		// Italian "di" means "to" before an infinitive, but "of" before a noun, as in "choice of a name".
+		isFollowedByNoun := next == "di" && !infinitiveStartPattern().MatchString(c.textAfter(c.complementIndex()))
+		introducesAction := actionLinkWords[next] && !isFollowedByNoun
 		return !conditionWords[next] && (c.hasVotes || introducesAction)
-	case c.verb.class == commonVerb:
-		isRule := c.hasAny("deliberazioni", "delibere", "decisioni", "decisions") // "adotta le decisioni a maggioranza"
-		namesProposal := proposalNouns.anyIn(c.words) && !slices.Contains(c.words, "it")
-		return !isRule && (c.hasVotes || namesProposal)
+	case c.verb.class == ambiguousVerb:
+		// "Decisions are adopted by majority" is a rule, not a decision.
+		describesVotingRule := c.hasAny("deliberazioni", "delibere", "decisioni", "decisions")
+		hasProposalNoun := proposalNouns.anyIn(c.words) && !slices.Contains(c.words, "it") // "it" may be anything
+		return !describesVotingRule && (c.hasVotes || hasProposalNoun)
 	}
 
 	return !conditionWords.anyIn(c.words[c.verbIndex:])
 }
 
 var (
-	// choiceLinks connect a verb such as "decide" to what is decided.
-	choiceLinks = newWordSet("di che to that :")
+	// actionLinkWords connect a verb such as "decide" to what is decided.
+	actionLinkWords = newWordSet("di che to that :")
 	// infinitiveStartPattern matches a text that starts with an Italian infinitive, such as "comprare". It also matches
 	// a text without words, because the infinitives then follow in a list.
 	infinitiveStartPattern = lazy(`(?i)^\W*(?:$|(?:non )?\pL+r(?:e|si|ci|ne|l[oaie])?\b)`)
@@ -483,13 +487,13 @@ var (
 // makes the outcome doubtful.
 func (c clause) outcome() (outcome eventv1.Outcome, isClear bool) {
 	if c.negated {
-		// "Not approved" is a rejection, but "not approved unanimously" and "not yet approved" are not.
-		isApproval := c.verb.outcome == adopted && c.verb.class != choiceVerb
-		deniesManner := c.hasAny("ma", "bensì", "but", "unanimously") ||
+		isApprovalVerb := c.verb.outcome == adopted && c.verb.class != decideToVerb
+		mayStillBeApproved := c.hasAny("ma", "bensì", "but", "unanimously") || // "not unanimously, but by majority"
 			slices.Contains(c.words[c.verbIndex:], "unanimità")
-		return rejected, isApproval && !deniesManner && !c.hasAny("ancora", "yet", "solo", "only")
+		// "Not approved" is a rejection, but "not approved unanimously" and "not yet approved" are not.
+		return rejected, isApprovalVerb && !mayStillBeApproved && !c.hasAny("ancora", "yet", "solo", "only")
 	}
-	if c.verb.class != choiceVerb {
+	if c.verb.class != decideToVerb {
 		return c.verb.outcome, true
 	}
 
@@ -502,7 +506,7 @@ func (c clause) outcome() (outcome eventv1.Outcome, isClear bool) {
 		}
 		if negativeWords[word] {
 			negated = true
-		} else if !choiceLinks[word] {
+		} else if !actionLinkWords[word] {
 			break
 		}
 	}

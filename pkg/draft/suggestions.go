@@ -9,7 +9,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// removedWord marks the place of a word that withoutFilledValues has removed from a text.
+// removedWord marks the place of a word that withoutKnownValues has removed from a text.
 const removedWord = "·"
 
 // unreadable is the character that replaces each character or page that could not be read.
@@ -31,17 +31,18 @@ var (
 )
 
 const (
-	suggestedDecision = apiv1.Suggestion_SUGGESTION_DECISION
-	suggestedPeople   = apiv1.Suggestion_SUGGESTION_PEOPLE
+	decisionSuggestion = apiv1.Suggestion_SUGGESTION_DECISION
+	peopleSuggestion   = apiv1.Suggestion_SUGGESTION_PEOPLE
 )
 
-// suggest lists a sentence as unused text, for a person to check, without saying what kind of information it holds.
-func (b *builder) suggest(s sentence) { b.suggestAs(apiv1.Suggestion_SUGGESTION_UNSPECIFIED, s) }
+// suggest shows a sentence to the user as text that may matter, without saying what kind of information it holds.
+func (b *draftBuilder) suggest(s sentence) { b.suggestAs(apiv1.Suggestion_SUGGESTION_UNSPECIFIED, s) }
 
-// suggestAs adds a sentence to the suggestions of the draft, unless a value or a suggestion already covers it.
-func (b *builder) suggestAs(kind apiv1.Suggestion, s sentence) {
-	if !b.isCovered[s] && strings.TrimSpace(s.text) != "" {
-		b.isCovered[s] = true
+// suggestAs adds a sentence to draft.Unused, the list of suggestions for the user to check. It skips a sentence that is
+// empty, or is already in the draft as a decision or a suggestion.
+func (b *draftBuilder) suggestAs(kind apiv1.Suggestion, s sentence) {
+	if !b.isHandled[s] && strings.TrimSpace(s.text) != "" {
+		b.isHandled[s] = true
 		b.draft.Unused = append(b.draft.Unused, &apiv1.UnusedText{Line: uint32(s.line), Words: s.text, Suggestion: kind})
 	}
 }
@@ -58,84 +59,86 @@ func hasInformation(text string) bool {
 
 // hasName reports whether a text seems to contain a person's name, such as "Ada Riva", "Mrs Reed" or "Riva A.".
 func hasName(text string) bool {
-	isName := func(words string) bool { return !startsWithNoun(words) && !articles[stringAt(foldedWords(words), 0)] }
+	startsLikeName := func(words string) bool {
+		return !startsWithNoun(words) && !articles[stringAt(foldedWords(words), 0)]
+	}
 	return titledNamePattern().MatchString(text) || nameWithInitialPattern().MatchString(text) ||
-		slices.ContainsFunc(fullNamePattern().FindAllString(text, -1), isName)
+		slices.ContainsFunc(fullNamePattern().FindAllString(text, -1), startsLikeName)
 }
 
-// suggestRemainder lists as unused text the remaining sentences that have a number, a name or a deciding word.
-func (b *builder) suggestRemainder(doc outline) {
+// suggestRemainder suggests to the user each unused sentence that has a number, a name or a word such as "approved".
+func (b *draftBuilder) suggestRemainder(doc outline) {
 	for _, part := range doc.sections {
 		for _, s := range part.sentencesWithLabel() {
-			// A title with a date that was not filled in as the day still has unused information.
+			// The title line counts as fully used, unless it has a date and the day of the meeting is still unknown.
 			isUsedAsTitle := int(b.draft.Title.GetLine()) == s.line && (b.draft.Day != nil || firstDayIn(s.text) == "")
-			if !b.isCovered[s] && !isUsedAsTitle && hasInformation(b.withoutFilledValues(s.text)) {
+			if !b.isHandled[s] && !isUsedAsTitle && hasInformation(b.withoutKnownValues(s.text)) {
 				b.suggest(s)
 			}
 		}
 	}
 
 	for _, title := range doc.items {
-		if strings.Contains(title.text, unreadable) {
+		if strings.Contains(title.text, unreadable) { // the user has to correct the damaged title
 			b.suggest(title)
 		}
 	}
 }
 
-// suggestPeople suggests the lines near a word for attendance that may name people who are not yet in the draft.
-func (b *builder) suggestPeople(doc outline) {
+// suggestPeople suggests to the user the lines that look like attendance and name someone who is not yet in the draft.
+func (b *draftBuilder) suggestPeople(doc outline) {
 	// A name that occurs in more than two lines is probably an organisation, not a person.
 	countByName := map[string]int{}
-	for _, s := range doc.nearAttendance {
-		for _, name := range fullNamePattern().FindAllString(b.withoutFilledValues(s.text), -1) {
+	for _, s := range doc.attendanceHints {
+		for _, name := range fullNamePattern().FindAllString(b.withoutKnownValues(s.text), -1) {
 			countByName[name]++
 		}
 	}
 
-	// Text that is already suggested is skipped. Otherwise a whole table row would be suggested, and would mix the
-	// people of a "Present" column with those of an "Absent" column.
-	suggestedByLine := map[int]string{}
+	suggestedTextByLine := map[int]string{}
 	for _, unused := range b.draft.Unused {
-		if unused.Suggestion == suggestedPeople {
-			suggestedByLine[int(unused.Line)] = unused.Words
+		if unused.Suggestion == peopleSuggestion {
+			suggestedTextByLine[int(unused.Line)] = unused.Words
 		}
 	}
 
-	for _, s := range doc.nearAttendance {
-		unsuggested := strings.Replace(s.text, suggestedByLine[s.line], "", 1)
-		rest := fullNamePattern().ReplaceAllStringFunc(b.withoutFilledValues(unsuggested), func(name string) string {
+	for _, s := range doc.attendanceHints {
+		// Leave out text that is already suggested. Otherwise a whole table row would be suggested, and would mix the
+		// people of a "Present" column with those of an "Absent" column.
+		newText := strings.Replace(s.text, suggestedTextByLine[s.line], "", 1)
+		unknownText := fullNamePattern().ReplaceAllStringFunc(b.withoutKnownValues(newText), func(name string) string {
 			if countByName[name] > 2 {
 				return ""
 			}
 			return name
 		})
-		if hasName(rest) || hasCommaList(rest) || b.listsShortNames(afterLabel(rest)) {
-			b.suggestAs(suggestedPeople, s)
+		if hasName(unknownText) || hasCommaList(unknownText) || b.listsNamesInAnyForm(afterLabel(unknownText)) {
+			b.suggestAs(peopleSuggestion, s)
 		}
 	}
 
 	b.suggestListGaps(doc.allBlocks)
 }
 
-// listsShortNames reports whether a text is a list of names in any form, such as "Ann, Tom" or "Ada R M".
-func (b *builder) listsShortNames(text string) bool {
-	text = strings.ReplaceAll(text, removedWord, "")
+// listsNamesInAnyForm reports whether a text is a list of names in any form, such as "Ann, Tom" or "Ada R M".
+func (b *draftBuilder) listsNamesInAnyForm(text string) bool {
+	text = strings.ReplaceAll(text, removedWord, "") // the placeholder for names that the draft already has
 	isName := func(p *apiv1.GuessedPerson) bool {
 		word := strings.ToLower(p.Name)
-		return b.vocabulary.isPlainName(p.Name) && !isLabelWord(word) && !presenceMarks[word]
+		return b.lowerCaseWords.isPlainName(p.Name) && !isLabelWord(word) && !presenceMarks[word]
 	}
 	return isNameList(text, allowOneWord) && slices.ContainsFunc(parsePeople(text), isName)
 }
 
 // suggestListGaps suggests each short line that stands directly between two lines of people, so that a list does not
 // lose a person whose name has an unusual form.
-func (b *builder) suggestListGaps(blocks []block) {
+func (b *draftBuilder) suggestListGaps(blocks []block) {
 	hasPeople := map[int]bool{} // by line number
 	for _, person := range b.draft.People {
 		hasPeople[int(person.Line)] = true
 	}
 	for _, unused := range b.draft.Unused {
-		hasPeople[int(unused.Line)] = hasPeople[int(unused.Line)] || unused.Suggestion == suggestedPeople
+		hasPeople[int(unused.Line)] = hasPeople[int(unused.Line)] || unused.Suggestion == peopleSuggestion
 	}
 
 	for _, next := range blocks {
@@ -146,14 +149,15 @@ func (b *builder) suggestListGaps(blocks []block) {
 
 		isLabel := strings.HasSuffix(next.text, ":") || attendanceWordPattern().MatchString(next.text) ||
 			peopleLabelPattern().MatchString(next.text)
-		if !isLabel && strings.ContainsFunc(b.withoutFilledValues(next.text), unicode.IsUpper) {
-			b.suggestAs(suggestedPeople, next.asSentence())
+		if !isLabel && strings.ContainsFunc(b.withoutKnownValues(next.text), unicode.IsUpper) {
+			b.suggestAs(peopleSuggestion, next.asSentence())
 		}
 	}
 }
 
-// withoutFilledValues removes from a text what the draft already has: day, hours, place, names and head count.
-func (b *builder) withoutFilledValues(text string) string {
+// withoutKnownValues removes from a text the day, hours and place that the draft already has. It replaces known names
+// and the head count with the placeholder removedWord.
+func (b *draftBuilder) withoutKnownValues(text string) string {
 	if found, ok := findDate(text); ok && found.day == b.draft.Day.GetValue() {
 		text = text[:found.start] + text[found.end:]
 	}
@@ -164,8 +168,8 @@ func (b *builder) withoutFilledValues(text string) string {
 	text = anyHourPattern().ReplaceAllStringFunc(text, func(hour string) string {
 		match := anyHourPattern().FindStringSubmatch(hour)
 		value := formatTime(match[1], match[2], match[3])
-		isHour := func(filled *apiv1.Guess) bool { return filled != nil && filled.Value == value }
-		if isHour(b.draft.From) || isHour(b.draft.Until) {
+		equalsThisHour := func(known *apiv1.Guess) bool { return known != nil && known.Value == value }
+		if equalsThisHour(b.draft.From) || equalsThisHour(b.draft.Until) {
 			return " "
 		}
 		return hour

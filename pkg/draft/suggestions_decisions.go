@@ -15,7 +15,7 @@ const resolvingVerbExpr = `(?:resolve[ds]|agree[ds]|decide[ds]|deliber(?:a|ato)|
 // answerExpr is the part of a pattern that matches a yes or no that stands alone, unlike "no" in "no news".
 const answerExpr = `(?:(?:yes|yeah|yep|nope|nah|sì)(?:\PL|$)|(?:no|si|ok|sure|certo|probably not|not now)\s*(?:[,.!;(]|$))`
 
-// The parts of decidingWordPattern.
+// Word stems that hint at a decision. decidingWordPattern combines the two languages.
 const (
 	italianDecidingExpr = `deci[ds]|vot[aio]|approv|d'accord|accord(?:at|ano|a\b)|astien|asten|contrari|favorevol|a favore` +
 		`|rinvi|rimand|deliber(?:a|ano|iamo|at\pL|are)\b|unanim|concord|conven[gu]|convien|stabili[str]|sce[lg][tl]` +
@@ -28,6 +28,7 @@ const (
 		`|dispone di \pL+re\b|aderi(?:sce|amo|re|r)|conce(?:de|ss[oa])\b|conferi(?:sc|t|re)|devol[uv]|erogare|cooptat|subentr` +
 		`|espuls|decadut|accanton|soprass[ie]|differit[oa]|avall|alzata di mano|esprim\pL+ parere|propone\b` +
 		`|delegat[oa] a\b|preval(?:s|e\b)|fa(?:nno|tt[oa])? propri|spostat[oa] a|negat[oa]\b|riparl|il via a`
+	// englishDecidingExpr matches English words such as "agreed", "motion" and "elected".
 	englishDecidingExpr = `acclaim|confirm(?:ed|s)|second(?:ed|s\b|er|\W*(?:by\b|:|$))|select(?:ed|s)|authori[sz]|in favou?r` +
 		`|agree(?:[ds]|ing)?\b|in agreement|agreement (?:that|was)|vot(?:e|ing)|motion|move(?:[ds]| to| that)\b|resolv` +
 		`|resolution|postpon|defer|object(?:s|ed|ing|ion)|consensus|elect(?:ed|s)\b|appoint|tabled|to table` +
@@ -43,10 +44,12 @@ const (
 
 var (
 	// decidingWordPattern matches a word for deciding, voting, electing, assenting, refusing or referring, such as
-	// "approved". Most entries are stems. A word is spelt out only if its other forms mostly mean something else.
+	// "approved". Most entries are stems. Exact forms are listed where the stem is too broad: "elected", not
+	// "electric".
 	decidingWordPattern = lazy(`(?i)\b(?:` + italianDecidingExpr + `|` + englishDecidingExpr + `)`)
 
-	// conclusionPattern matches a conclusion without a deciding verb: "from now on".
+	// conclusionPattern matches a phrase that often accompanies a decision, such as "after discussion" or "from now
+	// on".
 	conclusionPattern = lazy(`(?i)\b(?:(?:dopo|al termine d)\pL*\b.{1,25}(?:discussione|confronto|dibattito)|si riserva` +
 		`|d'ora in(?: poi| avanti|nanzi)|invariat|con effetto (?:immediato|da)|a decorrere da|(?:resta|rimane) (?:in carica|com|a \d)` +
 		`|(?:after|following) (?:\pL+ ){0,2}(?:discussion|debate)|from now on|henceforth|going forward|m/s/[cp]\b` +
@@ -58,15 +61,15 @@ var (
 		`|finali[sz]ed|to be the best)|: [$£€]\d+ for ` +
 		`|^\W*(?:outcome|result|conclusion|esito|risultat[oi]|conclusione)\W*:`)
 
-	// assentPattern matches everyday words for agreeing or refusing: "we are fine with that", "lasciamo perdere".
-	assentPattern = lazy(`(?i)\b(?:nulla osta|assenso|consenso|nessuno si oppone|va(?:nno)? bene|ok (?:per|a)|piace\b|salta\b|ci (?:ri)?vediamo` +
+	// informalYesNoPattern matches everyday words for agreeing or refusing: "we are fine with that", "not worth it".
+	informalYesNoPattern = lazy(`(?i)\b(?:nulla osta|assenso|consenso|nessuno si oppone|va(?:nno)? bene|ok (?:per|a)|piace\b|salta\b|ci (?:ri)?vediamo` +
 		`|tutti (?:sono )?(?:content|convint)|lascia\pL* (?:perdere|stare)|non se ne fa|niente da (?:fare|obiettare)` +
 		`|(?:cool|fine|ok|good|happy|comfortable) with|(?:all|everyone|members|were) (?:\pL+ )?(?:happy|content|likes?)\b` +
 		`|(?:sounds?|looks?) (?:good|great|fine)|works for (?:us|all|everyone)|go for it|green.?light|thumbs up|on board\b` +
 		`|(?:no ?one|nobody|none) (?:was )?against|unless (?:\pL+ ){0,4}concerns|(?:received|general|broad|full) support` +
 		`|not (?:going to (?:do|happen)|doing|worth)|we(?:'re| are) doing|we (?:do not|don't) want|let'?s \pL|scrapp?(?:ed)?\b)`)
 
-	// appointmentPattern matches the news that someone has an office: "Ann is now an officer", "Ada sarà la referente".
+	// appointmentPattern matches a sentence that gives someone a position, such as "Ann is now an officer".
 	appointmentPattern = lazy(`(?i)\b(?:(?:is|are|becomes?|will be) (?:(?:now|also|officially|our|new) )+(?:\pL+ ){0,2}` +
 		`(?:officer|member|president|vp\b|chair|secretary|treasurer|coordinator|director|head|lead|rep\b)` +
 		`|(?:is|will be) (?:the )?(?:president|chair|secretary|treasurer|coordinator|in charge)|tak(?:es?|ing) (?:over|the lead)` +
@@ -74,10 +77,10 @@ var (
 		`|(?:sarà|diventa|è) (?:(?:il|la) (?:nuov|referent)|soci[oa]\b)|nuov[oai] (?:soci|president|segretari|tesorier)` +
 		`|assume (?:la carica|il ruolo)|entra(?:no)? (?:nel|a far parte))`)
 
-	// answerPattern matches a sentence that starts with a bare yes or no: "b. No, too dear".
-	answerPattern = lazy(`(?i)^\W*(?:\w{1,3}[.)]\s*)?` + answerExpr)
-	// answeredPattern matches a thing or a question with a yes or no after it: "New kettle -- yes".
-	answeredPattern = lazy(`(?i)\pL.*(?:\s\\?[-–—]+|[?:>→])\s*` + answerExpr)
+	// leadingYesNoPattern matches a sentence that starts with a bare yes or no: "b. No, too dear".
+	leadingYesNoPattern = lazy(`(?i)^\W*(?:\w{1,3}[.)]\s*)?` + answerExpr)
+	// trailingYesNoPattern matches a proposal and its yes or no in one line, such as "New kettle -- yes".
+	trailingYesNoPattern = lazy(`(?i)\pL.*(?:\s\\?[-–—]+|[?:>→])\s*` + answerExpr)
 	// openQuestionPattern matches a question about what the group should do: "Shall we buy a kettle?".
 	openQuestionPattern = lazy(`(?i)\b(?:(?:should|shall|can|will) we|do we want|vogliamo|facciamo|possiamo)\b.*\?\W*$`)
 
@@ -95,14 +98,14 @@ var (
 		`|\b(?:will|shall) (?:not |now |no longer )?be (?:\pL+ed|paid|bought|kept)\b` +
 		`|\b(?:verr(?:à|anno)|sar(?:à|anno)) \pL+[aiu]t[oaie]\b`)
 
-	// bareVerdictPattern matches a line that is only a past participle in capitals, such as "RESCHEDULED".
-	bareVerdictPattern = lazy(`^\W*\p{Lu}{3,}(?:ED|AT[OA])\W*$`)
+	// capitalParticiplePattern matches a line that is only a past participle in capitals, such as "RESCHEDULED".
+	capitalParticiplePattern = lazy(`^\W*\p{Lu}{3,}(?:ED|AT[OA])\W*$`)
 
-	// courtesyPattern matches an Italian verb of thanks or reminder: "ringrazia".
-	courtesyPattern = lazy(`(?i)\b(?:ringrazi|ricorda)`)
+	// thanksOrReminderPattern matches the Italian verbs "ringrazia" (thanks) and "ricorda" (reminds).
+	thanksOrReminderPattern = lazy(`(?i)\b(?:ringrazi|ricorda)`)
 
-	// unspacedDecidingWordPattern matches a deciding word in a text whose spaces were removed, such as "wasagreed". A
-	// PDF can have stray spaces inside words.
+	// unspacedDecidingWordPattern matches words such as "was agreed" in a text whose spaces were removed. A PDF can
+	// have stray spaces inside words.
 	unspacedDecidingWordPattern = lazy(`(?i)approved|approvat|unanim|resolvedth|wasagreed|decided|deciso`)
 
 	// impersonalActionPattern matches an action without a named subject, and captures its verb: "Si sposta la
@@ -111,7 +114,7 @@ var (
 		`(?:si(?: è| sono)?|viene|vengono|(?:è|sono) stat[oaie]) (?:(?:quindi|pertanto|infine|inoltre|poi) )?(\pL+)` +
 		`|\bit was (?:also |then |therefore )?(\pL+ed) (?:to|that)\b`)
 
-	// reportingVerbPattern matches a verb for talking or listening, such as "discussed", or a form of to be.
+	// reportingVerbPattern matches a verb that only narrates the meeting, such as "discussed", "heard" or "was".
 	reportingVerbPattern = lazy(`^(?:discu|parl|present|illustr|ricord|ringrazi|prend|pres[oa]|apr|apert|chiu|conclu|riuni` +
 		`|svol|ten[ug]|tien|tratt|esamin|analizz|segnal|sottoline|evidenzi|inform|comunic|rifer|legg|lett|passa` +
 		`|osserv|not|rilev|constat|precis|spieg|chie[ds]|richie[ds]|ricev|affront|valut|consider|auspic|sper|può|pot` +
@@ -119,8 +122,8 @@ var (
 		`|suggest|point|hope|welcom|soffer|riport|dà$|reso$|open|clos|start|end|began|commenc|adjourn|held|call` +
 		`|acknowledg|observ|attend|only$|was$|were$|is$|are$|had$)`)
 
-	// closingFormulaPattern matches a stock phrase with deciding words that decides nothing: "vote of thanks".
-	closingFormulaPattern = lazy(`(?i)\blett[oa]\W+(?:e )?(?:approvat|confermat)\pL\W+(?:e|ed|il presente)\b|\bda deliberare\b` +
+	// stockPhrasePattern matches a stock phrase that sounds like a decision but is not, such as "vote of thanks".
+	stockPhrasePattern = lazy(`(?i)\blett[oa]\W+(?:e )?(?:approvat|confermat)\pL\W+(?:e|ed|il presente)\b|\bda deliberare\b` +
 		`|\batt[ao] a deliberare|\bvote of thanks\b|\bno (?:\pL+ )?(?:business|declarations?)\b|^\W*next meeting\W*:`)
 	// pageFooterPattern matches a line that ends in a page number, such as "Minutes of May, page 2".
 	pageFooterPattern = lazy(`(?i)\b(?:pag(?:e|ina|\.)? ?\d+(?: (?:di|of) [\d?]+)?|\d+ (?:di|of) \d+)$`)
@@ -138,90 +141,92 @@ var (
 		`(?:voti:? )?[1-9]\d{0,2}(?: (?:vot\pL+|preferenze))?\W?$`)
 )
 
-// suggestDecision offers a sentence to the user as a possible decision, unless that would repeat a decision.
-func (b *builder) suggestDecision(s sentence) {
-	const maxFormula = 280 // bytes; a longer text has more than the closing formula
+// suggestDecision offers a sentence to the user as a possible decision. It skips a stock phrase such as "vote of
+// thanks", and a sentence that is already known as a decision in its line.
+func (b *draftBuilder) suggestDecision(s sentence) {
+	const maxStockPhrase = 280 // bytes; a longer text says more than the stock phrase
 
 	key := foldedKey(s.text)
-	isOnlyFormula := closingFormulaPattern().MatchString(s.text) && len(s.text) < maxFormula
-	if key == "" || isOnlyFormula {
+	isOnlyStockPhrase := stockPhrasePattern().MatchString(s.text) && len(s.text) < maxStockPhrase
+	if key == "" || isOnlyStockPhrase {
 		return
 	}
 
 	// Only the latest sentences of the line are compared, so that the time stays linear in a very long paragraph.
 	const maxCompared = 30
-	earlier := b.decisionsByLine[s.line]
-	latest := earlier[max(0, len(earlier)-maxCompared):]
-	hasWords := func(text string) bool { return strings.Contains(foldedKey(text), key) }
-	if slices.Contains(earlier, s.text) || slices.ContainsFunc(latest, hasWords) {
+	knownInLine := b.decisionTextsByLine[s.line]
+	recentInLine := knownInLine[max(0, len(knownInLine)-maxCompared):]
+	containsSentence := func(text string) bool { return strings.Contains(foldedKey(text), key) }
+	if slices.Contains(knownInLine, s.text) || slices.ContainsFunc(recentInLine, containsSentence) {
 		return
 	}
 
-	b.decisionsByLine[s.line] = append(earlier, s.text)
-	delete(b.isCovered, s) // "All others present were in favour" may already be suggested as a list of people
-	b.suggestAs(suggestedDecision, s)
+	b.decisionTextsByLine[s.line] = append(knownInLine, s.text)
+	delete(b.isHandled, s) // allows the suggestion even if the sentence was already suggested as a list of people
+	b.suggestAs(decisionSuggestion, s)
 }
 
-// suggestCandidate suggests the sentences of a candidate that lacks the evidence to be filled in.
-func (b *builder) suggestCandidate(found *candidate) {
-	for _, s := range found.sentences {
+// suggestCandidate offers the sentences of a doubtful decision to the user to confirm.
+func (b *draftBuilder) suggestCandidate(doubtful *decisionCandidate) {
+	for _, s := range doubtful.sentences {
 		b.suggestDecision(s)
 	}
 }
 
-// suggestDecisions suggests the sentences that may be decisions and are not filled in.
-func (b *builder) suggestDecisions(doc outline, meeting meetingBody) {
-	for _, s := range doc.underDecisions {
-		if len(b.decisionsByLine[s.line]) == 0 {
+// suggestDecisions offers to the user the sentences that may be decisions but are not yet in the draft.
+func (b *draftBuilder) suggestDecisions(doc outline, meeting meetingGroup) {
+	for _, s := range doc.decisionHints {
+		if len(b.decisionTextsByLine[s.line]) == 0 {
 			b.suggestDecision(s)
 		}
 	}
 
-	b.suggestByWords(doc, meeting)
+	b.suggestByWording(doc, meeting)
 	b.suggestElections(doc.allBlocks)
 	b.suggestAnswers(doc.allBlocks)
 	b.suggestContinuations(doc)
-	if !b.isEnglish { // English minutes have many items, and almost all end in a note
+	if !b.isEnglish { // in English minutes, the last sentence of an item is almost never a decision
 		b.suggestItemEndings(doc)
 	}
 }
 
-// suggestContinuations suggests the lines that complete a decision: the other part of a sentence that a line break has
-// split, and the clauses of the list that the decision opens.
-func (b *builder) suggestContinuations(doc outline) {
-	const maxEntries = 8 // the limit for a list after an ordinary colon, which often holds only details
+// suggestContinuations suggests the lines that complete a decision: the rest of a sentence after a line break, and the
+// entries of a list below a line such as "Resolved as follows:".
+func (b *draftBuilder) suggestContinuations(doc outline) {
+	const maxEntries = 8 // for a list below any other decision that ends in ":"; such lists often hold only details
 
-	remainingClauses := 0
-	var firstClause block
+	entriesLeft := 0 // how many more lines can belong to the current list
+	var firstEntry block
 
 	for i := 1; i < len(doc.allBlocks); i++ {
 		above, below := doc.allBlocks[i-1], doc.allBlocks[i]
-		decisions, isSplit := b.decisionsByLine[above.line], doc.continuesBelow[above.line]
-		endsInDecision := len(decisions) > 0 && strings.HasSuffix(above.text, decisions[len(decisions)-1])
+		decisionsAbove, isLineWrapped := b.decisionTextsByLine[above.line], doc.continuesBelow[above.line]
+		aboveEndsInDecision := len(decisionsAbove) > 0 &&
+			strings.HasSuffix(above.text, decisionsAbove[len(decisionsAbove)-1])
 		isEntry := below.kind != blockParagraph || listMarkPattern().MatchString(below.text)
 
 		switch {
-		case len(decisions) > 0 && clausesIntroPattern().MatchString(above.text):
-			remainingClauses, firstClause = maxDecisionList, below
-		case endsInDecision && strings.HasSuffix(above.text, ":"):
-			remainingClauses, firstClause = max(remainingClauses, maxEntries), below
-		case isSplit: // the list goes on after a wrapped clause
-		case !isEntry, below.kind != firstClause.kind, len(below.bullet) < len(firstClause.bullet):
-			remainingClauses = 0
+		case len(decisionsAbove) > 0 && clausesIntroPattern().MatchString(above.text):
+			entriesLeft, firstEntry = maxDecisionListLines, below
+		case aboveEndsInDecision && strings.HasSuffix(above.text, ":"):
+			entriesLeft, firstEntry = max(entriesLeft, maxEntries), below
+		case isLineWrapped: // the list goes on after a wrapped clause
+		case !isEntry, below.kind != firstEntry.kind, len(below.bullet) < len(firstEntry.bullet):
+			entriesLeft = 0
 		}
 
-		isClause := remainingClauses > 0 && below.kind != blockHeading
-		remainingClauses--
-		completesSentence := isSplit && endsInDecision
-		if sentences := below.sentences(); len(sentences) > 0 && (isClause || completesSentence) {
+		isInList := entriesLeft > 0 && below.kind != blockHeading
+		entriesLeft--
+		continuesWrappedDecision := isLineWrapped && aboveEndsInDecision
+		if sentences := below.sentences(); len(sentences) > 0 && (isInList || continuesWrappedDecision) {
 			b.suggestDecision(sentences[0])
 		}
 	}
 }
 
-// suggestByWords suggests the sentences with a deciding word or an action of the meeting. It searches the blocks and
-// not the sections, so that it also finds a decision in a line that was mistaken for a heading, a list or an annex.
-func (b *builder) suggestByWords(doc outline, meeting meetingBody) {
+// suggestByWording suggests each sentence that has a word such as "approved", or says that the meeting does something.
+// It searches all lines, so that it also finds a decision that was mistaken for a heading, a list or an annex.
+func (b *draftBuilder) suggestByWording(doc outline, meeting meetingGroup) {
 	annexLines := map[int]bool{}
 	for _, part := range doc.sections {
 		for _, s := range part.sentences {
@@ -233,12 +238,13 @@ func (b *builder) suggestByWords(doc outline, meeting meetingBody) {
 		text := cmp.Or(joinFilled(next.cells, ": "), next.text)
 		for _, s := range (block{line: next.line, text: text}).sentences() {
 			p := newPhrase(s.text)
-			isPreamble := recitalWords[p.at(0)] && strings.HasSuffix(s.text, ";") // "Whereas …;"
-			isTopic := topicTitlePattern().MatchString(s.text) && len(s.text) <= maxPlainHeading && !statesResult(s.text)
+			isPreamble := preambleWords[p.at(0)] && strings.HasSuffix(s.text, ";") // "Whereas …;"
+			isOnlyTitle := decisionTitlePattern().MatchString(s.text) && len(s.text) <= maxBareHeadingLength &&
+				!statesResult(s.text)
 
 			switch {
-			case isPreamble, isTopic:
-			case annexLines[s.line]: // quoted rules are full of deciding words, so they need a further sign
+			case isPreamble, isOnlyTitle:
+			case annexLines[s.line]: // annexes quote rules, so they also need a result, a motion or a lone "Approved"
 				if hasDecidingWording(s.text) &&
 					(statesResult(s.text) || proposalPattern().MatchString(s.text) || !mentionsTopic(p)) {
 					b.suggestDecision(s)
@@ -253,15 +259,17 @@ func (b *builder) suggestByWords(doc outline, meeting meetingBody) {
 
 // hasDecidingWording reports whether a text has a word or a phrase that is typical of decisions.
 func hasDecidingWording(text string) bool {
-	wordings := []pattern{decidingWordPattern, conclusionPattern, assentPattern, appointmentPattern, bareVerdictPattern}
+	wordings := []pattern{
+		decidingWordPattern, conclusionPattern, informalYesNoPattern, appointmentPattern, capitalParticiplePattern,
+	}
 	matchesText := func(wording pattern) bool { return wording().MatchString(text) }
 	withoutSpaces := strings.ReplaceAll(text, " ", "")
 	return slices.ContainsFunc(wordings, matchesText) || unspacedDecidingWordPattern().MatchString(withoutSpaces)
 }
 
-// suggestAnswers suggests each bare yes or no with the sentence that it answers, and the reply to each question about
-// what the group should do.
-func (b *builder) suggestAnswers(blocks []block) {
+// suggestAnswers suggests informal decisions: a "Yes" or "No" together with the sentence before it, a line such as "New
+// kettle -- yes", and the reply to a question such as "Shall we buy a kettle?".
+func (b *draftBuilder) suggestAnswers(blocks []block) {
 	var previous sentence
 	for _, next := range blocks {
 		for _, s := range next.sentences() {
@@ -270,10 +278,10 @@ func (b *builder) suggestAnswers(blocks []block) {
 
 			switch {
 			case isAboutAttendance, next.kind == blockHeading:
-			case answerPattern().MatchString(s.text):
+			case leadingYesNoPattern().MatchString(s.text):
 				b.suggestDecision(previous)
 				b.suggestDecision(s)
-			case isReply, answeredPattern().MatchString(s.text):
+			case isReply, trailingYesNoPattern().MatchString(s.text):
 				b.suggestDecision(s)
 			}
 			previous = s
@@ -281,13 +289,13 @@ func (b *builder) suggestAnswers(blocks []block) {
 	}
 }
 
-// topicTitlePattern matches a title that announces a decision without giving its result: "Approval of the budget".
-var topicTitlePattern = lazy(`(?i)^\W*(?:(?:approvazione|elezion[ei]|scelta|approval of|election of)\b[^:–-]*|\pL+ approval` +
+// decisionTitlePattern matches a title that announces a decision without giving its result: "Approval of the budget".
+var decisionTitlePattern = lazy(`(?i)^\W*(?:(?:approvazione|elezion[ei]|scelta|approval of|election of)\b[^:–-]*|\pL+ approval` +
 	`|(?:\pL+ )?(?:delle )?(?:decision[eis]|delibera|deliberazion[ei]|mozione|votes)(?: prese| made| n\. \d+)?)\W*$`)
 
-// meetingActs reports whether the meeting, or nobody in particular, is the subject of a verb that does more than report
-// a discussion: "Il consiglio istituisce …", "The board instructed …", "Si sposta …".
-func meetingActs(p phrase, meeting meetingBody) bool {
+// meetingActs reports whether a sentence says that the meeting does something, as in "The board instructed …" or the
+// impersonal "It was proposed that …". Verbs that only narrate, such as "discussed", do not count.
+func meetingActs(p phrase, meeting meetingGroup) bool {
 	if match := impersonalActionPattern().FindStringSubmatch(p.text); match != nil {
 		verb := strings.ToLower(match[1] + match[2]) // one of the two groups is empty
 		if !reportingVerbPattern().MatchString(verb) {
@@ -301,18 +309,18 @@ func meetingActs(p phrase, meeting meetingBody) bool {
 			start--
 		}
 		isListLabel := presentWords[word] && start == i // "Presenti", as opposed to "I presenti"
-		namesMeeting := isGroupNoun(word) && meeting.isMeeting(word) && !isListLabel
+		refersToMeeting := isGroupNoun(word) && meeting.isMeeting(word) && !isListLabel
 		startsClause := isPunctuation(p.at(start - 1))
-		if !namesMeeting || !startsClause {
+		if !refersToMeeting || !startsClause {
 			continue
 		}
 
-		verb := i + 1
-		for canPrecedeActiveVerb(p.at(verb)) {
-			verb++
+		verbIndex := i + 1
+		for canPrecedeActiveVerb(p.at(verbIndex)) {
+			verbIndex++
 		}
-		isVerb := verb < len(p.words) && startsLower(p.textFrom(verb)) && !prepositions[p.at(verb)]
-		if isVerb && !reportingVerbPattern().MatchString(p.at(verb)) {
+		isVerb := verbIndex < len(p.words) && startsLower(p.textFrom(verbIndex)) && !prepositions[p.at(verbIndex)]
+		if isVerb && !reportingVerbPattern().MatchString(p.at(verbIndex)) {
 			return true
 		}
 	}
@@ -325,56 +333,56 @@ func canPrecedeActiveVerb(word string) bool {
 	return !isPassive && (auxiliaries[word] != 0 || verbModifiers[word] || groupNouns[word])
 }
 
-// suggestElections suggests the lines that give the votes of a candidate or the holder of an office, if a word for an
-// election stands shortly above.
-func (b *builder) suggestElections(blocks []block) {
+// suggestElections suggests lines that look like election results. "Ada Riva: 21" must closely follow a hint such as
+// "vote" or "treasurer". "Treasurer: Ann Reed" could be a mere signature, so it also needs a word such as "elected".
+func (b *draftBuilder) suggestElections(blocks []block) {
 	const maxDistance = 4 // blocks between the word and a line, or between two lines
 
-	distance, isElection := maxDistance, false
+	linesSinceHint, isInElection := maxDistance, false
 	for _, next := range blocks {
-		distance++
+		linesSinceHint++
 		name, _, _ := strings.Cut(next.asSentence().text, ":")
 		isDateOrFooter := months[stringAt(foldedWords(name), 0)] != 0 || pageFooterPattern().MatchString(next.text)
 		hasNameAndVotes := candidateVotesPattern().MatchString(next.asSentence().text) && leadingName(name) != ""
 		isCandidate := hasNameAndVotes && !isDateOrFooter
 
-		isElected := isElection && electedOfficerPattern().MatchString(next.text)
-		if (isCandidate || isElected) && distance <= maxDistance {
+		isElected := isInElection && electedOfficerPattern().MatchString(next.text)
+		if (isCandidate || isElected) && linesSinceHint <= maxDistance {
 			b.suggestDecision(next.asSentence())
-			distance = 0
+			linesSinceHint = 0
 		} else if electionHintPattern().MatchString(next.text) {
-			continuesElection := isElection && distance <= maxDistance
-			isElection = continuesElection || electionPattern().MatchString(next.text)
-			distance = 0
+			continuesElection := isInElection && linesSinceHint <= maxDistance
+			isInElection = continuesElection || electionPattern().MatchString(next.text)
+			linesSinceHint = 0
 		}
 	}
 }
 
 // suggestItemEndings suggests the last sentence of each agenda item in which no decision was found, because a decision
 // in unusual words mostly stands at the end of its item. It skips reports and sentence fragments.
-func (b *builder) suggestItemEndings(doc outline) {
+func (b *draftBuilder) suggestItemEndings(doc outline) {
 	const minWords = 5 // fewer words are a signature or a note
 
-	lastByItem, hasDecision := map[int]sentence{}, map[int]bool{}
+	lastSentenceByItem, hasDecision := map[int]sentence{}, map[int]bool{}
 	for _, part := range doc.sections {
 		if part.kind != sectionDiscussion {
 			continue
 		}
 
 		for _, s := range part.sentences {
-			hasDecision[part.item] = hasDecision[part.item] || len(b.decisionsByLine[s.line]) > 0
-			isFormality := meetingEndPattern().MatchString(s.text) || pageFooterPattern().MatchString(s.text) ||
-				courtesyPattern().MatchString(s.text)
-			if wordCount(s.text) >= minWords && !isFormality {
-				lastByItem[part.item] = s
+			hasDecision[part.item] = hasDecision[part.item] || len(b.decisionTextsByLine[s.line]) > 0
+			isBoilerplate := meetingEndPattern().MatchString(s.text) || pageFooterPattern().MatchString(s.text) ||
+				thanksOrReminderPattern().MatchString(s.text)
+			if wordCount(s.text) >= minWords && !isBoilerplate {
+				lastSentenceByItem[part.item] = s
 			}
 		}
 	}
 
 	for item, title := range doc.items {
-		last := lastByItem[item]
-		mayHideDecision := !hasDecision[item] && !reportTitlePattern().MatchString(title.text)
-		if mayHideDecision && !startsLower(last.text) && !b.isCovered[last] {
+		last := lastSentenceByItem[item]
+		mayHaveMissedDecision := !hasDecision[item] && !reportTitlePattern().MatchString(title.text)
+		if mayHaveMissedDecision && !startsLower(last.text) && !b.isHandled[last] {
 			b.suggestDecision(last)
 		}
 	}

@@ -18,24 +18,24 @@ var (
 	detailLabelPattern = lazy(`(?i)^\W*(giorno|data|day|date|luogo|dove|sede|place|incontro|titolo|title|meeting)\W*$`)
 )
 
-// table reads a table that has one row per person, and columns for the person's details, attendance and votes.
-type table struct {
-	*builder
+// tableReader reads a table that has one row per person, and columns for the person's details, attendance and votes.
+type tableReader struct {
+	*draftBuilder
 	rows       []block
 	headingRow int // index of the last row with headings
 	columns    []*column
 
-	statedPresence presence // the presence that a label above the table states for its people
-	day            string   // the day to read from a register of several meetings; "" lets chooseDay pick one
-	hasAttendance  bool     // a column shows who was present
-	isAnnounced    bool     // the headings or the text above the table have a word for attendance
-	suggestedRows  []int    // the body rows that may name a person, but are only suggested
+	statedPresence    presence // the presence that a label above the table states for its people
+	day               string   // the day to read from a register of several meetings; "" lets chooseDay pick one
+	hasAttendance     bool     // a column shows who was present
+	hasAttendanceWord bool     // the headings or the text above the table have a word for attendance
+	suggestedRows     []int    // the body rows that may name a person, but are only suggested
 }
 
 // readSheet builds the draft of a spreadsheet, or of another document that is only a table. Rows above the table can
 // give the title, day and place. day selects a column of an attendance register.
 func readSheet(cells [][]string, day string) *apiv1.ReadDocumentResponse {
-	const maxRowsAbovePoll = 8 // saving a Loomio export again may have added a title above its row "poll"
+	const maxRowsAbovePoll = 8 // a Loomio export starts with the cell "poll", but a title may have been added above
 	for i, row := range cells[:min(len(cells), maxRowsAbovePoll)] {
 		if strings.EqualFold(stringAt(row, 0), "poll") && countFilled(row) == 1 {
 			if draft := readLoomioPoll(cells, i); draft != nil {
@@ -55,7 +55,7 @@ func readSheet(cells [][]string, day string) *apiv1.ReadDocumentResponse {
 	}
 	for _, row := range rows[:tableStart] {
 		if found, ok := parseLabel(row.text); ok && found.rest == "" && found.presence != present {
-			statedPresence = found.presence
+			statedPresence = found.presence // a label such as "Absent:" applies to everyone in the table
 		} else {
 			b.readDetailRow(row)
 		}
@@ -72,8 +72,10 @@ func readSheet(cells [][]string, day string) *apiv1.ReadDocumentResponse {
 		return b.draft
 	}
 
-	isAnnounced := hasNameColumn(cells[tableStart]) && mentionsAttendance(rows[:tableStart+1])
-	b.draft.Items = b.readTable(&section{rows: rows[tableStart:], presence: statedPresence, isAnnounced: isAnnounced}, day)
+	hasAttendanceWord := hasNameColumn(cells[tableStart]) && mentionsAttendance(rows[:tableStart+1])
+	b.draft.Items = b.readTable(&section{
+		rows: rows[tableStart:], presence: statedPresence, hasAttendanceWord: hasAttendanceWord,
+	}, day)
 	return b.draft
 }
 
@@ -126,8 +128,9 @@ func isAttendanceOrVoteHeading(heading string) bool {
 	return isAttendance || choiceHeadingPattern().MatchString(heading) || questionHeadingPattern().MatchString(heading)
 }
 
-// readDetailRow reads the title, the day or the place from a row above a table, and suggests other rows.
-func (b *builder) readDetailRow(row block) {
+// readDetailRow reads the title, the day or the place from a row above a table, such as "Place | Town Hall". The label
+// can be English or Italian. A row without a label that seems to hold information is shown to the user.
+func (b *draftBuilder) readDetailRow(row block) {
 	label, value := "", row.text
 	if firstCell, _, _ := strings.Cut(stringAt(row.cells, 0), ":"); detailLabelPattern().MatchString(firstCell) {
 		label, value = foldedKey(firstCell), strings.TrimLeft(strings.TrimPrefix(row.text, firstCell), ": ")
@@ -136,35 +139,38 @@ func (b *builder) readDetailRow(row block) {
 		return
 	}
 
-	source := sentence{row.line, row.text}
+	rowSentence := sentence{row.line, row.text}
 	switch label {
 	case "luogo", "dove", "sede", "place":
-		b.draft.Place = newGuess(value, source)
+		b.draft.Place = newGuess(value, rowSentence)
 		return
 	case "incontro", "titolo", "title", "meeting":
-		b.draft.Title = newGuess(value, source)
+		b.draft.Title = newGuess(value, rowSentence)
 	case "":
 		if b.draft.Title == nil && isPlainTitle(value) {
-			b.draft.Title = newGuess(value, source)
+			b.draft.Title = newGuess(value, rowSentence)
 		} else if hasInformation(value) {
-			b.suggest(source)
+			b.suggest(rowSentence)
 		}
 	}
 
 	// A date in a cell labelled "date" wins over a date found earlier, for instance in the title.
 	date, ok := findDate(value)
 	isLabelled := label == "giorno" || label == "data" || label == "day" || label == "date"
-	if ok && (b.draft.Day == nil || isLabelled) && !otherOccasionPattern().MatchString(value[:date.start]) {
-		b.draft.Day = newGuess(date.day, source)
+	if ok && (b.draft.Day == nil || isLabelled) && !otherEventPattern().MatchString(value[:date.start]) {
+		b.draft.Day = newGuess(date.day, rowSentence) // no word such as "next" or "previous" precedes the date
 	} else if !ok && isLabelled {
-		b.suggest(source)
+		b.suggest(rowSentence)
 	}
 }
 
 // readTable fills in the people of a table, and returns an agenda item for each column of votes. The rows of the
 // section must start with the column headings.
-func (b *builder) readTable(part *section, day string) []*apiv1.GuessedItem {
-	t := &table{builder: b, rows: part.rows, statedPresence: part.presence, isAnnounced: part.isAnnounced, day: day}
+func (b *draftBuilder) readTable(part *section, day string) []*apiv1.GuessedItem {
+	t := &tableReader{
+		draftBuilder: b, rows: part.rows, statedPresence: part.presence,
+		hasAttendanceWord: part.hasAttendanceWord, day: day,
+	}
 	if len(t.rows) > 1 && hasNameColumn(t.rows[1].cells) {
 		t.headingRow = 1 // the headings take two rows
 	}
@@ -177,12 +183,12 @@ func (b *builder) readTable(part *section, day string) []*apiv1.GuessedItem {
 }
 
 // bodyRow returns the row at an index, counted from the first row below the headings.
-func (t *table) bodyRow(index int) block { return t.rows[t.headingRow+1+index] }
+func (t *tableReader) bodyRow(index int) block { return t.rows[t.headingRow+1+index] }
 
 // headingLine returns the line number of the column headings.
-func (t *table) headingLine() int { return t.rows[t.headingRow].line }
+func (t *tableReader) headingLine() int { return t.rows[t.headingRow].line }
 
 // suggestInRow lists a text as unused, at the line of the body row with the given index.
-func (t *table) suggestInRow(index int, text string) {
+func (t *tableReader) suggestInRow(index int, text string) {
 	t.suggest(sentence{t.bodyRow(index).line, text})
 }

@@ -19,7 +19,7 @@ const (
 	columnAbsent
 	columnProxyHolder // who votes for an absent person by proxy
 	columnDay         // attendance on one day
-	columnChoice      // a tick under an answer, such as "favorevole"
+	columnChoice      // the column of one answer, such as "For", in which voters are ticked
 	columnVote        // each person's vote on one question
 )
 
@@ -40,8 +40,8 @@ var (
 	proxyHolderHeadingPattern = lazy(`(?i)\b(?:delega a|delegat[oa]|rappresentat[oa] da|represented by|proxy)\b`)
 	// signatureHeadingPattern matches the heading of a column of signatures, such as "Firma" or "Signed".
 	signatureHeadingPattern = lazy(`(?i)\bfirm[ae]\b|\bsignatures?\b|\bsigned\b`)
-	// noteHeadingPattern matches the heading of a column of notes, row numbers or contacts, such as "Notes".
-	noteHeadingPattern = lazy(
+	// ignoredHeadingPattern matches the heading of a column that is not imported: notes, row numbers or contacts.
+	ignoredHeadingPattern = lazy(
 		`(?i)^\W*(?:note?s?\b.*|reason|motivo|n\.?|nr\.?|num\.?|#|e-?mail|tel\.?|telefono|cell\.?|phone)\W*$`,
 	)
 	// rowNumberHeadingPattern matches the heading of a column of row numbers, such as "Nr." or "#".
@@ -73,7 +73,7 @@ type column struct {
 }
 
 // classify builds the columns of the table, and determines the kind of each from its heading and its cells.
-func (t *table) classify() {
+func (t *tableReader) classify() {
 	width := 0
 	for _, r := range t.rows {
 		width = max(width, len(r.cells))
@@ -98,9 +98,10 @@ func (t *table) classify() {
 		c.marks = parseMarks(c.cells)
 		c.hasTicks = slices.Contains(c.marks, markYes)
 		c.kind, c.choice = c.classify()
-		alsoSaysPresent := presentWordPattern().MatchString(c.heading) && !strings.Contains(foldedKey(c.heading), "non ")
-		if c.kind == columnAbsent && alsoSaysPresent { // "Present/Absent"
-			c.requireWords()
+		headingSaysPresent := presentWordPattern().MatchString(c.heading) &&
+			!strings.Contains(foldedKey(c.heading), "non ") // "non presente" means absent
+		if c.kind == columnAbsent && headingSaysPresent { // "Present/Absent"
+			c.treatAsPresentOrAbsent()
 		}
 		t.columns = append(t.columns, c)
 	}
@@ -123,7 +124,7 @@ func (t *table) classify() {
 	}
 }
 
-// classify returns the kind of a column. For a column of ticks under one answer, it also returns that answer.
+// classify returns the kind of a column. If the heading is one answer, such as "For", it also returns that choice.
 func (c *column) classify() (columnKind, eventv1.Choice) {
 	switch heading := c.heading; {
 	case strings.Join(c.cells, "") == "" && heading == "":
@@ -134,12 +135,12 @@ func (c *column) classify() (columnKind, eventv1.Choice) {
 		return columnOffice, 0
 	case constituencyHeadingPattern().MatchString(heading):
 		return columnConstituency, 0
-	case noteHeadingPattern().MatchString(heading):
+	case ignoredHeadingPattern().MatchString(heading):
 		return columnOther, 0
 	case presentHeadingPattern().MatchString(heading), strings.EqualFold(heading, "p"):
 		return columnPresent, 0
 	case absentWordPattern().MatchString(heading),
-		strings.EqualFold(heading, "a") && presentHeadingPattern().MatchString(c.upperHeading): // "P | A"
+		strings.EqualFold(heading, "a") && presentHeadingPattern().MatchString(c.upperHeading): // "A" for absent
 		return columnAbsent, 0
 	case signatureHeadingPattern().MatchString(heading):
 		return columnPresent, 0
@@ -150,48 +151,48 @@ func (c *column) classify() (columnKind, eventv1.Choice) {
 	return c.classifyByCells()
 }
 
-// classifyByCells returns the kind of a column whose heading alone does not tell the kind, by counting the kinds of its
-// cells. For a column of ticks under one answer, it also returns that answer.
+// classifyByCells guesses the kind of a column by counting its votes, attendance marks and yes/no answers, and uses the
+// heading as a hint. If the heading is one answer, such as "For", it also returns that choice.
 func (c *column) classifyByCells() (columnKind, eventv1.Choice) {
-	var clearVoteCells, shortAnswerCells, attendanceCells, otherCells int
-	shortAnswers := map[string]bool{}
+	var voteWordCells, yesNoCells, attendanceCells, otherCells int
+	seenAnswers := map[string]bool{}
 	for i, cell := range c.cells {
-		bare := strings.ToLower(strings.Trim(cell, " .!"))
-		_, isClear := clearVotes[bare]
-		_, isShort := shortVotes[bare]
+		word := strings.ToLower(strings.Trim(cell, " .!"))
+		_, isVoteWord := unambiguousVotes[word]
+		_, isAmbiguous := ambiguousVotes[word]
 		switch {
 		case c.marks[i] == markNone:
-		case isClear:
-			clearVoteCells++
+		case isVoteWord:
+			voteWordCells++
 		case absentWordPattern().MatchString(cell): // fits a column of votes as well as a column of attendance
-		case bare == "p", presentWordPattern().MatchString(cell):
+		case word == "p", presentWordPattern().MatchString(cell):
 			attendanceCells++
-		case isShort, c.marks[i] == markYes, c.marks[i] == markNo:
-			shortAnswerCells++
-			shortAnswers[bare] = true
+		case isAmbiguous, c.marks[i] == markYes, c.marks[i] == markNo:
+			yesNoCells++
+			seenAnswers[word] = true
 		default:
 			otherCells++
 		}
 	}
 
 	hasDateHeading := firstDayIn(c.heading) != "" || dateHeadingPattern().MatchString(c.heading)
-	markedCells := shortAnswerCells + attendanceCells
-	usesVoteLetters := shortAnswers["f"] && shortAnswers["c"] // "favorevole" and "contrario"
+	markedCells := yesNoCells + attendanceCells
+	usesVoteLetters := seenAnswers["f"] && seenAnswers["c"] // "favorevole" and "contrario"
 	asksQuestion := questionHeadingPattern().MatchString(c.heading + " " + c.upperHeading)
 	switch choiceMatch := choiceHeadingPattern().FindStringSubmatch(c.heading); {
-	case choiceMatch != nil && clearVoteCells == 0:
+	case choiceMatch != nil && voteWordCells == 0:
 		for i, choice := range []eventv1.Choice{choiceFor, choiceAgainst, choiceAbstain} {
 			if choiceMatch[i+1] != "" {
 				return columnChoice, choice
 			}
 		}
-	case clearVoteCells > 0 && attendanceCells == 0:
+	case voteWordCells > 0 && attendanceCells == 0:
 		return columnVote, 0
 	case hasDateHeading && markedCells > 0 && otherCells <= markedCells:
 		return columnDay, 0
-	case attendanceCells > 2*otherCells: // the few rows with other words are only suggested
+	case attendanceCells > 2*otherCells: // mostly "present"; the user checks the other rows
 		return columnPresent, 0
-	case otherCells == 0 && shortAnswerCells > 0 && (asksQuestion || usesVoteLetters):
+	case otherCells == 0 && yesNoCells > 0 && (asksQuestion || usesVoteLetters):
 		return columnVote, 0
 	case otherCells > 0 && c.namesConstituencies():
 		return columnConstituency, 0
@@ -199,9 +200,9 @@ func (c *column) classifyByCells() (columnKind, eventv1.Choice) {
 	return columnOther, 0
 }
 
-// requireWords handles a column whose heading has both "Presente" and "Assente". Only a word in a cell can then state
-// attendance, so requireWords marks bare ticks and crosses as unclear.
-func (c *column) requireWords() {
+// treatAsPresentOrAbsent makes a column with a heading such as "Present/Absent" an attendance column. A tick or a cross
+// could mean either, so it marks such cells as unclear.
+func (c *column) treatAsPresentOrAbsent() {
 	c.kind = columnPresent
 	for i, cell := range c.cells {
 		if c.marks[i] != markNone && strings.Trim(cell, " xX"+ticks+crosses) == "" {
@@ -217,14 +218,15 @@ func (c *column) namesConstituencies() bool {
 	})
 }
 
-// suggestUnusedColumns shows the user the heading and up to three values of each column that the draft ignores.
-func (t *table) suggestUnusedColumns() {
+// suggestUnusedColumns shows the user the heading and up to three values of each column that the draft ignores. It
+// skips columns with numbers or names, because setAttendance has already shown those cells.
+func (t *tableReader) suggestUnusedColumns() {
 	for _, c := range t.columns {
-		if c.kind != columnOther || c.heading == "" || noteHeadingPattern().MatchString(c.heading) {
+		if c.kind != columnOther || c.heading == "" || ignoredHeadingPattern().MatchString(c.heading) {
 			continue
 		}
 		if slices.ContainsFunc(c.cells, hasInformation) {
-			continue // setAttendance has already listed the cells that have a number or a name
+			continue
 		}
 		var values []string
 		for _, cell := range c.cells {

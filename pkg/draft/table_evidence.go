@@ -15,12 +15,13 @@ var representsHeadingPattern = lazy(`(?i)\b(?:siede|chi è qui)\b`)
 
 // recordsAttendance reports whether the table says who attended or voted. A column of names is not enough, because it
 // can also list authors, candidates or all members.
-func (t *table) recordsAttendance() bool {
+func (t *tableReader) recordsAttendance() bool {
 	showsAttendance := func(c *column) bool {
-		kinds := []columnKind{columnPresent, columnAbsent, columnProxyHolder, columnChoice, columnVote}
-		return slices.Contains(kinds, c.kind) || representsHeadingPattern().MatchString(c.heading)
+		attendanceOrVoteKinds := []columnKind{columnPresent, columnAbsent, columnProxyHolder, columnChoice, columnVote}
+		return slices.Contains(attendanceOrVoteKinds, c.kind) || representsHeadingPattern().MatchString(c.heading)
 	}
-	return t.isAnnounced || t.statedPresence != presenceUnstated || slices.ContainsFunc(t.columns, showsAttendance)
+	return t.hasAttendanceWord || t.statedPresence != presenceUnstated ||
+		slices.ContainsFunc(t.columns, showsAttendance)
 }
 
 // mentionsAttendance reports whether one of the rows has a word for attendance.
@@ -29,20 +30,20 @@ func mentionsAttendance(rows []block) bool {
 }
 
 // isName reports whether the text of a name cell is certainly the name of one person.
-func (t *table) isName(text string) bool {
+func (t *tableReader) isName(text string) bool {
 	if !t.isRunningText && text == strings.ToLower(text) { // people often type a spreadsheet without capitals
 		text = capitalizeWords(strings.ToUpper(text))
 	}
-	return parseName(text) != "" && t.vocabulary.isPlainName(text) && !hasSuspectSpelling(text)
+	return parseName(text) != "" && t.lowerCaseWords.isPlainName(text) && !hasSuspectSpelling(text)
 }
 
 // contactHeadingPattern matches the heading of a column of contact details, such as "Email" or "Phone".
 var contactHeadingPattern = lazy(`(?i)^\W*(?:e-?mail|tel|telefono|cell|phone)\W*$`)
 
-// mayDenyPresence reports whether a row has a cell that is not understood and could mean that the person was absent.
-// If the row has a tick for presence or a vote, only an unclear attendance cell or a word of absence counts.
-func (t *table) mayDenyPresence(person *apiv1.GuessedPerson, row int) bool {
-	provesPresence, hasUnknownCell := false, false
+// hasHintOfAbsence reports whether a row has a cell that is not understood and could mean that the person was absent.
+// If the row has a tick, a signature or a vote, only an unclear attendance cell or a word of absence counts.
+func (t *tableReader) hasHintOfAbsence(person *apiv1.GuessedPerson, row int) bool {
+	hasTickOrVote, hasUnknownCell := false, false
 
 	for _, c := range t.columns {
 		cell, mark := c.cells[row], c.marks[row]
@@ -51,10 +52,10 @@ func (t *table) mayDenyPresence(person *apiv1.GuessedPerson, row int) bool {
 			if mark == markUnclear && !c.isSignedBy(person, row) {
 				return true
 			}
-			provesPresence = provesPresence || mark == markYes || mark == markUnclear
+			hasTickOrVote = hasTickOrVote || mark == markYes || mark == markUnclear // unclear text is a signature here
 		case columnVote, columnChoice:
 			_, isVote := parseVote(cell)
-			provesPresence = provesPresence || isVote
+			hasTickOrVote = hasTickOrVote || isVote
 			hasUnknownCell = hasUnknownCell || (mark == markUnclear && !isVote)
 		case columnName, columnConstituency, columnOffice:
 			hasUnknownCell = hasUnknownCell || presenceRemarkPattern().MatchString(cell) || absenceNotePattern().MatchString(cell)
@@ -71,7 +72,7 @@ func (t *table) mayDenyPresence(person *apiv1.GuessedPerson, row int) bool {
 		}
 	}
 
-	return hasUnknownCell && !provesPresence
+	return hasUnknownCell && !hasTickOrVote
 }
 
 // isSignedBy reports whether the column is for signatures, and its cell in a row has a word of the person's name.
@@ -82,7 +83,7 @@ func (c *column) isSignedBy(person *apiv1.GuessedPerson, row int) bool {
 
 // lacksVoter reports whether a column has a vote in a row whose person was not added to the draft. The remaining
 // ballots would then give wrong totals.
-func (t *table) lacksVoter(c *column) bool {
+func (t *tableReader) lacksVoter(c *column) bool {
 	return slices.ContainsFunc(t.suggestedRows, func(row int) bool {
 		_, isVote := parseVote(c.cells[row])
 		return isVote

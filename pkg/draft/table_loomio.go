@@ -9,9 +9,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// readLoomioPoll builds the draft of a poll exported from Loomio. start is the index of the row "poll", below which
-// stand the poll's details, its options and one row per voter. A poll with options other than for, against and abstain
-// yields only its question and its result. It returns nil if the rows are not such an export.
+// readLoomioPoll builds the draft of a poll exported from Loomio, or returns nil if the rows are no such export.
+// rows[start] is the row "poll". The poll's details, its options and one row per voter follow. If the options are not
+// for, against and abstain, the draft has the question, the result and the voters, but no ballots.
 func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
 	keyRow, valueRow := start+1, start+2
 	if valueRow >= len(rows) {

@@ -47,8 +47,8 @@ func parseMarks(cells []string) []cellMark {
 	marks, hasTicks := make([]cellMark, len(cells)), strings.ContainsAny(strings.Join(cells, ""), ticks)
 	for i, cell := range cells {
 		cell = strings.ToLower(strings.TrimSpace(cell))
-		bare := strings.ReplaceAll(strings.Trim(cell, " ()[]"), ".", "")
-		switch meaning, isKnown := markWords[bare]; {
+		withoutPunctuation := strings.ReplaceAll(strings.Trim(cell, " ()[]"), ".", "")
+		switch meaning, isKnown := markWords[withoutPunctuation]; {
 		case strings.Trim(cell, " ()[]"+emptyBoxes+dashes) == "": // remains markNone
 		case strings.Trim(cell, " ()[]"+ticks) == "":
 			marks[i] = markYes

@@ -11,29 +11,29 @@ import (
 // totalRowPattern matches the start of a table row of totals, such as "Total".
 var totalRowPattern = lazy(`(?i)^\W*(?:totale|totali|total|somma)\b`)
 
-// readPeople fills in the person of each body row. It returns, for each row, the person's index in the draft, or -1 if
-// the row has no person. A table within a text is filled in only as a whole, because one doubtful row shows that the
-// table may be something else. In a spreadsheet, only the doubtful rows are suggested.
-func (t *table) readPeople() []int {
+// readPeople adds the person of each body row to the draft. It returns, for each row, the person's index in the draft,
+// or -1. Doubtful rows are not added, but shown to the user to confirm. If the table is part of a text, one doubtful
+// row has this effect on all rows, because the table may be about something else.
+func (t *tableReader) readPeople() []int {
 	people, doubtfulRows := t.parseRows()
 	isDoubtfulTable := t.isRunningText && len(doubtfulRows) > 0
 
 	personByRow, listStart := slices.Repeat([]int{-1}, len(people)), len(t.draft.People)
 	for row, person := range people {
-		source := t.bodyRow(row)
+		bodyRow := t.bodyRow(row)
 
 		switch {
 		case person == nil: // the row names nobody
 		case isDoubtfulTable, doubtfulRows[row]:
-			t.suggestPeopleIn(source.asSentence())
+			t.suggestPeopleIn(bodyRow.asSentence())
 			t.suggestedRows = append(t.suggestedRows, row)
 		case row > 0 && personByRow[row-1] >= 0 && t.draft.People[personByRow[row-1]].Name == person.Name:
 			personByRow[row] = personByRow[row-1] // one cell that is merged over several rows
-			t.suggestInRow(row, source.text)
+			t.suggestInRow(row, bodyRow.text)
 		default:
 			personByRow[row] = t.roster.add(person, listStart)
-			if t.draft.People[personByRow[row]].Absent != person.Absent {
-				t.suggestInRow(row, source.text)
+			if t.draft.People[personByRow[row]].Absent != person.Absent { // an earlier list says the opposite
+				t.suggestInRow(row, bodyRow.text)
 			}
 		}
 	}
@@ -43,38 +43,38 @@ func (t *table) readPeople() []int {
 
 // parseRows returns the person of each body row, or nil for a row without a person. doubtfulRows has the rows whose
 // name or presence may be misread.
-func (t *table) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows map[int]bool) {
+func (t *tableReader) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows map[int]bool) {
 	people, doubtfulRows = make([]*apiv1.GuessedPerson, len(t.rows)-t.headingRow-1), map[int]bool{}
 	t.hasAttendance = t.checkPresenceColumns()
 	statedPresence, recordsAttendance := t.statedPresence, t.recordsAttendance()
 
 	for row := range people {
-		source := t.bodyRow(row)
-		if rowLabel, ok := parseLabel(source.text); ok && rowLabel.rest == "" && countFilled(source.cells) == 1 {
+		bodyRow := t.bodyRow(row)
+		if rowLabel, ok := parseLabel(bodyRow.text); ok && rowLabel.rest == "" && countFilled(bodyRow.cells) == 1 {
 			statedPresence = rowLabel.presence // the label applies to the rows below it
 			continue
 		}
-		if hasNameColumn(source.cells) { // the headings are repeated, as on a new page
+		if hasNameColumn(bodyRow.cells) { // the headings are repeated, as on a new page
 			continue
 		}
 
 		person := t.readPerson(row)
 		if person.Name == "" || totalRowPattern().MatchString(person.Name) {
-			if hasInformation(source.text) {
-				t.suggestInRow(row, source.text)
+			if hasInformation(bodyRow.text) {
+				t.suggestInRow(row, bodyRow.text)
 			}
 			continue
 		}
 
-		isClear := t.setAttendance(person, row)
+		isAttendanceClear := t.setAttendance(person, row)
 		person.ByProxy = person.ByProxy || statedPresence == byProxy
 		person.Absent = person.Absent || statedPresence == absent || statedPresence == byProxy
 		people[row] = person
 
 		isListedPerson := (recordsAttendance || statedPresence != presenceUnstated) && t.isName(person.Name)
-		mayBeMisread := t.isPDF && (!isClear || !hasOnlyFullName(person))
-		mayBeAbsent := !person.Absent && t.mayDenyPresence(person, row)
-		isContradicted := t.claims.contradict(person.Name, person.Absent)
+		mayBeMisread := t.isPDF && (!isAttendanceClear || !hasOnlyFullName(person))
+		mayBeAbsent := !person.Absent && t.hasHintOfAbsence(person, row)
+		isContradicted := t.attendance.contradicts(person.Name, person.Absent)
 		if !isListedPerson || mayBeMisread || mayBeAbsent || isContradicted {
 			doubtfulRows[row] = true
 		}
@@ -84,7 +84,7 @@ func (t *table) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows map[int
 }
 
 // readPerson reads the name, the constituency and the offices in a row.
-func (t *table) readPerson(row int) *apiv1.GuessedPerson {
+func (t *tableReader) readPerson(row int) *apiv1.GuessedPerson {
 	person := &apiv1.GuessedPerson{Line: uint32(t.bodyRow(row).line)}
 
 	var names []string
@@ -117,9 +117,9 @@ func hasOnlyFullName(person *apiv1.GuessedPerson) bool {
 	return hasSeveralWords(person.Name) && !mayIncludeAffiliation(person.Name)
 }
 
-// checkPresenceColumns reports whether any attendance column has an entry. It lists the heading of each empty
-// attendance column as unused text, because such a column does not mean that everyone was absent.
-func (t *table) checkPresenceColumns() (filled bool) {
+// checkPresenceColumns reports whether any attendance column has an entry. As a side effect, it shows the user the
+// heading of each empty attendance column, because such a column does not mean that everyone was absent.
+func (t *tableReader) checkPresenceColumns() (filled bool) {
 	for _, c := range t.columns {
 		if c.kind != columnPresent {
 			continue
@@ -134,9 +134,9 @@ func (t *table) checkPresenceColumns() (filled bool) {
 	return filled
 }
 
-// setAttendance sets a person's absence and proxy from all attendance columns of a row. It lists the row as unused text
-// if the columns contradict each other. isClear is false if the result rests on an empty cell or on unrecognized words.
-func (t *table) setAttendance(person *apiv1.GuessedPerson, row int) (isClear bool) {
+// setAttendance sets a person's absence and proxy from all attendance columns of a row. If the columns contradict each
+// other, it asks the user to check the row. isClear is false if the result rests on an empty cell or unknown words.
+func (t *tableReader) setAttendance(person *apiv1.GuessedPerson, row int) (isClear bool) {
 	isPresent, isAbsent, isGuessed := false, false, false
 
 	for _, c := range t.columns {
@@ -174,23 +174,23 @@ func (t *table) setAttendance(person *apiv1.GuessedPerson, row int) (isClear boo
 		}
 	}
 
-	source := t.bodyRow(row)
-	mayBeShifted := t.isPDF && countFilled(source.cells) < countFilled(t.rows[t.headingRow].cells)
-	if mayBeShifted || (isPresent && isAbsent) {
-		t.suggestInRow(row, source.text)
+	bodyRow := t.bodyRow(row)
+	mayBeInWrongColumns := t.isPDF && countFilled(bodyRow.cells) < countFilled(t.rows[t.headingRow].cells)
+	if mayBeInWrongColumns || (isPresent && isAbsent) {
+		t.suggestInRow(row, bodyRow.text)
 	}
 
 	person.Absent = !isPresent && (isAbsent || t.hasAttendance || person.Absent)
 	person.ByProxy = person.ByProxy && person.Absent
-	hasOneAnswer := isPresent != isAbsent
-	needsNoAnswer := !isPresent && !t.hasAttendance
-	return !isGuessed && (hasOneAnswer || needsNoAnswer)
+	hasOneStatus := isPresent != isAbsent // either present or absent, not both or neither
+	lacksAttendanceColumn := !isPresent && !t.hasAttendance
+	return !isGuessed && (hasOneStatus || lacksAttendanceColumn)
 }
 
 // chooseDay selects the column to read from an attendance register that has one column per meeting. It prefers the
 // requested day, then the day stated in the document, then the last column with a tick. If there are several days, the
 // draft lists them all, so that a person can choose another.
-func (t *table) chooseDay() {
+func (t *tableReader) chooseDay() {
 	var dayColumns []*column
 	dayLabel := func(c *column) string { return cmp.Or(firstDayIn(c.heading), c.heading) }
 	for _, c := range t.columns {
@@ -207,11 +207,11 @@ func (t *table) chooseDay() {
 	for i, c := range dayColumns {
 		hasTick := slices.ContainsFunc(c.marks, func(m cellMark) bool { return m == markYes || m == markProxy })
 		switch {
-		case t.day != "":
+		case t.day != "": // the user requested a day
 			if dayLabel(c) == t.day {
 				chosen = i
 			}
-		case slices.ContainsFunc(dayColumns, isStatedDay):
+		case slices.ContainsFunc(dayColumns, isStatedDay): // the document states a day
 			if isStatedDay(c) {
 				chosen = i
 			}
@@ -232,7 +232,7 @@ func (t *table) chooseDay() {
 		if i == chosen {
 			c.kind = columnPresent
 		}
-		c.heading = "" // without a title, the column is not listed as unused text
+		c.heading = "" // suggestUnusedColumns skips columns without a heading
 	}
 
 	if firstDayIn(day) != "" {

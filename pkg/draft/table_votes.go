@@ -8,9 +8,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// clearVotes maps the words that always mean a vote to their choice. shortVotes maps the letters and words that can
-// also mean something else, such as attendance.
-var clearVotes, shortVotes = map[string]eventv1.Choice{}, map[string]eventv1.Choice{}
+// unambiguousVotes maps the words that always mean a vote, such as "against", to their choice. ambiguousVotes maps the
+// letters and words that can also mean something else, such as "a" or "yes".
+var unambiguousVotes, ambiguousVotes = map[string]eventv1.Choice{}, map[string]eventv1.Choice{}
 
 func init() {
 	add := func(to map[string]eventv1.Choice, c eventv1.Choice, words string) {
@@ -18,22 +18,23 @@ func init() {
 			to[w] = c
 		}
 	}
-	add(clearVotes, eventv1.Choice_CHOICE_FOR, "favorevole favorevoli favor for agree accordo consent")
-	add(clearVotes, eventv1.Choice_CHOICE_AGAINST,
+	add(unambiguousVotes, eventv1.Choice_CHOICE_FOR, "favorevole favorevoli favor for agree accordo consent")
+	add(unambiguousVotes, eventv1.Choice_CHOICE_AGAINST,
 		"contrario contraria contrari against disagree disaccordo block objection obiezione blocco")
-	add(clearVotes, eventv1.Choice_CHOICE_ABSTAIN, "astenuto astenuta astenuti astensione abstain abstained abstention")
-	add(shortVotes, eventv1.Choice_CHOICE_FOR, "f sì si s yes y ok true vero")
-	add(shortVotes, eventv1.Choice_CHOICE_AGAINST, "c no n false falso")
-	add(shortVotes, eventv1.Choice_CHOICE_ABSTAIN, "a")
+	add(unambiguousVotes, eventv1.Choice_CHOICE_ABSTAIN,
+		"astenuto astenuta astenuti astensione abstain abstained abstention")
+	add(ambiguousVotes, eventv1.Choice_CHOICE_FOR, "f sì si s yes y ok true vero")
+	add(ambiguousVotes, eventv1.Choice_CHOICE_AGAINST, "c no n false falso")
+	add(ambiguousVotes, eventv1.Choice_CHOICE_ABSTAIN, "a")
 }
 
 // parseBallot returns the choice that a cell or a column heading names, and whether it names one.
 func parseBallot(cell string) (eventv1.Choice, bool) {
 	cell = strings.ToLower(strings.Trim(cell, " .!"))
-	if c, ok := clearVotes[cell]; ok {
+	if c, ok := unambiguousVotes[cell]; ok {
 		return c, true
 	}
-	c, ok := shortVotes[cell]
+	c, ok := ambiguousVotes[cell]
 	return c, ok
 }
 
@@ -51,12 +52,12 @@ var absentCellPattern = lazy(`(?i)^\W*(?:assente|assenti|a\.?g\.?|ass\.?|absent|
 
 // readVotes returns an agenda item with a decision for each column of votes. personByRow has each row's index in
 // draft.People, or -1. A person who voted is marked as present, unless the vote was by proxy.
-func (t *table) readVotes(personByRow []int) (items []*apiv1.GuessedItem) {
+func (t *tableReader) readVotes(personByRow []int) (items []*apiv1.GuessedItem) {
 	voted, markedAbsent := map[int]bool{}, map[int]bool{}
 
 	for i, c := range t.columns {
-		continuesChoices := i > 0 && t.columns[i-1].kind == columnChoice && t.columns[i-1].upperHeading == c.upperHeading
-		if c.kind == columnChoice && !continuesChoices {
+		isAlreadyMerged := i > 0 && t.columns[i-1].kind == columnChoice && t.columns[i-1].upperHeading == c.upperHeading
+		if c.kind == columnChoice && !isAlreadyMerged {
 			c = t.mergeChoices(i)
 		}
 		if c.kind != columnVote {
@@ -83,10 +84,10 @@ func (t *table) readVotes(personByRow []int) (items []*apiv1.GuessedItem) {
 
 		person := t.draft.People[index]
 		if voted[index] && person.Absent && !person.ByProxy {
-			t.suggest(sentence{int(person.Line), person.Name})
+			t.suggest(sentence{int(person.Line), person.Name}) // marked absent but voted, so the user must check
 		}
 		isShownAbsent := person.Absent || markedAbsent[index]
-		person.Absent = person.ByProxy || (isShownAbsent && !voted[index])
+		person.Absent = person.ByProxy || (isShownAbsent && !voted[index]) // a vote in person proves presence
 	}
 
 	return items
@@ -94,20 +95,20 @@ func (t *table) readVotes(personByRow []int) (items []*apiv1.GuessedItem) {
 
 // readBallots converts one column of votes into a decision with ballots. personByRow has each row's index in
 // draft.People, or -1. The people whose cell says "absent" are added to markedAbsent.
-func (t *table) readBallots(c *column, personByRow []int, markedAbsent map[int]bool) *apiv1.GuessedDecision {
+func (t *tableReader) readBallots(c *column, personByRow []int, markedAbsent map[int]bool) *apiv1.GuessedDecision {
 	decision := &apiv1.GuessedDecision{
 		Words: c.heading, Line: uint32(t.headingLine()), How: apiv1.HowDecided_HOW_DECIDED_NAMED,
 	}
 
-	// Without "f" or "c" in the column, "a" may mean "assente" and not "astenuto".
-	usesLetters := slices.ContainsFunc(c.cells, func(cell string) bool {
+	// In Italian, "f" is for and "c" is against. Without them in the column, "a" may mean absent and not abstained.
+	usesVoteInitials := slices.ContainsFunc(c.cells, func(cell string) bool {
 		return strings.EqualFold(cell, "f") || strings.EqualFold(cell, "c")
 	})
 
 	for row, person := range personByRow {
 		cell := c.cells[row]
 		choice, isVote := parseVote(cell)
-		mayMeanAbsent := !usesLetters && strings.EqualFold(strings.Trim(cell, " ."), "a")
+		mayMeanAbsent := !usesVoteInitials && strings.EqualFold(strings.Trim(cell, " ."), "a")
 
 		switch {
 		case person < 0: // the row has no person in the draft
@@ -124,7 +125,7 @@ func (t *table) readBallots(c *column, personByRow []int, markedAbsent map[int]b
 }
 
 // mergeChoices merges the adjacent columns for, against and abstain, from the index first on, into one vote column.
-func (t *table) mergeChoices(first int) *column {
+func (t *tableReader) mergeChoices(first int) *column {
 	heading, rowCount := t.columns[first].upperHeading, len(t.columns[first].cells)
 	merged := &column{kind: columnVote, heading: heading, cells: make([]string, rowCount)}
 	choiceNames := map[eventv1.Choice]string{choiceFor: "for", choiceAgainst: "against", choiceAbstain: "abstain"}

@@ -12,29 +12,29 @@ import (
 const (
 	adopted   = eventv1.Outcome_OUTCOME_ADOPTED
 	rejected  = eventv1.Outcome_OUTCOME_REJECTED
-	postponed = eventv1.Outcome_OUTCOME_NO_DECISION
+	postponed = eventv1.Outcome_OUTCOME_NO_DECISION // a postponed matter is recorded as not decided
 )
 
-// verbClass says which further words a verb needs in order to state a decision.
+// verbClass groups verbs by how much context they need to state a decision.
 type verbClass int
 
 const (
-	verdictVerb verbClass = iota // accepts, rejects or postpones a proposal by itself: "approved"
-	choiceVerb                   // states a decision only if an action follows: "decided to buy a tent"
-	commonVerb                   // also has everyday meanings, so it decides only next to a vote or a motion: "passed"
+	verdictVerb   verbClass = iota // needs no further words: "approved", "rejected", "postponed"
+	decideToVerb                   // needs an action after it: "decided to buy a tent"
+	ambiguousVerb                  // has everyday meanings too, so it needs a vote or a motion nearby: "passed"
 )
 
 // verbForm is the grammatical form of a verb.
 type verbForm int
 
 const (
-	finite verbForm = iota // the present tense: "approva", "passes"
-	participle
+	presentTense   verbForm = iota // "approva", "passes"
+	pastParticiple                 // the Italian past participle: "approvato" (approved)
 	infinitive
 	englishPast // the English past tense, which is spelt like the participle
 )
 
-// verb describes one inflected form of a deciding verb, and the outcome that it expresses.
+// verb describes one form of a verb that reports a decision, such as "approved", and the outcome that it expresses.
 type verb struct {
 	class   verbClass
 	form    verbForm
@@ -63,27 +63,30 @@ var verbs = func() map[string]verb {
 		{verdictVerb, rejected, "bocci rigett", "resping", "respint", "rejected defeated"},
 		{verdictVerb, postponed, "rinvi rimand", "", "", "deferred postponed"},
 		{
-			choiceVerb, adopted, "deliber concord",
+			decideToVerb, adopted, "deliber concord",
 			"decid stabilisc convien scegli dispon", "decis stabilit convenut scelt",
 			"agreed decided resolved",
 		},
-		{commonVerb, adopted, "accett adott nomin pass", "accogli", "accolt", "carried passed adopted accepted elected"},
-		{commonVerb, rejected, "", "", "", "failed lost"},
+		{
+			ambiguousVerb, adopted, "accett adott nomin pass", "accogli", "accolt",
+			"carried passed adopted accepted elected",
+		},
+		{ambiguousVerb, rejected, "", "", "", "failed lost"},
 	} {
-		add(group.class, group.outcome, finite, group.regular, "a", "ano")
-		add(group.class, group.outcome, participle, group.regular, "ato", "ata", "ati", "ate")
+		add(group.class, group.outcome, presentTense, group.regular, "a", "ano")
+		add(group.class, group.outcome, pastParticiple, group.regular, "ato", "ata", "ati", "ate")
 		add(group.class, group.outcome, infinitive, group.regular, "are")
-		add(group.class, group.outcome, finite, group.present, "e", "ono")
+		add(group.class, group.outcome, presentTense, group.present, "e", "ono")
 		add(group.class, group.outcome, infinitive, group.present, "ere")
-		add(group.class, group.outcome, participle, group.participle, "o", "a", "i", "e")
+		add(group.class, group.outcome, pastParticiple, group.participle, "o", "a", "i", "e")
 		add(group.class, group.outcome, englishPast, group.english, "")
 	}
 
 	add(verdictVerb, adopted, infinitive, "approve", "")
 	add(verdictVerb, rejected, infinitive, "reject refuse", "")
 	add(verdictVerb, postponed, infinitive, "defer postpone soprassedere", "")
-	add(commonVerb, adopted, finite, "passes carries", "")
-	add(commonVerb, rejected, finite, "fails", "")
+	add(ambiguousVerb, adopted, presentTense, "passes carries", "")
+	add(ambiguousVerb, rejected, presentTense, "fails", "")
 	return all
 }()
 
@@ -91,9 +94,9 @@ var verbs = func() map[string]verb {
 type auxiliary int
 
 const (
-	auxPassive auxiliary = 1 << iota
-	auxPast
-	auxHypothetical // the future, a possibility, an obligation, or a time before the meeting
+	auxPassive      auxiliary = 1 << iota
+	auxPast                   // an auxiliary verb of the past tense: "has", "was"
+	auxHypothetical           // rules out a decision in this meeting: "will", "could", "must", "had"
 )
 
 // auxiliaries maps each auxiliary verb to its flags.
@@ -119,12 +122,12 @@ func isGroupNoun(word string) bool {
 }
 
 var (
-	// verbModifiers can stand between a subject and its verb.
+	// verbModifiers are adverbs, negations and pronouns that can stand before a verb: "the board then duly approved".
 	verbModifiers = newWordSet("si non not lo la li le ne quindi dunque pertanto poi infine inoltre così anche",
 		"all unanimità unanimemente unanime unanimously then therefore also further duly")
 
-	// ownMeetingNouns always refer to the people of this meeting, and never to another group.
-	ownMeetingNouns = newWordSet(
+	// attendeeNouns, such as "we" and "members", always refer to the people in this meeting.
+	attendeeNouns = newWordSet(
 		"assemblea gruppo presenti partecipanti soci tutti team meeting group members we everyone all")
 	// groupNouns name a group that can decide.
 	groupNouns = newWordSet("assemblea gruppo presenti partecipanti soci tutti team meeting group members we everyone all",
@@ -135,12 +138,15 @@ var (
 		"motion proposal amendment resolution minutes it")
 
 	conditionWords = newWordSet("se qualora purché affinché finché if unless whether until once")
-	relativeWords  = newWordSet("che cui quale quali quando perché come dove that which who when where because as")
+	// subclauseWords start a subordinate clause, such as "which" and "because".
+	subclauseWords = newWordSet("che cui quale quali quando perché come dove that which who when where because as")
 	negativeWords  = newWordSet("non not no né mai nessuno nessuna nessun never nobody none nil neither quasi almost")
 	agentWords     = newWordSet("da dal dallo dalla dall dai dagli dalle by") // as in "approved by"
-	earlierWords   = newWordSet("scorso scorsa scorsi precedente precedenza già ieri fa last previous previously",
+	// pastTimeWords place an event before the meeting, such as "already" and "ago".
+	pastTimeWords = newWordSet("scorso scorsa scorsi precedente precedenza già ieri fa last previous previously",
 		"already earlier ago")
-	laterWords = newWordSet("prossimo prossima prossime successivo successiva data next")
+	// futureTimeWords name the time to which a matter is postponed, such as "next" or the Italian "data" (date).
+	futureTimeWords = newWordSet("prossimo prossima prossime successivo successiva data next")
 
 	decisionLabels = newWordSet("decisione deciso decision resolved resolution agreed")
 )

@@ -21,10 +21,10 @@ var (
 	abstainWords = newWordSet("astenuto astenuta astenuti astenute astensione astensioni astiene astengono",
 		"abstention abstentions abstained abstaining abstain")
 
-	// beforeChoice has the words that may stand between a number and its choice ("5 voti contrari"). afterChoice has
-	// those between a choice and its number ("contrari: n. 5").
-	beforeChoice = newWordSet("voto voti vote votes voted voting persone soci people members a in si")
-	afterChoice  = newWordSet(": = ( - – n nr . ° voto voti votes")
+	// fillersBeforeChoice may stand between a number and a word such as "against": "5 votes against".
+	fillersBeforeChoice = newWordSet("voto voti vote votes voted voting persone soci people members a in si")
+	// fillersAfterChoice may stand between the word and a number that follows it: "against: 5".
+	fillersAfterChoice = newWordSet(": = ( - – n nr . ° voto voti votes")
 )
 
 // votes holds the totals and the named voters of one vote. A choice without an entry in counts has an unknown total.
@@ -50,8 +50,8 @@ func (v votes) overlaps(other votes) bool {
 	})
 }
 
-// isVote reports whether the text gives the votes in favour, and also the votes against or the abstentions. A text with
-// less may only report opinions.
+// isVote reports whether v has the votes in favour, and also the votes against or the abstentions. A sentence with only
+// one total, such as "3 were in favour", may only report opinions.
 func (v votes) isVote() bool {
 	return v.mentions(choiceFor) && (v.mentions(choiceAgainst) || v.mentions(choiceAbstain))
 }
@@ -75,9 +75,9 @@ func (v votes) tally(voters uint64, unanimous bool) *eventv1.Tally {
 	}
 
 	tally := &eventv1.Tally{For: count(choiceFor), Against: count(choiceAgainst), Abstain: count(choiceAbstain)}
-	everyoneIsCounted := voters > 0 && tally.For+tally.Abstain == voters
-	isComplete := v.mentions(choiceAgainst) || unanimous || everyoneIsCounted
-	if v.unclear || !v.mentions(choiceFor) || !isComplete {
+	nobodyLeftToOppose := voters > 0 && tally.For+tally.Abstain == voters
+	isAgainstKnown := v.mentions(choiceAgainst) || unanimous || nobodyLeftToOppose
+	if v.unclear || !v.mentions(choiceFor) || !isAgainstKnown {
 		return nil
 	}
 
@@ -92,13 +92,15 @@ func (v votes) partialTally() *apiv1.PartialTally {
 		return nil
 	}
 
-	stated := func(choice eventv1.Choice) *uint64 {
+	totalOrNil := func(choice eventv1.Choice) *uint64 {
 		if count, ok := v.counts[choice]; ok {
 			return &count
 		}
 		return nil
 	}
-	return &apiv1.PartialTally{For: stated(choiceFor), Against: stated(choiceAgainst), Abstain: stated(choiceAbstain)}
+	return &apiv1.PartialTally{
+		For: totalOrNil(choiceFor), Against: totalOrNil(choiceAgainst), Abstain: totalOrNil(choiceAbstain),
+	}
 }
 
 // choiceWord is an occurrence of a word such as "against" in a phrase.
@@ -116,9 +118,9 @@ func parseVotes(p phrase, people *roster) votes {
 	found := votes{counts: map[eventv1.Choice]uint64{}, votersByChoice: map[eventv1.Choice][]int{}}
 	choiceWords := findChoiceWords(p)
 
-	// In "approvata con 9 voti contro 4", the word "contro" separates the totals and names no choice.
-	isScore := len(choiceWords) == 0 || (len(choiceWords) == 1 && p.at(choiceWords[0].index) == "contro")
-	if isScore && found.readScore(adoptionScorePattern().FindStringSubmatch(p.text)) {
+	// Try totals like "carried 5-2". In "9 voti contro 4" (9 votes to 4), "contro" only separates the numbers.
+	lacksChoiceWords := len(choiceWords) == 0 || (len(choiceWords) == 1 && p.at(choiceWords[0].index) == "contro")
+	if lacksChoiceWords && found.readScore(adoptionScorePattern().FindStringSubmatch(p.text)) {
 		return found
 	}
 
@@ -138,28 +140,31 @@ func parseVotes(p phrase, people *roster) votes {
 	return found
 }
 
-// readTotals pairs each word for a choice with the number before it ("5 against") or after it ("against 5"), and
-// records the totals. It returns the token positions of the words that got a total.
+// readTotals pairs each word such as "against" with the number before it ("5 against") or after it ("against 5"), and
+// records the totals. It sets v.unclear if the pairing is ambiguous, or if one choice gets two different numbers. It
+// returns the token positions of the words that got a total.
 func (v *votes) readTotals(p phrase, choiceWords []choiceWord) (hasTotal map[int]bool) {
-	wordsAfterNumber, wordsBeforeNumber := 0, 0
+	numberFirstCount, numberLastCount := 0, 0
 	for _, word := range choiceWords {
 		if word.numberBefore >= 0 {
-			wordsAfterNumber++
+			numberFirstCount++
 		}
 		if word.numberAfter >= 0 {
-			wordsBeforeNumber++
+			numberLastCount++
 		}
 	}
-	numbersFirst := wordsAfterNumber > wordsBeforeNumber
-	if wordsAfterNumber == wordsBeforeNumber && len(choiceWords) > 0 { // both orders fit, so a colon decides
+	numbersFirst := numberFirstCount > numberLastCount
+	if numberFirstCount == numberLastCount && len(choiceWords) > 0 { // both orders fit, so a colon decides
 		isLabel := func(word choiceWord) bool { return p.at(word.index+1) == ":" }
-		showsOrder := func(word choiceWord) bool { return word.numberBefore < 0 || word.numberAfter < 0 || isLabel(word) }
+		hasUnambiguousNumber := func(word choiceWord) bool {
+			return word.numberBefore < 0 || word.numberAfter < 0 || isLabel(word)
+		}
 		numbersFirst = !isLabel(choiceWords[0])
-		v.unclear = len(choiceWords) > 1 && !slices.ContainsFunc(choiceWords, showsOrder)
+		v.unclear = len(choiceWords) > 1 && !slices.ContainsFunc(choiceWords, hasUnambiguousNumber)
 	}
 
-	// The order that fits more choices is tried first. The other order is tried only for the numbers that remain.
-	isNumberUsed, hasTotal := map[int]bool{}, map[int]bool{}
+	isNumberUsed, hasTotal := map[int]bool{}, map[int]bool{} // both by token position
+	// Try the more common order first. The other order is used only for the numbers that remain.
 	for _, takesBefore := range []bool{numbersFirst, !numbersFirst} {
 		for _, word := range choiceWords {
 			position := word.numberAfter
@@ -185,7 +190,7 @@ func (v *votes) readTotals(p phrase, choiceWords []choiceWord) (hasTotal map[int
 const scoreExpr = `(\d{1,3})(?: vot\pL+)?(?: ?[-–/:] ?| (?:a|to|contro) )(\d{1,3})(?: ?[-–/:] ?(\d{1,3}))?`
 
 var (
-	// adoptionScorePattern matches totals such as "carried 5-2". After a rejection, their order is uncertain.
+	// adoptionScorePattern matches totals such as "carried 5-2". It omits "defeated 5-2", where 5 may be either side.
 	adoptionScorePattern = lazy(`(?i)\b(?:carried|passed|passes|carries|approved|approvat[oaie]|passa)[ ,(]+` +
 		`(?:(?:by|on|with) a vote of |by |con |per )?` + scoreExpr + `\)?(?:[.;,]|$)`)
 	// anyScorePattern matches totals such as "5-2" that are not part of a date, an hour or a longer number.
@@ -205,7 +210,7 @@ func (v *votes) readScore(match []string) bool {
 	}
 
 	for i, choice := range []eventv1.Choice{choiceFor, choiceAgainst, choiceAbstain} {
-		// The third number can also count the absent, so it gives the abstentions only if it is zero.
+		// A third number may be the abstentions or the absent members, so it is used only if it is zero.
 		if count, ok := parseNumber(match[i+1]); ok && (choice != choiceAbstain || count == 0) {
 			v.counts[choice] = count
 		}
@@ -213,9 +218,9 @@ func (v *votes) readScore(match []string) bool {
 	return true
 }
 
-// readMarkedScore reads totals such as "9 a 4" from a sentence that a person has marked as a decision, unless the
-// sentence has other totals. If the sentence reports a rejection, the larger number counts as the votes against.
-func (v *votes) readMarkedScore(text string) {
+// readLooseTotals reads totals such as "9 to 4" anywhere in a sentence that the user has confirmed as a decision. It
+// does nothing if v already has votes in favour. After a rejection, the larger number counts as the votes against.
+func (v *votes) readLooseTotals(text string) {
 	isRejected := rejectionPattern().MatchString(text)
 	isAboutVote := isRejected || votingWordPattern().MatchString(text)
 	if v.mentions(choiceFor) || !isAboutVote {
@@ -230,30 +235,31 @@ func (v *votes) readMarkedScore(text string) {
 	}
 }
 
-// findChoiceWords returns the words of a phrase that mean for, against or abstain, with the numbers next to them.
+// findChoiceWords returns the words of a phrase that mean for, against or abstain, with the positions of their numbers.
 func findChoiceWords(p phrase) (choiceWords []choiceWord) {
-	// "For", "sì" and "no" are choices only in pairs, or as the label of a number: "For: 5".
-	isLabel := len(p.words) == 3 && strings.Contains(":=-–", p.at(1))
+	isLabelAndValue := len(p.words) == 3 && strings.Contains(":=-–", p.at(1)) // the whole phrase is like "For: 5"
 	hasAgainst := againstWords.anyIn(p.words)
 	hasYes := slices.ContainsFunc(p.words, func(word string) bool { return word == "sì" || word == "yes" })
 
 	for i, word := range p.words {
-		before, after := numberBeside(p, i, -1, beforeChoice), numberBeside(p, i, 1, afterChoice)
-		followsHeadCount := p.at(before-1) == "presenti" || p.at(before-1) == "votanti" // "presenti 12, favorevoli 9"
-		if followsHeadCount && after >= 0 {
-			before = -1
+		indexBefore, indexAfter := numberBeside(p, i, -1, fillersBeforeChoice),
+			numberBeside(p, i, 1, fillersAfterChoice)
+		followsHeadCount := p.at(indexBefore-1) == "presenti" || p.at(indexBefore-1) == "votanti"
+		if followsHeadCount && indexAfter >= 0 { // "presenti 12, favorevoli 9" (12 present, 9 in favour)
+			indexBefore = -1
 		}
-		hasNumber := before >= 0 || after >= 0
-		isShortFor := word == "sì" || word == "yes" || (word == "for" && (hasAgainst || isLabel))
-		isShortAgainst := word == "no" && (hasYes || isLabel) && !abstainWords[p.at(i+1)]
+		hasNumber := indexBefore >= 0 || indexAfter >= 0
+		// "For" and "no" are everyday words, so they count only with their opposite, or as a label.
+		mayMeanFor := word == "sì" || word == "yes" || (word == "for" && (hasAgainst || isLabelAndValue))
+		mayMeanAgainst := word == "no" && (hasYes || isLabelAndValue) && !abstainWords[p.at(i+1)]
 
 		var choice eventv1.Choice
 		switch {
 		case p.at(i-1) == "parere": // "parere favorevole" is an opinion, not a vote
 			continue
-		case forWords[word], isShortFor && hasNumber:
+		case forWords[word], mayMeanFor && hasNumber:
 			choice = choiceFor
-		case againstWords[word], isShortAgainst && hasNumber:
+		case againstWords[word], mayMeanAgainst && hasNumber:
 			choice = choiceAgainst
 		case abstainWords[word]:
 			choice = choiceAbstain
@@ -261,10 +267,12 @@ func findChoiceWords(p phrase) (choiceWords []choiceWord) {
 			continue
 		}
 
-		if articles[p.at(after)] || p.at(after) == "no" { // in "contro una proposta", "una" is no number
-			after = -1
+		if articles[p.at(indexAfter)] || p.at(indexAfter) == "no" { // in "contro una proposta", "una" is no number
+			indexAfter = -1
 		}
-		choiceWords = append(choiceWords, choiceWord{choice: choice, index: i, numberBefore: before, numberAfter: after})
+		choiceWords = append(choiceWords, choiceWord{
+			choice: choice, index: i, numberBefore: indexBefore, numberAfter: indexAfter,
+		})
 	}
 
 	return choiceWords
@@ -317,18 +325,18 @@ var voteFillers = newWordSet(articleList, prepositionList, "voto voti vota votan
 
 // mentionsTopic reports whether a sentence says what was decided, and not only a result like "Carried unanimously".
 func mentionsTopic(p phrase) bool {
-	namesVoters := len(findChoiceWords(p)) > 0
+	mayListVoters := len(findChoiceWords(p)) > 0
 
 	for i, word := range p.words {
 		_, isVerb := verbs[word]
 		isChoice := forWords[word] || againstWords[word] || abstainWords[word]
-		isVoterName := namesVoters && i > 0 && startsUpper(p.textFrom(i))
-		isGrammar := voteFillers[word] || verbModifiers[word] || auxiliaries[word] != 0
+		isVoterName := mayListVoters && i > 0 && startsUpper(p.textFrom(i))
+		isFunctionWord := voteFillers[word] || verbModifiers[word] || auxiliaries[word] != 0
 		isGenericNoun := proposalNouns[word] || groupNouns[word]
 		isShort := len(word) <= 2 // initials, or the mark of a list such as "ii"
 
 		isAboutVote := isVerb || isChoice || isVoterName || isNumber(word)
-		isFiller := isGrammar || isGenericNoun || isShort || isPunctuation(word)
+		isFiller := isFunctionWord || isGenericNoun || isShort || isPunctuation(word)
 		if !isAboutVote && !isFiller {
 			return true
 		}
