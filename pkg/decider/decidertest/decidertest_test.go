@@ -90,7 +90,7 @@ func TestScenario_DetectsBrokenDeciders(t *testing.T) {
 		{"another code", "", func(s decidertest.Scenario[door]) { s.Given(opened).When(open).Refused("door/shut") }, "got door/open"},
 		{"an unexpected event", "", func(s decidertest.Scenario[door]) { s.When(open).Refused("door/open") }, "got session_opened"},
 		{"no refusal but an error", "fails otherwise", func(s decidertest.Scenario[door]) { s.When(open).Refused("door/open") }, "got no door"},
-		{"an event beside a refusal", "refuses and acts", func(s decidertest.Scenario[door]) { s.When(open).Refused("door/open") }, "want none"},
+		{"an event beside a refusal", "refuses and acts", func(s decidertest.Scenario[door]) { s.When(open).Refused("door/open") }, "want no events"},
 		{"a changed state", "changes the state", func(s decidertest.Scenario[door]) { s.When(open).Then(opened) }, "changed the state"},
 		{"a changed command", "changes the command", func(s decidertest.Scenario[door]) { s.When(open).Then(opened) }, "changed the command"},
 	}
