@@ -193,7 +193,7 @@ func (s *source) scanCall(dir string, file *ast.File, declaration ast.Decl, c *a
 	called := types.ExprString(c.Fun)
 	name := called[strings.LastIndex(called, ".")+1:]
 	switch {
-	case (called == "decider.Refuse" || called == "refusedAs") && len(c.Args) > 0:
+	case (called == "decider.Refuse" || called == "denyWithCode") && len(c.Args) > 0:
 		if strings.HasSuffix(types.ExprString(c.Args[0]), ".Unreadable") {
 			return // the code is in the declaration of a call.Service
 		}
@@ -283,7 +283,7 @@ func (s *source) codes(dir string, file *ast.File, declaration ast.Decl, e ast.E
 			}
 		}
 	case *ast.CallExpr:
-		if types.ExprString(e.Fun) == "cmp.Or" { // the others come from the gateway's refusedAs
+		if types.ExprString(e.Fun) == "cmp.Or" { // the others come from the gateway's denyWithCode
 			return s.codes(dir, file, declaration, e.Args[len(e.Args)-1])
 		}
 	case *ast.BinaryExpr:

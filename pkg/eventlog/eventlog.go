@@ -206,7 +206,8 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 	}
 
 	if drifted := differingSettings(want, stream.CachedInfo().Config); len(drifted) > 0 {
-		return fmt.Errorf("%w: the settings of stream %s were changed; revert them, or restore the stream from a backup",
+		return fmt.Errorf("%w: the settings of stream %s were changed; "+
+			"revert them, or restore the stream from a backup under its original name",
 			decider.Refuse(CodeDrift, "workspace", workspace, "settings", strings.Join(drifted, ",")), want.Name)
 	}
 

@@ -196,7 +196,7 @@ func (w *writer) sendGroups() {
 	}
 }
 
-// breakEvenBatchSize returns the smallest number of commits for which one atomic batch is faster than single messages,
+// batchThreshold returns the smallest number of commits for which one atomic batch is faster than single messages,
 // given the latency of each. It returns a default if either latency is 0 (unknown).
 func batchThreshold(batchLatency, singleLatency time.Duration) int {
 	if batchLatency == 0 || singleLatency == 0 {

@@ -15,11 +15,11 @@ import (
 // inMemoryVariable allows stores in memory (pkg/bus). A test that sets the environment of a program must pass it on.
 const inMemoryVariable = "TAVOLO_TEST_IN_MEMORY"
 
-// TestMain lets this test binary act as other programs: as tavolo, which scripts run and tests kill, as a NATS
-// server, and as a launcher of programs whose disk is watched.
 // withoutDemoYear is the variable with which `serve --demo` records only the example minutes.
 const withoutDemoYear = "TAVOLO_DEMO_WITHOUT_YEAR"
 
+// TestMain lets this test binary act as other programs: as tavolo, which scripts run and tests kill, as a NATS
+// server, and as a launcher of programs whose disk is watched.
 func TestMain(m *testing.M) {
 	if filepath.Ext(os.Args[0]) == ".test" { // started as a test, not as a program below
 		_ = os.Setenv("TAVOLO_LANG", "en") // fails only for an invalid name

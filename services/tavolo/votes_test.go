@@ -35,7 +35,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 	receipts := map[string]uint64{} // by command: the sequence in its receipt
 	voters := map[string]int{}      // by decision: the number of voters
 
-	// After so many responses some ballots have certainly not been sent, because at most VotersAtOnce are in flight.
+	// After so many responses some ballots are certainly unsent, because at most ConcurrentBallots are in flight.
 	const last = people - bench.ConcurrentBallots - 16
 	kills := []int64{1, 10, 25, 40, 55, last}
 	if n, err := strconv.Atoi(os.Getenv("TAVOLO_KILL_ROUNDS")); err == nil { // more kills, spread over the vote

@@ -248,7 +248,7 @@ func HasConsent(consents []*eventv1.ConsentStated, code string, wantGiven bool) 
 	})
 }
 
-// Talk returns the meeting's speaking times, per person and per stakeholder group, redacted for the reader.
+// SpeakingTimes returns the meeting's speaking times, per person and per stakeholder group, redacted for the reader.
 // Facilitators get them unchanged. For others the group totals are rounded or removed, because exact totals could be
 // matched with the times per person to reveal who is in which group.
 func (r Reader) SpeakingTimes(view *apiv1.SessionView) []*apiv1.TalkTime {
