@@ -31,13 +31,13 @@ func questionnaireAudience(
 	return GroupOf(members, meeting.Session, openedAt), nil
 }
 
-// GroupOf returns the people whom a questionnaire can ask. meeting is nil unless the questionnaire is for the people at
-// a meeting. People who left the meeting before openedAt do not count as present.
-func GroupOf(members *initiative.State, meeting *session.State, openedAt time.Time) questionnaire.Group {
-	isActiveMember := activeMemberCheck(members)
+// GroupOf returns a questionnaire's audience: the group's active members and, if meeting is not nil, those present at
+// the meeting. People who left the meeting before openedAt do not count as present.
+func GroupOf(group *initiative.State, meeting *session.State, openedAt time.Time) questionnaire.Group {
+	isActiveMember := activeMemberCheck(group)
 	audience := questionnaire.Group{
-		Members: members.ActiveMembers(), Person: members.CanonicalID, // Person resolves merged duplicate ids
-		Roll: members.Roll, Takes: isActiveMember, // Roll looks up a member; Takes says whose answers are accepted
+		Members: group.ActiveMembers(), Person: group.CanonicalID, // Person maps a duplicate id to the main id
+		Roll: group.Roll, Takes: isActiveMember, // Roll looks up a member; Takes says whose answers are accepted
 	}
 	if meeting == nil {
 		return audience

@@ -152,10 +152,10 @@ func decideVoteCommand(
 		return nil, err
 	}
 
-	membersAndAttendance := RoomOf(group, meeting)
-	// Small counts are not published, for privacy. The thresholds are those since the group was created (BegunSeq).
-	membersAndAttendance.SmallCells = workspaceState.ThresholdsSince(group.Initiative.BegunSeq)
-	events, err := decision.DecideIn(vote.Decision, cmd, membersAndAttendance, now)
+	voteContext := RoomOf(group, meeting)
+	// Counts below a privacy threshold are hidden. Pass on every threshold that has applied since the group's creation.
+	voteContext.SmallCells = workspaceState.ThresholdsSince(group.Initiative.BegunSeq)
+	events, err := decision.DecideIn(vote.Decision, cmd, voteContext, now)
 	if err != nil || len(events) == 0 {
 		return events, err
 	}

@@ -190,22 +190,22 @@ func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 	s.Proposal = f.Words("text", e.Text)
 	s.Amendments = append(s.Amendments, Amendment{
 		Text: s.Proposal, TakesUp: e.TakesUp, Objector: e.Objector,
-		At: f.Event.OccurredAt.AsTime(), Seq: f.Seq, Round: s.ConsentRound,
+		At: f.Event.OccurredAt.AsTime(), Seq: f.Seq, Round: s.ConsentRound, // how often consent was asked for so far
 	})
-	s.Reworded = s.Phase == Open // everyone must be asked again
-	// In a decision by consent, the amended text is from now on shown in place of the question.
+	s.Reworded = s.Phase == Open // the text changed during the vote, so earlier consent no longer holds
+	// In a decision by consent (Round is its current step), the amended text from now on replaces the question.
 	if s.Phase == Open || s.Round != eventv1.Round_ROUND_UNSPECIFIED {
 		s.questionReplaced = true
 	}
 }
 
-// Again is a recap for voters who are asked again for their consent: the text and objections of the previous round.
+// Again summarizes the previous round of voting, for voters who are asked again for their consent.
 type Again struct {
 	// Before is the proposal's text in the previous round of voting.
 	Before decider.Words
 	// Changed is true if the proposal was amended since voters were last asked, which is why they are asked again.
 	Changed bool
-	// Objections holds each objector's last objection from the previous round of voting, unless it was withdrawn.
+	// Objections holds the action (Act) that recorded each voter's last objection in that round, unless withdrawn.
 	Objections []Act
 }
 

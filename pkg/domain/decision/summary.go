@@ -124,10 +124,10 @@ func (s *State) status() Status {
 	return StatusNoDecision
 }
 
-// adoptedStatus returns the status of a decision that the group adopted, based on the acts that followed the vote, such
-// as a confirmation, a reversal or the implementation.
+// adoptedStatus returns the status of an adopted decision, based on what happened after the vote. A reversal or refusal
+// takes precedence over a pending confirmation, which takes precedence over progress in the implementation.
 func (s *State) adoptedStatus() Status {
-	var reversedByVoters, managersConfirmed, managersOverruled bool
+	var reversedByVoters, everConfirmed, lastAnswerOverrules bool
 	hasActionOfKind := map[eventv1.ActKind]bool{}
 	for _, act := range s.Acts {
 		hasActionOfKind[act.Kind] = true
@@ -135,21 +135,21 @@ func (s *State) adoptedStatus() Status {
 		case eventv1.ActKind_ACT_KIND_REVERSED:
 			reversedByVoters = reversedByVoters || act.ByElectorate
 		case eventv1.ActKind_ACT_KIND_FINAL_ACT: // the management confirmed or overruled the outcome
-			managersConfirmed = managersConfirmed || act.SameAsOutcome
-			managersOverruled = !act.SameAsOutcome // only their last answer counts here
+			everConfirmed = everConfirmed || act.SameAsOutcome
+			lastAnswerOverrules = !act.SameAsOutcome // a later confirmation cancels an overruling
 		}
 	}
 
 	switch {
-	case reversedByVoters:
+	case reversedByVoters: // the voters themselves changed their decision
 		return StatusReplaced
-	case managersOverruled && !managersConfirmed && NeedsConfirmation(s.Charter):
+	case lastAnswerOverrules && !everConfirmed && NeedsConfirmation(s.Charter): // it never took effect
 		return StatusRefused
-	case managersOverruled, hasActionOfKind[eventv1.ActKind_ACT_KIND_REVERSED]:
+	case lastAnswerOverrules, hasActionOfKind[eventv1.ActKind_ACT_KIND_REVERSED]: // it was undone afterwards
 		return StatusReversed
 	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED]:
 		return StatusNotDone
-	case NeedsConfirmation(s.Charter) && !managersConfirmed:
+	case NeedsConfirmation(s.Charter) && !everConfirmed:
 		return StatusAwaitingManagement
 	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTED]:
 		return StatusDone

@@ -44,10 +44,10 @@ func (s *State) NoDecisionReason() string {
 
 // ballotCount returns how many ballots are known to have been cast.
 func (s *State) ballotCount() int {
-	if secretResult := s.Opened; secretResult != nil { // Opened: the result of opening a secret vote's ballot box
+	if secretResult := s.Opened; secretResult != nil { // a secret vote whose ballots have been counted
 		return len(secretResult.Receipts) // one receipt per ballot
 	}
-	if reportedTotals := s.Secret; reportedTotals != nil { // Secret: totals reported in place of ballots
+	if reportedTotals := s.Secret; reportedTotals != nil { // a vote for which only totals were entered
 		return max(len(reportedTotals.TookPart), int(tallyWeight(reportedTotals.Total))) // either may be missing
 	}
 	return len(s.Ballots)

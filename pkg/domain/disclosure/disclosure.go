@@ -181,11 +181,10 @@ func TwoWay(rows, columns []string, counts [][]int, structuralZeros ...string) *
 	return table
 }
 
-// twoWayLines returns the sum equations of a two-way table: one for each row and each column, including the last row
-// and the last column, which hold the totals.
+// twoWayLines returns a sum equation for each row and each column of a table, including the totals row and column.
 //
-// partsArePositive selects "parts - total = 0" rather than "total - parts = 0". It gives each cell opposite signs in
-// its row and its column, so that isDetermined can treat the cell as a directed edge between the two.
+// The signs are chosen so that every cell is added in one of its two equations and subtracted in the other.
+// isDetermined can then treat the cell as a directed edge between its row and its column.
 func twoWayLines(rowCount, columnCount int) (lines []sumLine) {
 	totalsRow, totalsColumn := rowCount, columnCount
 	cellIndex := func(row, column int) int { return row*(columnCount+1) + column }
@@ -200,6 +199,7 @@ func twoWayLines(rowCount, columnCount int) (lines []sumLine) {
 	}
 
 	for column := range columnCount + 1 {
+		// The column's equation is "total - cells = 0". For the totals column, the signs are reversed.
 		equation := sumLine{total: cellIndex(totalsRow, column), partsArePositive: column == totalsColumn}
 		for row := range rowCount {
 			equation.parts = append(equation.parts, cellIndex(row, column))
@@ -376,9 +376,9 @@ func (t *Table) rowAndColumnBySign(cell int) (plusLine, minusLine int) {
 	return plusLine, minusLine
 }
 
-// canRebalance reports whether adjusting hidden cells can repair two sum equations (rows or columns): fromLine is 1 too
-// high, and toLine is 1 too low. If so, a reader cannot rule out the change of fixedCell that broke them. This is a
-// breadth-first search. The nodes are the lines, and every other hidden cell is an edge between its row and column.
+// canRebalance reports whether the table's sums can still hold after fixedCell is changed by 1. The change leaves a
+// surplus of 1 in the row or column fromLine, and a deficit of 1 in toLine. Other hidden cells must make up for both.
+// It searches breadth-first for a path between the two: each hidden cell is an edge between its row and its column.
 func (t *Table) canRebalance(fromLine, toLine, fixedCell int) bool {
 	visited, queue := map[int]bool{fromLine: true}, []int{fromLine}
 	visit := func(line int) {

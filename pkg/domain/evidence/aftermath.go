@@ -205,7 +205,7 @@ type Implementation struct {
 // Implementation counts how many decisions had been carried out, refused or delayed at asOf. It covers the decisions
 // adopted between from and to, but skips a decision that has neither a due date nor a reported result.
 func (facts *Reading) Implementation(from, to, asOf time.Time) Implementation {
-	var completionStats Implementation
+	var implementationStats Implementation
 	var delays []float64
 	for _, d := range facts.decisions {
 		if !d.adopted || !inPeriod(d.closedAt, from, to) {
@@ -215,28 +215,28 @@ func (facts *Reading) Implementation(from, to, asOf time.Time) Implementation {
 		implementation := d.implementation
 		switch {
 		case implementation.done:
-			completionStats.Done.addCase(true)
+			implementationStats.Done.addCase(true)
 			if !implementation.due.IsZero() {
 				daysLate := inDays(implementation.doneAt.Sub(implementation.due))
 				delays = append(delays, max(daysLate, 0))
 			}
 		case implementation.refused:
-			completionStats.Done.addCase(false)
-			completionStats.Refused = append(completionStats.Refused, d.id)
+			implementationStats.Done.addCase(false)
+			implementationStats.Refused = append(implementationStats.Refused, d.id)
 		case implementation.due.IsZero(): // without a due date, it is not counted
 		case asOf.Before(implementation.due):
-			completionStats.Pending++
+			implementationStats.Pending++
 		case implementation.explained: // late, but with an explanation
-			completionStats.Done.addCase(false)
-			completionStats.Explained = append(completionStats.Explained, d.id)
+			implementationStats.Done.addCase(false)
+			implementationStats.Explained = append(implementationStats.Explained, d.id)
 		default:
-			completionStats.Done.addCase(false)
-			completionStats.Overdue = append(completionStats.Overdue, d.id)
+			implementationStats.Done.addCase(false)
+			implementationStats.Overdue = append(implementationStats.Overdue, d.id)
 		}
 	}
 
-	completionStats.MedianDelay, completionStats.WithDate = median(delays), len(delays)
-	return completionStats
+	implementationStats.MedianDelay, implementationStats.WithDate = median(delays), len(delays)
+	return implementationStats
 }
 
 // implementationFacts is the progress of a decision's implementation.

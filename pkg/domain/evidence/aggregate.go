@@ -107,11 +107,11 @@ const (
 	ByQuarter    Level = "quarter" // groups by workspace and calendar quarter (UTC)
 )
 
-// SummarizeBy groups the lines at the given level, for example by session, and calls Summarize on each group. A line
-// gives someone's role in one decision. minIncluded is the number of usable decisions that a group needs.
+// SummarizeBy summarizes roles per session, department or other level. Each Line gives someone's role in one decision.
+// A summary reports a median role only if it includes at least minDecisions decisions; see Summarize.
 //
 // The results are sorted by key. Each key starts with the workspace, because ids are unique only within a workspace.
-func SummarizeBy(level Level, lines []Line, minIncluded int) []Aggregate {
+func SummarizeBy(level Level, lines []Line, minDecisions int) []Aggregate {
 	linesByKey := map[string][]Line{}
 	for _, l := range lines {
 		groupingKey := l.key(level)
@@ -120,7 +120,7 @@ func SummarizeBy(level Level, lines []Line, minIncluded int) []Aggregate {
 
 	aggregates := make([]Aggregate, len(linesByKey))
 	for i, groupingKey := range slices.Sorted(maps.Keys(linesByKey)) {
-		aggregates[i] = Summarize(groupingKey, linesByKey[groupingKey], minIncluded)
+		aggregates[i] = Summarize(groupingKey, linesByKey[groupingKey], minDecisions)
 	}
 
 	return aggregates

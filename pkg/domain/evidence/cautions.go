@@ -237,14 +237,14 @@ func rank(r role.Role) int {
 	return slices.Index([]role.Role{role.None, role.Consultative, role.Decisive}, r)
 }
 
-// roleCautions returns at most one warning about the service users' median role (none, consultative or decisive). It
-// warns if the role is low because they were not invited, or if it is none. If it is decisive, it warns if one person
-// still took many decisions alone. checks holds the roles recounted in other ways.
-func (r PeriodData) roleCautions(medianRole role.Role, checks []Check) []Caution {
+// roleCautions returns at most one warning about the service users' median role (none, consultative or decisive). The
+// possible warnings are, in order: their role is higher in the decisions they were invited to; they had no role; or
+// their role is decisive, but one person took many decisions alone. recounts holds the roles counted in other ways.
+func (r PeriodData) roleCautions(medianRole role.Role, recounts []Check) []Caution {
 	always := func(Share) bool { return true }
 	// One of the recounts covers only the decisions to which service users were invited.
-	recountIndex := slices.IndexFunc(checks, func(c Check) bool { return c.Code == OnlyInvited })
-	userRoleIfInvited := checks[recountIndex].Roles.Median() // the median of none, consultative and decisive
+	recountIndex := slices.IndexFunc(recounts, func(c Check) bool { return c.Code == OnlyInvited })
+	userRoleIfInvited := recounts[recountIndex].Roles.Median() // the median of none, consultative and decisive
 	usersGainRoleIfInvited := rank(userRoleIfInvited) > rank(medianRole) && rank(userRoleIfInvited) > rank(role.None)
 
 	switch {

@@ -163,7 +163,7 @@ type CheckCode string
 const (
 	PerMeeting   CheckCode = "per_meeting"   // recounts the users' roles with one value per meeting, not per decision
 	PerItem      CheckCode = "per_item"      // recounts the users' roles with one value per agenda item
-	OnlyHeldLive CheckCode = "held_here"     // recounts only the votes held "here", live in Tavolo, and not imported
+	OnlyHeldLive CheckCode = "held_here"     // recounts without the votes that were imported from minutes
 	OnlyMarked   CheckCode = "important"     // recounts only the agenda items that a service user marked "important"
 	OnlyPlanning CheckCode = "planning"      // counts only decisions on strategic planning
 	LaterHalf    CheckCode = "later_half"    // recounts only the decisions in the second half of the period

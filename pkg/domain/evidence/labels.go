@@ -78,8 +78,8 @@ func (facts *Reading) FilterBySequence(keep func(seq uint64) bool) *Reading {
 }
 
 // FilterByOrigin keeps only the decisions that were held live in Tavolo or, if heldLive is false, only the imported
-// ones. It also keeps their sessions, agenda items and advice. If their group changed its scope or area, it keeps the
-// audit finding about that change.
+// ones. It also keeps their sessions, agenda items and advice, and their groups' Relabelled findings (audit findings
+// that say that a group changed its scope or area).
 func (facts *Reading) FilterByOrigin(heldLive bool) *Reading {
 	decisionsByInitiative, itemHasVote := map[string][]*decisionFacts{}, map[string]bool{}
 	for i := range facts.decisions {
@@ -101,7 +101,7 @@ func (facts *Reading) FilterByOrigin(heldLive bool) *Reading {
 	itemPassesFilter := func(item *itemFacts) bool {
 		initiativeID := initiativeOf(item.id)
 		if itemHasVote[item.id] || !keptInitiatives[initiativeID] {
-			return keptItems[item.id]
+			return keptItems[item.id] // true only if one of the item's votes was kept
 		}
 		// An item without a vote counts as live or imported like the group's vote that is closest in time.
 		closestVote := nearestVote(decisionsByInitiative[initiativeID], item.proposedAt)

@@ -117,8 +117,8 @@ type classifiedMember struct {
 // classifyMember determines whether a participant is a service user, narrowly (Strict) and widely (Broad) defined. c
 // holds their stakeholder group and whether the department employs them.
 func classifyMember(participant string, c decision.Capacity) classifiedMember {
-	isUser := perUserDefinition[bool]{InView(Strict, c), InView(Broad, c)} // InView: counts as a service user
-	return classifiedMember{participant, isUser}
+	isUserByDefinition := perUserDefinition[bool]{InView(Strict, c), InView(Broad, c)} // InView: is a service user
+	return classifiedMember{participant, isUserByDefinition}
 }
 
 // isUser reports whether the participant is listed as a service user, in the strict and the broad definition.
@@ -155,7 +155,7 @@ type itemFacts struct {
 
 // discussion summarizes the contributions on one agenda item in one session.
 type discussion struct {
-	item, session string
+	item, session string // the ids of the agenda item and of the session
 	speakers      []speakerTotals
 	advice        []adviceFacts
 }
@@ -235,8 +235,8 @@ func attendanceOf(s *session.State, whoCountsAsUser string) Attendance {
 	return attendance
 }
 
-// OfItem extracts the facts about an agenda item for the statistics, except for its discussion. It also returns audit
-// findings about the item's imported questionnaires.
+// OfItem extracts an agenda item's part of the input to the statistics, except for the item's discussion. The result
+// also has the audit findings about the item's imported questionnaires.
 func OfItem(a *aggregate.Aggregate) Part {
 	state := a.Item
 	facts := &itemFacts{
@@ -244,7 +244,7 @@ func OfItem(a *aggregate.Aggregate) Part {
 		admittedAt: state.AdmittedAt, importanceMarks: state.Marks,
 		admissionRefused: state.Phase == item.Refused, waiting: state.Phase == item.Proposed,
 	}
-	return Part{item: facts, initiative: unansweredImportFindings(a)}
+	return Part{item: facts, initiative: unansweredImportFindings(a)} // findings are kept per initiative (group)
 }
 
 // OfTalk extracts the facts about the discussion of an agenda item in one session: each person's turns and speaking

@@ -22,7 +22,7 @@ const minVotesForExactWinRate = 5
 //
 // The copy says whether service users won a vote only in calendar quarters (UTC) that meet all of these conditions:
 //   - The quarter lies between from and to, and has ended by asOf.
-//   - It has at least minVotesForExactWinRate votes whose totals do not show which side the users took.
+//   - In at least minVotesForExactWinRate of its votes, the totals do not reveal how the users voted.
 //   - The users won some of these votes and lost some. Otherwise each result would be known.
 //
 // Other quarters get at most a coarse rating: low, middle or high. The copy never says whether users could have changed
@@ -44,7 +44,8 @@ func (facts *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 			d := &redacted.decisions[i]
 			influence := &d.userInfluence[n]
 			influence.pivotal, influence.ballotsToFlip, influence.abstained = "", 0, false
-			influence.promptedAmendment = influence.adoptedUserSuggestion // omits objections, which reveal a ballot
+			// Count only amendments prompted by a suggestion, because an objection would reveal a user's ballot.
+			influence.promptedAmendment = influence.adoptedUserSuggestion
 
 			quarter := quarterStart(d.closedAt)
 			quarterEnd := quarter.AddDate(0, monthsPerQuarter, 0)

@@ -77,8 +77,8 @@ func (d Department) answers(planning Aggregate) *Answers {
 	}
 
 	// Answer "do you engage service users?" with "no" only if there was a meeting and its attendance is known.
-	isAttendanceKnown := heldAnyMeeting && !d.Unsaid // Unsaid: it is unknown whether service users attended
-	if d.Engages || isAttendanceKnown {
+	canAnswerNo := heldAnyMeeting && !d.Unsaid // Unsaid: the records do not say whether service users attended
+	if d.Engages || canAnswerNo {
 		answers.Engages = yesNo(d.Engages)
 	}
 
@@ -261,14 +261,14 @@ func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[a
 // intervals and worst-case bounds. missing is the number of departments without data. population is the number of all
 // departments to which the question applies, or 0 if that is unknown.
 func (r *Row) setEvidence(share Share, population, missing int) {
-	r.Evidenced, r.Missing = &share, missing
-	r.Sampled = share.Wilson() // the 95% confidence interval
+	r.Evidenced, r.Missing = &share, missing // Evidenced: the measured share
+	r.Sampled = share.Wilson()               // Sampled: its 95% confidence interval
 
 	// The minimum assumes that no department without data has this answer, and the maximum that all do.
 	minShare, maxShare := share.WorstCase(share.Whole + missing)
-	r.Possible = &Bounds{minShare, maxShare}
+	r.Possible = &Bounds{minShare, maxShare} // Possible: the worst-case bounds
 
-	if population > 0 { // the same interval and bounds for the whole population
+	if population > 0 { // for the whole population: Finite is the confidence interval, Worst the worst-case bounds
 		interval := share.WilsonOf(population)
 		minShare, maxShare = share.WorstCase(population)
 		r.Finite, r.Worst = &interval, &Bounds{minShare, maxShare}

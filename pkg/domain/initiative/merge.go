@@ -97,7 +97,7 @@ func (s *State) evolveMerged(e *eventv1.SeatsMerged) {
 	})
 }
 
-// evolveSplit records that two participants ("seats" in the event's name) are different people, and undoes any merge.
+// evolveSplit records that the participants e.Participant and e.From are different people, and undoes any merge.
 func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 	s.editMerges(func() {
 		if s.mergedInto[e.Participant] != "" {
@@ -105,8 +105,8 @@ func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 		}
 		delete(s.mergedInto, e.Participant)
 
-		// Adding the pair to differentPeople turns off the facilitators' warning about their similar names. So the pair
-		// is not added if an ordinary participant sent the command.
+		// Turn off the facilitators' warning about the two similar names, unless an ordinary participant sent the
+		// command.
 		if f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_PARTICIPANT {
 			s.differentPeople[s.orderedPair(e.Participant, e.From)] = true
 		}

@@ -194,8 +194,8 @@ func (s *State) evolveContributions(f decider.Fact) {
 		contributions := slices.Clone(s.Contributions)
 		contributions = slices.DeleteFunc(contributions, func(c Contribution) bool { return c.Session == session })
 		for _, c := range e.ContributionsCorrected.Contributions {
-			replaced := s.findExisting(c)
-			contributions = append(contributions, newContribution(c, at, f).withHistoryOf(replaced))
+			previousVersion := s.findExisting(c)
+			contributions = append(contributions, newContribution(c, at, f).withHistoryOf(previousVersion))
 		}
 		s.Contributions = contributions
 	case *eventv1.Event_ContributionWorded: // the text or the kind was edited

@@ -97,9 +97,9 @@ type approvalWeights struct {
 	emptyBallots weightCounts
 }
 
-// countFixedResultsApproval helps to compute the power of some voters in an approval vote. It counts the combinations
-// of everyone else's ballots that leave these voters no way to change the result. It returns nil if that would take
-// more than maxExactSteps steps.
+// countFixedResultsApproval counts the ways in which the other voters can fill in their approval ballots so that
+// the voters whose power is being computed cannot change the result. It returns nil if counting would take more than
+// maxExactSteps steps.
 func (e *electorate) countFixedResultsApproval() *big.Int {
 	// The cost is the total weight of all voters, which the loop multiplies by size+1 for each class of equal voters.
 	estimatedSteps := e.weight + e.testedWeight

@@ -110,7 +110,7 @@ func (counter *ballotCounter) atMost(n, options, t int) *big.Int {
 	//	counts[k+1] = options * Σ(0≤i<t) C(k,i)*counts[k-i] - Σ(1≤i≤t) C(k,i)*counts[k-i+1]
 	product, factor := new(big.Int), big.NewInt(int64(options)) // product is a buffer for each summand
 	for len(counts) <= n {
-		k := len(counts) - 1
+		k := len(counts) - 1 // the largest number of people whose result is already known
 		next := new(big.Int)
 		for i := 0; i <= min(k, t-1); i++ {
 			next.Add(next, product.Mul(counter.choose[k][i], counts[k-i]))

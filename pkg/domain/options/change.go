@@ -182,7 +182,7 @@ type closeResultSearch struct {
 // canReachCloseResult reports whether the remaining voters, from index i on, can produce a result that additional votes
 // of s.testedWeight would change. scores has the options' scores so far in descending order, and noneScore is the score
 // of "none of these". It gives up and returns false after maxSplits partial results.
-func (s *closeResultSearch) canReachCloseResult(i int, scores []int64, noneScore int64) bool {
+func (s *closeResultSearch) canReachCloseResult(i int, scores []int64, noneOfTheseScore int64) bool {
 	firstScore, secondScore := scores[0], int64(0)
 	if len(scores) > 1 {
 		secondScore = scores[1]
@@ -191,25 +191,25 @@ func (s *closeResultSearch) canReachCloseResult(i int, scores []int64, noneScore
 	// With a single winner and no minimum support (denominator Of is 0), only the top option's lead matters.
 	onlyLeadMatters := s.rule.places() == 1 && s.rule.MinSupport.Of == 0
 	if i == len(s.weights) && !onlyLeadMatters {
-		return !resultIsFixed(scores, noneScore, s.testedWeight, s.requiredSupport, s.rule.places())
+		return !resultIsFixed(scores, noneOfTheseScore, s.testedWeight, s.requiredSupport, s.rule.places())
 	}
 
 	if i == len(s.weights) {
-		topOptionCanWin := firstScore+s.testedWeight > noneScore
-		testedVotesCloseGap := firstScore-max(secondScore, noneScore) <= s.testedWeight
+		topOptionCanWin := firstScore+s.testedWeight > noneOfTheseScore // if the voters under test all choose it
+		testedVotesCloseGap := firstScore-max(secondScore, noneOfTheseScore) <= s.testedWeight
 		return topOptionCanWin && testedVotesCloseGap
 	}
 
 	// Prune the search if the remaining votes cannot make the result close enough.
-	gapTooLargeToClose := firstScore-max(secondScore, noneScore)-s.remaining[i] > s.testedWeight
-	noneOfTheseIsUnbeatable := noneScore-firstScore-s.remaining[i] >= s.testedWeight
+	gapTooLargeToClose := firstScore-max(secondScore, noneOfTheseScore)-s.remaining[i] > s.testedWeight
+	noneOfTheseIsUnbeatable := noneOfTheseScore-firstScore-s.remaining[i] >= s.testedWeight
 	if onlyLeadMatters && (gapTooLargeToClose || noneOfTheseIsUnbeatable) {
 		return false
 	}
 
 	key := make([]byte, 0, 8*(len(scores)+2)) // identifies the search state: i and all scores
 	key = binary.LittleEndian.AppendUint64(key, uint64(i))
-	key = binary.LittleEndian.AppendUint64(key, uint64(noneScore))
+	key = binary.LittleEndian.AppendUint64(key, uint64(noneOfTheseScore))
 	for _, n := range scores {
 		key = binary.LittleEndian.AppendUint64(key, uint64(n))
 	}
@@ -226,10 +226,10 @@ func (s *closeResultSearch) canReachCloseResult(i int, scores []int64, noneScore
 		next := slices.Clone(scores)
 		next[k] += s.weights[i]
 		slices.SortFunc(next, func(a, b int64) int { return cmp.Compare(b, a) })
-		if s.canReachCloseResult(i+1, next, noneScore) {
+		if s.canReachCloseResult(i+1, next, noneOfTheseScore) {
 			return true
 		}
 	}
 
-	return s.canReachCloseResult(i+1, scores, noneScore+s.weights[i]) // voter i chooses "none of these"
+	return s.canReachCloseResult(i+1, scores, noneOfTheseScore+s.weights[i]) // voter i chooses "none of these"
 }

@@ -310,8 +310,8 @@ func (cc *coalitionCounter) polynomialExcluding(target *playerGroup) polynomial 
 		targetMask = target.conditionMask
 	}
 
-	// Add one group at a time. To keep setCounts small, forget a quota once no remaining group counts toward it.
-	setCounts := cc.polyMath.emptySetPolynomial()
+	// Count the sets of voters group by group. To save memory, drop a quota's weight sums after its last group.
+	voterSetCounts := cc.polyMath.emptySetPolynomial()
 	var trackedMask uint64 // bit k is set while setCounts distinguishes sets by their weight toward quota k
 	for len(remaining) > 0 && !cc.polyMath.exceeded {
 		nextGroupIndex := cc.cheapestGroup(remaining, trackedMask, targetMask)
@@ -320,13 +320,13 @@ func (cc *coalitionCounter) polynomialExcluding(target *playerGroup) polynomial 
 
 		stillNeededMask := targetMask | conditionMaskExcept(remaining, group)   // quotas that later groups count toward
 		groupOnlyMask := group.conditionMask &^ (trackedMask | stillNeededMask) // quotas of this group alone
-		setCounts = cc.addGroup(setCounts, group, groupOnlyMask)
+		voterSetCounts = cc.addGroup(voterSetCounts, group, groupOnlyMask)
 		trackedMask |= group.conditionMask
-		setCounts = cc.dropConditions(setCounts, trackedMask&^stillNeededMask)
+		voterSetCounts = cc.dropConditions(voterSetCounts, trackedMask&^stillNeededMask)
 		trackedMask &= stillNeededMask
 	}
 
-	return setCounts
+	return voterSetCounts
 }
 
 // conditionMaskExcept returns a bit mask of the quotas (conditions) that the groups' votes count toward. It ignores the
@@ -408,8 +408,8 @@ func (cc *coalitionCounter) computePowerIndex(factors factoredPolynomial, class 
 		return Index{}, cc.tooLarge()
 	}
 
-	setsWithoutPlayer := polyMath.removePlayer(factors.related, class.playerKey)
-	decidingSets := polyMath.termsPushedOverBound(setsWithoutPlayer, class.playerKey)
+	setsOfOtherVoters := polyMath.removePlayer(factors.related, class.playerKey) // leaves out one voter of class
+	decidingSets := polyMath.termsPushedOverBound(setsOfOtherVoters, class.playerKey)
 
 	// Only the size of each set matters from here on, so mask out the weights. Then multiply in the other factor.
 	headcountOnlyMask := make([]uint64, polyMath.wordsPerKey)
@@ -432,14 +432,14 @@ func (cc *coalitionCounter) computePowerIndex(factors factoredPolynomial, class 
 	return powerIndex, nil
 }
 
-// winningCoalitions returns the number of winning coalitions. boundedSetCount is the number of sets that cc counted.
-// Each such set matches one losing coalition if cc.countsLosing is true, and one winning coalition otherwise.
-func (cc *coalitionCounter) winningCoalitions(boundedSetCount *big.Int) *big.Int {
+// winningCoalitions returns the number of sets of yes-voters that pass the proposal. If cc.countsLosing is true,
+// countedSets is the number of losing sets. Otherwise it already equals the number of winning sets.
+func (cc *coalitionCounter) winningCoalitions(countedSets *big.Int) *big.Int {
 	if !cc.countsLosing {
-		return boundedSetCount
+		return countedSets
 	}
-	coalitions := powerOfTwo(cc.playerCount)
-	return coalitions.Sub(coalitions, boundedSetCount)
+	allCoalitionCount := powerOfTwo(cc.playerCount)
+	return allCoalitionCount.Sub(allCoalitionCount, countedSets)
 }
 
 // shapley returns a player's Shapley-Shubik index: the share of the n! orders of all players in which this player's

@@ -57,11 +57,11 @@ func (g Game) isImpliedByHeadcount(k int) bool {
 
 		descendingWeights := g.ascendingWeights(otherQuotaIndex)
 		slices.Reverse(descendingWeights)
-		headcount := playersNeeded(descendingWeights, quota)
-		neededBySingleQuota = max(neededBySingleQuota, headcount)
+		minYesVoters := playersNeeded(descendingWeights, quota) // the fewest voters whose weights reach this threshold
+		neededBySingleQuota = max(neededBySingleQuota, minYesVoters)
 
 		if weights := g.weightsTowardQuota(otherQuotaIndex); areDisjoint(weights, alreadyCounted) {
-			neededByDisjointQuotas += headcount
+			neededByDisjointQuotas += minYesVoters
 			for i, weight := range weights {
 				alreadyCounted[i] += weight
 			}

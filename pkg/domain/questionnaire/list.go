@@ -332,7 +332,7 @@ func bareAddress(cell string) string {
 }
 
 func isAddress(cell string) bool {
-	return len(cell) <= maxAddressBytes && addressPattern.MatchString(cell)
+	return len(cell) <= maxAddressBytes && addressPattern.MatchString(cell) // looks like an e-mail address
 }
 
 // maxAddressBytes is the maximum length of an e-mail address (RFC 5321).

@@ -183,7 +183,7 @@ func (s *State) NamesConstituency(code string) bool {
 // One has the respondent's constituency (stakeholder group). The other has the role of service users in the responding
 // department, as evidenced by its event log. Each column is omitted if it could identify a respondent.
 func (s *State) responsesCSV(rows []Row) string {
-	// NamesConstituency reports whether it is safe to show the name of a stakeholder group.
+	// A row's stakeholder group must be hidden unless NamesConstituency says that showing its name is safe.
 	mustHideConstituency := func(r Row) bool { return !s.NamesConstituency(r.Constituency) }
 	withConstituency := !slices.ContainsFunc(rows, mustHideConstituency)
 	withRoles := canShowRoles(rows)

@@ -60,9 +60,9 @@ func (c *Case) addAttendees(attendanceList []session.Seat) {
 		mainID := c.Decision.CanonicalID(attendee.Participant)
 		elector := c.findElector(mainID)
 		if attendee.Participant != mainID {
-			hasMainID := func(other session.Seat) bool { return other.Participant == mainID }
-			if elector != nil || slices.ContainsFunc(attendanceList, hasMainID) {
-				continue
+			isMainEntry := func(other session.Seat) bool { return other.Participant == mainID }
+			if elector != nil || slices.ContainsFunc(attendanceList, isMainEntry) {
+				continue // the person is added anyway, as an eligible voter or from their main entry
 			}
 		}
 
@@ -75,7 +75,7 @@ func (c *Case) addAttendees(attendanceList []session.Seat) {
 		}
 		p.Away = attendee.Absent
 
-		// Register the id, so that NewCase does not add this person again. NewCase later replaces the nil.
+		// Mark the id as added, so that NewCase skips it. NewCase fills in the map's values once the list is complete.
 		c.index().participantsByID[mainID] = nil
 		c.Participants = append(c.Participants, p)
 	}

@@ -177,11 +177,11 @@ func (c *Case) previewPower(party Party) (previewRow Seat, ok bool, err error) {
 	return previewRow, true, err
 }
 
-// previewMultiOptionPower returns a preview row (a Seat) with the voting power of a person or a group in a vote among
-// several options. voters are the members with a vote. For a group, it also computes the power if the members of each
-// other stakeholder group vote together.
+// previewMultiOptionPower returns a preview row (a Seat) with the voting power of party, a person or a group, in a vote
+// among several options. voters are the party's members with a vote. Index assumes that the other voters vote
+// independently. AmongBlocs, set only for a group, assumes that each other stakeholder group votes as a bloc.
 func (c *Case) previewMultiOptionPower(party Party, voters []int) Seat {
-	powerAmongIndividuals := c.powerAmongOptions(voters)
+	powerAmongIndividuals := c.powerAmongOptions(voters) // "among options": the vote has several options
 	previewRow := Seat{
 		Who: party.Who, Voters: len(voters), AmongOptions: true,
 		Index: banzhafOnlyIndex(powerAmongIndividuals.share), Estimated: powerAmongIndividuals.estimated,

@@ -66,12 +66,12 @@ func (c *Case) capByOriginalRule(party Party, currentResult Judgement) Judgement
 	return currentResult
 }
 
-// Calculations compares the votes of a person or a group with each threshold of the voting rule: votes held and votes
-// needed. It is empty if the rule does not depend on a number of votes, or if members could vote but none did.
+// Calculations returns, for each threshold of the voting rule, how many votes the person or group p has and how many
+// are needed. It is empty if the rule does not depend on a number of votes.
 func (c *Case) Calculations(p Party) []decision.Calculation {
 	participation := c.factsAbout(p)
 	if len(participation.actualVoters) == 0 && len(participation.eligibleVoters) > 0 {
-		return nil
+		return nil // p had the right to vote, but cast no ballot
 	}
 	return participation.poll.Calculations(participation.actualVoters)
 }

@@ -58,8 +58,8 @@ func (f *roleFacts) answeredSurvey(survey *eventv1.ConsultedSource) answerStatus
 	return mayHaveAnswered
 }
 
-// countGroupMembers adds up the head counts of the constituencies (stakeholder groups) that belong to the group in f.
-// The group with the id StrictUsers consists of service users who are not employees, so employees are subtracted.
+// countGroupMembers returns how many of the people in counts belong to f.personOrGroup. counts has one head count per
+// constituency, such as families. StrictUsers means service users who are not employees, so employees are subtracted.
 func (f *roleFacts) countGroupMembers(counts []*eventv1.ConstituencyCount) (people uint32) {
 	for _, c := range counts {
 		if f.personOrGroup.represents(c.Constituency) {

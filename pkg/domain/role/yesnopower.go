@@ -174,10 +174,10 @@ func (c *Case) canChangeResultExact(g *yesNoGame, player int) power.Verdict {
 	return powerIndex.Verdict()
 }
 
-// powerAtFullTurnout returns whether some voters together can ever change the result if every eligible voter votes. It
-// returns Unknown if the proposal cannot pass even when everyone votes yes.
+// powerAtFullTurnout returns whether the given voters, acting together, can ever change the result if every eligible
+// voter votes. It returns Unknown if the proposal cannot pass even when everyone votes yes.
 func (c *Case) powerAtFullTurnout(voters []int) power.Verdict {
-	hasPower, _ := c.canChangeResult(c.electorateGame(), voters) // Unknown after an error
+	hasPower, _ := c.canChangeResult(c.electorateGame(), voters) // with an error, the verdict is Unknown
 	return hasPower
 }
 

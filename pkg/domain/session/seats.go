@@ -71,8 +71,8 @@ func (s *State) isPresent(participant string) bool {
 	return i >= 0 && !s.Seats[i].Left
 }
 
-// addAttendees adds people to the attendance list, as present or as expected but absent. It also handles the return of
-// people who had left. A "seat" is an entry on that list.
+// addAttendees adds the people in c.Seats to the attendance list (s.Seats), as present or as expected but absent. It
+// also handles the return of people who had left.
 func (s *State) addAttendees(
 	c *commandv1.SeatParticipants, actor *eventv1.Actor, lookUpMember decision.Roll, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {

@@ -52,7 +52,7 @@ var questions = func() (parsed []Question) {
 	return parsed
 }()
 
-type figureKey struct{ question, option string }
+type figureKey struct{ question, option string } // identifies the published count for one answer option
 
 // figures holds the survey's published results from the embedded figures.csv.
 var figures = func() map[figureKey]Figure {
