@@ -79,7 +79,7 @@ func NewIssuer() (seed string, err error) {
 func issuerPublicKey(seed string) (string, error) {
 	keyPair, err := nkeys.FromSeed([]byte(seed))
 	if err != nil {
-		return "", fmt.Errorf("%w: the passwords entry for signing feed readers' credentials is not a NATS private key",
+		return "", fmt.Errorf("%w: the issuer key, which signs credentials, is not a valid NATS NKey seed",
 			decider.Refuse("bus/password", "service", Issuer))
 	}
 
@@ -298,7 +298,7 @@ func isLoopback(host string) bool {
 // certificate, and bus/certificate if the certificate cannot be loaded.
 func feedReadersAddress(options Options) (host string, port int, config *tls.Config, err error) {
 	if options.Listen != "" {
-		return "", 0, nil, fmt.Errorf("%w: the options Listen and Readers are both set, but the server has one port",
+		return "", 0, nil, fmt.Errorf("%w: only one of the addresses Options.Listen and Options.Readers may be set",
 			decider.Refuse("bus/listen"))
 	}
 	if host, port, err = parseListenAddress(options.Readers); err != nil {

@@ -35,7 +35,7 @@ type text struct {
 
 // fill returns the singular or the plural form of the message, with its placeholders replaced by args.
 func (t text) fill(args map[string]string) string {
-	template := t.pluralOrOnly
+	template := t.pluralOrOnly // the plural form, or the whole message if it has no singular and plural
 	if t.singular != "" && args[t.countArg] == "1" {
 		template = t.singular
 	}

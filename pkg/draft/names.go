@@ -243,15 +243,16 @@ func parsePerson(entry string) *apiv1.GuessedPerson {
 	}
 
 	withoutBrackets := strings.TrimSpace(bracketsPattern().ReplaceAllString(entry, ""))
-	text, description, _ := strings.Cut(withoutBrackets, " - ")
+	nameText, description, _ := strings.Cut(withoutBrackets, " - ")
 	beforeBracket, _, hasBracket := strings.Cut(entry, " (")
-	if hasBracket && hasSeveralWords(parseName(beforeBracket)) && strings.HasPrefix(text, beforeBracket) {
-		text, description = beforeBracket, text[len(beforeBracket):]+description // a bracket ends a full name
+	if hasBracket && hasSeveralWords(parseName(beforeBracket)) && strings.HasPrefix(nameText, beforeBracket) {
+		// In "Ann Lee (chair) nurse", the name ends at the bracket, and "nurse" belongs to the description.
+		nameText, description = beforeBracket, nameText[len(beforeBracket):]+description
 	}
 	applyDescription(person, description)
 
-	if person.Name = parseName(text); person.Name == "" {
-		person.Name, description = splitDescribedName(text)
+	if person.Name = parseName(nameText); person.Name == "" {
+		person.Name, description = splitDescribedName(nameText)
 		applyDescription(person, description)
 	}
 	if person.Name == "" {
@@ -317,8 +318,7 @@ func isNameList(text string, needsSurname bool) bool {
 }
 
 // hasCommaList reports whether a text, or its part after a label, is a list of names with at least three
-// comma-separated entries. First names are enough, because requireSurname rejects only a list whose sole name is one
-// word.
+// comma-separated entries. "Ann, Tom, Eve" qualifies: requireSurname affects only a list with a single name.
 func hasCommaList(text string) bool {
 	return strings.Count(text, ",") > 1 && (isNameList(text, requireSurname) || isNameList(afterLabel(text), requireSurname))
 }

@@ -153,7 +153,7 @@ var extraLabelWords = newWordSet("those following member director executive sent
 
 // attendanceEvidence holds what the lists and the sentences of a document say about who came.
 type attendanceEvidence struct {
-	// listedPresent and listedAbsent have the names of all attendance lists, as foldedKey returns them.
+	// listedPresent and listedAbsent hold the names of the people listed as present or absent, normalized by foldedKey.
 	listedPresent, listedAbsent wordSet
 	// arrivalWords and absenceWords have all words of sentences such as "Ann arrived late" and "Tom was absent".
 	arrivalWords, absenceWords wordSet
@@ -165,7 +165,7 @@ type attendanceEvidence struct {
 var arrivalWordPattern = lazy(`(?i)\b(?:raggiung\pL+|arriva\pL*|entra(?:no)?|arrive[ds]|join(?:ed|s)|entered|late(?:ness)?)\b`)
 
 // findAttendanceEvidence collects the names in a document's attendance lists, and the words of sentences about arrivals
-// and absences. An arrival noted in a list of those present contradicts nothing, so it is skipped.
+// and absences. It skips an arrival noted in the list of those present, because that person is known to have come.
 func findAttendanceEvidence(doc outline) attendanceEvidence {
 	evidence := attendanceEvidence{
 		listedPresent: wordSet{}, listedAbsent: wordSet{}, arrivalWords: wordSet{}, absenceWords: wordSet{},

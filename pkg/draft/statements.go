@@ -91,7 +91,7 @@ func parseStatement(p phrase, meeting meetingGroup, hasVotes bool) decisionState
 
 		verbCertainty, outcome := c.judge()
 		if verbCertainty == decidedInMeeting && best.certainty == decidedInMeeting {
-			best.conflict = best.conflict || outcome != best.outcome
+			best.conflict = best.conflict || outcome != best.outcome // two verbs state opposite outcomes
 		} else if verbCertainty > best.certainty {
 			best.certainty, best.outcome = verbCertainty, outcome
 			best.acceptsOrRejects = c.verb.class != decideToVerb || strings.HasPrefix(p.at(i), "deliber") // "resolves"
@@ -104,17 +104,17 @@ func parseStatement(p phrase, meeting meetingGroup, hasVotes bool) decisionState
 	isSimpleAssertion := !negativeWords.anyIn(p.words) && !conditionWords.anyIn(p.words) &&
 		!subclauseWords.anyIn(p.words)
 	switch {
-	case best.certainty == decidedInMeeting:
+	case best.certainty == decidedInMeeting: // a verb already states the decision
 	case best.certainty == noDecisionVerb && isSimpleAssertion && (hasDecisionLabel || statesAgreement):
 		best.certainty, best.outcome = decidedInMeeting, adopted
-	case hasDecisionLabel: // "Decision: none", "Decision: refused"
+	case hasDecisionLabel: // "Decision: none", "Decision: refused"; the outcome 0 means unknown
 		best.certainty, best.outcome = possibleDecision, 0
 	case best.unanimous && best.certainty == noDecisionVerb:
 		best.certainty = possibleDecision
 	}
 
 	if best.unanimous && p.hasAny("eccezione", "eccetto", "tranne", "salvo", "astiene", "except", "apart from") {
-		best.conflict = true
+		best.conflict = true // "unanimous, except for …" contradicts itself
 	}
 	return best
 }
@@ -370,18 +370,18 @@ func (c clause) judgePassive(subject []string) certainty {
 	return possibleDecision
 }
 
-// judgeLoneParticiple judges whether words such as "Approved" or "Resolved to …" state a decision of the meeting.
-// "Approved" needs a vote or a motion, because it can also be the status of a document or one person's answer.
+// judgeLoneParticiple judges whether a bare verb, as in "Approved" or "Resolved to …", states a decision.
+// "Approved" could be a document's status or one person's answer, so it counts only with vote totals or after "Motion".
 func (c clause) judgeLoneParticiple(subject []string) certainty {
-	onlyResultFollows := !mentionsTopic(newPhrase(c.textFrom(c.verbIndex)))
-	followsMotionNoun := len(subject) == 1 && proposalNouns[subject[0]] // "Motion carried"
-	verbComesFirst := (len(subject) == 0 || followsMotionNoun) && c.at(c.start-1) != ","
-	isMotionResult := followsMotionNoun && onlyResultFollows
+	noTopicAfterVerb := !mentionsTopic(newPhrase(c.textFrom(c.verbIndex)))
+	followsMotionNoun := len(subject) == 1 && proposalNouns[subject[0]]                  // "Motion carried"
+	verbComesFirst := (len(subject) == 0 || followsMotionNoun) && c.at(c.start-1) != "," // not mid-sentence
+	isMotionResult := followsMotionNoun && noTopicAfterVerb
 
 	switch {
 	case verbComesFirst && (c.hasVotes || isMotionResult || c.verb.class == decideToVerb):
 		return decidedInMeeting
-	case c.hasVotes && onlyResultFollows: // "Bilancio approvato all'unanimità."
+	case c.hasVotes && noTopicAfterVerb: // "Bilancio approvato all'unanimità."
 		return decidedInMeeting
 	}
 	return possibleDecision

@@ -49,7 +49,7 @@ const (
 	Code      // a categorical column: each cell is one of the strings listed in Column.Values
 	Integer
 	Decimal
-	Day
+	Day    // a column of calendar dates, without a time of day
 	Moment // a point in time, written in UTC
 )
 

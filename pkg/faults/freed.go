@@ -17,7 +17,7 @@ func (d *Disk) Freed(opCount int) [][]byte {
 		}
 	}
 
-	// Replay the operations, writing only synced data to disk. Each truncation passes its data to addFreedBlock.
+	// Find the files that ops changed; Keep: Nothing discards unsynced writes. Truncated data goes to addFreedBlock.
 	changedFiles := filesAfter(ops, Cut{Keep: Nothing}, nil, addFreedBlock)
 	// Drop the files that still have a name, which leaves the removed and the replaced files.
 	for _, survivor := range replayDirectoryChanges(d.initialNames, ops) {

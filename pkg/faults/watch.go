@@ -305,11 +305,11 @@ func (w *watcher) truncate(call *interceptedSyscall) (int64, error) {
 	return w.executeOnDescriptor(call, fd, Op{Kind: Truncate, offset: length})
 }
 
-// executeOnProgramFile performs a write, truncation or sync on behalf of the child process, whose system call seccomp
-// has paused. The call's first argument is a file descriptor of the child, so it is first duplicated into this process.
+// executeOnProgramFile performs a write, truncation or sync on behalf of the child process, whose system call
+// seccomp has paused. It first duplicates the child's file descriptor, the call's first argument, into this process.
 func (w *watcher) executeOnProgramFile(call *interceptedSyscall, op Op) (int64, error) {
-	programFD := int32(call.args[0])
-	fd, err := unix.PidfdGetfd(w.pidFD, int(programFD), 0)
+	childFD := int32(call.args[0])
+	fd, err := unix.PidfdGetfd(w.pidFD, int(childFD), 0)
 	if err != nil {
 		return 0, errNotRecorded // let the kernel run the call, and report the bad descriptor to the child
 	}

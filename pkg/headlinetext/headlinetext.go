@@ -104,10 +104,10 @@ func (w Writer) FormatPoints(points string) string {
 	return points
 }
 
-// CheckName returns the name of a check, which is an alternative way to compute the median role, such as once per
-// meeting. initiative is used only by the check that leaves out one group.
-func (w Writer) CheckName(code, initiative string) string {
-	return w.translate("page/check-"+code, "group", w.groupTitle(initiative))
+// CheckName returns the display name of a robustness check, such as recounting the roles once per meeting. groupID is
+// used only by the check that leaves out one group.
+func (w Writer) CheckName(code, groupID string) string {
+	return w.translate("page/check-"+code, "group", w.groupTitle(groupID))
 }
 
 // CheckResult describes the result of a robustness check, or says why there is none. Each decision gives service users

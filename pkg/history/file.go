@@ -200,8 +200,8 @@ const (
 	CodeRestored = "history/restored"
 )
 
-// Begins verifies that the event log described by f begins with the commits that an earlier checkpoint covers. It
-// returns nil if so.
+// Begins verifies that the event log only grew between an earlier checkpoint and the checkpoint in f. It returns an
+// error unless f proves that the earlier commits are unchanged.
 func (f Found) Begins(earlier Checkpoint) error { return f.BeginsWith([]Signed{{Checkpoint: earlier}}) }
 
 // BeginsWith verifies that the event log described by the parsed file f begins with the commits that each signed

@@ -63,7 +63,7 @@ func Keep(dir string, data []byte, startOver bool) (kept Kept, added bool, err e
 		return kept, true, err
 	}
 	if err != nil {
-		return kept, false, fmt.Errorf("history: read the checkpoints saved to monitor a remote event log: %w", err)
+		return kept, false, fmt.Errorf("history: read the saved checkpoints of a remote event log: %w", err)
 	}
 	storedFile, err := Find(storedText, receivedFile.Key) // parses and verifies the checkpoints stored earlier
 	if err != nil {
@@ -169,7 +169,7 @@ func ReadKept(dir string) (entries []Kept, err error) {
 
 		data, err := os.ReadFile(file)
 		if err != nil {
-			return nil, fmt.Errorf("history: read the checkpoints saved to monitor a remote event log: %w", err)
+			return nil, fmt.Errorf("history: read the saved checkpoints of a remote event log: %w", err)
 		}
 		parsedFile, err := Find(data, "") // parses and verifies the checkpoints; "" trusts the file's own key
 		if err != nil {

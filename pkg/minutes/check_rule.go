@@ -354,13 +354,13 @@ func (c *checker) checkQuorumKeys(quorum *Quorum, n *node) bool {
 // checkQuorum reports a quorum that is malformed, or that is higher than the number of voters overall or in a
 // constituency.
 func (c *checker) checkQuorum(quorum *Quorum, voters voterSet, n *node) {
-	maxCount := voters.count
+	maxReachableQuorum := voters.count
 	if quorum.ByWeight { // the quorum counts votes, not people
-		maxCount = voters.weight
+		maxReachableQuorum = voters.weight
 	}
 	hasValidKeys := c.checkQuorumKeys(quorum, n)
-	if hasValidKeys && quorum.Count > maxCount {
-		c.reportAboveMaximum(n.get("count"), "minutes/quorum-unreachable", quorum.Count, maxCount)
+	if hasValidKeys && quorum.Count > maxReachableQuorum {
+		c.reportAboveMaximum(n.get("count"), "minutes/quorum-unreachable", quorum.Count, maxReachableQuorum)
 	}
 	if voters.byConstituency == nil { // unknown, because the list of participants is invalid
 		return

@@ -56,10 +56,10 @@ func (o *objectCodec[T]) keys() []string {
 
 // read decodes the object node n into a T, starting from the defaults. It reports unknown, empty and missing keys to r.
 func (o *objectCodec[T]) read(r *reader, n *node) T {
-	value := o.defaults
+	decoded := o.defaults
 	if n.kind != objectNode {
 		r.reportBadType(n, "minutes/expects-object")
-		return value
+		return decoded
 	}
 
 	if o.beforeRead != nil {
@@ -79,7 +79,7 @@ func (o *objectCodec[T]) read(r *reader, n *node) T {
 			}
 			r.reportInvalid(child, "minutes/nothing-written", args...)
 		default:
-			f.read(r, child, &value)
+			f.read(r, child, &decoded)
 		}
 	}
 
@@ -91,10 +91,10 @@ func (o *objectCodec[T]) read(r *reader, n *node) T {
 	}
 
 	if o.afterRead != nil {
-		o.afterRead(r, n, &value)
+		o.afterRead(r, n, &decoded)
 	}
 
-	return value
+	return decoded
 }
 
 func (o *objectCodec[T]) findField(key string) *fieldCodec[T] {

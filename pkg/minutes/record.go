@@ -111,13 +111,13 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 	return baseline
 }
 
-// markReadOnlyParts lists in baseline the parts of an agenda item that an import must not overwrite. FixedSources gets
-// the questionnaires that were not imported with this session. Unsaid gets the contribution texts that are unavailable,
-// and Mended gets the texts that were corrected in Tavolo.
+// markReadOnlyParts finds the parts of an agenda item that an import must not overwrite, and adds them to baseline.
+// These are the questionnaires that were not imported with this session, and the contributions whose text is
+// unavailable or was corrected in Tavolo.
 func (r *Record) markReadOnlyParts(baseline *Recorded, item ItemRecord) {
 	itemID := localIDOf(item.ID)
 	for _, sourceID := range r.protectedSourceIDs(item, baseline.Session) {
-		appendToMap(&baseline.FixedSources, itemID, sourceID)
+		appendToMap(&baseline.FixedSources, itemID, sourceID) // a source is a questionnaire or focus group
 	}
 
 	for i, contribution := range item.ContributionsIn(r.fullSessionID()) {

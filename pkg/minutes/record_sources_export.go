@@ -85,7 +85,7 @@ func (l *sourceList) add(record SourceRecord) {
 	}
 
 	l.item.Sources = append(l.item.Sources, source)
-	l.listedSources = append(l.listedSources, record.People)
+	l.listedSources = append(l.listedSources, record.People) // People has the source's id and its respondents
 }
 
 // containsSource reports whether list has an entry for the same questionnaire or focus group as wanted.
@@ -146,7 +146,7 @@ func sameSource(a, b *eventv1.ConsultedSource) bool {
 // value.
 func findSource(sources []SourceRecord, wanted *eventv1.ConsultedSource) SourceRecord {
 	for _, source := range sources {
-		if sameSource(source.People, wanted) { // People also holds the id of the questionnaire or focus group
+		if sameSource(source.People, wanted) { // despite its name, People identifies the source
 			return source
 		}
 	}

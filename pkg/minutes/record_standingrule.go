@@ -68,8 +68,8 @@ func (r *Record) standingRules(decrypt Open) (rules []json.RawMessage) {
 
 // exportStandingRule converts a group's recorded default voting rule to its form in a minutes file.
 func exportStandingRule(s *initiative.StandingRule, decrypt Open) StandingRule {
-	noShortIDs := map[string]string{} // a default rule names no people
-	rule := StandingRule{Source: decrypt(s.Source), Since: toDay(s.Since), Rule: exportRule(s.Rule, noShortIDs)}
+	shortIDByPerson := map[string]string{} // stays empty, because a default rule names no people
+	rule := StandingRule{Source: decrypt(s.Source), Since: toDay(s.Since), Rule: exportRule(s.Rule, shortIDByPerson)}
 	if rule.Source == "" {
 		rule.Source = "?" // the text was erased, but the key is required
 	}

@@ -236,7 +236,7 @@ const (
 	StandingBindingVote Standing = "binding_vote" // voting right: the person's vote counts towards the result
 	StandingConsent     Standing = "consent"      // voting right: the person's consent is needed, so they may object
 	StandingVeto        Standing = "veto"         // can reject the proposal by voting against it
-	StandingDelegated   Standing = "delegated"    // voting right: the decision is delegated to service users like them
+	StandingDelegated   Standing = "delegated"    // voting right: the person is a service user, and the users decide
 )
 
 var votingRightLevels = []Standing{StandingNone, StandingInformed, StandingConsulted, StandingBindingVote,

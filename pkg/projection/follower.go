@@ -59,7 +59,7 @@ type follower struct {
 	buffer            *commitBuffer // buffers the commits that the consumer delivers
 	consumer          jetstream.Consumer
 	consumeCtx        jetstream.ConsumeContext
-	fullBatchesInARow int  // how many of the latest batches had View.Batch commits
+	fullBatchesInARow int  // how many consecutive batches reached the maximum size, View.Batch
 	readsDirectly     bool // the last batch came from a direct read, not from the consumer
 }
 

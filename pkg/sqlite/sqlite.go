@@ -301,7 +301,7 @@ func (db *DB) Checkpoint(ctx context.Context) error {
 	return db.mirror.target.Empty(db.path)
 }
 
-// checkpoint moves the write-ahead log into the local database and truncates the log, without telling the Mirror.
+// checkpoint moves the write-ahead log into the local database and truncates the log. It does not update any replica.
 func (db *DB) checkpoint(ctx context.Context) error {
 	busy, _, err := runCheckpoint(ctx, db.writer, "TRUNCATE")
 	if err != nil {

@@ -47,8 +47,8 @@ var (
 	ListDevices  = declare[*peoplev1.DevicesRequest, *apiv1.ListDevicesResponse]("devices", forGateway)
 	// ApproveDevice confirms that a new device belongs to the person. On the wire it is "know", as in "I know it".
 	ApproveDevice = declare[*peoplev1.KnowRequest, *peoplev1.KnowResponse]("know", forGateway)
-	// ConfirmSeat confirms that a duplicate participant (a "seat"), who was merged with the caller, really is the
-	// caller. Its older name "know_seat" remains on the wire.
+	// ConfirmSeat confirms a merge of two participant entries: the caller agrees that the duplicate entry ("seat") is
+	// also theirs. The call's name on the wire is still "know_seat".
 	ConfirmSeat = declare[*peoplev1.KnowSeatRequest, *peoplev1.KnowSeatResponse]("know_seat", forGateway)
 	// SetMerged tells the service which participants of an initiative are duplicates of the same person.
 	SetMerged = declare[*peoplev1.SetMergedRequest, *peoplev1.SetMergedResponse]("set_merged", forGateway)
