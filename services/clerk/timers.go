@@ -90,8 +90,8 @@ type timer struct {
 	// OpenedSeq is the sequence of the commit that opened the vote. The deadline itself is not stored; the clerk reads
 	// it from the event log when the timer fires.
 	OpenedSeq uint64 `json:"opened,omitempty"`
-	// ProposedSeq is the sequence of the commit in which someone offered to settle a dispute about the decision.
-	// ContestedBy is the participant who disputes the decision. Both are empty for other timers.
+	// ProposedSeq and ContestedBy are set only if the timer is about a disputed decision. ProposedSeq is the sequence
+	// of the commit that offered a settlement. ContestedBy is the id of the participant who raised the dispute.
 	ProposedSeq uint64 `json:"proposed,omitempty"`
 	ContestedBy string `json:"contested_by,omitempty"`
 	// TiedSeq is the sequence of the commit that closed a tied vote. The timer starts a random draw to break the tie.

@@ -201,7 +201,7 @@ func (s *Service) attemptDelivery(
 	messaging.SetNumber(msg, metadataEntryNumber, entry.N)
 	messaging.SetNumber(msg, metadataResendCount, resendRequests)
 	if !s.webhookAttempts.Deliver(ctx, msg) {
-		return fmt.Errorf("deliver feed entry %d to webhook: outcome unknown, because it could not be stored", entry.N)
+		return fmt.Errorf("deliver feed entry %d to webhook: failed to store the attempt's result", entry.N)
 	}
 
 	return nil

@@ -47,42 +47,42 @@ func (t *commitTimestamper) begin(
 		t.byWorkspace = map[string]*sharedTimestamp{}
 	}
 
-	workspaceTime := t.byWorkspace[workspace]
-	if workspaceTime == nil {
-		workspaceTime = &sharedTimestamp{idle: sync.NewCond(&t.mu)}
-		t.byWorkspace[workspace] = workspaceTime
+	commitTimestamp := t.byWorkspace[workspace]
+	if commitTimestamp == nil {
+		commitTimestamp = &sharedTimestamp{idle: sync.NewCond(&t.mu)}
+		t.byWorkspace[workspace] = commitTimestamp
 	}
 
-	if !workspaceTime.checkedAgainstLog {
+	if !commitTimestamp.checkedAgainstLog {
 		t.mu.Unlock() // do not block other commands while reading the log
 		lastCommitAt, err := lastRecorded()
 		t.mu.Lock()
 		if err != nil {
 			return time.Time{}, nil, err
 		}
-		if lastCommitAt.After(workspaceTime.timestamp) {
-			workspaceTime.timestamp = lastCommitAt
+		if lastCommitAt.After(commitTimestamp.timestamp) {
+			commitTimestamp.timestamp = lastCommitAt
 		}
-		workspaceTime.checkedAgainstLog = true
+		commitTimestamp.checkedAgainstLog = true
 	}
 
 	// The timestamp can advance only while no commit uses it. If it is too old, wait for the running commits.
-	for workspaceTime.runningCommands > 0 && clock().Sub(workspaceTime.timestamp) > maxTimestampLag {
-		workspaceTime.idle.Wait()
+	for commitTimestamp.runningCommands > 0 && clock().Sub(commitTimestamp.timestamp) > maxTimestampLag {
+		commitTimestamp.idle.Wait()
 	}
-	if now := clock().UTC(); workspaceTime.runningCommands == 0 && now.After(workspaceTime.timestamp) {
-		workspaceTime.timestamp = now
+	if now := clock().UTC(); commitTimestamp.runningCommands == 0 && now.After(commitTimestamp.timestamp) {
+		commitTimestamp.timestamp = now
 	}
 
-	workspaceTime.runningCommands++
+	commitTimestamp.runningCommands++
 	done = func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		workspaceTime.runningCommands--
-		if workspaceTime.runningCommands == 0 {
-			workspaceTime.idle.Broadcast()
+		commitTimestamp.runningCommands--
+		if commitTimestamp.runningCommands == 0 {
+			commitTimestamp.idle.Broadcast()
 		}
 	}
 
-	return workspaceTime.timestamp, done, nil
+	return commitTimestamp.timestamp, done, nil
 }

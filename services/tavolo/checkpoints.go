@@ -29,41 +29,41 @@ type verifyCmd struct {
 
 // Run verifies the signed checkpoints of the event log in c.File, and prints what they prove.
 func (c *verifyCmd) Run(t *terminal.Terminal) (err error) {
-	var earlierExport history.Found // stays empty without --earlier
+	var earlierFile history.Found // stays empty without --earlier
 	if c.Earlier != "" {
-		if earlierExport, err = readCheckpoints(c.Earlier, c.Key); err != nil {
+		if earlierFile, err = readCheckpoints(c.Earlier, c.Key); err != nil {
 			return err
 		}
 	}
 
-	trustedKey := cmp.Or(c.Key, earlierExport.Key)
-	currentExport, err := readCheckpoints(c.File, trustedKey)
+	trustedKey := cmp.Or(c.Key, earlierFile.Key)
+	currentFile, err := readCheckpoints(c.File, trustedKey) // the file of signed checkpoints to verify
 	if err != nil {
 		return err
 	}
 
-	workspace := currentExport.Checkpoint.Workspace
-	commits, signedAt := countCommits(currentExport.Checkpoint.Size), terminal.Minute(currentExport.Checkpoint.At)
+	workspace := currentFile.Checkpoint.Workspace
+	commits, signedAt := countCommits(currentFile.Checkpoint.Size), terminal.Minute(currentFile.Checkpoint.At)
 	switch {
 	case c.Earlier != "":
-		earlierCheckpoint, err := checkContinues(currentExport, earlierExport)
+		earlierCheckpoint, err := checkContinues(currentFile, earlierFile)
 		if err != nil {
 			return err
 		}
 		_ = t.Say("cli/verify-continues", "workspace", workspace, "commits", commits, "time", signedAt,
 			"earlier_commits", countCommits(earlierCheckpoint.Size),
 			"earlier_time", terminal.Minute(earlierCheckpoint.At))
-	case currentExport.Whole(): // the file has the hashes of all commits
+	case currentFile.Whole(): // the file has the hashes of all commits
 		_ = t.Say("cli/verify-complete", "workspace", workspace, "commits", commits, "time", signedAt)
 	default: // the file has only checkpoints
-		for _, checkpoint := range currentExport.All {
+		for _, checkpoint := range currentFile.All {
 			_ = t.Say("cli/verify-genuine", "time", terminal.Minute(checkpoint.At),
 				"workspace", checkpoint.Workspace, "commits", countCommits(checkpoint.Size))
 		}
 		_ = t.Say("cli/verify-keep-file", "file", datadir.ShellQuote(c.File))
 	}
 
-	for _, restore := range currentExport.Restores { // the times that the log was restored from a backup
+	for _, restore := range currentFile.Restores { // the times that the log was restored from a backup
 		_ = t.Say("cli/verify-restored", "time", terminal.Minute(restore.At), "commits", countCommits(restore.Kept))
 		if restore.Explanation != "" {
 			_ = t.Say("cli/verify-explanation", "explanation", terminal.Sentence("restore_explanation/"+restore.Explanation))
@@ -71,7 +71,7 @@ func (c *verifyCmd) Run(t *terminal.Terminal) (err error) {
 	}
 
 	if trustedKey == "" { // the key came from the file itself, so the user must check it
-		return t.Say("cli/verify-compare-key", "key", currentExport.Key)
+		return t.Say("cli/verify-compare-key", "key", currentFile.Key)
 	}
 	return nil
 }

@@ -194,9 +194,9 @@ func (r Reader) mustHideRoleLookup(requestedID string, judgement *apiv1.Judgemen
 	return isShortID && !r.maySeePrivateData(participant)
 }
 
-// DenyOthersShortID refuses a request that identifies another person by short id, unless the caller is a facilitator. A
-// short id can reveal the stakeholder group ("u4" is a service user). whyReq asks to explain the role of the person or
-// group whyReq.Who. The error is role/not-judged, the same as for an unknown id, so that it reveals nothing.
+// DenyOthersShortID guards whyReq, a request to explain the role of the person or group whyReq.Who. Only a facilitator
+// may look up another person by short id, because a short id can reveal the stakeholder group ("u4" is a service user).
+// Other callers get the error for an unknown id, role/not-judged, which reveals nothing.
 func (g *Guard) DenyOthersShortID(ctx context.Context, req *Request, whyReq *apiv1.WhyRequest) error {
 	reader := req.Reader()
 	if role.IsGroup(whyReq.Who) || reader.maySeePrivateData(whyReq.Who) {
@@ -208,7 +208,7 @@ func (g *Guard) DenyOthersShortID(ctx context.Context, req *Request, whyReq *api
 	if err != nil {
 		return err
 	}
-	if reader.mustHideRoleLookup(whyReq.Who, response.Judgement) {
+	if reader.mustHideRoleLookup(whyReq.Who, response.Judgement) { // Who is a short id that the caller may not resolve
 		return decider.Refuse("role/not-judged")
 	}
 

@@ -79,7 +79,7 @@ func bind(descriptor protoreflect.MethodDescriptor, config *methodConfig) (*Meth
 	wantResponse := config.responseType.Descriptor().FullName()
 	switch {
 	case descriptor.Output().FullName() != wantResponse:
-		return nil, fmt.Errorf("the response must be of type %s, as the RPC's entry in rpc/methods.go says", wantResponse)
+		return nil, fmt.Errorf("the RPC's proto response type differs from %s, its type in rpc/methods.go", wantResponse)
 	case isCommand && method.ReadOnly(), config.isQuery && !method.ReadOnly():
 		return nil, errors.New("a query must set idempotency_level = NO_SIDE_EFFECTS, and a command must not set it")
 	}

@@ -133,7 +133,7 @@ func timeProcess(ctx context.Context, executable string, args ...string) (ms flo
 	start := time.Now()
 	out, err := exec.CommandContext(ctx, executable, args...).CombinedOutput()
 	if err != nil {
-		return 0, fmt.Errorf("run the tavolo command to be timed: %w: %s", err, out)
+		return 0, fmt.Errorf("the benchmarked command failed: %w: %s", err, out)
 	}
 	return millisecondsSince(start), nil
 }

@@ -181,14 +181,14 @@ func Unzip(t testing.TB, data string) map[string]string {
 		t.Fatal(err)
 	}
 
-	contents := map[string]string{}
+	contentByFileName := map[string]string{}
 	for _, file := range archive.File {
 		content, err := fs.ReadFile(archive, file.Name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		contents[file.Name] = string(content)
+		contentByFileName[file.Name] = string(content)
 	}
 
-	return contents
+	return contentByFileName
 }

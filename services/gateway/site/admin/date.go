@@ -79,7 +79,7 @@ func (q *ClockCheckPage) checkAnswer(loc doc.Locale, day, month int) (problem st
 	for _, offset := range []int{-1, 0, 1} { // the visitor may be in another time zone
 		if date := now.AddDate(0, 0, offset); date.Day() == day && int(date.Month()) == month {
 			q.clockConfirmed.Store(true)
-			q.Logger.Info("gateway: startup clock check passed: a visitor entered the same date as the system clock")
+			q.Logger.Info("gateway: system clock confirmed: a visitor was asked for today's date, and it matches")
 			return ""
 		}
 	}

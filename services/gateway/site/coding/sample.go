@@ -405,9 +405,9 @@ func sampleTable(sample DecisionSample) *export.Table {
 
 	// Rater 0 is Tavolo; the evaluators are numbered from 1.
 	for _, decision := range sample.Decisions {
-		tavoloResult := decision.Computed
+		computedRole := decision.Computed
 		table.Rows = append(table.Rows, []any{
-			decision.ID, 0, tavoloResult.GetRole(), tavoloResult.GetReason(), int(tavoloResult.GetRule()),
+			decision.ID, 0, computedRole.GetRole(), computedRole.GetReason(), int(computedRole.GetRule()),
 		})
 		for evaluatorIndex, judgement := range decision.Judgements {
 			var role any // stays nil, an empty cell, if the evaluator skipped the decision

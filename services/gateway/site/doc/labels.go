@@ -109,8 +109,8 @@ func (l Locale) Constituencies(codes []string) string {
 	return l.List(names)
 }
 
-// Users returns the display name of the stakeholder group "service users". The definition evidence.Broad includes
-// families and peer support workers. Any other value selects the strict definition.
+// Users returns the translated label for "service users". If definition is evidence.Broad, the label also covers
+// families and peer support workers. Otherwise it covers service users in the strict sense.
 func (l Locale) Users(definition string) string {
 	if definition == evidence.Broad {
 		return l.Say("page/users-broad")

@@ -25,7 +25,7 @@ var (
 	actionRemoveDelegate = forms.DeclareAct("delegate-recall", forms.TextKeys{
 		Title: "page/text-recall", Button: "page/text-remove-yes",
 	})
-	actionSetDelegateLimit = forms.DeclareAct("seats-set", forms.TextKeys{
+	actionSetDelegateLimit = forms.DeclareAct("seats-set", forms.TextKeys{ // form action; each delegate takes a "seat"
 		Title: "page/text-seats", TextLabel: "page/text-seats-text", TextHint: "page/text-seats-hint",
 		Button: "page/text-write-yes",
 	})

@@ -251,9 +251,9 @@ func (in *TerritoryInput) loadEvidence(r *site.Request) error {
 		return err
 	}
 	in.setOverallSummary(overallCounts)
-	in.RemoteDepartments, in.OmittedRemoteCount = overallCounts.Received, overallCounts.ReceivedLeftOut // on other servers
-	// The comparison with the national survey must cover the same departments as the total. So it includes departments
-	// on other Tavolo servers (OtherMachines) only if the total includes all of them.
+	in.RemoteDepartments, in.OmittedRemoteCount = overallCounts.Received, overallCounts.ReceivedLeftOut
+	// Remote departments run on other Tavolo servers, from which their data is received. The comparison with the
+	// national survey must match the total, so it includes them (OtherMachines) only if the total omits none of them.
 	period.OtherMachines = overallCounts.ReceivedLeftOut == 0
 
 	return concurrently(
@@ -275,14 +275,14 @@ func (in *TerritoryInput) loadEvidence(r *site.Request) error {
 		},
 		func() (err error) { // the comparison with Table 3 of the national survey
 			in.SurveyComparison, err = rpc.GetTable3.Call(ctx, r.API,
-				&apiv1.GetTable3Request{Period: period, Regional: in.Place != ""})
+				&apiv1.GetTable3Request{Period: period, Regional: in.Place != ""}) // no Place: the whole country
 			return err
 		},
 		func() error {
 			findings, err := rpc.ListFindings.Call(ctx, r.API, &apiv1.ListFindingsRequest{
 				Period: period, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind, Counted: true,
 			})
-			in.Counts = findings.GetCounts()
+			in.Counts = findings.GetCounts() // Counted asks only for the number of findings per department
 			return err
 		},
 		func() (err error) {

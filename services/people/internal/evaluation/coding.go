@@ -114,8 +114,8 @@ func trimAndCheckRole(classification *peoplev1.Coded) error {
 	return nil
 }
 
-// store validates and saves req.Put, an evaluator's classification ("coding") of one item, if the request has one. If
-// req.Finish is set, store then marks the evaluator's work on the whole set of items as finished.
+// store saves an evaluator's progress in classifying a sample. It validates and saves the new classification req.Put,
+// if there is one. If req.Finish is set, it then marks the evaluator's work on the sample as finished.
 func (c classifications) store(
 	ctx context.Context, req *peoplev1.CodingRequest, validate func(*peoplev1.Coded) error,
 ) error {

@@ -150,7 +150,7 @@ func (n *NoticeSender) syncNotices(
 		for key, notice := range noticesByKey {
 			var sentAt int64
 			if !to.backlogSkipped && !notice.isReminder() {
-				sentAt = now.Unix()
+				sentAt = now.Unix() // the channel is new, so its backlog is skipped now
 			}
 			// A notice can last longer than first expected, for example when a questionnaire is extended. Its row must
 			// then stay longer too, or the notice would be sent again.
@@ -175,7 +175,7 @@ func (n *NoticeSender) syncNotices(
 			}
 		}
 
-		// Delete the notices that expired more than a day ago. reminderLead is reused here as one day.
+		// Delete the notices that expired more than one day (the length of reminderLead) ago.
 		err = tx.Exec(`DELETE FROM tiding WHERE way = ? AND until < ?`, to.id, now.Add(-reminderLead).Unix())
 		if err != nil {
 			return err

@@ -152,14 +152,14 @@ func (r Recovery) AddToView(conn accountdb.Conn, device string, view *apiv1.MeVi
 // devicesToApprove returns the account's devices that the person has not approved yet, and that signed in later than
 // approvingDevice.
 func devicesToApprove(conn accountdb.Conn, account, approvingDevice string) ([]*apiv1.Device, error) {
-	// The table "returned" has a row for each sign-in on a new device. "known" means approved. "how" is the sign-in
-	// method, which the API calls Returned.
+	// The table "returned" lists sign-ins on new devices; "known" means approved. NOT EXISTS drops the sign-ins that
+	// are not newer than the sign-in of approvingDevice.
 	query := conn.Query(`SELECT device.id, kind, shared, returned.created, how
 		FROM returned JOIN device ON device.id = device JOIN device_person USING (device, account)
 		WHERE returned.account = ?1 AND NOT known AND device <> ?2 AND NOT EXISTS (SELECT 1 FROM returned AS own
 			WHERE own.device = ?2 AND own.account = returned.account AND own.created >= returned.created)
 		ORDER BY returned.created`, account, approvingDevice)
 	return sqlq.Messages(query, func(row *sql.Rows, d *apiv1.Device) error {
-		return row.Scan(&d.Id, &d.Kind, &d.Shared, sqlq.Time(&d.Since), &d.Returned)
+		return row.Scan(&d.Id, &d.Kind, &d.Shared, sqlq.Time(&d.Since), &d.Returned) // Returned: the sign-in method
 	})
 }

@@ -64,7 +64,7 @@ func (b *commandBuilder) buildCommands() []*commandv1.Command {
 
 	b.clock = b.today.Add(-week)
 	b.assignTasks()
-	nextWeek := b.meetingTime(-1) // -1 weeks ago is one week from now
+	nextWeek := b.meetingTime(-1) // the usual meeting time, one week from today
 	b.prepareMeeting(len(b.Meetings), nextWeek, b.Next)
 	b.openQuestionnaire()
 

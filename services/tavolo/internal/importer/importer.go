@@ -73,13 +73,13 @@ func (im Importer) ImportUpload(
 	return receipt, err
 }
 
-// ImportFile records a file that the operator named on the command line.
+// ImportFile imports a minutes file that the operator named on the command line.
 func (im Importer) ImportFile(ctx context.Context, file File) (*commandv1.Receipt, error) {
 	receipt, err := im.importWithRetry(ctx, file, PermitAll)
 
 	var fileErr fileError
 	if errors.As(err, &fileErr) {
-		return nil, terminal.Refusal(fileErr(terminal.Language()))
+		return nil, terminal.Refusal(fileErr(terminal.Language())) // calling a fileError returns its translated message
 	}
 
 	return receipt, err

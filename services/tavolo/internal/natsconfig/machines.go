@@ -47,7 +47,7 @@ var machineFiles embed.FS
 
 // ClusterPlan describes a cluster. Every machine runs a NATS server. The first two machines also run Tavolo's services.
 type ClusterPlan struct {
-	Dir       string   // gets a folder for each machine; must be empty or missing
+	Dir       string   // the output folder, with one subfolder per machine; must be empty or missing at first
 	Nodes     []string // the NATS servers, each as name=host or name=host:port
 	PublicURL string
 	// SigningKey is the checkpoint signing key of a backup that will be restored into the cluster. If it is empty, a

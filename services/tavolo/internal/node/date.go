@@ -230,7 +230,7 @@ func (o Options) reportJump(jumpedTo time.Time) {
 			"clock", jumpedTo.Format(time.DateOnly))
 	}
 	if err := monitor.IgnoredClockJump.WriteTime(o.Dir, jumpedTo); err != nil {
-		o.Logger.Warn("serve: failed to save for the status page whether the system clock has jumped", "error", err)
+		o.Logger.Warn("serve: failed to save the system clock's state for the status page", "error", err)
 	}
 }
 

@@ -99,7 +99,7 @@ func (n *Node) findNewestTextKeys(
 
 	result := newestTextKeys{sequence: lastSeq}
 	for batchEnd := lastSeq; batchEnd > skipUpTo && lastSeq-batchEnd < textSearchLimit; {
-		batchSize := min(commitsPerBatch, batchEnd-skipUpTo) // do not read into the skipped commits
+		batchSize := min(commitsPerBatch, batchEnd-skipUpTo) // the commits skipUpTo+1 to batchEnd are still unread
 		batchStart := batchEnd - batchSize + 1
 		for record, err := range log.Read(ctx, workspace, batchStart, batchEnd) {
 			if err != nil {

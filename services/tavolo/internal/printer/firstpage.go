@@ -87,8 +87,8 @@ func (p SummaryPagePrinter) departmentPage(
 		return page, err
 	}
 
-	// ListHeadlines returns a department's main results. It includes the department's self-assessment only if the
-	// request names the workspace, so query again.
+	// If the printer covers all departments (p.Workspace is empty), input.MainResults lacks this department's
+	// self-assessment. ListHeadlines includes it only if the request names the department's workspace.
 	if p.Workspace == "" {
 		input.MainResults, err = p.Queries.ListHeadlines(ctx,
 			&apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})

@@ -91,14 +91,14 @@ func (q *Queries) listRoleLedger(
 	return resp, nil
 }
 
-// addRowsWithinDepartments adds one row to resp for each decision, session, initiative, quarter or department,
-// depending on level. Rows are sorted by key, except that a page of decisions is sorted newest first.
+// addRowsWithinDepartments adds to resp a row that summarizes the roles in each decision, session, initiative,
+// quarter or department, depending on level. Rows are sorted by key, but a page of decisions is sorted newest first.
 func (s *selection) addRowsWithinDepartments(
 	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level,
 ) error {
-	// s.Least is the number of decisions that a row needs to report a median role.
+	// A row reports a median role only if it has at least s.Least decisions. If s.Least is 0, a default applies.
 	options := summaryOptions{level: level, minDecisions: int(s.Least), withExampleDecisions: true}
-	if level == evidence.ByDecision { // 0 would select the default minimum, which one decision cannot reach
+	if level == evidence.ByDecision { // each row has a single decision, so the default would be too high
 		options.minDecisions = max(options.minDecisions, 1)
 	}
 
@@ -121,12 +121,12 @@ func (s *selection) addRowsWithinDepartments(
 	orderByRowKey := map[string]sortOrder{}
 	var rows []unformattedRow
 	for _, result := range results {
-		for _, line := range result.rolePerDecision {
-			rowKey := line.Workspace + "/" + line.Decision
-			orderByRowKey[rowKey] = sortOrder{closedAt: line.ClosedAt, readIndex: len(orderByRowKey)}
+		for _, decisionRole := range result.rolePerDecision {
+			rowKey := decisionRole.Workspace + "/" + decisionRole.Decision
+			orderByRowKey[rowKey] = sortOrder{closedAt: decisionRole.ClosedAt, readIndex: len(orderByRowKey)}
 		}
-		for _, total := range result.summaries {
-			rows = append(rows, unformattedRow{Aggregate: total})
+		for _, summary := range result.summaries {
+			rows = append(rows, unformattedRow{Aggregate: summary})
 		}
 	}
 
@@ -198,9 +198,9 @@ func (s *selection) addTerritoryRows(
 
 // summaryOptions says how to combine the decisions of a department.
 type summaryOptions struct {
-	level                evidence.Level
-	minDecisions         int  // decisions needed to report a median role; 0 means the default
-	withExampleDecisions bool // also find a decision where the group had the most say, and one with the least
+	level                evidence.Level // what each summary covers, such as one session or one quarter
+	minDecisions         int            // decisions needed to report a median role; 0 means the default
+	withExampleDecisions bool           // also find a decision where the group had the most say, and one with the least
 }
 
 // departmentSummaries says how often a stakeholder group had each role (such as decisive) in a department's decisions.
@@ -282,19 +282,19 @@ type unformattedRow struct {
 // addPage filters rows by role and adds the requested page to resp. It converts only the rows on that page to API
 // messages, because computing confidence intervals is expensive and a year has thousands of sessions.
 func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []unformattedRow) {
-	rows = slices.DeleteFunc(rows, func(responseRow unformattedRow) bool {
-		hasEnoughDecisions := !responseRow.TooFew
-		return !s.passesRoleFilter(responseRow.Role, hasEnoughDecisions)
+	rows = slices.DeleteFunc(rows, func(row unformattedRow) bool {
+		hasEnoughDecisions := !row.TooFew // enough to report a median role
+		return !s.passesRoleFilter(row.Role, hasEnoughDecisions)
 	})
 	resp.Total = uint32(len(rows))
 
-	for _, summary := range paginate(rows, s.Skip, s.Limit) {
-		responseRow := roleSummaryRow(summary.Aggregate)
+	for _, row := range paginate(rows, s.Skip, s.Limit) {
+		responseRow := roleSummaryRow(row.Aggregate)
 		if s.WithDecisions {
-			responseRow.Decisions = summary.Decisions
+			responseRow.Decisions = row.Decisions
 		}
-		if summary.departmentsLeftOut > 0 {
-			responseRow.Excluded["too_few"] = uint32(summary.departmentsLeftOut)
+		if row.departmentsLeftOut > 0 {
+			responseRow.Excluded["too_few"] = uint32(row.departmentsLeftOut)
 		}
 		resp.Rows = append(resp.Rows, responseRow)
 	}

@@ -224,9 +224,9 @@ func (s *selection) selfReportedShares(
 	return bestShares, nil
 }
 
-// recipientFilter returns a predicate that accepts a questionnaire's recipient if it is one of the selected
-// departments. For a regional request, the predicate accepts every organisation in the selected regions, even if it
-// does not use Tavolo. A nil predicate means that all recipients are accepted.
+// recipientFilter returns a predicate that selects the organisations to which a questionnaire was sent. Normally it
+// accepts the selected departments. If isRegional is true, it accepts every organisation in the selected regions,
+// including those that do not use Tavolo. A nil predicate accepts all recipients.
 func (s *selection) recipientFilter(isRegional bool, totalDepartments int) func(questionnaire.Recipient) bool {
 	switch {
 	case isRegional:

@@ -209,8 +209,7 @@ func (s *selection) trendPoints(lineData trendLineData, byQuarter bool) (points 
 }
 
 // trendPoint computes one point of a trend chart: service users' roles and participation indicators in one month or
-// quarter. facts has each department's data for that period. DaysToAdmission is how long their proposals waited to be
-// accepted for the agenda.
+// quarter. facts has each department's data for that period.
 func (s *selection) trendPoint(
 	period evidence.Point, counts []roleCount, facts []*evidence.Reading,
 ) *apiv1.TrendPoint {
@@ -231,7 +230,7 @@ func (s *selection) trendPoint(
 		to = s.to
 	}
 
-	// contestedWinRate is how often service users won the votes in which professionals opposed them.
+	// contestedWinRate is how often service users won the votes in which professionals opposed them (Divergent).
 	contestedWinRate := func(f *evidence.Reading) evidence.Share { return f.Success(s.stakeholders, from, to).Divergent }
 	adviceReplyRate := func(f *evidence.Reading) evidence.Share {
 		return f.Responsiveness(s.stakeholders, from, to, s.asOf).Answered
@@ -241,13 +240,13 @@ func (s *selection) trendPoint(
 	agendaItemShare := func(f *evidence.Reading) evidence.Share { return f.Agenda(s.stakeholders, from, to).Decided }
 	isWinRateHidden := func(f *evidence.Reading) bool { return f.Success(s.stakeholders, from, to).Withheld }
 
-	proposalStats := evidence.AgendaOver(facts, s.stakeholders, from, to) // all departments together
+	proposalStats := evidence.AgendaOver(facts, s.stakeholders, from, to) // users' agenda proposals in all departments
 	return &apiv1.TrendPoint{
 		Key: period.Key, Included: roleSummary.Included, Excluded: roleSummary.Excluded, Shares: roleSummary.Shares,
 		ConditionalSuccess: pooledShare(facts, contestedWinRate), Answered: pooledShare(facts, adviceReplyRate),
 		Implemented: pooledShare(facts, implementationRate), Turns: pooledShare(facts, speakingTurnShare),
 		Agenda:          pooledShare(facts, agendaItemShare),
 		DaysToAdmission: proposalStats.DaysToAdmission, Admitted: uint32(proposalStats.Admitted),
-		SuccessWithheld: slices.ContainsFunc(facts, isWinRateHidden),
+		SuccessWithheld: slices.ContainsFunc(facts, isWinRateHidden), // "success" is the API's word for the win rate
 	}
 }

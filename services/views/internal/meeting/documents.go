@@ -37,8 +37,8 @@ func documentViews(
 	return views
 }
 
-// getDocument returns the names of a meeting's stored files to the gateway, separated into current and withdrawn files.
-// If the requested document may be read, it also returns its title and its decryption key.
+// getDocument returns the file name, title and decryption key of a meeting's document, if the document may be read. The
+// response also always lists all of the meeting's stored files, separated into current and withdrawn files.
 func getDocument(
 	ctx context.Context, ws *store.Workspace, req *apiv1.DocumentRequest,
 ) (*apiv1.DocumentResponse, error) {

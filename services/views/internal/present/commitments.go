@@ -11,13 +11,13 @@ import (
 // such request. The view includes the management's answer, if any. It is meant for lists, so it omits the reason for
 // the answer and the secret link.
 func Confirmation(vote *decision.State) *apiv1.ConfirmationView {
-	request := vote.Confirmation()
-	if request == nil {
+	confirmationRequest := vote.Confirmation()
+	if confirmationRequest == nil {
 		return nil
 	}
 
-	view := &apiv1.ConfirmationView{Confirmer: request.Confirmer, Due: request.Due}
-	answer := request.Answer
+	view := &apiv1.ConfirmationView{Confirmer: confirmationRequest.Confirmer, Due: confirmationRequest.Due}
+	answer := confirmationRequest.Answer
 	if answer == nil {
 		return view
 	}

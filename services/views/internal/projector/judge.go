@@ -113,20 +113,20 @@ func computeConcurrently(decisions []*outdatedDecision) (stop func()) {
 // loadOutdatedDecision loads what is needed to recompute a decision's rows: the decision, its agenda item and its
 // session.
 func (b *batch) loadOutdatedDecision(ctx context.Context, rowID int64) (*outdatedDecision, error) {
-	vote, err := b.currentDecision(ctx, rowID)
+	decisionAgg, err := b.currentDecision(ctx, rowID)
 	if err != nil {
 		return nil, err
 	}
 
-	initiativeID, sessionID, _ := decision.Split(vote.ID)
-	emptyItem := aggregate.ToRead(aggregate.Key{Kind: aggregate.Item}) // ToRead creates an empty aggregate
+	initiativeID, sessionID, _ := decision.Split(decisionAgg.ID)
+	emptyItem := aggregate.ToRead(aggregate.Key{Kind: aggregate.Item}) // a read-only placeholder without state
 	outdated := &outdatedDecision{
 		rowID: rowID, powerCache: b.powerCache, hasNoStoredRoles: b.created[rowID] || b.decisionsWithoutRoles[rowID],
-		agg: vote, withAttendance: vote.Decision, agendaItem: emptyItem,
+		agg: decisionAgg, withAttendance: decisionAgg.Decision, agendaItem: emptyItem,
 	}
 
-	if vote.Decision.Item != "" { // a deleted ("struck") decision has no agenda item
-		itemRowID, agendaItem, err := b.load(ctx, aggregate.Key{Kind: aggregate.Item, ID: vote.Decision.Item})
+	if decisionAgg.Decision.Item != "" { // a deleted ("struck") decision has no agenda item
+		itemRowID, agendaItem, err := b.load(ctx, aggregate.Key{Kind: aggregate.Item, ID: decisionAgg.Decision.Item})
 		if err != nil {
 			return nil, err
 		}
@@ -140,15 +140,15 @@ func (b *batch) loadOutdatedDecision(ctx context.Context, rowID int64) (*outdate
 	outdated.meeting = meeting.Aggregate
 
 	switch {
-	case vote.Decision.Phase == decision.Open && meeting.Session != nil:
+	case decisionAgg.Decision.Phase == decision.Open && meeting.Session != nil:
 		_, group, err := b.load(ctx, aggregate.Key{Kind: aggregate.Initiative, ID: initiativeID})
 		if err != nil {
 			return nil, err
 		}
-		attendance := aggregate.RoomOf(group.Aggregate, outdated.meeting) // a "room" says who is present
-		outdated.withAttendance = vote.WithRoom(attendance).Decision
-	case vote.Decision.Phase == decision.Closed:
-		outdated.recentChanges, err = b.changesBeforeVote(ctx, initiativeID, vote)
+		attendance := aggregate.RoomOf(group.Aggregate, outdated.meeting) // RoomOf returns who is present
+		outdated.withAttendance = decisionAgg.WithRoom(attendance).Decision
+	case decisionAgg.Decision.Phase == decision.Closed:
+		outdated.recentChanges, err = b.changesBeforeVote(ctx, initiativeID, decisionAgg)
 	}
 
 	return outdated, err
@@ -170,7 +170,7 @@ func (b *batch) currentDecision(ctx context.Context, rowID int64) (tables.Replay
 }
 
 // changesBeforeVote returns the changes to the voting rule and the membership in the 48 hours before a vote opened. It
-// adds a shortcut to RecentChanges: if nobody has joined since that period began, it skips the membership query.
+// works like RecentChanges, but skips the membership query if nobody has joined since that period began.
 func (b *batch) changesBeforeVote(
 	ctx context.Context, initiativeID string, vote tables.ReplayedAggregate,
 ) (evidence.RecentChanges, error) {

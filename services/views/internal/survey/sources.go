@@ -88,8 +88,8 @@ func (s Sources) ForItem(
 		}
 	}
 
-	// Add the questionnaires and focus groups that were held outside Tavolo and are known only from imported minutes.
-	// Their results go into the field Stated.
+	// Add the questionnaires and focus groups that were held outside Tavolo. Their results are only stated in imported
+	// minutes, hence the field Stated. People identifies the source, and has a session id only for a focus group.
 	for _, source := range agendaItem.Item.StatedSources(meeting.ID) {
 		importSessionID := source.In // the session whose imported minutes mention this source
 		if importSessionID == meeting.ID || isNotAfterMeeting(source.At) {
