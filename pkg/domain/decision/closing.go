@@ -1,0 +1,157 @@
+package decision
+
+import (
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file closes a vote and determines its outcome.
+
+// closeVoting handles the CloseVoting command, which ends a vote and records its result. For a secret vote held in
+// Tavolo, secretBallots holds the anonymized ballots. If the proposal is adopted, closeVoting also records the due date
+// of the implementation.
+func closeVoting(
+	s *State, c *commandv1.CloseVoting, secretBallots *commandv1.Drawn, actor *eventv1.Actor, at *timestamppb.Timestamp,
+) ([]*eventv1.Event, error) {
+	switch {
+	case s.Phase == Closed:
+		return nil, nil // closing twice is valid: the deadline timer and the facilitator may both close the vote
+	case s.Phase != Open:
+		return nil, decider.Refuse("decision/not-open")
+	case s.Reworded: // the text was amended, so everyone must vote again first
+		return nil, decider.Refuse("decision/amended-since-asked")
+	}
+
+	// The command lacks the ballots of this secret vote. The error decision/box-closed tells the command bus to send
+	// the command again through the ballots service, which attaches them.
+	if s.hasSecretBallotBox() && secretBallots.GetBox() != s.Box.Id {
+		if err := s.checkBlindClose(actor); err != nil { // anonymous voting tokens may still be being issued
+			return nil, err
+		}
+		return nil, decider.Refuse("decision/box-closed")
+	}
+
+	importedOutcome := eventv1.Outcome_OUTCOME_UNSPECIFIED
+	if s.isImported { // only imported minutes may supply the outcome themselves
+		importedOutcome = c.GetStated() // the outcome stated in the minutes
+	}
+
+	var result Result
+	var presenceEvents []*eventv1.Event
+	var publicResult *eventv1.BoxOpened // what may be published after a secret vote's ballot box is opened
+	switch {
+	case s.hasSecretBallotBox():
+		presenceEvents, result, publicResult = s.countSecretBallots(secretBallots, at)
+	case len(s.Options) > 0 && s.isImportedSecretVote():
+		var err error
+		if result, err = s.importedOptionResult(c); err != nil {
+			return nil, err
+		}
+	default:
+		result = s.outcome(importedOutcome)
+	}
+
+	votingClosed := result.closedEvent(importedOutcome)
+	votingClosed.ByDeadline = isTimerService(actor)
+	votingClosed.Box = publicResult
+
+	// Telling is the level of detail that a secret vote discloses. Omit totals that would reveal individual votes.
+	if publicResult != nil && publicResult.Telling != eventv1.Telling_TELLING_TOTALS {
+		votingClosed.Tally = nil
+	}
+
+	events := append(presenceEvents, eventv1.NewEvent(at, votingClosed))
+	if result.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
+		events = append(events, s.implementationDueEvents(at)...)
+	}
+
+	return events, nil
+}
+
+// foldClose stores the result of the vote.
+func (s *State) foldClose(e *eventv1.VotingClosed, f decider.Fact) {
+	if e.Lot != nil { // after a tie, VotingClosed is emitted again with the result of the random draw (Lot)
+		s.foldYesNoTieBreak(e, f.Seq)
+		return
+	}
+
+	s.Phase, s.ClosedAt, s.ClosedSeq, s.Stopped = Closed, f.Event.OccurredAt.AsTime(), f.Seq, false
+	s.Outcome, s.OutcomeReason, s.Tally = e.Outcome, e.Reason, s.withUnknownAbstentions(e.Tally)
+	s.StatedOutcome, s.Winners, s.Tied = e.Stated, e.Winners, e.Tied // Stated: the outcome in imported minutes
+	if e.Box != nil {                                                // Box: result of a secret vote counted by Tavolo
+		s.foldSecretResult(e, f)
+	} else if len(s.Options) > 0 && s.Charter.GetSecret() { // a secret vote that was counted elsewhere
+		reportedTotals := s.Secret // Secret holds the totals that were reported in place of the ballots
+		ballotCount := len(reportedTotals.GetTookPart())
+		s.secretOptionResult = s.resultFromOptionTotals(reportedTotals.GetOptions(), e, ballotCount)
+	}
+
+	s.finishCorrection()
+}
+
+// outcome returns the result of the vote. Normally this is the result of counting the ballots. Imported minutes may
+// lack the rule or the ballots. The outcome stated in the minutes (importedOutcome) is then used, or else a consensus
+// that was declared without ballots (s.Claimed).
+func (s *State) outcome(importedOutcome eventv1.Outcome) Result {
+	result := s.count()
+	if s.isPostponed() {
+		return result
+	}
+
+	totals := s.Secret // Secret holds the totals of any vote whose individual ballots are unknown
+	noRule := s.Charter.GetRule() == nil
+	isUnanswered := result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
+	noBallots := isUnanswered && len(s.Ballots) == 0 && totals == nil
+	// Imported minutes may list who voted (TookPart) without giving any numbers.
+	hasVotersButNoTally := s.isImported && len(totals.GetTookPart()) > 0 && tallyWeight(totals.Total) == 0
+	cannotComputeOutcome := noRule || noBallots || hasVotersButNoTally
+	if cannotComputeOutcome && importedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+		result.Outcome, result.Reason = importedOutcome, eventv1.OutcomeReason_OUTCOME_REASON_STATED
+		return result
+	}
+
+	if s.isImported && noRule { // the minutes give no outcome either, so a consensus or an unopposed vote decides
+		switch {
+		case s.hasDeclaredConsensus():
+			result.Outcome, result.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
+		case result.Tally.For > 0 && result.Tally.Against == 0:
+			result.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
+		case result.Tally.Against > 0 && result.Tally.For == 0:
+			result.Outcome = eventv1.Outcome_OUTCOME_REJECTED
+		}
+	}
+
+	return result
+}
+
+// count computes the outcome of the votes recorded so far.
+func (s *State) count() Result {
+	poll := s.Poll()
+	var result Result
+	switch {
+	case len(s.Options) > 0:
+		result = s.optionOutcome(poll)
+	case s.Secret != nil: // Secret holds totals that were reported in place of ballots
+		result = poll.OutcomeOfTotals(s.Secret)
+	default:
+		choiceOf := func(i int) eventv1.Choice { return s.Choice(poll.Voters[i].Participant) }
+		result = poll.Outcome(choiceOf)
+		// If the ballots give no decision, fall back on a declared consensus (Claimed). This needs a rule and a quorum.
+		useDeclaredConsensus := s.hasDeclaredConsensus() && s.Charter.GetRule() != nil && poll.quorate
+		if useDeclaredConsensus && result.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION {
+			result.Outcome, result.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
+		}
+	}
+
+	if s.isPostponed() {
+		result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
+		if result.Among != nil { // Among holds the winning and tied options; clear them
+			result.Among = &Among{}
+		}
+	}
+
+	return result
+}

@@ -1,0 +1,169 @@
+package decision
+
+import (
+	"cmp"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file passes each command to the function that handles it.
+
+// Decide returns the events that a command produces, or refuses the command. It does not modify s. The events are dated
+// now, unless the command has its own occurred_at. roster looks up the group's members.
+//
+// Deprecated: use DecideIn, which also takes the meeting's attendance (a Room).
+func Decide(s *State, cmd *commandv1.Command, roster Roll, now time.Time) ([]*eventv1.Event, error) {
+	return DecideIn(s, cmd, Room{Roll: roster}, now)
+}
+
+// DecideIn returns the events that a command produces, or refuses the command. It does not modify s. room is the
+// current attendance of the meeting. During a live vote, the returned events begin with the arrivals and departures
+// that the decision has not recorded yet.
+func DecideIn(s *State, cmd *commandv1.Command, room Room, now time.Time) ([]*eventv1.Event, error) {
+	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
+	if s.Phase != Open || !isLive(cmd.Actor) { // not a live vote
+		return decide(s, cmd, room, at, now)
+	}
+
+	attendanceChanges := s.attendanceEvents(room, at)
+	updated := s.withEvents(attendanceChanges, room)
+	events, err := decide(updated, cmd, room, at, now)
+	if err != nil || len(events) == 0 {
+		return nil, err
+	}
+
+	return append(attendanceChanges, events...), nil
+}
+
+// decide dispatches a command to its handler. It tries three groups in turn: commands that need no existing decision,
+// commands that a cancelled decision still accepts, and all others.
+func decide(
+	s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp, now time.Time,
+) ([]*eventv1.Event, error) {
+	emit := decider.Emitter(at)
+	switch c := cmd.Of.(type) {
+	case *commandv1.Command_PoseDecision:
+		return emit(pose(s, c.PoseDecision))
+	case *commandv1.Command_CorrectDecision:
+		return correct(s, c.CorrectDecision, cmd.Actor, room, at, now)
+	}
+
+	if !s.exists() {
+		return nil, decider.Refuse("decision/unknown")
+	}
+	if s.Stopped && affectsOutcome(cmd) { // the meeting ended during the vote
+		return nil, decider.Refuse("decision/meeting-over")
+	}
+
+	switch c := cmd.Of.(type) {
+	case *commandv1.Command_SettleDispute:
+		return emit(settleDispute(s, c.SettleDispute, cmd.Actor, room.Roll))
+	case *commandv1.Command_AnswerSettlement:
+		return emit(answerSettlement(s, c.AnswerSettlement, cmd.Actor))
+	case *commandv1.Command_WithdrawDispute:
+		return emit(withdrawDispute(s, c.WithdrawDispute, cmd.Actor))
+	case *commandv1.Command_LapseDispute:
+		return emit(lapseDispute(s, c.LapseDispute, cmd.Actor, now))
+	case *commandv1.Command_CancelVoting:
+		return emit(cancelVoting(s, c.CancelVoting, cmd.Box.GetKeyLost()))
+	case *commandv1.Command_StrikeDecision:
+		return emit(strike(s, c.StrikeDecision))
+	}
+
+	if s.Phase == Cancelled {
+		return nil, decider.Refuse("decision/cancelled")
+	}
+
+	return dispatchCommand(s, cmd, room, at)
+}
+
+// dispatchCommand passes a command to its handler. The decision must exist and must not be cancelled. room.Roll
+// looks up the group's members, and cmd.Box carries the ballot box data of a secret vote.
+func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+	emit := decider.Emitter(at)
+	switch c := cmd.Of.(type) {
+	case *commandv1.Command_WriteCharter:
+		return emit(writeCharter(s, c.WriteCharter, cmd.Actor, room.Roll, at.AsTime()))
+	case *commandv1.Command_BeginRound:
+		return emit(beginRound(s, c.BeginRound, at.AsTime()))
+	case *commandv1.Command_AmendProposal:
+		return amendProposal(s, c.AmendProposal, room.Roll, at)
+	case *commandv1.Command_OpenVoting:
+		return openVoting(s, c.OpenVoting, cmd.Box.GetBox(), cmd.Actor, room, at)
+	case *commandv1.Command_NotePresence:
+		return emit(notePresence(s, c.NotePresence, room.Roll))
+	case *commandv1.Command_CastBallots:
+		return castBallots(s, c.CastBallots, cmd.Actor, room.Roll, at)
+	case *commandv1.Command_DrawLot:
+		return drawLot(s, c.DrawLot, at)
+	case *commandv1.Command_CastSecretBallot:
+		return nil, castSecretBallot(s, c.CastSecretBallot, cmd.Actor, at) // no event: the ballot is stored elsewhere
+	case *commandv1.Command_TakeBallotPaper:
+		return takeBallotPaper(s, c.TakeBallotPaper, cmd.Actor, at)
+	case *commandv1.Command_UnlockBox:
+		return emit(unlockBox(s, at.AsTime()))
+	case *commandv1.Command_GiveProxy:
+		return emit(giveProxy(s, c.GiveProxy, cmd.Actor, room, at))
+	case *commandv1.Command_TakeBackProxy:
+		return emit(takeBackProxy(s, c.TakeBackProxy, cmd.Actor, at.AsTime()))
+	case *commandv1.Command_GivePaperCodes:
+		return givePaperCodes(s, c.GivePaperCodes, room.Roll, at)
+	case *commandv1.Command_TakeBackPaperCodes:
+		return takeBackPaperCodes(s, c.TakeBackPaperCodes, at), nil
+	case *commandv1.Command_GiveAdvice:
+		return giveAdvice(s, c.GiveAdvice, cmd.Actor, at)
+	case *commandv1.Command_ReportTally:
+		return emit(reportTally(s, c.ReportTally))
+	case *commandv1.Command_ClaimConsensus:
+		return emit(claimConsensus(s, c.ClaimConsensus))
+	case *commandv1.Command_CloseVoting:
+		return closeVoting(s, c.CloseVoting, cmd.Box.GetDrawn(), cmd.Actor, at) // Drawn: the decrypted secret ballots
+	case *commandv1.Command_RecordAct:
+		return emit(recordAct(s, c.RecordAct, cmd.Actor, room.Roll))
+	case *commandv1.Command_RequestConfirmation:
+		return emit(requestConfirmation(s, c.RequestConfirmation, room, at.AsTime()))
+	case *commandv1.Command_AnswerConfirmation:
+		return emit(answerConfirmation(s, c.AnswerConfirmation, cmd.Actor, room))
+	case *commandv1.Command_NoteMissedDeadline:
+		return emit(noteMissedDeadline(s, at.AsTime()), nil)
+	case *commandv1.Command_ContestMinutes:
+		return emit(contestMinutes(s, c.ContestMinutes, cmd.Actor, room.Roll))
+	case *commandv1.Command_AnswerBallotClaim:
+		return answerBallotClaim(s, c.AnswerBallotClaim, cmd.Actor, at)
+	case *commandv1.Command_MakeInquiry:
+		return emit(makeInquiry(s, c.MakeInquiry))
+	case *commandv1.Command_AnswerInquiry:
+		return emit(answerInquiry(s, c.AnswerInquiry))
+	}
+
+	return nil, decider.Refuse("decision/not-its-command")
+}
+
+// pose handles the PoseDecision command, which creates a decision with its question. If c.Reword is set, it replaces
+// the question of an existing decision instead. Rewording is allowed until voting opens.
+func pose(s *State, c *commandv1.PoseDecision) (proto.Message, error) {
+	encryptedQuestion := c.Question.GetSealed()
+	if !c.Reword {
+		if s.exists() {
+			return nil, decider.Refuse("decision/already-posed", "decision", c.Decision)
+		}
+		return &eventv1.DecisionPosed{Item: c.Item, Question: encryptedQuestion, Repeats: c.Repeats}, nil
+	}
+
+	switch {
+	case !s.exists():
+		return nil, decider.Refuse("decision/unknown")
+	case !s.isBeforeVoting():
+		return nil, decider.Refuse("decision/text-frozen")
+	case encryptedQuestion == nil:
+		return nil, decider.Refuse("decision/question-missing")
+	}
+
+	return &eventv1.DecisionPosed{Item: s.Item, Question: encryptedQuestion, Repeats: s.Repeats}, nil
+}

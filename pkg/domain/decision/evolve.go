@@ -1,0 +1,115 @@
+package decision
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"tavolo/pkg/decider"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file folds events into the state of a decision.
+
+// Evolve folds one event into the state. It also advances MinutesSeq, except for ConfirmationRequested and
+// DeadlineMissed, which do not appear in the minutes.
+func Evolve(s *State, f decider.Fact) {
+	evolve(s, f)
+	if f.Event.GetConfirmationRequested() == nil && f.Event.GetDeadlineMissed() == nil {
+		s.MinutesSeq = max(s.MinutesSeq, f.Seq)
+	}
+}
+
+// evolve dispatches an event to the code that folds it.
+func evolve(s *State, f decider.Fact) {
+	at := f.Event.OccurredAt.AsTime()
+	switch e := f.Event.Fact.(type) {
+	case *eventv1.Event_DecisionPosed:
+		newQuestion := e.DecisionPosed
+		s.Phase, s.PosedAt, s.PosedSeq, s.FirstSeq = Posed, at, f.Seq, cmp.Or(s.FirstSeq, f.Seq)
+		s.Item, s.Question, s.Repeats = newQuestion.Item, f.Words("question", newQuestion.Question), newQuestion.Repeats
+	case *eventv1.Event_CharterWritten:
+		s.foldCharter(e.CharterWritten, f)
+	case *eventv1.Event_StandingRuleApplied:
+		s.foldStandingRule(e.StandingRuleApplied, f)
+	case *eventv1.Event_RoundBegun:
+		s.foldRound(e.RoundBegun.Round, at)
+	case *eventv1.Event_ProposalAmended:
+		s.foldAmendment(e.ProposalAmended, f)
+	case *eventv1.Event_VotingOpened:
+		s.foldOpening(e.VotingOpened, f)
+	case *eventv1.Event_PresenceNoted:
+		s.foldPresence(e.PresenceNoted.Participant, e.PresenceNoted.Present, e.PresenceNoted.RoomAsOf, f)
+	case *eventv1.Event_ElectorJoined:
+		s.foldArrival(e.ElectorJoined, f)
+	case *eventv1.Event_ElectorMerged:
+		s.foldMerge(e.ElectorMerged)
+	case *eventv1.Event_ElectorSplit:
+		s.foldUnmerge(e.ElectorSplit.Participant)
+	case *eventv1.Event_CapacityNoted:
+		s.foldAffiliation(e.CapacityNoted, f) // an elector declared their stakeholder group
+	case *eventv1.Event_ProxyGiven:
+		s.foldProxy(e.ProxyGiven.Elector)
+	case *eventv1.Event_ProxyTakenBack:
+		s.foldProxyRevocation(e.ProxyTakenBack, f)
+	case *eventv1.Event_BallotCast:
+		s.foldBallot(e.BallotCast, f)
+	case *eventv1.Event_AdviceGiven:
+		s.foldAdvice(e.AdviceGiven, f)
+	case *eventv1.Event_TallyReported:
+		s.Secret, s.SecretSeq = e.TallyReported, f.Seq // the totals, also of a non-secret vote
+	case *eventv1.Event_ConsensusClaimed:
+		s.Claimed, s.ClaimedSeq = e.ConsensusClaimed.Outcome, f.Seq // a consensus declared without ballots
+	case *eventv1.Event_VotingClosed:
+		s.foldClose(e.VotingClosed, f)
+	case *eventv1.Event_SourcesConsulted:
+		s.Sources = e.SourcesConsulted.Sources
+	case *eventv1.Event_PaperCodeGiven:
+		s.foldPaperCode(e.PaperCodeGiven.Participant, at, f)
+	case *eventv1.Event_PaperCodeTakenBack:
+		s.revokePaperCodes(e.PaperCodeTakenBack.Participant)
+	case *eventv1.Event_BallotPaperTaken:
+		s.foldTokenIssued(e.BallotPaperTaken, f) // "ballot paper": an anonymous voting token
+	case *eventv1.Event_BoxUnlocked:
+		s.Unlocked = true
+	case *eventv1.Event_LotDrawn:
+		s.foldLot(e.LotDrawn, f.Seq)
+	case *eventv1.Event_VotingStopped:
+		s.Stopped = true
+	case *eventv1.Event_VotingResumed:
+		s.Stopped = false
+	case *eventv1.Event_VotingCancelled:
+		s.foldCancellation(e.VotingCancelled, f)
+	case *eventv1.Event_ActRecorded:
+		s.foldAct(e.ActRecorded, at, f)
+	case *eventv1.Event_ConfirmationRequested:
+		s.foldConfirmationRequest(e.ConfirmationRequested)
+	case *eventv1.Event_DeadlineMissed:
+		s.missedDeadline = e.DeadlineMissed.Due
+	case *eventv1.Event_DecisionCorrected:
+		s.foldCorrection(e.DecisionCorrected, f)
+	case *eventv1.Event_DecisionStruck:
+		s.foldRemoval(at, f)
+	case *eventv1.Event_MinutesContested, *eventv1.Event_SettlementProposed, *eventv1.Event_SettlementDeclined,
+		*eventv1.Event_DisputeSettled, *eventv1.Event_BallotClaimAnswered:
+		s.foldDispute(f)
+	case *eventv1.Event_BallotCorrected:
+		s.foldBallotCorrection(e.BallotCorrected, f)
+	case *eventv1.Event_InquiryMade, *eventv1.Event_InquiryAnswered:
+		s.foldInquiry(f)
+	}
+}
+
+// foldRemoval resets a decision that was removed ("struck") from the minutes. If voting had opened, the removal is
+// added to s.Removed for reporting.
+func (s *State) foldRemoval(at time.Time, f decider.Fact) {
+	removalHistory := s.Removed
+	// A repeated import first removes the old decision. That is harmless unless signed-in users had voted on it.
+	isHarmlessReimport := isImport(f.Actor) && s.signedInBallots() == nil
+	if votingHadOpened := s.OpenedSeq != 0; votingHadOpened && !isHarmlessReimport {
+		removal := Removal{At: at, Item: s.Item, OpenedSeq: s.OpenedSeq, Seq: f.Seq}
+		removalHistory = append(slices.Clone(removalHistory), removal)
+	}
+
+	*s = State{Phase: Struck, Corrections: s.Corrections, FirstSeq: s.FirstSeq, Removed: removalHistory}
+}

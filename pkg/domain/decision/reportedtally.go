@@ -1,0 +1,118 @@
+package decision
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file checks and records totals that were counted outside Tavolo.
+
+// reportTally handles the ReportTally command, which records the totals of a vote that was counted outside Tavolo.
+func reportTally(s *State, c *commandv1.ReportTally) (proto.Message, error) {
+	isSecret := s.Charter.GetSecret()
+	isImportWithoutBallots := s.isImported && len(s.Ballots) == 0 // the only non-secret vote that may have just totals
+	switch {
+	case s.Phase != Open:
+		return nil, decider.Refuse("decision/not-open")
+	case s.hasSecretBallotBox(): // Tavolo counts these ballots itself
+		return nil, decider.Refuse("decision/counted-here")
+	case len(s.Options) > 0 && !s.isImportedSecretVote():
+		return nil, decider.Refuse("decision/options-need-ballots")
+	case !isSecret && !isImportWithoutBallots:
+		return nil, decider.Refuse("decision/ballots-are-open")
+	case !isSecret && needsIndividualVotes(s.Charter.GetRule()):
+		return nil, decider.Refuse("decision/totals-need-no-names")
+	case s.Secret != nil: // totals were already reported
+		return nil, decider.Refuse("decision/already-counted")
+	}
+
+	tally := &eventv1.TallyReported{Total: &eventv1.Tally{}}
+	proto.Merge(tally, c.Tally)
+
+	return tally, s.checkTally(tally)
+}
+
+// isImportedSecretVote reports whether this is a secret vote from imported minutes. Tavolo never had its ballots.
+func (s *State) isImportedSecretVote() bool { return s.isImported && s.Charter.GetSecret() }
+
+// checkTally validates vote totals that were counted outside Tavolo. The totals must not exceed the voting weight of
+// the people who took part. Each constituency that the rule counts separately needs a subtotal.
+func (s *State) checkTally(tally *eventv1.TallyReported) error {
+	totalWeight, weightByConstituency := uint64(0), map[string]uint64{}
+	seen := map[string]bool{}
+	for _, id := range tally.TookPart {
+		const inPerson = false
+		if err := s.checkMayVote(id, inPerson); err != nil {
+			return err
+		}
+		if seen[id] {
+			return decider.Refuse("decision/elector-twice", "participant", id)
+		}
+		seen[id] = true
+		elector := s.electorByID(id)
+		totalWeight += elector.Weight
+		weightByConstituency[elector.Constituency] += elector.Weight
+	}
+
+	if len(tally.TookPart) == 0 && tallyWeight(tally.Total) > 0 { // imported minutes may not list who voted
+		totalWeight, weightByConstituency = s.Poll().presentWeight()
+	}
+
+	if !fitsWeight(tally.Total, totalWeight) {
+		return decider.Refuse("decision/more-ballots-than-voters")
+	}
+	for code, subtotal := range tally.ByConstituency {
+		if !fitsWeight(subtotal, weightByConstituency[code]) {
+			return decider.Refuse("decision/more-ballots-than-voters", "constituency", code)
+		}
+	}
+
+	for _, constituencyRule := range s.Charter.GetRule().GetConstituencies() {
+		for _, code := range constituencyRule.Of { // the constituencies that need a subtotal
+			if tally.ByConstituency[code] == nil && weightByConstituency[code] > 0 {
+				return decider.Refuse("decision/tally-of-constituency-missing", "constituency", code)
+			}
+		}
+	}
+
+	if !subtotalsMatchTotal(tally, weightByConstituency) {
+		return decider.Refuse("decision/tally-parts-differ")
+	}
+
+	return nil
+}
+
+// subtotalsMatchTotal reports whether the subtotals per constituency are consistent with the total. If every
+// constituency that voted has a subtotal, they must add up to the total. Otherwise they must not exceed it.
+func subtotalsMatchTotal(t *eventv1.TallyReported, weightByConstituency map[string]uint64) bool {
+	if len(t.ByConstituency) == 0 {
+		return true
+	}
+
+	hasAllSubtotals := true
+	for code := range weightByConstituency {
+		hasAllSubtotals = hasAllSubtotals && t.ByConstituency[code] != nil
+	}
+
+	sum := Tally{}
+	for _, subtotal := range t.ByConstituency {
+		sum.For += subtotal.For
+		sum.Against += subtotal.Against
+		sum.Abstain += subtotal.Abstain
+	}
+
+	total := Tally{For: t.Total.For, Against: t.Total.Against, Abstain: t.Total.Abstain}
+	if hasAllSubtotals {
+		return sum == total
+	}
+
+	return sum.For <= total.For && sum.Against <= total.Against && sum.Abstain <= total.Abstain
+}
+
+// fitsWeight reports whether the votes for, against and abstaining add up to at most weight. It avoids overflow.
+func fitsWeight(t *eventv1.Tally, weight uint64) bool {
+	return t.For <= weight && t.Against <= weight-t.For && t.Abstain <= weight-t.For-t.Against
+}
