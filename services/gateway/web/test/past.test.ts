@@ -4,10 +4,19 @@ import type { ReadDocumentResponseJson } from "../src/gen/tavolo/api/v1/draft_pb
 import type { InitiativeViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 import { looked, unseen } from "../src/past/asked";
 import { withHabits } from "../src/past/habits";
+import { formOf } from "../src/past/load";
 import { type Decided, type Meeting, blank, decided, fileOf, member, person, point } from "../src/past/meeting";
 import { recorded, ruleOn } from "../src/past/outcome";
 import { read } from "../src/past/read";
-import { labelled, suggestedLists, withDecision, withoutDecision, withoutItem } from "../src/past/sentence";
+import {
+  labelled,
+  peopleIn,
+  suggestedLists,
+  totalsBelow,
+  withDecision,
+  withoutDecision,
+  withoutItem,
+} from "../src/past/sentence";
 import { sentencesOf } from "../src/past/wording";
 
 const sole = { participant: "x2", ref: "Associazione Sole", name: "Bruno Sasso" },
@@ -229,6 +238,7 @@ test("Suggested people on consecutive lines form a list, which ends at a gap or 
   const text = "Presenti\nAda Riva\nLeo Dini\nScusati: Pia Conti\nUgo Bassi\n\nEva Neri",
     names = { 2: "Ada Riva", 3: "Leo Dini", 4: "Pia Conti", 5: "Ugo Bassi", 7: "Eva Neri" },
     unused = Object.entries(names).map(([line, words]) => ({ line: Number(line), words, as: "people" as const }));
+  unused.reverse(); // what earlier minutes teach is not in the order of the lines
 
   const lists = suggestedLists({ ...blank(), text, unused }).map((list) => list.map(({ line }) => line).join());
   assert.deepEqual(lists, ["2,3", "4,5"]);
@@ -254,4 +264,42 @@ test("Chosen decisions without a heading each get their own item, in the order o
     points.map((p) => p.decisions.map((d) => d.words)),
     [[first.words], [second.words]],
   );
+});
+
+test("A tab after the label of a chosen list is not part of the first name", () => {
+  const [words = ""] = sentencesOf("Presenti :\tAda Riva\tLeo Dini");
+  assert.equal(labelled({ line: 1, words }, "present"), "Presenti: Ada Riva, Leo Dini");
+});
+
+test("A chosen sentence gives everyone it names, and no member whose name is part of another", () => {
+  const members = ["Anna", "Marta", "Rita Serra", "Anna Rita Serra"].map((name) => ({ participant: name, name }));
+  const namesIn = (words: string, people: string[] = []) =>
+    peopleIn({ line: 1, words }, { ...blank(), people: people.map((name) => person(name)) }, members).map(
+      (p) => p.name,
+    );
+
+  assert.deepEqual(namesIn("Con noi Anna Rita Serra e Marta Leoni."), ["Anna Rita Serra", "Marta Leoni"]);
+  assert.deepEqual(namesIn("Con noi Anna Rita Serra e Rita Serra."), ["Rita Serra", "Anna Rita Serra"]);
+  assert.deepEqual(namesIn("Con noi Marta e Leo Dini (figlio di Anna).", ["Leo Dini"]), ["Leo Dini", "Marta"]);
+});
+
+test("A chosen decision takes the totals on the lines below it", () => {
+  const text = "Piove. Si vota la gita.\nFavorevoli ..... 2\n- contrari:\t6\nAstenuti nessuno\n\nContrari 1",
+    totals = (words: string) => totalsBelow({ ...blank(), text }, { line: 1, words }).map((one) => one.words);
+
+  assert.deepEqual(totals("Si vota la gita."), ["Favorevoli 2", "contrari 6", "Astenuti nessuno"]);
+  assert.deepEqual(totals("Piove."), []);
+});
+
+test("An import teaches the next, also if it is not among the group's latest meetings", async (t) => {
+  const december = { id: "csm:old", startsAt: "2014-12-11T16:00:00Z", openedAt: "2014-12-11T16:00:00Z" };
+  t.mock.method(globalThis, "fetch", async (_: string, { body }: { body: string }) => {
+    const { page, session } = JSON.parse(body),
+      meetings = page?.year === 2014 ? [{ session: december }] : [],
+      response = session === december.id ? { session: { place: "Sala blu" } } : { meetings };
+    return Response.json(response, { headers: { "Tavolo-Correlation": "1" } });
+  });
+
+  const m = await formOf({ text: "Ritrovo in sala blu", day: { value: "2015-01-15" } }, "dsm", view);
+  assert.equal(m.place, "Sala blu");
 });

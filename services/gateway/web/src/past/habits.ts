@@ -27,7 +27,7 @@ export function withHabits(m: Meeting, members: ParticipantViewJson[], earlier: 
 
 // withPlace looks only above the first item, because later lines mention places for other reasons.
 function withPlace(m: Meeting, lines: string[], place: string): Meeting {
-  const opening = lines.slice(0, (m.points[0]?.line ?? 0) - 1 || undefined),
+  const opening = lines.slice(0, (m.points[0]?.line ?? 1) - 1 || undefined),
     line = m.place ? 0 : opening.findIndex((text) => contains(text, place)) + 1;
   if (!line) return m;
 

@@ -8,10 +8,21 @@ import { read } from "./read";
 
 // nearestImport returns the past meeting that is nearest to a day, or the last one. Only an imported meeting
 // opens at the very moment for which it was planned.
-function nearestImport(sessions: SessionSummaryJson[], day: string | undefined): SessionSummaryJson | undefined {
+function nearestImport(sessions: SessionSummaryJson[], day: string): SessionSummaryJson | undefined {
   const time = day ? Date.parse(day) : Date.now(),
     distance = (s: SessionSummaryJson) => Math.abs(Date.parse(s.openedAt ?? "") - time);
   return sessions.filter((s) => s.openedAt && s.openedAt === s.startsAt).sort((a, b) => distance(a) - distance(b))[0];
+}
+
+// meetingsAround returns the ended meetings in the year of a day and in the two years beside it. The view of a group
+// has only its latest meetings, and old minutes are usually far from those.
+async function meetingsAround(day: string, workspace: string, initiative: string): Promise<SessionSummaryJson[]> {
+  const ofYear = (year: number) =>
+    ask("GroupService/ListGroupMeetings", { workspace, initiative, page: { year, size: 200 } });
+
+  const year = Number(day.slice(0, 4)),
+    pages = year > 0 ? await Promise.all([year - 1, year, year + 1].map(ofYear)) : [];
+  return pages.flatMap((page) => page.meetings ?? []).flatMap((meeting) => meeting.session ?? []);
 }
 
 // formOf converts a draft into the form. If the earlier meeting cannot be loaded, the form has only the draft.
@@ -20,8 +31,11 @@ export async function formOf(
   workspace: string,
   group: InitiativeViewJson,
 ): Promise<Meeting> {
+  const day = draft.day?.value || draft.days?.find((one) => /^\d{4}-\d\d-\d\d$/.test(one)) || "",
+    older = await meetingsAround(day, workspace, group.initiative?.id ?? "").catch(() => []);
+
   const members = group.participants ?? [],
-    session = nearestImport(group.sessions ?? [], draft.day?.value)?.id,
+    session = nearestImport([...(group.sessions ?? []), ...older], day)?.id,
     earlier = session ? await ask("SessionService/GetSession", { workspace, session }).catch(() => ({})) : {};
 
   return withHabits(read(draft, members, earlier), members, earlier);

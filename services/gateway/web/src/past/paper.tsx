@@ -12,7 +12,17 @@ import { t } from "../words";
 import { type Editing, type Mark, OfferedDays, marksOf, uses } from "./marks";
 import type { Person } from "./meeting";
 import { read } from "./read";
-import { type Sentence, type Use, labelled, peopleIn, withDecision, withItem, withPeople } from "./sentence";
+import {
+  type Sentence,
+  type Use,
+  labelled,
+  peopleIn,
+  totalsBelow,
+  withDecision,
+  withItem,
+  withPeople,
+  withoutSuggestion,
+} from "./sentence";
 import { overlaps, sentencesOf } from "./wording";
 
 // Take puts sentences into the form. Only a list of people can have more than one.
@@ -37,8 +47,10 @@ export function Paper({ workspace, group, ...editing }: Editing & { workspace: s
     const first = sentences[0] as Sentence;
     if (use === "item") return put(withItem(m, first));
     if (use === "decision") {
-      const parsed = await parse(first, use);
-      return put(withDecision(latest.current, first, parsed));
+      const totals = totalsBelow(m, first),
+        words = [first, ...totals].map((one) => one.words).join(", "),
+        parsed = await parse({ ...first, words }, use);
+      return put(withDecision(totals.reduce(withoutSuggestion, latest.current), first, parsed));
     }
 
     // Each line is read alone, so that its people keep their line and its descriptions stay with them.

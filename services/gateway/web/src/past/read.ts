@@ -25,9 +25,19 @@ function same(member: string, written: string): boolean {
   return short.length > 0 && short.every((w) => long.some((o) => o === w || (w.length === 1 && o.startsWith(w))));
 }
 
-// namedMembers returns the members whose whole name stands in a text.
-export const namedMembers = (text: string, members: ParticipantViewJson[]): ParticipantViewJson[] =>
-  members.filter((one) => contains(text, one.name ?? ""));
+// namedMembers returns the members whose whole name stands in a text, and not only within a longer member's name:
+// "Anna Rita Serra" does not name Rita Serra.
+export function namedMembers(text: string, members: ParticipantViewJson[]): ParticipantViewJson[] {
+  const plain = (words = "") => ` ${wordsOf(words).join(" ")} `,
+    mentioned = members.filter((one) => contains(text, one.name ?? "")),
+    names = mentioned.map((one) => plain(one.name));
+
+  return mentioned.filter((one) => {
+    const name = plain(one.name),
+      longerNames = names.filter((other) => other !== name && other.includes(name));
+    return longerNames.reduce((rest, other) => rest.replaceAll(other, " , "), plain(text)).includes(name);
+  });
+}
 
 const suggestions: Record<string, Unused["as"]> = { SUGGESTION_DECISION: "decision", SUGGESTION_PEOPLE: "people" };
 const choices: Record<string, Choice> = { CHOICE_FOR: "for", CHOICE_AGAINST: "against", CHOICE_ABSTAIN: "abstain" };

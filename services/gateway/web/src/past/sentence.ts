@@ -2,7 +2,7 @@
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { type Decided, type Meeting, type Person, type Point, decided, member, person, point } from "./meeting";
 import { namedMembers } from "./read";
-import { contains, overlaps, withoutMark } from "./wording";
+import { contains, overlaps, sentencesOf, withoutMark } from "./wording";
 
 export type Use = "decision" | "item" | "present" | "absent";
 
@@ -18,18 +18,42 @@ const leadIn = /^[^:]*:|^\W*(?:c'era|era[nv]|mancava|partecipa|interven)\p{L}* /
 export const labelled = ({ words }: Sentence, use: Use): string =>
   use === "decision"
     ? `Decisione: ${withoutMark(words)}`
-    : `Presenti: ${withoutMark(words.replace(leadIn, "")).replaceAll(" · ", ", ")}`;
+    : `Presenti: ${withoutMark(words.replace(leadIn, "").replace(/^ · /, "")).replaceAll(" · ", ", ")}`;
 
-// peopleIn returns the people that the server read in a sentence. In a sentence that is no list, they are the members
-// that it names, or else its runs of capitalised words.
+// totalLine matches a line that has one total of a vote and nothing else, and captures its label and its number.
+const totalLine =
+  /^\W*(?:voti )?(favorevoli|a favore|contrari|contro|astenuti|in favou?r|against|abstained)\W+(?:n\. ?)?(\d+|nessuno|none)\W*$/i;
+
+// totalsBelow returns the totals of a vote that follow a sentence, one on each line.
+export function totalsBelow(m: Meeting, { line, words }: Sentence): Sentence[] {
+  const lines = m.text.split("\n"),
+    totals: Sentence[] = [];
+  if (!overlaps(sentencesOf(lines[line - 1] ?? "").at(-1) ?? "", words)) return totals;
+
+  for (let n = line + 1; n <= lines.length; n++) {
+    const [, label, count] = totalLine.exec(lines[n - 1] ?? "") ?? [];
+    if (!label) break;
+    totals.push({ line: n, words: `${label} ${count}` });
+  }
+  return totals;
+}
+
+// peopleIn returns the people that the server read in a sentence. A sentence that is no labelled list adds the members
+// that it names outside brackets and, if the server read nobody, its other runs of capitalised words.
 export function peopleIn({ words }: Sentence, parsed: Meeting, members: ParticipantViewJson[]): Person[] {
   const listed = parsed.people.filter((p) => p.name.length > 1); // "X" is a tick
-  if (listed.length > 0) return listed;
+  if (listed.length > 0 && words.includes(":")) return listed;
 
-  const named = namedMembers(words, members).map(member);
-  if (named.length > 0) return named;
+  const text = words.replace(/\([^)]*\)/g, ","),
+    fullNames = text.match(/\p{Lu}[\p{L}']+(?: \p{Lu}[\p{L}']+)+/gu) ?? [],
+    isFirstName = (name: string) => !name.includes(" ") && fullNames.some((full) => full.startsWith(`${name} `)),
+    named = namedMembers(text, members)
+      .map(member)
+      .filter((p) => !isFirstName(p.name) && !listed.some((other) => overlaps(other.name, p.name)));
+  if (listed.length > 0) return [...listed, ...named];
 
-  return (words.match(/\p{Lu}[\p{L}']+(?: \p{Lu}[\p{L}']+)+/gu) ?? []).map((name) => person(name));
+  const others = fullNames.filter((full) => !named.some((p) => contains(full, p.name)));
+  return [...named, ...others.map((name) => person(name))];
 }
 
 // withoutSuggestion removes the suggestions that cover a sentence.
@@ -47,7 +71,7 @@ const attendanceLabel =
 export function suggestedLists(m: Meeting): Sentence[][] {
   const lines = m.text.split("\n"),
     lists: Sentence[][] = [];
-  for (const suggestion of m.unused.filter((u) => u.as === "people")) {
+  for (const suggestion of m.unused.filter((u) => u.as === "people").sort((a, b) => a.line - b.line)) {
     const list = lists.at(-1),
       hasLabel = attendanceLabel.test(lines[suggestion.line - 1] ?? ""), // the suggestion itself lacks the label
       continuesList = list?.at(-1)?.line === suggestion.line - 1 && !hasLabel;
