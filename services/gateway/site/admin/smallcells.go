@@ -10,6 +10,7 @@ import (
 	"tavolo/pkg/domain/disclosure"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
@@ -80,6 +81,14 @@ func loadThresholdFormPage(r *site.Request) (site.FormPage, error) {
 	minPeople, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
 	if err != nil || disclosure.CheckThreshold(int(minPeople)) != nil {
 		return site.FormPage{}, decider.Refuse("gateway/not-found")
+	}
+
+	// The list of departments cannot wait for a commit. This query can, so the page shows a threshold just saved.
+	_, err = rpc.GetRetention.Call(r.Context(), r.API, &apiv1.GetRetentionRequest{
+		Workspace: r.Workspace(), AtLeastSequence: r.MinSequence(), WithoutCounts: true,
+	})
+	if err != nil {
+		return site.FormPage{}, err
 	}
 
 	department, err := site.LoadDepartment(r)
