@@ -89,16 +89,23 @@ export async function startTavolo({ year, demo = !year, more = [] } = {}) {
     const r = await fetch(`${base}/tavolo.api.v1.${method}`, { method: "POST", headers: { "Content-Type": "application/json", Authorization: `Bearer ${token()}` }, body: JSON.stringify(request) });
     const answer = await r.json();
     if (!r.ok) throw new Error(`${method}: ${JSON.stringify(answer)}`);
-    // Whoever loads a page after a command reads what it did: the screens follow by themselves, pages without JavaScript do not.
-    const about = request.initiative ?? (request.session ?? request.item ?? request.decision)?.split(":")[0];
-    if (answer.commits && about) await call("InitiativeService/GetInitiative", { workspace: request.workspace, initiative: about, atLeastSequence: answer.sequence });
+    await untilProjected(request, answer);
     return answer;
+  };
+  // untilProjected waits until the views have a command's commits. Screens follow by themselves, but a server's page that
+  // is loaded too early stays old. An import names its group only in the file, so the example group stands for it.
+  const untilProjected = async (request, answer) => {
+    const named = request.initiative ?? (request.session ?? request.item ?? request.decision)?.split(":")[0];
+    const group = request.file ? { workspace, initiative } : { workspace: request.workspace, initiative: named };
+    if (answer.commits && group.initiative) await call("InitiativeService/GetInitiative", { ...group, atLeastSequence: answer.sequence });
   };
   // callAs sends a request as the person who is signed in to a browser context. It costs a hundredth of opening a page for them.
   const callAs = async (context, method, request) => {
     const r = await context.request.post(`${base}/tavolo.api.v1.${method}`, { headers: { Origin: base }, data: request });
     if (!r.ok()) throw new Error(`${method}: ${await r.text()}`);
-    return r.json();
+    const answer = await r.json();
+    await untilProjected(request, answer);
+    return answer;
   };
   // end stops the program, and looks whether anything that was typed into a watched browser lies in clear.
   const end = async () => {
