@@ -217,7 +217,8 @@ function Writing({ workspace, view, refresh }: { workspace: string; view: Initia
           {confirm(["day"])}
           {twin && (
             <Notice>
-              {t("web/past-twin")} <A href={address.session(workspace, twin.id ?? "")}>{twin.title || twin.id}</A>
+              {t("web/past-twin")}{" "}
+              <A href={address.session(workspace, twin.id ?? "")}>{twin.title || t("web/past-untitled")}</A>
             </Notice>
           )}
           <Field
