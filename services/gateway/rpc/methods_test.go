@@ -58,7 +58,7 @@ func TestRowWithWrongResponseStopsTheStart(t *testing.T) {
 	for _, method := range allMethods(t) {
 		wrong := &methodConfig{method.Rules, method.methodPipeline}
 		wrong.responseType = wrong.requestType
-		wantStartError(t, method.Descriptor, wrong, "the response must be")
+		wantStartError(t, method.Descriptor, wrong, "response type differs")
 	}
 }
 
