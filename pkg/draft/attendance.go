@@ -151,9 +151,8 @@ func (s *section) isAbsent(person *apiv1.GuessedPerson) bool {
 	return person.Absent || person.ByProxy || s.presence == absent || s.presence == byProxy
 }
 
-// suggestPeopleIn suggests a line as a list of people, and notes that the draft's attendance is incomplete.
+// suggestPeopleIn suggests a line as a list of people.
 func (b *draftBuilder) suggestPeopleIn(line sentence) {
-	b.hasIncompleteAttendance = true
 	b.suggestAs(peopleSuggestion, line)
 }
 

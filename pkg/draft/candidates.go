@@ -12,12 +12,11 @@ type draftBuilder struct {
 	draft  *apiv1.ReadDocumentResponse
 	roster *roster
 
-	lowerCaseWords          vocabulary // words that the document writes in lower case, so probably not names
-	isEnglish               bool
-	isRunningText           bool // the document is a text, not a spreadsheet
-	hasReliableAgenda       bool // an agenda was recognized, so a decision outside its items is only suggested
-	isPDF                   bool // the file is a PDF, so its line breaks and table cells may be wrong
-	hasIncompleteAttendance bool // some attendees may be missing, so the number of voters is unknown
+	lowerCaseWords    vocabulary // words that the document writes in lower case, so probably not names
+	isEnglish         bool
+	isRunningText     bool // the document is a text, not a spreadsheet
+	hasReliableAgenda bool // an agenda was recognized, so a decision outside its items is only suggested
+	isPDF             bool // the file is a PDF, so its line breaks and table cells may be wrong
 
 	// isMarkedByUser is set if the user said that the text is a list of people or a decision, so no evidence is needed.
 	isMarkedByUser bool

@@ -54,6 +54,9 @@ func TestVote_HasAllItsTotalsOrNone(t *testing.T) {
 		"Si vota la tenda.\nSì: 3\nNo: 8\nAstenuti: 2":                                          "3-8-2 unspecified",
 		"The motion to sell the van failed, 4 in favor, 5 opposed.":                             "4-5-0 rejected",
 		"Si vota la tenda.\n| Favorevoli | Astenuti | Contrari |\n|---|---|---|\n| 4 | 2 | 1 |": "4-1-2 unspecified",
+		"Si vota la tenda.\nSI 5 NO 3 AST. 1":                                                   "5-3-1 unspecified",
+		"Decisione: SI 5 NO 3 AST. 1":                                                           "5-3-1 unspecified",
+		"Si vota la tenda: 5 si, 3 no, 1 si astiene.":                                           "5-3-1 unspecified",
 		"Presenti 9 favorevoli 5 contrari 3 astenuti 1":                                         "5-3-1 unspecified",
 		"La tenda è approvata con 6 voti favorevoli.":                                           "adopted",
 		"La tenda è approvata con due astenuti.":                                                "adopted",
@@ -66,27 +69,54 @@ func TestVote_HasAllItsTotalsOrNone(t *testing.T) {
 	}
 }
 
+func TestVote_TakesNoTotalFromTheAttendance(t *testing.T) {
+	t.Parallel()
+	const start = opening + "Presenti: Ada Riva, Ugo Bassi, Leo Dini\n\n1. Sala\nLa tenda è approvata con 2 favorevoli e "
+
+	if got := readText(t, start+"1 contrario.").Items[0].Decisions[0].Tally; !got.GetAbstainUnknown() {
+		t.Errorf("got the totals %v, want unknown abstentions", got)
+	}
+	if got := readText(t, start+"1 astenuto.").Items[0].Decisions[0]; got.Tally != nil || got.PartialTally.Against != nil {
+		t.Errorf("got %v, want unknown votes against", got)
+	}
+}
+
+func TestMinutesFile_IsRefusedWithTheLineOfItsMistake(t *testing.T) {
+	t.Parallel()
+	const want = "draft/mistake-in-line line 3"
+
+	_, err := draft.Read("a.yaml", []byte("format: tavolo-minutes/1\nsession:\n  title: 'L'orto'\n"))
+	if got := draft.Said(draft.Refusal(draft.Said(err))); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestOutcome_NeedsTheMeetingAsSubject(t *testing.T) {
 	t.Parallel()
 
 	for discussion, want := range map[string]string{
-		"Il comitato, sentita la cuoca, approva il menù.":                     "adopted",
-		"Si è stabilito di chiudere alle sei.":                                "adopted",
-		"Si decide di rinviare la scelta.":                                    "no_decision",
-		"Il Consiglio regionale approva la legge.":                            "suggested",
-		"La Giunta ha approvato il piano con 6 favorevoli e 2 contrari.":      "suggested",
-		"Il piano è stato approvato dalla Regione.":                           "suggested",
-		"Il conto sarà approvato a luglio.":                                   "suggested",
-		"Il conto non può essere approvato.":                                  "suggested",
-		"Se il comitato approva, si parte.":                                   "suggested",
-		"Ada ricorda che il menù è approvato.":                                "suggested",
-		"Nella scorsa seduta si è deciso di chiudere.":                        "suggested",
-		"Si decide di respingere la richiesta.":                               "suggested",
-		"Si rimanda all'allegato.":                                            "suggested",
-		"Art. 4 Il cassiere è eletto ogni anno.":                              "suggested",
-		"Il presente verbale viene letto, approvato e sottoscritto.":          "suggested",
-		"The repairs were carried out quickly.":                               "suggested",
-		"Dopo un giro di pareri la spunta il giallo, con buona pace di tutti": "suggested",
+		"Il comitato, sentita la cuoca, approva il menù.":                      "adopted",
+		"Si è stabilito di chiudere alle sei.":                                 "adopted",
+		"Dopo ampia discussione, il comitato approva il bilancio della festa.": "adopted",
+		"Il bilancio è approvato all'unanimità.":                               "adopted",
+		"Si decide di aprire ogni sabato.":                                     "adopted",
+		"Lo sportello del martedì è approvato all'unanimità.":                  "adopted",
+		"Ada Riva viene nominata referente all'unanimità.":                     "adopted",
+		"Si decide di rinviare la scelta.":                                     "no_decision",
+		"Il Consiglio regionale approva la legge.":                             "suggested",
+		"La Giunta ha approvato il piano con 6 favorevoli e 2 contrari.":       "suggested",
+		"Il piano è stato approvato dalla Regione.":                            "suggested",
+		"Il conto sarà approvato a luglio.":                                    "suggested",
+		"Il conto non può essere approvato.":                                   "suggested",
+		"Se il comitato approva, si parte.":                                    "suggested",
+		"Ada ricorda che il menù è approvato.":                                 "suggested",
+		"Nella scorsa seduta si è deciso di chiudere.":                         "suggested",
+		"Si decide di respingere la richiesta.":                                "suggested",
+		"Si rimanda all'allegato.":                                             "suggested",
+		"Art. 4 Il cassiere è eletto ogni anno.":                               "suggested",
+		"Il presente verbale viene letto, approvato e sottoscritto.":           "suggested",
+		"The repairs were carried out quickly.":                                "suggested",
+		"Dopo un giro di pareri la spunta il giallo, con buona pace di tutti":  "suggested",
 	} {
 		if got := results(t, discussion); got != want {
 			t.Errorf("%q: got %q, want %q", discussion, got, want)

@@ -246,11 +246,6 @@ func needsConfirmation(sentences []sentence, index int, isListEntry bool) bool {
 // readDecisions adds the clearly stated decisions to the draft. Doubtful and repeated decisions become suggestions for
 // the user to check.
 func (b *draftBuilder) readDecisions(doc outline, meeting meetingGroup) {
-	voters := countVoters(b.draft)
-	if b.hasIncompleteAttendance {
-		voters = uint64(b.draft.Present)
-	}
-
 	var addedDecisions seenDecisions
 	for _, part := range doc.sections {
 		if part.kind != sectionOpening && part.kind != sectionDiscussion {
@@ -271,7 +266,7 @@ func (b *draftBuilder) readDecisions(doc outline, meeting meetingGroup) {
 				continue
 			}
 
-			decision, hasAllVotes := found.decision(voters)
+			decision, hasAllVotes := found.decision()
 			for _, s := range found.sentences {
 				if !hasAllVotes && !parseVotes(newPhrase(s.text), b.roster).isEmpty() {
 					b.suggest(s) // its votes were not fully understood, so the user must check them
@@ -300,9 +295,9 @@ func (b *draftBuilder) addDecision(item int, decision *apiv1.GuessedDecision) {
 	b.draft.Items[item].Decisions = append(b.draft.Items[item].Decisions, decision)
 }
 
-// decision converts a candidate to a decision of the draft. voters is the number of people who could vote, or 0 if
-// unknown. hasAllVotes is false if the text mentions votes that could not be turned into totals or ballots.
-func (c *decisionCandidate) decision(voters uint64) (decision *apiv1.GuessedDecision, hasAllVotes bool) {
+// decision converts a candidate to a decision of the draft. hasAllVotes is false if the text mentions votes that
+// could not be turned into totals or ballots.
+func (c *decisionCandidate) decision() (decision *apiv1.GuessedDecision, hasAllVotes bool) {
 	decision = &apiv1.GuessedDecision{Words: shorten(c.text(), maxDecisionText), Line: uint32(c.line)}
 
 	if c.statement.certainty == decidedInMeeting {
@@ -319,10 +314,10 @@ func (c *decisionCandidate) decision(voters uint64) (decision *apiv1.GuessedDeci
 	case len(c.votes.counts) == 0 && len(c.votes.votersByChoice[choiceFor]) > 0 && !c.votes.unclear:
 		decision.How, decision.Ballots = apiv1.HowDecided_HOW_DECIDED_NAMED, c.ballots()
 	case len(c.votes.counts) > 0:
-		decision.How, decision.Tally = apiv1.HowDecided_HOW_DECIDED_COUNTED, c.votes.tally(voters, isAgreed)
+		decision.How, decision.Tally = apiv1.HowDecided_HOW_DECIDED_COUNTED, c.votes.tally(isAgreed)
 		mayOmitAbstentions := strings.Contains(decision.Words, "dei votanti") // "of those who voted"
 		if decision.Tally != nil && mayOmitAbstentions && !c.votes.mentions(choiceAbstain) {
-			decision.Tally.AbstainUnknown = decision.Tally.For != voters // unless everyone voted in favour
+			decision.Tally.AbstainUnknown = true
 		}
 		if decision.Tally == nil {
 			decision.PartialTally = c.votes.partialTally()

@@ -39,6 +39,8 @@ func (b *draftBuilder) isCertainDecision(c *decisionCandidate, doc outline, item
 	switch {
 	case !isDecided && !hasFullVote, isOutsideAgenda, adjournmentPattern().MatchString(text + " " + title):
 		return false
+	case c.statement.mayBeOtherOccasion && !hasFullVote && !c.isResolutionList:
+		return false
 	case c.isResolutionList: // only the final punctuation shows that the resolution is not cut off
 		return strings.HasSuffix(text, ".") || strings.HasSuffix(text, ";")
 	case !c.hasIntactText(doc.continuesBelow), c.followsResult, c.mayMixMotions(), hasDoubtfulVotes:

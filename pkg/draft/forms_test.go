@@ -200,7 +200,7 @@ place: la sala grande
 - Gino Prato
 - Ida Selva
 * Orario estivo
-  > Dopo la discussione l'assemblea approva il nuovo orario con 7 voti favorevoli e 1 astenuto. [counted 7-0-1] adopted
+  > Dopo la discussione l'assemblea approva il nuovo orario con 7 voti favorevoli e 1 astenuto. [counted] adopted
 `},
 		{"an English vote broken by the page", "b.txt", []byte(`Minutes of the carers' group
 The meeting was held on 3rd March 2025 at the library, with Ann
@@ -224,7 +224,7 @@ place: the library
 - Grace Hill
 - Henry Wood
 * Newsletter
-  > After a long discussion the group approved the newsletter with 7 votes in favour and 1 abstention. [counted 7-0-1] adopted
+  > After a long discussion the group approved the newsletter with 7 votes in favour and 1 abstention. [counted] adopted
 `},
 
 		// Checkboxes.

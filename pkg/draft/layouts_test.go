@@ -81,11 +81,11 @@ func TestResolutionsFollowTheirVerb(t *testing.T) {
 	}
 }
 
-func TestAbstentionsAreUnknownUnlessTheyFollow(t *testing.T) {
+func TestAbstentionsAreUnknownUnlessStated(t *testing.T) {
 	t.Parallel()
 
 	for discussion, want := range map[string]bool{
-		"La tenda è approvata con 2 favorevoli e 1 contrario.":                 false, // all three voted
+		"La tenda è approvata con 2 favorevoli e 1 contrario.":                 true, // although all three voted
 		"La tenda è approvata con 2 favorevoli e nessun contrario.":            true,
 		"La tenda è approvata con 2 favorevoli, 0 contrari e nessun astenuto.": false,
 		"Ugo moved to buy a tent. Leo seconded. Motion carried 2-0.":           true,

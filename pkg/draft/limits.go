@@ -39,6 +39,10 @@ func TooLarge(size, limit int) error {
 	return decider.Refuse("draft/too-large", "found", strconv.Itoa(sizeMB), "most", strconv.Itoa(limitMB))
 }
 
+func mistakeInLine(line int) error {
+	return decider.Refuse("draft/mistake-in-line", "line", strconv.Itoa(line))
+}
+
 func tooManyPages(found int) error {
 	return decider.Refuse("draft/too-long", "found", strconv.Itoa(found), "most", strconv.Itoa(maxPages))
 }
@@ -88,6 +92,8 @@ func Refusal(encoded string) error {
 	code, firstValue, secondValue, thirdValue := fields[0], fields[2], fields[4], fields[6]
 
 	switch code {
+	case "draft/mistake-in-line":
+		return decider.Refuse("draft/mistake-in-line", "line", firstValue)
 	case "draft/too-large":
 		return decider.Refuse("draft/too-large", "found", firstValue, "most", secondValue)
 	case "draft/too-long":

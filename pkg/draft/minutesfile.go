@@ -2,6 +2,7 @@ package draft
 
 import (
 	"cmp"
+	"errors"
 	"strings"
 	"time"
 
@@ -27,7 +28,7 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 	}
 	file, err := minutes.Parse(name, data)
 	if err != nil {
-		return nil, errBroken
+		return nil, explainParseError(err)
 	}
 
 	// The parser keeps no line numbers, so each value is looked up in the text.
@@ -99,6 +100,15 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 		}
 	}
 	return draft, nil
+}
+
+// explainParseError returns the refusal of a minutes file, with the line of its first mistake if that is known.
+func explainParseError(err error) error {
+	var problems minutes.Problems
+	if errors.As(err, &problems) && len(problems) > 0 && problems[0].Line > 0 {
+		return mistakeInLine(problems[0].Line)
+	}
+	return errBroken
 }
 
 // convertDecision converts a decision of a minutes file into a decision of the draft. indexByID maps participant ids to

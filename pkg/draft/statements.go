@@ -19,11 +19,12 @@ const (
 
 // decisionStatement is what one sentence says about a decision: whether the meeting took it, and with which outcome.
 type decisionStatement struct {
-	certainty        certainty
-	outcome          eventv1.Outcome
-	acceptsOrRejects bool // the verb accepts or rejects something, so it can be the result of a preceding vote
-	unanimous        bool
-	conflict         bool // the sentence has opposite outcomes, or an exception to its unanimity
+	certainty          certainty
+	outcome            eventv1.Outcome
+	acceptsOrRejects   bool // the verb accepts or rejects something, so it can be the result of a preceding vote
+	unanimous          bool
+	conflict           bool // the sentence has opposite outcomes, or an exception to its unanimity
+	mayBeOtherOccasion bool // the sentence may state a habit, a condition or an act of another meeting
 }
 
 // meetingGroup identifies the group that holds the meeting, such as a board, by the words of the document's title.
@@ -90,6 +91,9 @@ func parseStatement(p phrase, meeting meetingGroup, hasVotes bool) decisionState
 		}
 
 		verbCertainty, outcome := c.judge()
+		if verbCertainty == decidedInMeeting && c.mayDescribeOtherOccasion() {
+			best.mayBeOtherOccasion = true
+		}
 		if verbCertainty == decidedInMeeting && best.certainty == decidedInMeeting {
 			best.conflict = best.conflict || outcome != best.outcome // two verbs state opposite outcomes
 		} else if verbCertainty > best.certainty {
@@ -107,6 +111,7 @@ func parseStatement(p phrase, meeting meetingGroup, hasVotes bool) decisionState
 	case best.certainty == decidedInMeeting: // a verb already states the decision
 	case best.certainty == noDecisionVerb && isSimpleAssertion && (hasDecisionLabel || statesAgreement):
 		best.certainty, best.outcome = decidedInMeeting, adopted
+		best.mayBeOtherOccasion = !hasDecisionLabel && habitWords.anyIn(p.words)
 	case hasDecisionLabel: // "Decision: none", "Decision: refused"; the outcome 0 means unknown
 		best.certainty, best.outcome = possibleDecision, 0
 	case best.unanimous && best.certainty == noDecisionVerb:

@@ -394,7 +394,7 @@ L'emendamento di Sasso è respinto: 1 favorevole, 2 contrari. Il regolamento è 
 - Carlo Neri
 * Regolamento
   > L'emendamento di Sasso è respinto: 1 favorevole, 2 contrari. [counted 1-2-0] rejected
-  > Il regolamento è poi approvato con 3 voti a favore. [counted 3-0-0] adopted
+  > Il regolamento è poi approvato con 3 voti a favore. [counted] adopted
 `},
 		{"a vote with words for numbers", "f.txt", []byte(`Riunione 7 luglio 2025
 Presenti: sei persone

@@ -63,10 +63,9 @@ func (v *votes) merge(other votes) {
 	v.unclear = v.unclear || other.unclear
 }
 
-// tally returns the totals, or nil if the votes for or against are unknown. voters is the number of people who could
-// vote, or 0 if unknown. A missing total counts as 0 only if the vote was unanimous or the other totals add up to
-// voters.
-func (v votes) tally(voters uint64, unanimous bool) *eventv1.Tally {
+// tally returns the totals, or nil if the votes for or against are unknown. A missing total counts as 0 only if the
+// text says that the vote was unanimous.
+func (v votes) tally(unanimous bool) *eventv1.Tally {
 	count := func(choice eventv1.Choice) uint64 {
 		if n, ok := v.counts[choice]; ok {
 			return n
@@ -75,14 +74,12 @@ func (v votes) tally(voters uint64, unanimous bool) *eventv1.Tally {
 	}
 
 	tally := &eventv1.Tally{For: count(choiceFor), Against: count(choiceAgainst), Abstain: count(choiceAbstain)}
-	nobodyLeftToOppose := voters > 0 && tally.For+tally.Abstain == voters
-	isAgainstKnown := v.mentions(choiceAgainst) || unanimous || nobodyLeftToOppose
+	isAgainstKnown := v.mentions(choiceAgainst) || unanimous
 	if v.unclear || !v.mentions(choiceFor) || !isAgainstKnown {
 		return nil
 	}
 
-	everyoneTookSides := voters > 0 && tally.For+tally.Against == voters
-	tally.AbstainUnknown = !v.mentions(choiceAbstain) && !unanimous && !everyoneTookSides
+	tally.AbstainUnknown = !v.mentions(choiceAbstain) && !unanimous
 	return tally
 }
 
@@ -235,11 +232,16 @@ func (v *votes) readLooseTotals(text string) {
 	}
 }
 
+// unaccentedYesPattern matches totals in which "si" means yes, and is not the Italian pronoun: "SI 5 NO 3".
+var unaccentedYesPattern = lazy(`(?i)\bsi\W{1,3}\d+\W{1,3}no\W{1,3}\d|\d si\W{1,3}(?:e )?\d+ no\b`)
+
 // findChoiceWords returns the words of a phrase that mean for, against or abstain, with the positions of their numbers.
 func findChoiceWords(p phrase) (choiceWords []choiceWord) {
 	isLabelAndValue := len(p.words) == 3 && strings.Contains(":=-–", p.at(1)) // the whole phrase is like "For: 5"
 	hasAgainst := againstWords.anyIn(p.words)
-	hasYes := slices.ContainsFunc(p.words, func(word string) bool { return word == "sì" || word == "yes" })
+	hasPlainSi := unaccentedYesPattern().MatchString(p.text)
+	isYes := func(word string) bool { return word == "sì" || word == "yes" || (word == "si" && hasPlainSi) }
+	hasYes := slices.ContainsFunc(p.words, isYes)
 
 	for i, word := range p.words {
 		indexBefore, indexAfter := numberBeside(p, i, -1, fillersBeforeChoice),
@@ -250,18 +252,20 @@ func findChoiceWords(p phrase) (choiceWords []choiceWord) {
 		}
 		hasNumber := indexBefore >= 0 || indexAfter >= 0
 		// "For" and "no" are everyday words, so they count only with their opposite, or as a label.
-		mayMeanFor := word == "sì" || word == "yes" || (word == "for" && (hasAgainst || isLabelAndValue))
+		mayMeanFor := isYes(word) || (word == "for" && (hasAgainst || isLabelAndValue))
 		mayMeanAgainst := word == "no" && (hasYes || isLabelAndValue) && !abstainWords[p.at(i+1)]
 
 		var choice eventv1.Choice
 		switch {
 		case p.at(i-1) == "parere": // "parere favorevole" is an opinion, not a vote
 			continue
+		case word == "si" && abstainWords[p.at(i+1)]: // the pronoun, as in "2 si astengono"
+			continue
 		case forWords[word], mayMeanFor && hasNumber:
 			choice = choiceFor
 		case againstWords[word], mayMeanAgainst && hasNumber:
 			choice = choiceAgainst
-		case abstainWords[word]:
+		case abstainWords[word], word == "ast" && hasNumber && (hasYes || hasAgainst):
 			choice = choiceAbstain
 		default:
 			continue
@@ -329,7 +333,7 @@ func mentionsTopic(p phrase) bool {
 
 	for i, word := range p.words {
 		_, isVerb := verbs[word]
-		isChoice := forWords[word] || againstWords[word] || abstainWords[word]
+		isChoice := forWords[word] || againstWords[word] || abstainWords[word] || word == "ast"
 		isVoterName := mayListVoters && i > 0 && startsUpper(p.textFrom(i))
 		isFunctionWord := voteFillers[word] || verbModifiers[word] || auxiliaries[word] != 0
 		isGenericNoun := proposalNouns[word] || groupNouns[word]
