@@ -25,8 +25,11 @@ func readText(t *testing.T, text string) *apiv1.ReadDocumentResponse {
 // results returns the totals and outcomes of the decisions in a discussion, or "suggested" if it has only suggestions.
 func results(t *testing.T, discussion string) string {
 	t.Helper()
-	parsed := readText(t, opening+"\n1. Sala\n"+discussion)
+	return formatResults(readText(t, opening+"\n1. Sala\n"+discussion))
+}
 
+// formatResults is like results, for a whole draft.
+func formatResults(parsed *apiv1.ReadDocumentResponse) string {
 	var all []string
 	for _, item := range parsed.Items {
 		for _, decision := range item.Decisions {
@@ -54,6 +57,8 @@ func TestVote_HasAllItsTotalsOrNone(t *testing.T) {
 		"Si vota la tenda.\nSì: 3\nNo: 8\nAstenuti: 2":                                          "3-8-2 unspecified",
 		"The motion to sell the van failed, 4 in favor, 5 opposed.":                             "4-5-0 rejected",
 		"Si vota la tenda.\n| Favorevoli | Astenuti | Contrari |\n|---|---|---|\n| 4 | 2 | 1 |": "4-1-2 unspecified",
+		"Motion to buy a van.\nCarried 7-2-1.":                                                  "7-2-1 adopted",
+		"Ada riferisce dei costi. Il comitato approva la spesa.":                                "adopted",
 		"Si vota la tenda.\nSI 5 NO 3 AST. 1":                                                   "5-3-1 unspecified",
 		"Decisione: SI 5 NO 3 AST. 1":                                                           "5-3-1 unspecified",
 		"Si vota la tenda: 5 si, 3 no, 1 si astiene.":                                           "5-3-1 unspecified",
@@ -65,6 +70,25 @@ func TestVote_HasAllItsTotalsOrNone(t *testing.T) {
 	} {
 		if got := results(t, discussion); got != want {
 			t.Errorf("%q: got %q, want %q", discussion, got, want)
+		}
+	}
+}
+
+func TestVote_OnSeveralLinesLeavesNoSuggestions(t *testing.T) {
+	t.Parallel()
+
+	for start, lines := range map[string][]string{
+		"Minutes of the committee\nDate: 5 March 2026\n\n1. Van\nMotion to buy a van.": {
+			"In favour: 2", "Against: 6", "Abstained: 1",
+		},
+		opening + "\n1. Furgone\nProposta di comprare un furgone.": {"Favorevoli: 2", "Contrari: 6", "Astenuti: 1"},
+	} {
+		for _, separator := range []string{"\n", "\n\n", "\n- ", "\n\n- ", "\n• "} {
+			text := start + separator + strings.Join(lines, separator)
+			parsed := readText(t, text)
+			if got, want := formatResults(parsed), "2-6-1 unspecified"; got != want || len(parsed.Unused) > 0 {
+				t.Errorf("%q: got %q and suggestions %v, want only %q", text, got, parsed.Unused, want)
+			}
 		}
 	}
 }

@@ -24,6 +24,7 @@ type decisionCandidate struct {
 	isResolutionList     bool // the sentences are entries of an Italian list under "DELIBERA" (resolves)
 	followsRivalMotion   bool // an amendment or a withdrawn motion stands shortly before the result
 	followsResult        bool // the previous sentence gave a result, so this may be the same decision again
+	followsReport        bool // the section has so far had a verb such as "reported"
 	followsFullSentences bool // no earlier line of the section lacks final punctuation, as a heading would
 }
 
@@ -152,6 +153,7 @@ func findCandidates(sentences []sentence, meeting meetingGroup, people *roster) 
 	introducingVerb := ""           // the verb of the current list of resolutions, or "" outside such a list
 	var listVote *decisionCandidate // the vote that adopts the current list as a whole, if there is one
 	firstFragmentIndex := slices.IndexFunc(sentences, func(s sentence) bool { return !endsSentence(s.text) })
+	firstReportIndex := slices.IndexFunc(sentences, isReport)
 
 	for i, s := range sentences {
 		if verb := findIntroducingVerb(s.text, sentences[i+1:], meeting); verb != "" {
@@ -176,6 +178,7 @@ func findCandidates(sentences []sentence, meeting meetingGroup, people *roster) 
 		next := &decisionCandidate{sentences: []sentence{s}, line: s.line, votes: parseVotes(p, people)}
 		next.isResolutionList = introducingVerb != ""
 		next.followsFullSentences = firstFragmentIndex < 0 || firstFragmentIndex >= i
+		next.followsReport = firstReportIndex >= 0 && firstReportIndex <= i
 		if i+1 < len(sentences) {
 			next.nextSentence = sentences[i+1].text
 		}

@@ -19,6 +19,8 @@ var (
 	// rivalMotionPattern matches the words for a motion that competes with the one being decided, such as "amendment".
 	rivalMotionPattern = lazy(`(?i)\b(?:amendments?|to amend|to table|died|withdr[ae]wn?` +
 		`|emendament[oi]|controproposta|ritirat[ao])\b`)
+	// motionStartPattern matches a text that starts by putting a motion: "Motion to buy a van", "Ann Reed moved that".
+	motionStartPattern = lazy(`(?i)^[^.]*\b(?:motion|moved|proposal|proposed):? (?:to|that) `)
 	// dissentPattern matches the words which show that not everyone agreed, such as "except" or "abstained".
 	dissentPattern = lazy(`(?i)\b(?:meno un[oa]|tranne|eccetto|except|compared to|abst[ae]\pL+|recus\pL+|oppos\pL+|against)\b`)
 )
@@ -32,14 +34,19 @@ func (b *draftBuilder) isCertainDecision(c *decisionCandidate, doc outline, item
 		c.votes.isVote() && !pollWords.anyIn(foldedWords(text)) // and not a survey
 	isOutsideAgenda := item == noItem && b.hasReliableAgenda
 
-	// In English minutes, numbers can be a show of hands or votes for candidates, so they need a stated result.
-	mayBeInformalCount := b.isEnglish && !c.votes.isEmpty() && (!hasFullVote || !isDecided)
+	// In English minutes, numbers can be a show of hands or votes for candidates, so they need a motion or a result.
+	isFormal := isDecided || motionStartPattern().MatchString(text)
+	mayBeInformalCount := b.isEnglish && !c.votes.isEmpty() && (!hasFullVote || !isFormal)
 	hasDoubtfulVotes := c.votes.unclear || mayBeInformalCount
 
 	switch {
 	case !isDecided && !hasFullVote, isOutsideAgenda, adjournmentPattern().MatchString(text + " " + title):
 		return false
 	case c.statement.mayBeOtherOccasion && !hasFullVote && !c.isResolutionList:
+		return false
+	case slices.ContainsFunc(c.sentences, leavesOutcomeOpen):
+		return false
+	case c.followsReport && c.statement.isImpersonal && !c.isResolutionList:
 		return false
 	case c.isResolutionList: // only the final punctuation shows that the resolution is not cut off
 		return strings.HasSuffix(text, ".") || strings.HasSuffix(text, ";")

@@ -3,6 +3,8 @@ package draft
 import (
 	"slices"
 	"strings"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // A sentence such as "the meeting approves" can also state a rule, an opinion or the wording of a proposal. The checks
@@ -16,6 +18,10 @@ var (
 	frequencyWords = newWordSet("ogni solito solitamente normalmente annualmente every usually normally annually")
 	pollWords      = newWordSet("sondaggio questionario referendum petizione survey questionnaire petition")
 
+	// reportingWords start an account of what happened elsewhere, as in "The chair reported on the forum".
+	reportingWords = newWordSet("riferisce riferiscono riferito racconta raccontano raccontato informa informano informato",
+		"comunica comunicano comunicato relaziona riporta aggiorna reported reports informed informs told recounted")
+
 	// refuseOrDelayWords show that a motion refuses or delays something, as in "approved the postponement".
 	refuseOrDelayWords = newWordSet("rinvio rinviare rimandare riparlarne ritiro rigetto diniego respingere rigettare",
 		"postpone defer postponement deferral deny reject decline refuse withdraw tabled deferred postponed")
@@ -27,6 +33,11 @@ var (
 
 	// inYearPattern matches a phrase such as "in 2019".
 	inYearPattern = lazy(`(?i)\b(?:nel|in) (?:19|20)\d\d\b`)
+	// neitherPattern matches "neither" and "nor", and the Italian "né" in its usual spellings.
+	neitherPattern = lazy(`(?i)\b(?:n[éè]\s|ne'\s|neither\b|nor\b)`)
+	// noQuorumPattern matches the words for a missing quorum: "mancando il numero legale", "the quorum was not met".
+	noQuorumPattern = lazy(`(?i)\b(?:manc\pL+|assenza|difetto|senza|non|meno|no|not|lack\pL*|absence|without)\b` +
+		`[^.,;]*\b(?:numero legale|quorum|quorate)|\b(?:numero legale|quorum)[^.,;]*\b(?:manc|no[nt]\b|lack)|\binquorate`)
 )
 
 // introducesQuotation reports whether a text ends in a colon and announces the wording of a proposal or a rule.
@@ -62,6 +73,30 @@ func (c clause) agreesOnFact() bool {
 // what another group decided.
 func (c clause) isNarrated() bool {
 	return !c.hasVotes && phrase{words: c.words[:c.verbIndex]}.hasAny("we", "abbiamo")
+}
+
+// hidesWhoDecides reports whether the clause is like "si è deciso", "è stato deciso" or "it was agreed". After a report,
+// such a clause may tell what another body decided.
+func (c clause) hidesWhoDecides() bool {
+	subject := c.wordsBeforeVerb()
+	isPassiveWithoutSubject := c.auxFlags&auxPassive != 0 && (len(subject) == 0 || lastString(subject) == "it")
+	return c.impersonal || (isPassiveWithoutSubject && c.verb.class == decideToVerb)
+}
+
+// isReport reports whether a sentence has a verb such as "reported" or "riferisce".
+func isReport(s sentence) bool { return reportingWords.anyIn(foldedWords(s.text)) }
+
+// leavesOutcomeOpen reports whether a sentence has "neither", lacks a quorum, or both accepts and rejects.
+func leavesOutcomeOpen(s sentence) bool {
+	hasOutcome := map[eventv1.Outcome]bool{}
+	for _, word := range newPhrase(s.text).words {
+		if v, ok := verbs[word]; ok && v.form != infinitive && v.class != decideToVerb {
+			hasOutcome[v.outcome] = true
+		}
+	}
+
+	hasOppositeVerbs := hasOutcome[adopted] && hasOutcome[rejected]
+	return hasOppositeVerbs || neitherPattern().MatchString(s.text) || noQuorumPattern().MatchString(s.text)
 }
 
 // citesEarlierAct reports whether the clause cites an earlier decision: it names a year or a decree, or stands in the

@@ -90,6 +90,19 @@ func TestOutcome_IsNotFilledInFromRulesOpinionsOrProposals(t *testing.T) {
 		"A motion is carried when most hands are raised.",
 		"Expenses are approved by majority.",
 		"As a rule, the motion is approved by consensus.",
+
+		// Open outcomes.
+		"Non si approva né si respinge la proposta, mancando il numero legale.",
+		"Non si approva né si respinge la proposta.",
+		"Non si approva la proposta, mancando il numero legale.",
+		"Si approva il bilancio e si respinge la proposta.",
+		"The motion was neither carried nor lost.",
+		"The motion to buy a van failed for lack of a quorum.",
+
+		// What may be the decision of another body.
+		"Il presidente riferisce dell'incontro in Consulta. Si è deciso di fare un convegno in ottobre.",
+		"Ada racconta la riunione in Comune.\n\nÈ stato deciso di fare un convegno.",
+		"The chair reported on the forum. It was agreed to hold a conference.",
 	} {
 		if got := results(t, discussion); got != "suggested" {
 			t.Errorf("%q: got %q, want only a suggestion", discussion, got)

@@ -25,6 +25,7 @@ type decisionStatement struct {
 	unanimous          bool
 	conflict           bool // the sentence has opposite outcomes, or an exception to its unanimity
 	mayBeOtherOccasion bool // the sentence may state a habit, a condition or an act of another meeting
+	isImpersonal       bool // the sentence does not say who decides: "si è deciso", "it was agreed"
 }
 
 // meetingGroup identifies the group that holds the meeting, such as a board, by the words of the document's title.
@@ -98,6 +99,7 @@ func parseStatement(p phrase, meeting meetingGroup, hasVotes bool) decisionState
 			best.conflict = best.conflict || outcome != best.outcome // two verbs state opposite outcomes
 		} else if verbCertainty > best.certainty {
 			best.certainty, best.outcome = verbCertainty, outcome
+			best.isImpersonal = c.hidesWhoDecides()
 			best.acceptsOrRejects = c.verb.class != decideToVerb || strings.HasPrefix(p.at(i), "deliber") // "resolves"
 		}
 	}

@@ -207,8 +207,7 @@ func (v *votes) readScore(match []string) bool {
 	}
 
 	for i, choice := range []eventv1.Choice{choiceFor, choiceAgainst, choiceAbstain} {
-		// A third number may be the abstentions or the absent members, so it is used only if it is zero.
-		if count, ok := parseNumber(match[i+1]); ok && (choice != choiceAbstain || count == 0) {
+		if count, ok := parseNumber(match[i+1]); ok {
 			v.counts[choice] = count
 		}
 	}
