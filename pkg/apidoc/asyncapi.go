@@ -62,7 +62,7 @@ func AsyncAPI(version string) ([]byte, error) {
 	return json.MarshalIndent(documentJSON, "", "  ")
 }
 
-// None of the values needs escaping in JSON.
+// fillPlaceholders escapes nothing, because none of the values needs it in JSON.
 func fillPlaceholders(outline string) string {
 	var topicKinds, topicSyntaxes []string
 	for _, topic := range Topics {
@@ -80,8 +80,8 @@ func fillPlaceholders(outline string) string {
 
 // asyncAPIBuilder adds generated entries to an AsyncAPI document. Its maps point into the document's decoded JSON.
 type asyncAPIBuilder struct {
-	schemas                               // collects the JSON schemas of the protobuf messages
-	channels, operations, messages object // sections of the AsyncAPI document
+	schemas
+	channels, operations, messages object
 	// files has the descriptors of the .proto files, including their comments.
 	files *protoregistry.Files
 	// err collects an error for each message that is missing from files.

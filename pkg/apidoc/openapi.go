@@ -22,7 +22,7 @@ type openAPIBuilder struct {
 	schemas
 	Document   object
 	Parameters struct{ Language, Person, CommandID, Encoding, Base64 object } // shared headers and query parameters
-	Responses  struct{ File, Refusal object }                                 // a file download, and an error
+	Responses  struct{ File, Refusal object }
 }
 
 // OpenAPI returns the OpenAPI 3.1 document. It has every API method at its Connect path, the given aliases, and

@@ -40,7 +40,7 @@ const (
 	lockFile        = "lock"
 	manifestSuffix  = ".json"
 	damagedSuffix   = ".damaged"
-	temporaryPrefix = ".new-" // prefix of temporary files, which a killed process leaves behind
+	temporaryPrefix = ".new-" // a killed process leaves such files behind
 	// nameLayout is the time format of a backup's name.
 	nameLayout = "20060102T150405Z"
 )
@@ -133,7 +133,7 @@ func (s *Store) remove(path string) error {
 	return os.Remove(path)
 }
 
-// reportAdded calls the progress callback, if there is one. It always returns file and a nil error.
+// reportAdded always returns file and a nil error.
 func (s *Store) reportAdded(file File) (File, error) {
 	if s.Added != nil {
 		s.Added(file)

@@ -26,7 +26,7 @@ import (
 // Contents describes the data that a startup scan found in a data folder or on an external NATS server. The functions
 // Scan and SurveyServer perform that scan.
 type Contents struct {
-	scannedStreams []natsfiles.Stored // the result of the damage check of each JetStream stream
+	scannedStreams []natsfiles.Stored
 	// lastSeqs has the sequence of the last intact commit, by workspace.
 	lastSeqs map[string]uint64
 	// existingParts has the relative paths of the databases and folders that exist besides the event log.
@@ -280,8 +280,8 @@ func SurveyServer(
 		return c, err
 	}
 
-	// Get each workspace's last sequence. LastSeqsByName looks up the streams one by one, because a cluster's list of
-	// streams can be incomplete during an election.
+	// LastSeqsByName looks up the streams one by one, because a cluster's list of streams can be incomplete during an
+	// election.
 	lastSeqs, err := log.LastSeqsByName(ctx)
 	if err != nil {
 		return c, err

@@ -16,8 +16,8 @@ import (
 type AcceptedLosses struct {
 	LostLog      bool // whole event logs, or their last commits
 	LostKeys     bool // the keys that decrypt names and texts are missing, or their store is outdated
-	LostAccounts bool // the database of user accounts
-	LostFeeds    bool // the feed subscriptions
+	LostAccounts bool
+	LostFeeds    bool
 	LostReleases bool // start without releases.db, which records the statistics released to the public
 	LostFiles    bool // the photos and documents of meetings
 	OtherOwner   bool // start even as root in a data folder that has another owner

@@ -25,13 +25,13 @@ const (
 
 // The databases and folders that can be lost independently of the event log, as paths relative to the data folder.
 const (
-	KeysPart      = "keys/keys.db"     // path of a part of the data folder: the database of encryption keys
-	AccountsPart  = "keys/accounts.db" // path of a part of the data folder: the database of user accounts
-	FeedsPart     = "feeds/feeds.db"   // path of a part of the data folder: the database of feed subscriptions
-	ReleasesPart  = "releases.db"      // path of a part of the data folder: the database of released statistics
-	FilesFolder   = "files"            // the uploaded photos and documents
-	BallotsFolder = "ballots"          // folder for secret votes in progress; holds their ballots' decryption keys
-	AnswersFolder = "answers"          // complete responses to the anonymous questionnaires in progress
+	KeysPart      = "keys/keys.db"
+	AccountsPart  = "keys/accounts.db"
+	FeedsPart     = "feeds/feeds.db"
+	ReleasesPart  = "releases.db"
+	FilesFolder   = "files"
+	BallotsFolder = "ballots" // secret votes in progress, with their ballots' decryption keys
+	AnswersFolder = "answers" // complete responses to the anonymous questionnaires in progress
 )
 
 // Entries are the files and subfolders that Tavolo creates in a data folder. The startup checks ignore anything else,

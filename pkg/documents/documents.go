@@ -138,7 +138,7 @@ func scanLength(data []byte) int {
 		}
 
 		marker := data[pos+1]
-		isEscape := marker == 0                       // 0xff 0x00 stands for a data byte 0xff
+		isEscape := marker == 0
 		isRestart := marker >= 0xd0 && marker <= 0xd7 // restart markers are part of the image data
 		if !isEscape && !isRestart {
 			return pos

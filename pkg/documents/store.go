@@ -93,7 +93,7 @@ func (s *Store) Sessions() (map[string][]string, error) {
 	return sessions, err
 }
 
-// The colons in the session id become dots, which is reversible because ids contain no dots or slashes
+// path turns the colons of the session id into dots. That is reversible, because ids contain no dots or slashes
 // (pkg/domain/aggregate checks that).
 func (s *Store) path(workspace, session, name string) string {
 	folder := filepath.Base(strings.ReplaceAll(session, ":", "."))

@@ -96,8 +96,8 @@ func countVoters(draft *apiv1.ReadDocumentResponse) uint64 {
 	return max(listedVoters, uint64(draft.Present))
 }
 
-// If any part of the list may be misread, the lines only become suggestions for the user to check. Doubtful names in an
-// otherwise reliable list are treated the same way.
+// readList only suggests the lines of a list if any part of it may be misread. It also only suggests the doubtful
+// names of an otherwise reliable list.
 func (b *draftBuilder) readList(list *section) {
 	style := newListStyle(list)
 	canTrustList := b.isMarkedByUser || b.isReliableList(list, style)

@@ -23,11 +23,11 @@ type block struct {
 	kind blockKind
 	// line is the number of the line in the document, from 1.
 	line   int
-	text   string   // without its bullet, number or heading mark
-	bullet string   // the indentation and the sign of a list entry, which differ between nested lists
-	number int      // 0 if the block has none
-	level  int      // the depth of a heading, from 1 for "#"
-	cells  []string // the cells, if the block is a table row
+	text   string // without its bullet, number or heading mark
+	bullet string // the indentation and the sign of a list entry, which differ between nested lists
+	number int    // 0 if the block has none
+	level  int    // the depth of a heading, from 1 for "#"
+	cells  []string
 
 	afterGap, beforeGap bool // an empty line stands above it, or below it
 }

@@ -21,11 +21,11 @@ type draftBuilder struct {
 	// isMarkedByUser is set if the user said that the text is a list of people or a decision, so no evidence is needed.
 	isMarkedByUser bool
 
-	attendance          attendanceEvidence // what the whole document says about who came
-	isReliableItem      []bool             // by index in outline.items: whether the title is surely an agenda item
-	firstItemByPresence map[presence]int   // for "present", "absent" and "by proxy": the agenda item of the first list
-	isHandled           map[sentence]bool  // the sentences already in the draft as a decision or a suggestion
-	decisionTextsByLine map[int][]string   // the sentences of certain and possible decisions, by line number
+	attendance          attendanceEvidence
+	isReliableItem      []bool            // by index in outline.items: whether the title is surely an agenda item
+	firstItemByPresence map[presence]int  // for "present", "absent" and "by proxy": the agenda item of the first list
+	isHandled           map[sentence]bool // the sentences already in the draft as a decision or a suggestion
+	decisionTextsByLine map[int][]string  // the sentences of certain and possible decisions, by line number
 }
 
 func newBuilder() *draftBuilder {
@@ -86,7 +86,7 @@ const maxOpeningSentences = 40
 func openingSentences(doc outline) (opening []sentence) {
 	for _, part := range doc.sections {
 		switch {
-		case part.item != noItem || part.kind == sectionAnnex: // not part of the opening
+		case part.item != noItem || part.kind == sectionAnnex:
 		case part.kind == sectionAttendance:
 			opening = append(opening, part.label)
 		default:

@@ -33,8 +33,8 @@ var (
 	precedingNumberPattern = lazy(`(?:^|\s)\d{1,2}(?:st|nd|rd|th)?(?: |\s?[-–/&]\s?| (?:e|and|to) )$`)
 )
 
-// A sentence must clearly state the day, as "Date: 3 May 2026" does. The day stays empty if two days are stated, or if
-// a different date comes first.
+// readDay needs a sentence that clearly states the day, as "Date: 3 May 2026" does. The day stays empty if two days
+// are stated, or if a different date comes first.
 func (b *draftBuilder) readDay(opening []sentence, doc outline) {
 	firstList := slices.IndexFunc(doc.sections, func(s *section) bool { return s.kind == sectionAttendance })
 
@@ -80,7 +80,8 @@ func isDateOfOtherEvent(text string, mentioned date) bool {
 	return earlierMinutesPattern().MatchString(text) && endsSentence(text) && !openingPhrasePattern().MatchString(text)
 }
 
-// The date must follow "Date:" or words like "meeting held on", be in the title, or start a line just below the title.
+// statesMeetingDay requires that the date follows "Date:" or words like "meeting held on", is in the title, or starts
+// a line just below the title.
 func (b *draftBuilder) statesMeetingDay(sentences []sentence, mentioned date) bool {
 	last := len(sentences) - 1
 	text, before := sentences[last].text, sentences[last].text[:mentioned.start]

@@ -120,7 +120,8 @@ func findVoteOnList(previous *decisionCandidate) *decisionCandidate {
 	return previous
 }
 
-// The first entry that clearly states a decision of the meeting gives c its outcome.
+// addResolution appends an entry to c, the vote on a list of resolutions. The first entry that clearly states a
+// decision of the meeting gives c its outcome.
 func (c *decisionCandidate) addResolution(resolution *decisionCandidate) {
 	c.sentences, c.isResolutionList = append(c.sentences, resolution.sentences...), true
 	if c.statement.certainty != decidedInMeeting && resolution.statement.certainty == decidedInMeeting {
@@ -138,7 +139,7 @@ func findIntroducingVerb(text string, following []sentence, meeting meetingGroup
 
 	// The parser needs a full sentence to check who decides, so the placeholder "di fare" (to act) is appended.
 	fullSentence := newPhrase(strings.TrimRight(text, ": ") + " di fare")
-	if parseStatement(fullSentence, meeting, false).certainty != decidedInMeeting { // false: no vote totals
+	if parseStatement(fullSentence, meeting, false).certainty != decidedInMeeting {
 		return ""
 	}
 	return match[1]
@@ -258,7 +259,7 @@ func (b *draftBuilder) readDecisions(doc outline, meeting meetingGroup) {
 			}
 
 			labelText, _, _ := strings.Cut(found.sentences[0].text, ":")
-			if b.isMarkedByUser && isDecisionLabel(labelText) { // a person has marked the sentence as a decision
+			if b.isMarkedByUser && isDecisionLabel(labelText) {
 				found.votes.readLooseTotals(found.text())
 			} else if !b.isCertainDecision(found, doc, item) || !addedDecisions.addIfNew(found) {
 				b.suggestCandidate(found)
@@ -282,7 +283,7 @@ func (b *draftBuilder) readDecisions(doc outline, meeting meetingGroup) {
 	}
 }
 
-// If the index is noItem, it creates an item whose title is the start of the decision.
+// addDecision creates an item if the index is noItem, with the start of the decision as its title.
 func (b *draftBuilder) addDecision(item int, decision *apiv1.GuessedDecision) {
 	if item == noItem {
 		title := shorten(strings.TrimRight(decision.Words, " .;"), maxDerivedTitle)
@@ -293,8 +294,7 @@ func (b *draftBuilder) addDecision(item int, decision *apiv1.GuessedDecision) {
 	b.draft.Items[item].Decisions = append(b.draft.Items[item].Decisions, decision)
 }
 
-// decision converts a candidate to a decision of the draft. hasAllVotes is false if the text mentions votes that
-// could not be turned into totals or ballots.
+// decision sets hasAllVotes to false if the text mentions votes that could not be turned into totals or ballots.
 func (c *decisionCandidate) decision() (decision *apiv1.GuessedDecision, hasAllVotes bool) {
 	decision = &apiv1.GuessedDecision{Words: shorten(c.text(), maxDecisionText), Line: uint32(c.line)}
 

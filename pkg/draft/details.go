@@ -90,11 +90,11 @@ func newGuess(value string, source sentence) *apiv1.Guess {
 	return &apiv1.Guess{Value: value, Line: uint32(source.line)}
 }
 
-// The closing hour can stand anywhere outside an annex.
+// readDetails reads the opening sentences. Only the closing hour can stand anywhere outside an annex.
 func (b *draftBuilder) readDetails(opening []sentence, doc outline) {
 	b.readTitle(doc)
 
-	opening = dropFirstCall(opening) // drops the first of two announced dates of an Italian assembly
+	opening = dropFirstCall(opening)
 	b.readDay(opening, doc)
 
 	for _, s := range opening {

@@ -28,7 +28,7 @@ func openOffice(data []byte, sheet string) (*document, error) {
 	}
 
 	wordBody := part("word/document.xml")
-	content, manifest := part("content.xml"), part("META-INF/manifest.xml") // of an OpenDocument file
+	content, manifest := part("content.xml"), part("META-INF/manifest.xml")
 	switch {
 	case part("xl/workbook.xml") != nil:
 		return openExcel(data, sheet)
@@ -68,7 +68,7 @@ func isEncrypted(manifest *zip.File) bool {
 type textWriter struct {
 	lines         []string
 	line          strings.Builder
-	bytesWritten  int // the bytes written so far
+	bytesWritten  int
 	tableDepth    int
 	font          string
 	checkboxDepth int // above 0 inside a checkbox control, whose own text is skipped
@@ -93,7 +93,7 @@ func (w *textWriter) writeCheckbox(ticked bool) {
 	}
 }
 
-// If the cell continues a vertically merged cell, it repeats that cell's text.
+// endCell repeats the text of a vertically merged cell in each cell that continues it.
 func (w *textWriter) endCell(columns int, startsMerge, continuesMerge bool) {
 	line := w.line.String()
 	text := joinParagraphs(line[w.cellStart:])

@@ -22,7 +22,7 @@ type openDocumentReader struct {
 	cellRowSpan int
 	listDepth   int
 	fonts       map[string]string // by style name
-	style       string            // name of the style being read
+	style       string
 	outerFonts  []string
 	checkboxes  map[string]bool // checkboxes of the form, by id
 }
@@ -33,7 +33,6 @@ type mergedCell struct {
 	remainingRows int
 }
 
-// readOpenDocument reads OpenDocument texts and spreadsheets (.odt, .ods).
 func readOpenDocument(f *zip.File, wanted string) (*document, error) {
 	o := &openDocumentReader{fonts: map[string]string{}, checkboxes: map[string]bool{}, mergedCells: map[int]mergedCell{}}
 	err := walkXML(f, &o.textWriter, o.start, o.end, func(within []string) bool {

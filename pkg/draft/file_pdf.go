@@ -89,7 +89,7 @@ func readPage(page pdf.Page) (lines []string, ok bool) {
 	return lines, ok
 }
 
-// If the page does not set it, the value is inherited from the page tree.
+// pageAttribute falls back on the value that the page inherits from the page tree.
 func pageAttribute(page pdf.Page, key string) pdf.Value {
 	const maxDepth = 32
 

@@ -139,7 +139,7 @@ func (f *pdfFont) decode(raw string) (text string, width float64) {
 	width, hasWidth := f.widths[code]
 	switch {
 	case hasWidth:
-	case f.codeLength > 1: // a composite font
+	case f.codeLength > 1:
 		width = f.defaultWidth
 	default:
 		width = standardWidth(f.name, text)

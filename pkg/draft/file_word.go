@@ -10,7 +10,7 @@ import (
 // wordReader holds the state of reading the XML of a Word file (.docx).
 type wordReader struct {
 	textWriter
-	inList bool // the paragraph has a bullet or a number
+	inList bool
 
 	// The properties of the current cell.
 	startsMerge, continuesMerge bool
@@ -59,7 +59,7 @@ func (r *wordReader) start(element xml.StartElement) {
 		r.font = ""
 	case "rFonts":
 		r.font = attribute(element, "ascii")
-	case "t": // text
+	case "t":
 		if r.inList && r.tableDepth == 0 && r.line.Len() == 0 {
 			r.write("- ") // Word stores no bullet or number in the text itself
 		}

@@ -81,7 +81,7 @@ func joinLines(above, line string) string {
 	return above + " " + line
 }
 
-// The full stop of an abbreviation does not count.
+// endsSentence ignores the full stop of an abbreviation.
 func endsSentence(line string) bool {
 	return line != "" && strings.ContainsAny(line[len(line)-1:], ".!?:") && !finalAbbreviationPattern().MatchString(line)
 }

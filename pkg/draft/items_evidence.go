@@ -16,8 +16,8 @@ type itemSource int
 const (
 	fromGuess  itemSource = iota // an unmarked line that only looks like a heading
 	fromAgenda                   // an entry of a list under a label such as "Ordine del giorno"
-	fromNumber                   // a numbered line
-	fromMarkup                   // a marked heading ("# Budget"), or the first cell of a row that states a decision
+	fromNumber
+	fromMarkup // a marked heading ("# Budget"), or the first cell of a row that states a decision
 )
 
 // itemOrigin describes where and how the title of an agenda item was found, which shows how reliable the title is.
@@ -70,7 +70,6 @@ func findReliableItems(doc outline, isEnglish bool) []bool {
 		return allFalse
 	}
 
-	// Numbered lines are headings only if at least two, and at least half, have text under them.
 	hasTextUnderTitles := titlesWithText >= 2 && 2*titlesWithText >= titleCount
 	isOrdinaryList := source == fromNumber && !hasTextUnderTitles
 	if isOrdinaryList || startsLate(doc, isReliableByItem) { // a late list is nested, or is the next meeting's agenda

@@ -109,8 +109,6 @@ func explainParseError(err error) error {
 	return errBroken
 }
 
-// convertDecision converts a decision of a minutes file into a decision of the draft. indexByID maps participant ids to
-// positions among the draft's people.
 func convertDecision(decision *minutes.Decision, indexByID map[string]uint32, line uint32) *apiv1.GuessedDecision {
 	converted := &apiv1.GuessedDecision{Words: decision.Question, Line: line}
 	outcome := decision.StatedOutcome

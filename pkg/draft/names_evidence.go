@@ -22,7 +22,7 @@ func (b *draftBuilder) isReliableList(list *section, style listStyle) bool {
 		if entry.text == "" || b.mayBeHeading(list, i) {
 			continue
 		}
-		if strings.ContainsAny(entry.text, emptyBoxes) && !b.attendance.hasTickedBox { // nobody filled in the form
+		if strings.ContainsAny(entry.text, emptyBoxes) && !b.attendance.hasTickedBox {
 			return false
 		}
 
@@ -199,7 +199,6 @@ func findAttendanceEvidence(doc outline) attendanceEvidence {
 	return evidence
 }
 
-// listedNames returns the set of the names that are listed as absent if isAbsent is set, and otherwise as present.
 func (e attendanceEvidence) listedNames(isAbsent bool) wordSet {
 	if isAbsent {
 		return e.listedAbsent
@@ -263,8 +262,8 @@ func (b *draftBuilder) hasUnclearParts(list *section, line string, style listSty
 	hasOneInnerComma := strings.Count(line, ",") == 1 && !strings.HasSuffix(line, ",")
 	isPair := len(people) == 2 && hasOneInnerComma && !strings.ContainsAny(line, "(:") // may be one person: "Riva, Ada"
 	isListOfPairs := style.lines > 1 && style.mostInOneLine == 2
-	isExtraPresentList := list.presence == present && len(b.draft.People) > 0 // an earlier list already gave people
-	mayListGuests := b.isEnglish && isExtraPresentList && style.lines == 1    // guests come with their organisation
+	isExtraPresentList := list.presence == present && len(b.draft.People) > 0
+	mayListGuests := b.isEnglish && isExtraPresentList && style.lines == 1 // guests come with their organisation
 	return isPair && (isListOfPairs || mayListGuests)
 }
 

@@ -71,9 +71,9 @@ type listStyle struct {
 	firstLine              string // the first line that names a person
 	lines, singleNameLines int    // the lines that name people, and the lines that name exactly one person
 	people, fullNames      int    // all names, and the names of more than one word
-	mostInOneLine          int    // the highest number of people in a line
-	hasTicks               bool   // a line has a tick, so a cross in another line can mean an absence
-	withCapitals           int    // people with a word in capitals, as in "Ada RIVA"
+	mostInOneLine          int
+	hasTicks               bool // a line has a tick, so a cross in another line can mean an absence
+	withCapitals           int  // people with a word in capitals, as in "Ada RIVA"
 }
 
 func newListStyle(list *section) (style listStyle) {
@@ -176,7 +176,7 @@ func titledSurnames(line string) wordSet {
 func hasOnlyPeople(line string) bool {
 	entries, colons := strings.Count(line, ";")+1, strings.Count(line, ":")
 	mostEntriesHaveColon := entries > 2 && 2*colons > entries
-	if mostEntriesHaveColon && colons < entries { // most entries are "name: description", but not all
+	if mostEntriesHaveColon && colons < entries {
 		return false
 	}
 

@@ -9,9 +9,9 @@ import (
 type sectionKind int
 
 const (
-	sectionOpening    sectionKind = iota // before the agenda and the first item
-	sectionAttendance                    // a list of people under its label
-	sectionTable                         // a table with a column of names
+	sectionOpening sectionKind = iota // before the agenda and the first item
+	sectionAttendance
+	sectionTable
 	sectionDiscussion
 	sectionAnnex // quoted rules and attachments, which are not acts of the meeting
 )
@@ -25,7 +25,7 @@ type section struct {
 	sentences []sentence
 	item      int      // index in outline.items, or noItem
 	presence  presence // what the label of a list or a table says about its people
-	label     sentence // the sentence that introduces an attendance list
+	label     sentence
 	rows      []block
 
 	// hasAttendanceWord is set if the headings of a table, or the text above it, have a word for attendance.
@@ -46,16 +46,16 @@ func (s *section) sentencesWithLabel() []sentence {
 // outline is a document divided into agenda items and sections.
 type outline struct {
 	items    []sentence
-	origins  []itemOrigin // where each title was found
+	origins  []itemOrigin
 	sections []*section
 
-	lowerCaseWords    vocabulary // the words that occur in lower case, and so are probably not names
-	isOneLabelledLine bool       // the document is a single line that starts with a label
+	lowerCaseWords    vocabulary
+	isOneLabelledLine bool
 
 	continuesBelow  map[int]bool // by line number: the line's text may go on in the next line
-	allBlocks       []block      // the whole document, whichever sections its blocks belong to
-	attendanceHints []sentence   // the sentences that may list participants, judged by their position
-	decisionHints   []sentence   // the lines below a heading or a column heading such as "Decisions"
+	allBlocks       []block
+	attendanceHints []sentence // the sentences that may list participants, judged by their position
+	decisionHints   []sentence // the lines below a heading or a column heading such as "Decisions"
 }
 
 func (o outline) isWrapped(line int) bool { return o.continuesBelow[line] || o.continuesBelow[line-1] }
@@ -70,14 +70,14 @@ func (o outline) title(item int) string {
 // outliner holds the state of splitSections while it consumes the blocks of a document.
 type outliner struct {
 	outline
-	blocks []block // the blocks that are not yet consumed
+	blocks []block
 
-	kind sectionKind // the kind of section to which the next text belongs
-	item int         // the agenda item to which the next text belongs, or noItem
+	kind sectionKind
+	item int
 
 	hasAgenda   bool
 	itemByTitle map[string]int // indexes of the items, by foldedKey
-	lastNumber  int            // the number in the heading of the latest agenda item
+	lastNumber  int
 	countByText map[string]int // how often each line occurs; a repeated line is probably a page header
 }
 

@@ -40,10 +40,10 @@ func isLabelWord(word string) bool {
 // label is a text that introduces a list of people, such as "Presenti:".
 type label struct {
 	presence presence
-	rest     string // the text after the label
+	rest     string
 }
 
-// The label may have only the usual words of attendance labels.
+// parseLabel accepts only the usual words of attendance labels, such as "Present:".
 func parseLabel(text string) (label, bool) { return parseAttendanceLabel(text, false) }
 
 func startsWithLabel(text string) bool {
@@ -182,7 +182,7 @@ func (o *outliner) takeLabelledRow() bool {
 
 	labelColumn := slices.IndexFunc(row.cells, func(cell string) bool { return strings.HasSuffix(cell, labelCell) })
 	entryCells := append([]string{listLabel.rest}, row.cells[labelColumn+1:]...)
-	listLabel.rest = rowAsEntry(entryCells) // the text after the label now includes the other cells
+	listLabel.rest = rowAsEntry(entryCells)
 	if listLabel.rest == "" {
 		return false
 	}
@@ -217,7 +217,7 @@ func (o *outliner) addList(stated presence, label sentence, entries ...sentence)
 	})
 }
 
-// The list ends at an empty line, at another label, or where the formatting of the lines changes.
+// continueList ends the list at an empty line, at another label, or where the formatting of the lines changes.
 func (o *outliner) continueList(listLabel label, labelBlock block) {
 	labelStandsAlone := listLabel.rest == ""
 	if labelStandsAlone && len(o.blocks) > 0 && o.blocks[0].kind == blockRow {
@@ -242,7 +242,7 @@ func (o *outliner) continueList(listLabel label, labelBlock block) {
 		hasOtherGroupLabel := listLabel.presence != present && leadingLabelPattern().MatchString(next.text)
 		if isLabel || hasOtherGroupLabel || !continuesList(previousEntry, next, isFirstEntry) {
 			bodyTextFollows := !isLabel && !next.afterGap && looksLikeBodyText(next)
-			isOnlyLine := labelStandsAlone && len(list.sentences) == 2 && previousEntry.afterGap // label + one line
+			isOnlyLine := labelStandsAlone && len(list.sentences) == 2 && previousEntry.afterGap
 			// In both cases, the last line of the list may really be a heading.
 			list.mayEndInHeading = previousEntry.line > 0 && previousEntry.kind != blockBullet &&
 				(bodyTextFollows || isOnlyLine)
@@ -297,7 +297,7 @@ func listsByColumn(rows []block) (lists []*section) {
 	for column, heading := range rows[0].cells {
 		found, ok := parseLabel(heading)
 		hasText := func(row block) bool { return stringAt(row.cells, column) != "" }
-		if heading == "" && !slices.ContainsFunc(rows, hasText) { // an empty column
+		if heading == "" && !slices.ContainsFunc(rows, hasText) {
 			continue
 		}
 		if !ok {

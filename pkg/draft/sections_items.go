@@ -127,7 +127,7 @@ func (o *outliner) takeHeading(next block) bool {
 		sentences[0].text = rest
 	case len(first.text) > maxHeading || statesResult(first.text): // the item has no title of its own
 		title = shorten(first.text, maxDerivedTitle)
-	default: // the first sentence is the title
+	default:
 		title, sentences = first.text, sentences[1:]
 	}
 
@@ -155,11 +155,11 @@ func (o *outliner) startsItem(next block) bool {
 	case o.kind == sectionAnnex: // the clauses of an annex are numbered too
 		continuesNumbering := next.number == o.lastNumber+1 && !strings.HasSuffix(next.text, ".")
 		return next.kind == blockItem || (continuesNumbering && len(next.text) <= maxBareHeadingLength)
-	case isUnnumberedAtTop && o.precedesAttendance(): // a heading over the attendance list
+	case isUnnumberedAtTop && o.precedesAttendance():
 		return false
 	case next.kind == blockHeading: // a heading with a date above the first item is the title of the meeting
 		return len(o.items) > 0 || firstDayIn(next.text) == ""
-	case o.hasAgenda: // the items are already known, and findListedItem matches them
+	case o.hasAgenda:
 		return false
 	case next.number > 0:
 		return true

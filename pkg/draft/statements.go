@@ -95,7 +95,7 @@ func parseStatement(p phrase, meeting meetingGroup, hasVotes bool) decisionState
 			best.mayBeOtherOccasion = true
 		}
 		if verbCertainty == decidedInMeeting && best.certainty == decidedInMeeting {
-			best.conflict = best.conflict || outcome != best.outcome // two verbs state opposite outcomes
+			best.conflict = best.conflict || outcome != best.outcome
 		} else if verbCertainty > best.certainty {
 			best.certainty, best.outcome = verbCertainty, outcome
 			best.isImpersonal = c.hidesWhoDecides()
@@ -109,7 +109,7 @@ func parseStatement(p phrase, meeting meetingGroup, hasVotes bool) decisionState
 	isSimpleAssertion := !negativeWords.anyIn(p.words) && !conditionWords.anyIn(p.words) &&
 		!subclauseWords.anyIn(p.words)
 	switch {
-	case best.certainty == decidedInMeeting: // a verb already states the decision
+	case best.certainty == decidedInMeeting:
 	case best.certainty == noDecisionVerb && isSimpleAssertion && (hasDecisionLabel || statesAgreement):
 		best.certainty, best.outcome = decidedInMeeting, adopted
 		best.mayBeOtherOccasion = !hasDecisionLabel && habitWords.anyIn(p.words)
@@ -172,7 +172,6 @@ func newClause(p phrase, index int, meeting meetingGroup, hasVotes bool) (clause
 		return clause{}, false
 	}
 
-	// Extend the clause backwards over the auxiliaries and modifiers of the verb.
 	for {
 		word := p.at(c.start - 1)
 		if word == "maggioranza" && p.at(c.start-2) == "a" { // "by majority"
@@ -288,7 +287,7 @@ func (c clause) judgeSubject() certainty {
 		return notDecidedInMeeting
 	case negativeWords.anyIn(subject), isSubordinate: // "nobody approved", "the plan that was approved"
 		return possibleDecision
-	case c.impersonal: // "si decide" (it is decided)
+	case c.impersonal:
 		return decidedInMeeting
 	case isPassive:
 		return c.judgePassive(subject)

@@ -166,14 +166,12 @@ func (b *draftBuilder) suggestDecision(s sentence) {
 	b.suggestAs(decisionSuggestion, s)
 }
 
-// suggestCandidate offers the sentences of a doubtful decision to the user to confirm.
 func (b *draftBuilder) suggestCandidate(doubtful *decisionCandidate) {
 	for _, s := range doubtful.sentences {
 		b.suggestDecision(s)
 	}
 }
 
-// suggestDecisions offers to the user the sentences that may be decisions but are not yet in the draft.
 func (b *draftBuilder) suggestDecisions(doc outline, meeting meetingGroup) {
 	for _, s := range doc.decisionHints {
 		if len(b.decisionTextsByLine[s.line]) == 0 {
@@ -210,7 +208,7 @@ func (b *draftBuilder) suggestContinuations(doc outline) {
 			entriesLeft, firstEntry = maxDecisionListLines, below
 		case aboveEndsInDecision && strings.HasSuffix(above.text, ":"):
 			entriesLeft, firstEntry = max(entriesLeft, maxEntries), below
-		case isLineWrapped: // the list goes on after a wrapped clause
+		case isLineWrapped:
 		case !isEntry, below.kind != firstEntry.kind, len(below.bullet) < len(firstEntry.bullet):
 			entriesLeft = 0
 		}
@@ -327,7 +325,6 @@ func meetingActs(p phrase, meeting meetingGroup) bool {
 	return false
 }
 
-// canPrecedeActiveVerb reports whether a word can stand between a group's name and its active verb, as "has" can.
 func canPrecedeActiveVerb(word string) bool {
 	isPassive := auxiliaries[word]&auxPassive != 0
 	return !isPassive && (auxiliaries[word] != 0 || verbModifiers[word] || groupNouns[word])

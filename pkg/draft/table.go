@@ -27,9 +27,9 @@ type tableReader struct {
 
 	statedPresence    presence // the presence that a label above the table states for its people
 	day               string   // the day to read from a register of several meetings; "" lets chooseDay pick one
-	hasAttendance     bool     // a column shows who was present
-	hasAttendanceWord bool     // the headings or the text above the table have a word for attendance
-	suggestedRows     []int    // the body rows that may name a person, but are only suggested
+	hasAttendance     bool
+	hasAttendanceWord bool // the headings or the text above the table have a word for attendance
+	suggestedRows     []int
 }
 
 // readSheet builds the draft of a spreadsheet, or of another document that is only a table. Rows above the table can
@@ -127,7 +127,8 @@ func isAttendanceOrVoteHeading(heading string) bool {
 	return isAttendance || choiceHeadingPattern().MatchString(heading) || questionHeadingPattern().MatchString(heading)
 }
 
-// The label can be English or Italian. A row without a label that seems to hold information is shown to the user.
+// readDetailRow reads a row such as "Place | Town Hall", in English or Italian. A row without a label that seems to
+// hold information is shown to the user.
 func (b *draftBuilder) readDetailRow(row block) {
 	label, value := "", row.text
 	if firstCell, _, _ := strings.Cut(stringAt(row.cells, 0), ":"); detailLabelPattern().MatchString(firstCell) {
@@ -162,14 +163,14 @@ func (b *draftBuilder) readDetailRow(row block) {
 	}
 }
 
-// The rows of the section must start with the column headings.
+// readTable requires that the section's rows start with the column headings.
 func (b *draftBuilder) readTable(part *section, day string) []*apiv1.GuessedItem {
 	t := &tableReader{
 		draftBuilder: b, rows: part.rows, statedPresence: part.presence,
 		hasAttendanceWord: part.hasAttendanceWord, day: day,
 	}
 	if len(t.rows) > 1 && hasNameColumn(t.rows[1].cells) {
-		t.headingRow = 1 // the headings take two rows
+		t.headingRow = 1
 	}
 
 	t.classify()

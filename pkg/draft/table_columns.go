@@ -62,13 +62,13 @@ var (
 // column is one column of a table.
 type column struct {
 	kind         columnKind
-	heading      string // the column's own heading
+	heading      string
 	upperHeading string // the upper heading that the column shares with its neighbours, if any
 	choice       eventv1.Choice
 	cells        []string
 	marks        []cellMark
 
-	hasTicks   bool // some cell has a tick or another mark for yes
+	hasTicks   bool
 	isOtherDay bool // the column belongs to another meeting of an attendance register
 }
 

@@ -49,7 +49,7 @@ func parseMarks(cells []string) []cellMark {
 		cell = strings.ToLower(strings.TrimSpace(cell))
 		withoutPunctuation := strings.ReplaceAll(strings.Trim(cell, " ()[]"), ".", "")
 		switch meaning, isKnown := markWords[withoutPunctuation]; {
-		case strings.Trim(cell, " ()[]"+emptyBoxes+dashes) == "": // remains markNone
+		case strings.Trim(cell, " ()[]"+emptyBoxes+dashes) == "":
 		case strings.Trim(cell, " ()[]"+ticks) == "":
 			marks[i] = markYes
 		case strings.Trim(cell, " ()[]x"+crosses) == "":

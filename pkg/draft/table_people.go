@@ -51,7 +51,7 @@ func (t *tableReader) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows m
 	for row := range people {
 		bodyRow := t.bodyRow(row)
 		if rowLabel, ok := parseLabel(bodyRow.text); ok && rowLabel.rest == "" && countFilled(bodyRow.cells) == 1 {
-			statedPresence = rowLabel.presence // the label applies to the rows below it
+			statedPresence = rowLabel.presence
 			continue
 		}
 		if hasNameColumn(bodyRow.cells) { // the headings are repeated, as on a new page
@@ -181,7 +181,7 @@ func (t *tableReader) setAttendance(person *apiv1.GuessedPerson, row int) (isCle
 
 	person.Absent = !isPresent && (isAbsent || t.hasAttendance || person.Absent)
 	person.ByProxy = person.ByProxy && person.Absent
-	hasOneStatus := isPresent != isAbsent // either present or absent, not both or neither
+	hasOneStatus := isPresent != isAbsent
 	lacksAttendanceColumn := !isPresent && !t.hasAttendance
 	return !isGuessed && (hasOneStatus || lacksAttendanceColumn)
 }
@@ -206,11 +206,11 @@ func (t *tableReader) chooseDay() {
 	for i, c := range dayColumns {
 		hasTick := slices.ContainsFunc(c.marks, func(m cellMark) bool { return m == markYes || m == markProxy })
 		switch {
-		case t.day != "": // the user requested a day
+		case t.day != "":
 			if dayLabel(c) == t.day {
 				chosen = i
 			}
-		case slices.ContainsFunc(dayColumns, isStatedDay): // the document states a day
+		case slices.ContainsFunc(dayColumns, isStatedDay):
 			if isStatedDay(c) {
 				chosen = i
 			}

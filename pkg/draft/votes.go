@@ -99,7 +99,7 @@ func (v votes) partialTally() *apiv1.PartialTally {
 // choiceWord is an occurrence of a word such as "against" in a phrase.
 type choiceWord struct {
 	choice                    eventv1.Choice
-	index                     int // the word's position among the tokens
+	index                     int
 	numberBefore, numberAfter int // the positions of the numbers next to the word, or -1
 }
 
@@ -251,7 +251,6 @@ func namesSchedule(before string) bool {
 // unaccentedYesPattern matches totals in which "si" means yes, and is not the Italian pronoun: "SI 5 NO 3".
 var unaccentedYesPattern = lazy(`(?i)\bsi\W{1,3}\d+\W{1,3}no\W{1,3}\d|\d si\W{1,3}(?:e )?\d+ no\b`)
 
-// findChoiceWords returns the words of a phrase that mean for, against or abstain, with the positions of their numbers.
 func findChoiceWords(p phrase) (choiceWords []choiceWord) {
 	isLabelAndValue := len(p.words) == 3 && strings.Contains(":=-–", p.at(1)) // the whole phrase is like "For: 5"
 	hasAgainst := againstWords.anyIn(p.words)

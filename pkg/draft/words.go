@@ -39,7 +39,7 @@ var tokenPattern = lazy(`\b[eE]'|\pL+|\d+(?:[.,/:]\d+)*(?:\s?%)?|[^\s']`)
 type phrase struct {
 	text  string
 	words []string
-	spans [][]int // the start and end offset of each token in text
+	spans [][]int
 }
 
 // newPhrase normalizes the typewriter spelling "e'" to "è".

@@ -20,7 +20,7 @@ import (
 // the same content always gives the same bytes. It implements excelize.ZipWriter.
 type archive struct {
 	w               io.Writer
-	modified        time.Time // modification time of every file in the archive
+	modified        time.Time
 	files           []*archiveFile
 	compressedCount int // number of leading entries of files that are already compressed
 }

@@ -70,7 +70,7 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 		}
 	}
 
-	evaluation.HideSmall() // suppresses counts that could identify a department
+	evaluation.HideSmall()
 	return evaluation, nil
 }
 
@@ -78,7 +78,7 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 type exportLoader struct {
 	*Evaluation
 	api    Asker
-	filter *apiv1.ListRoleLedgerRequest // selects the decisions to export, for example by workspace, period and scope
+	filter *apiv1.ListRoleLedgerRequest
 	period *apiv1.EvidencePeriod
 	// table is the name of the only table that is needed, or "" if all are.
 	table string
@@ -89,7 +89,7 @@ type exportLoader struct {
 	// departmentPeriod is a copy of the field period, used in requests about a single department. Its filters by
 	// department and by region are removed.
 	departmentPeriod *apiv1.EvidencePeriod
-	progress         *progress // counts the finished API requests and reports them to the caller
+	progress         *progress
 }
 
 func (g *exportLoader) includesTable(table string) bool { return g.table == "" || g.table == table }
@@ -139,8 +139,7 @@ func (g *exportLoader) about(id string) (workspace string, period *apiv1.Evidenc
 }
 
 func (g *exportLoader) planDepartmentRequests(ctx context.Context) {
-	// An EvidencePeriod has filters by department and region as well as dates. Remove those filters, because each
-	// request names its own department.
+	// Remove the period's filters by department and region, because each request names its own department.
 	g.departmentPeriod = proto.CloneOf(g.period)
 	g.departmentPeriod.Departments, g.departmentPeriod.Regions, g.departmentPeriod.Only = nil, nil, nil
 	for _, row := range g.Departments.Rows {
@@ -162,8 +161,8 @@ func (g *exportLoader) planDepartmentRequests(ctx context.Context) {
 	g.progress = startProgress(ctx, requestCount)
 }
 
-// The comparison describes whole departments, so it stays empty if a filter excludes some decisions. It also stays
-// empty if the export does not include it.
+// gatherSurveyComparison leaves the comparison empty if the export does not include it, or if a filter excludes some
+// decisions: the comparison describes whole departments.
 func (g *exportLoader) gatherSurveyComparison(ctx context.Context) (err error) {
 	if filterText := g.Chosen; filterText != "" || !g.includesTable("table3") {
 		g.Table3 = &apiv1.GetTable3Response{Rules: g.Departments.Rules, AsOf: g.Departments.AsOf, Who: g.Departments.Who}
@@ -238,8 +237,7 @@ func (g *exportLoader) gatherStatistics(ctx context.Context) (err error) {
 }
 
 func (g *exportLoader) gatherWorkspaces(ctx context.Context) (err error) {
-	// A department's region can change. PlacedAt returns the time at which to look it up, usually the end of the
-	// period.
+	// A department's region can change, so look it up at a fixed time, usually the end of the period.
 	lookupTime := PlacedAt(g.period, g.period.AsOf.AsTime())
 	req := &apiv1.ListWorkspacesRequest{AsOf: lookupTime, KnownAt: g.period.KnownAt, OtherMachines: g.period.OtherMachines}
 	g.Workspaces, err = g.api.ListWorkspaces(ctx, req)

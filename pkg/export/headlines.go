@@ -63,8 +63,6 @@ func sampleSizeColumns() []Column {
 	)
 }
 
-// sampleSizeCells returns a department's cells for sampleSizeColumns, such as its numbers of meetings and of service
-// users. The cells are empty if there is no data about the department.
 func (e *Evaluation) sampleSizeCells(workspace string) []any {
 	i := slices.IndexFunc(e.DepartmentSummaries, func(h *apiv1.Headline) bool { return h.Workspace == workspace })
 	if i < 0 {

@@ -34,7 +34,7 @@ func NewTable(name string, columns []Column) *Table {
 
 		qualifiedName := name + "." + column.Name
 		column.Labels = LabelsFor("column/" + column.Name)
-		if catalogue.Exports.Has("column/" + qualifiedName) { // a label for this table overrides the general label
+		if catalogue.Exports.Has("column/" + qualifiedName) {
 			column.Labels = LabelsFor("column/" + qualifiedName)
 		}
 		if catalogue.Exports.Has("about/" + qualifiedName) {

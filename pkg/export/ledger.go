@@ -62,7 +62,7 @@ type Evaluation struct {
 	daysInUTC bool
 	// influenceStats has each department's statistics on the influence of service users, such as their voting power.
 	influenceStats []departmentFigures
-	trendSeries    []*apiv1.ListTrendsResponse // quarterly statistics, one response for each department
+	trendSeries    []*apiv1.ListTrendsResponse
 	personRoles    []*apiv1.ListPersonRolesResponse
 	// workspacesByID is an index of Workspaces, built on first use.
 	workspacesByID map[string]*apiv1.WorkspaceView
@@ -209,21 +209,17 @@ func newRolesTable() Table {
 	areas := labelledValues("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")
 	stages := labelledValues("stage/", "commission", "design", "deliver", "assess")
 	outcomes := labelledValues("outcome/", "adopted", "rejected", "no_decision")
-	// There are two definitions of service users. The strict one excludes those whom the department employs.
 	strictAndBroad := []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
 	sessionKinds := labelledValues("session_kind/",
 		"meeting", "plenary", "working_group", "focus_group", "reflective_meeting", "assembly", "public_event")
 
 	table := *NewTable("roles", slices.Concat(
-		// The decision.
 		columns(Text, "workspace", "region", "initiative", "session", "decision"),
 		codeColumns(scopes, "scope"), codeColumns(areas, "area"), codeColumns(stages, "stage"),
 		columns(Day, "closed_on"), codeColumns(outcomes, "outcome"),
-		// The role and the voting power of service users.
 		codeColumns(strictAndBroad, "who"), codeColumns(roleValues(), "role", "role_at_decision"),
 		columns(Integer, "rule"), codeColumns(reasonValues(), "reason"), columns(Decimal, "power"), columns(Text, "flags"),
 		codeColumns(yesNoValues(), "counted", "can_prevent", "can_decide"), columns(Decimal, "prevent", "initiate"),
-		// More about the decision.
 		codeColumns(sessionKinds, "session_kind"), codeColumns(stateValues(), "state"), columns(Day, "until"),
 		codeColumns(originValues(), "origin"),
 	))
@@ -234,10 +230,7 @@ func newRolesTable() Table {
 	return table
 }
 
-// roleRow returns a row of the table "roles", in the order of newRolesTable's columns. userRole describes the role that
-// service users played in the decision, with the reason for it and their voting power.
 func (e *Evaluation) roleRow(decision *apiv1.DecisionRoles, region string, userRole *apiv1.Judgement) []any {
-	// Observations lists codes for remarks such as "outvoted". CanStop is true if the users can block a proposal alone.
 	flags := strings.Join(role.Observations(userRole.Flags, userRole.CanStop), " ")
 	countsInStatistics := !role.Reason(userRole.Reason).Excludes()
 	// Coleman's voting power indexes. Prevent is the probability that service users can block a proposal, and Initiate
@@ -442,7 +435,6 @@ func (e *Evaluation) surveyComparisonTable() Table {
 			missingCountCell = int(option.Missing)
 		}
 		row = append(row, missingCountCell)
-		// Possible is the range of the share if none or all of the departments without data had this answer.
 		row = append(row, decimalCell(option.Possible.GetLow()), decimalCell(option.Possible.GetHigh()))
 		table.Rows = append(table.Rows, append(row, shareCells(option.Declared)...))
 	}
@@ -457,7 +449,7 @@ func shareCells(share *apiv1.TableShare) []any {
 	return []any{int(share.N), int(share.Of), decimalCell(share.Percent)}
 }
 
-// The number of people affected is shown only if it has passed the privacy check in Evaluation.Release.
+// findingsTable shows the number of people affected only if it has passed the privacy check in Evaluation.Release.
 func (e *Evaluation) findingsTable() Table {
 	table := *NewTable("findings", slices.Concat(
 		columns(Text, "workspace"), codeColumns(labelledValues("finding/", evidence.Codes...), "finding"),
@@ -517,7 +509,6 @@ func (e *Evaluation) methodParagraphs() []Labels {
 	}
 
 	knownAt := cmp.Or(e.Departments.GetKnownAt(), e.Roles.KnownAt)
-	// The first paragraph says when the data was read, which period it covers, and which version of the rules applied.
 	provenance := LabelsFor("codebook/read", "at", formatUTC(e.Roles.AsOf.AsTime()), "known", formatUTC(knownAt.AsTime()),
 		"period", from+" – "+to, "rules", e.Roles.Rules)
 	if filter := e.Chosen; filter != "" {

@@ -47,7 +47,7 @@ type Vote struct {
 type Published struct {
 	// Departments maps workspace ids to the names of the departments.
 	Departments map[string]string
-	Votes       []Vote // the closed decisions to export, each with its publishable totals
+	Votes       []Vote
 	// Sealed is a proof of integrity, not encrypted data: the signed checkpoints of the event log, as text. It is empty
 	// if there is no signature.
 	Sealed string
@@ -215,7 +215,7 @@ func (e *popoloVoteEvent) addCounts(group string, tally disclosure.Tally) {
 
 func formatUTC(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// The result is never nil, so it encodes as a JSON array.
+// valuesSortedByKey never returns nil, so the result encodes as a JSON array.
 func valuesSortedByKey[T any](byKey map[string]T) []T {
 	values := []T{}
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {

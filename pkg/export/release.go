@@ -22,7 +22,7 @@ import (
 // Until Release is called, a document shows no counts of people.
 
 // defaultThreshold is the smallest count of people that may be published, unless a department sets its own.
-const defaultThreshold = disclosure.People // Tavolo's general privacy threshold for counts of people
+const defaultThreshold = disclosure.People
 
 // smallCellThreshold returns the smallest number of people that the export may show as a count. Each department
 // (workspace) has its own setting, and the highest applies. The result does not include the threshold of an individual
@@ -63,7 +63,7 @@ func (e *Evaluation) Release(ctx context.Context, store *releases.Store) error {
 		findingIndexes = append(findingIndexes, i)
 	}
 
-	redactedTables, err := store.Publish(ctx, tables, defaultThreshold) // hides the small counts and records the rest
+	redactedTables, err := store.Publish(ctx, tables, defaultThreshold)
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func (e *Evaluation) findAnswersToSuppress() map[string]bool {
 	answersByQuestion := map[string][]string{}
 	countsByQuestion := map[string][]int{}
 	for _, row := range e.Table3.GetRows() {
-		if row.Evidenced == nil { // Evidenced is the count from the recorded decisions, which cannot answer every question
+		if row.Evidenced == nil {
 			continue
 		}
 		answersByQuestion[row.Item] = append(answersByQuestion[row.Item], row.Option)

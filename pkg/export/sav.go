@@ -36,10 +36,10 @@ const recordVariable, recordValueLabels, recordLabelledVariables, recordExtensio
 
 // Print formats of SPSS.
 const (
-	spssTextFormat     = 1  // the code of the SPSS display format A, for text
-	spssNumberFormat   = 5  // the code of the SPSS display format F, for decimal numbers
-	spssDateTimeFormat = 22 // the code of the SPSS display format DATETIME
-	spssDateFormat     = 39 // the code of the SPSS display format SDATE: yyyy/mm/dd
+	spssTextFormat     = 1  // A
+	spssNumberFormat   = 5  // F
+	spssDateTimeFormat = 22 // DATETIME
+	spssDateFormat     = 39 // SDATE: yyyy/mm/dd
 )
 
 // savEpoch is the Unix time of 14 October 1582. SPSS stores a time as the number of seconds since then.
@@ -50,11 +50,10 @@ type savVariable struct {
 	*Column
 	shortName     string // V1, V2 and so on, because the basic record allows only 8 bytes for a name
 	width         int    // width in bytes of a text column; 0 for a numeric column
-	hasSuppressed bool   // at least one cell of the column is Suppressed
-	index         int    // 1-based position of the variable's first 8-byte element in a row
+	hasSuppressed bool
+	index         int // 1-based position of the variable's first 8-byte element in a row
 }
 
-// elementCount returns the number of 8-byte elements that the variable occupies in each row.
 func (v *savVariable) elementCount() int { return max((v.width+7)/8, 1) }
 
 // savWriter buffers the records of an SPSS file in memory, so its methods cannot fail.
@@ -147,7 +146,7 @@ func savVariables(t *Table) (variables []savVariable, elementsPerRow int) {
 	return variables, elementsPerRow
 }
 
-// An element is 8 bytes of row data.
+// writeHeader counts in elements, which are 8 bytes of row data each.
 func (s *savWriter) writeHeader(t *Table, lang string, createdAt time.Time, elementsPerRow int) {
 	s.WriteString("$FL2") // magic number
 	s.writeText("@(#) SPSS DATA FILE - Tavolo", 60)
@@ -157,8 +156,8 @@ func (s *savWriter) writeHeader(t *Table, lang string, createdAt time.Time, elem
 	s.writeFloat(100) // compression bias, unused
 	s.writeText(createdAt.UTC().Format("02 Jan 06"), 9)
 	s.writeText(createdAt.UTC().Format("15:04:05"), 8)
-	s.writeText(t.Labels.In(lang), 64) // the file's title
-	s.Write(make([]byte, 3))           // padding
+	s.writeText(t.Labels.In(lang), 64)
+	s.Write(make([]byte, 3)) // padding
 }
 
 // format returns the variable's SPSS print format: one byte each for the type, the width and the decimals.
@@ -299,7 +298,7 @@ func (s *savWriter) writeCell(v *savVariable, cell any) {
 			s.writeText(truncate(value, v.width), 8*v.elementCount())
 			return
 		}
-		s.writeFloat(v.numericCode(v.valueIndex(value))) // SPSS stores a code as a number
+		s.writeFloat(v.numericCode(v.valueIndex(value)))
 	case int:
 		s.writeFloat(float64(value))
 	case float64:
@@ -316,7 +315,7 @@ func (s *savWriter) writeCell(v *savVariable, cell any) {
 		} else {
 			s.writeFloat(savSuppressed)
 		}
-	default: // no value
+	default:
 		if v.Kind == Text {
 			s.writeCell(v, "")
 		} else {

@@ -57,7 +57,7 @@ func nilIfWithheld(share *apiv1.TableShare, isWithheld bool) *apiv1.TableShare {
 	return share
 }
 
-// The cell is empty if the sample size is 0.
+// statisticCell returns an empty cell if the sample size is 0.
 func statisticCell(value float64, sampleSize uint32) any {
 	if sampleSize == 0 {
 		return nil
@@ -79,7 +79,6 @@ func (e *Evaluation) influenceTable() Table {
 		// WithPower counts all decisions in which that power is defined. WithoutPower counts the subset where it is 0.
 		row := []any{figures.workspace, region, medianPowerCell, int(figures.WithPower), int(figures.WithoutPower)}
 
-		// ConditionalSuccess is how often service users got their way when most professionals voted the opposite way.
 		winsAgainstStaff := nilIfWithheld(figures.ConditionalSuccess, figures.SuccessWithheld)
 		shares := []*apiv1.TableShare{
 			winsAgainstStaff, figures.Seconds, figures.Turns, figures.Agenda, figures.Refused, figures.RefusedOthers,
@@ -89,7 +88,7 @@ func (e *Evaluation) influenceTable() Table {
 			row = append(row, countCells(share)...)
 		}
 
-		speakingGiniCell := statisticCell(figures.Gini, figures.Seconds.GetOf()) // Of is the total speaking time
+		speakingGiniCell := statisticCell(figures.Gini, figures.Seconds.GetOf())
 		daysToAnswerCell := statisticCell(figures.MedianDays, figures.Answered.GetN())
 		daysLateCell := statisticCell(figures.MedianDelay, figures.WithDate)
 		table.Rows = append(table.Rows, append(row, speakingGiniCell, daysToAnswerCell, daysLateCell))
@@ -117,8 +116,6 @@ func (e *Evaluation) trendsTable() Table {
 				row = append(row, int(roleShare.GetShare().GetN()))
 			}
 
-			// ConditionalSuccess is how often service users got their way when most professionals voted the opposite
-			// way.
 			winsAgainstStaff := nilIfWithheld(quarter.ConditionalSuccess.GetShare(), quarter.SuccessWithheld)
 			row = append(row, countCells(winsAgainstStaff)...)
 			for _, share := range []*apiv1.TrendShare{quarter.Answered, quarter.Implemented, quarter.Turns, quarter.Agenda} {

@@ -49,7 +49,7 @@ const (
 	Code      // a categorical column: each cell is one of the strings listed in Column.Values
 	Integer
 	Decimal
-	Day    // a column of calendar dates, without a time of day
+	Day    // without a time of day
 	Moment // a point in time, written in UTC
 )
 
@@ -158,7 +158,7 @@ func (t *Table) columnIndex(name string) int {
 	return slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == name })
 }
 
-// column panics if there is none.
+// column panics if the table has no column with that name.
 func (t *Table) column(name string) *Column { return &t.Columns[t.columnIndex(name)] }
 
 func (c *Column) accepts(cell any) bool {

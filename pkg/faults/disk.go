@@ -37,10 +37,10 @@ const (
 	Write Kind = iota
 	Truncate
 	Sync   // fsync or fdatasync, of a file or a folder
-	Make   // the operation that creates a file or folder (open with O_CREAT, or mkdir)
-	Rename // renames a file or folder, replacing an existing target
+	Make   // open with O_CREAT, or mkdir
+	Rename // replaces an existing target
 	Link
-	Remove // removes a file or an empty folder
+	Remove // a file or an empty folder
 )
 
 func (k Kind) String() string {
@@ -56,8 +56,8 @@ type Op struct {
 	To string
 
 	node         *node
-	parent       *node // the folder that contains Path
-	targetParent *node // the folder that contains To
+	parent       *node
+	targetParent *node
 	offset       int64 // offset of a Write, length after a Truncate
 	data         []byte
 	// failed is true for a Sync that returned an injected error.
@@ -171,7 +171,7 @@ func (k Keep) String() string { return [...]string{"nothing", "some", "all"}[k] 
 type Cut struct {
 	// At is the moment of the simulated power cut, given as the number of disk operations that complete before it.
 	At   int
-	Keep Keep // how much unsynced data survives the power cut
+	Keep Keep
 	// Seed seeds the random choice of which unsynced data survives the power cut. It matters only for a partial loss.
 	Seed uint64
 	// Lies simulates a faulty disk that confirms an fsync without writing the data. It reports whether that happens to
@@ -192,7 +192,7 @@ func (d *Disk) Leave(powerCut Cut, dir string, skip func(path string) bool) erro
 	// The creations, renames and removals among the first durableOpCount operations survive.
 	durableOpCount := len(ops)
 	if powerCut.Keep != All {
-		durableOpCount = countDurableOps(ops, powerCut.Lies) // Lies selects the syncs that the disk ignores
+		durableOpCount = countDurableOps(ops, powerCut.Lies)
 		if powerCut.Keep == Some {
 			unsyncedOps := len(ops) - durableOpCount
 			durableOpCount += rng.IntN(unsyncedOps + 1)
@@ -227,7 +227,7 @@ func (d *Disk) Leave(powerCut Cut, dir string, skip func(path string) bool) erro
 func (d *Disk) Same(ignoreContent func(path string) bool) error {
 	ops := d.Ops()
 	nodesByPath := replayDirectoryChanges(d.initialNames, ops)
-	replayedContentOf := replayFileContents(ops, Cut{At: len(ops), Keep: All}, nil) // replay all, lose nothing
+	replayedContentOf := replayFileContents(ops, Cut{At: len(ops), Keep: All}, nil)
 
 	var errs []error
 	seen := map[string]bool{}

@@ -154,7 +154,7 @@ func (f *simulatedFile) write(offset int64, data []byte) {
 	}
 }
 
-// The disk changes only at the next writeback or sync.
+// resize changes only the simulated page cache. The disk changes at the next writeback or sync.
 func (f *simulatedFile) resize(size int64) {
 	shrinks := size < int64(len(f.cached))
 	isSmallestTruncation := f.pendingTruncation < 0 || size < f.pendingTruncation // negative: none is pending

@@ -288,7 +288,7 @@ func (w *watcher) execute(call *interceptedSyscall) (int64, error) {
 }
 
 func (w *watcher) truncate(call *interceptedSyscall) (int64, error) {
-	pathPointer, length := call.args[0], int64(call.args[1]) // truncate(2) takes a C string and a length
+	pathPointer, length := call.args[0], int64(call.args[1])
 	path, err := w.readPath(unix.AT_FDCWD, pathPointer)
 	if err != nil {
 		return 0, err

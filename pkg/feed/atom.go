@@ -128,7 +128,7 @@ func newAtomEntry(site Site, lang string, combined combinedEntry) atomEntry {
 		Content: atomText{Type: "text", Text: removeInvalidXML(contentText(lang, source))},
 	}
 
-	if source.About != source.Id { // About is the id of the first entry about the same decision
+	if source.About != source.Id {
 		entry.Links = append(entry.Links, atomLink{Rel: "related", Href: source.About})
 	}
 	for _, tag := range tags(source) {

@@ -26,8 +26,7 @@ type combinedEntry struct {
 func (c *combinedEntry) amend(correction *feedv1.Entry) {
 	corrected := proto.CloneOf(correction)
 	uncorrectedEntry := c.Entry
-	// Keep the entry's id, its link to the decision's first entry (About) and its web path (Page), so that feed readers
-	// show the same entry as updated.
+	// Keep the entry's id and links, so that feed readers show the same entry as updated.
 	corrected.Id, corrected.About, corrected.Page = uncorrectedEntry.Id, uncorrectedEntry.About, uncorrectedEntry.Page
 	// Keep the uncorrected question and wording if the correction has none.
 	corrected.Question = cmp.Or(correction.Question, uncorrectedEntry.Question)
@@ -69,7 +68,7 @@ func (c *combinedEntry) merge(followUp *feedv1.Entry) {
 func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry) {
 	for _, numbered := range slices.Backward(entries) {
 		entry := numbered.Entry
-		// Find the decision's first entry, whose id is in entry.About. It is not found if it is on another page.
+		// The decision's first entry is not found if it is on another page.
 		firstEntryIndex := slices.IndexFunc(combined, func(c combinedEntry) bool { return c.Entry.Id == entry.About })
 		if firstEntryIndex >= 0 && combined[firstEntryIndex].canMerge(entry) {
 			combined[firstEntryIndex].merge(entry)

@@ -43,7 +43,7 @@ func Entries(site Site, page *feedv1.PullResponse, limit uint32) ([]byte, error)
 		entries = append(entries, data)
 	}
 
-	cursor := formatUint(page.CompleteTo) // CompleteTo is the entry number after which the next page starts
+	cursor := formatUint(page.CompleteTo)
 	next := site.Query("/v1/feeds/entries", "after", cursor, "limit", formatNonZero(uint64(limit)))
 
 	return encodeJSON(struct {

@@ -21,7 +21,7 @@ type jsonFeed struct {
 	NextURL     string           `json:"next_url,omitempty"`
 	Language    string           `json:"language"`
 	Items       []jsonItem       `json:"items"`
-	Checkpoints *jsonCheckpoints `json:"_tavolo,omitempty"` // Tavolo's extension of JSON Feed
+	Checkpoints *jsonCheckpoints `json:"_tavolo,omitempty"`
 }
 
 // jsonCheckpoints holds the signed checkpoints of the event log, for `tavolo verify`.
@@ -53,7 +53,7 @@ func JSONFeed(site Site, lang string, page *feedv1.PullResponse, before, limit u
 		Version: jsonFeedVersion, Title: site.title(lang), HomePage: site.homeURL(homePath), Language: languageTag(lang),
 		FeedURL: pageURL(before), Items: []jsonItem{},
 	}
-	// Only the newest page has the event log's signed checkpoints (Sealed), because older pages must never change.
+	// Only the newest page has the event log's signed checkpoints, because older pages must never change.
 	if site.Sealed != "" && before == 0 {
 		document.Checkpoints = &jsonCheckpoints{site.Sealed}
 	}

@@ -150,10 +150,9 @@ func Decided(lang string, entry *feedv1.Entry) string {
 
 func (l translator) outcomeSentence(e *feedv1.Entry) string {
 	sentence := l.text("feed/outcome", "outcome", l.result(e))
-	// Chosen lists the winners of a vote between several options, so it is empty after a yes/no vote.
 	wonYesNoVote := e.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && len(e.Chosen) == 0
 	if wonYesNoVote && l.stateAfterVote(e) != "" {
-		sentence = l.text("feed/group-said-yes") // "The group said yes.", because "adopted" is no longer true
+		sentence = l.text("feed/group-said-yes")
 	}
 
 	reason := l.label(e.OutcomeReason)
@@ -188,7 +187,6 @@ func RuleInWords(lang string, rule *feedv1.DecisionRule) string {
 		add("feed/holder", "who", locale.constituencyName(rule.Holder))
 	}
 
-	// A rule can require a separate majority in each of several stakeholder groups (constituencies).
 	for _, groupRule := range rule.Constituencies {
 		groups := locale.constituencyNames(groupRule.Of)
 		sentences = append(sentences, groups+": "+ruletext.Threshold(lang, groupRule.Threshold, groupRule.Base))

@@ -7,10 +7,10 @@ import "sync"
 
 // Hands is a pool of reusable worker goroutines ("hands" as in "farm hands"). It is safe for concurrent use.
 type Hands struct {
-	jobs            chan func()   // passes a function to an idle worker goroutine of the pool
-	poolStopped     chan struct{} // closed when the worker pool shuts down
+	jobs            chan func()
+	poolStopped     chan struct{}
 	idleWorkerSlots chan struct{} // one element per idle worker goroutine of the pool
-	stopPoolOnce    sync.Once     // ensures that the worker pool shuts down only once
+	stopPoolOnce    sync.Once
 }
 
 // New returns a worker pool (Hands) that keeps up to maxIdle idle goroutines. Busy goroutines are not limited.

@@ -19,8 +19,8 @@ import (
 // Standing is the current state of a workspace's event log, as reported to clients: its latest signed checkpoint. It
 // can include a proof that the log was only appended to since a client's earlier checkpoint.
 type Standing struct {
-	Size uint64 `json:"size"` // the number of commits in the event log at its latest checkpoint
-	Root Hash   `json:"root"` // the Merkle root hash of the event log at its latest checkpoint
+	Size uint64 `json:"size"` // commits, at the latest checkpoint
+	Root Hash   `json:"root"` // at the latest checkpoint
 	// Checkpoint is a signed text that states where the event log stands: its current size and Merkle root hash.
 	Checkpoint string `json:"checkpoint"`
 	// Key is the public key that verifies the signature of the event log's latest checkpoint.
@@ -44,7 +44,6 @@ func WriteFile(w io.Writer, header *Standing, commitHashes []Hash) error {
 	_, _ = buffered.WriteString(header.Key + "\n\n" + header.Checkpoint + "\n") // Flush returns the error, if any
 
 	for _, restore := range header.Restores {
-		// Write one line for the restore, and another for the operator's explanation if there is one.
 		for entry := &restore; entry != nil; entry = entry.explanationEntry {
 			line := strconv.FormatUint(entry.Sequence, 10) + " " + base64.StdEncoding.EncodeToString(entry.commit)
 			_, _ = buffered.WriteString("restored " + line + "\n")
@@ -83,7 +82,7 @@ type Found struct {
 	Restores []Restored
 	// merkleTree is built from the commit hashes that were found in the file. It is nil if the file lists no hashes.
 	merkleTree   *Tree
-	commitHashes []Hash // the hash of each commit, as found in the file being verified
+	commitHashes []Hash
 }
 
 // Find searches a file for signed checkpoints of an event log, and verifies them. The file may be plain text, HTML,
@@ -170,7 +169,6 @@ func (f *Found) readHashesAndRestores(afterCheckpoint string) bool {
 // file's key is trustedKey. This detects added content, which the signature would not cover.
 func (f *Found) reproducesFile(text, trustedKey string) bool {
 	var rewritten strings.Builder
-	// A Standing holds the parts of the file that precede the commit hashes.
 	header := &Standing{Key: f.Key, Checkpoint: f.Checkpoint.Text, Restores: f.Restores}
 	err := WriteFile(&rewritten, header, f.commitHashes)
 	return err == nil && rewritten.String() == text && f.Key == trustedKey

@@ -34,7 +34,7 @@ const signTimeout = 10 * time.Second
 type RecordTree struct {
 	mu       sync.Mutex // guards what follows
 	tree     Tree
-	restores []Restored // each time that the event log was restored from a backup
+	restores []Restored
 	// Incomplete is true if the log may have lost commits and no event records that loss yet. No checkpoint is signed
 	// until Signer.ReportLosses has recorded it.
 	Incomplete bool
@@ -59,13 +59,13 @@ func (r *RecordTree) Root() (Hash, error) { return r.tree.Root() }
 type Signer struct {
 	log    *eventlog.Log
 	key    *Key
-	dir    string // folder of the last checkpoints
+	dir    string
 	clock  func() time.Time
 	logger *slog.Logger
 
 	mu    sync.Mutex             // guards trees and last, and is held while last is written to disk
 	trees map[string]*RecordTree // by workspace
-	last  *Last                  // the newest signed checkpoints
+	last  *Last
 
 	failureLogged bool // the previous SignAll failed, so another failure is not logged
 }

@@ -63,7 +63,7 @@ func (t *Tree) Add(leaf tlog.Hash) {
 	}
 }
 
-// The number of leaves must be a power of two.
+// subtreeHash requires that the number of leaves is a power of two.
 func subtreeHash(leaves []tlog.Hash) tlog.Hash {
 	if len(leaves) == 1 {
 		return leaves[0]

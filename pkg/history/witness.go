@@ -26,7 +26,7 @@ const checkpointSuffix, conflictSuffix, beforeRestoreInfix = ".txt", ".other.txt
 // Kept describes the signed checkpoints that this installation keeps of another installation's event log. With them, it
 // can act as a witness if that log is ever rewritten.
 type Kept struct {
-	Workspace string // the other installation's workspace whose checkpoints are kept here
+	Workspace string
 	// Newest is the latest signed checkpoint that is kept here of the other installation's event log.
 	Newest Signed
 	// File is the path of the file with all stored checkpoints.

@@ -41,7 +41,7 @@ const firstVersionWithIDs = 700
 // forSubquestion returns the response column of a subquestion. c is the column of its parent question. LimeSurvey has
 // three naming schemes for columns. For subquestion "a" with id 31, they give "age_a", "7X1X3a" and "Q3_S31".
 func (c column) forSubquestion(subquestion record) column {
-	code, id := subquestion["title"], subquestion["qid"] // LimeSurvey calls a question's code its "title"
+	code, id := subquestion["title"], subquestion["qid"]
 	return column{code: c.code + "_" + code, numberedName: c.numberedName + code, idName: c.idName + "_S" + id}
 }
 
@@ -98,7 +98,7 @@ func (s *Survey) readAnswers(data []byte) error {
 // because an XML name cannot begin with a digit.
 var numberedColumnPattern = regexp.MustCompile(`^_\d+X\d+X\d+`)
 
-// LimeSurvey has three naming schemes (see column), and the function uses the one that the file was exported with.
+// columnNamer picks, of LimeSurvey's three naming schemes (see column), the one that the file was exported with.
 func (s *Survey) columnNamer(responses []record) func(column) string {
 	for _, response := range responses {
 		for name := range response {

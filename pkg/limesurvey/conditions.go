@@ -59,7 +59,7 @@ func (file *surveyFile) displayCondition(q record) string {
 // Note, and its question is always asked.
 func (s *Survey) resolveConditions(file *surveyFile) {
 	for index, original := range file.sortedQuestions() {
-		questionCode, expression := original["title"], file.displayCondition(original) // "title" holds the code
+		questionCode, expression := original["title"], file.displayCondition(original)
 		// One LimeSurvey question may have been imported as several questions, which all have its code as their Source.
 		questionIndex := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Source == questionCode })
 		if isAlwaysTrue(expression) || questionIndex < 0 {
@@ -68,7 +68,6 @@ func (s *Survey) resolveConditions(file *surveyFile) {
 
 		parentQuestion, requiredOptions := s.parseCondition(expression, s.Questions[:questionIndex])
 		if parentQuestion == "" {
-			// Warn about the unsupported condition. At is the question's 1-based position in the file.
 			note := Note{Question: questionCode, At: index + 1, Reason: UnknownCondition, Detail: expression}
 			s.Notes = append(s.Notes, note)
 			continue
@@ -105,7 +104,6 @@ func (s *Survey) parseCondition(expression string, earlier []Question) (parentQu
 }
 
 func (s *Survey) findOption(questions []Question, name, value string) (question, option string) {
-	// A response column has three alternative names, and an expression can use any of them.
 	matchesName := func(c column) bool {
 		matchesID := s.version >= firstVersionWithIDs && name == c.idName
 		return name == c.code || name == c.numberedName || matchesID

@@ -43,10 +43,10 @@ type Survey struct {
 type Kind string
 
 const (
-	One     Kind = "one"     // single choice
-	Several Kind = "several" // multiple choice
+	One     Kind = "one"
+	Several Kind = "several"
 	Number  Kind = "number"
-	Text    Kind = "text" // free text
+	Text    Kind = "text"
 	Shown   Kind = "note" // not a real question, but a note that is only shown to the respondent
 )
 

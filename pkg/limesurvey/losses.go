@@ -83,7 +83,6 @@ func (file *surveyFile) losses(q record) map[Reason][]string {
 		texts = append(texts, option.Text)
 	}
 
-	// Look for computed expressions and embedded media in all texts of the question.
 	for _, text := range texts {
 		expression := expressionPattern.FindString(scriptPattern.ReplaceAllString(text, " "))
 		addIf(expression != "", DroppedExpression, expression)

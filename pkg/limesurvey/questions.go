@@ -133,7 +133,7 @@ func (file *surveyFile) children(rows []record, parentIDs ...string) (questions 
 	return questions
 }
 
-// The text is in the question's own row or, since LimeSurvey 4, in the table question_l10ns.
+// rawText looks in the question's own row or, since LimeSurvey 4, in the table question_l10ns.
 func (file *surveyFile) rawText(q record, field string) string {
 	text := q[field]
 	for _, localized := range file.tables["question_l10ns"] {
@@ -191,7 +191,7 @@ func (file *surveyFile) options(qid string) (options []Option) {
 // for each row, and each "other" or comment field becomes an extra text question. A question of an unsupported type is
 // skipped, and a warning is added to survey.Notes. LimeSurvey keeps a question's code in the field "title".
 func (file *surveyFile) addQuestion(survey *Survey, q record, position int) {
-	typeCode := q["type"] // LimeSurvey's one-character question type, such as "L" for a list
+	typeCode := q["type"]
 	kind, ok := kindByType[typeCode]
 	if !ok {
 		survey.Notes = append(survey.Notes, Note{Question: q["title"], At: position, Reason: UnknownType, Detail: typeCode})
@@ -231,7 +231,6 @@ func (file *surveyFile) addQuestion(survey *Survey, q record, position int) {
 func (file *surveyFile) newQuestion(q record, kind Kind) Question {
 	code := q["title"] // LimeSurvey calls a question's code its "title"
 	question := Question{Code: code, Source: code, Kind: kind, Text: file.text(q)}
-	// The responses to the question are in a column with one of these three names.
 	question.column = column{code: code, numberedName: q["sid"] + "X" + q["gid"] + "X" + q["qid"], idName: "Q" + q["qid"]}
 
 	for _, option := range fixedOptions[q["type"]] {

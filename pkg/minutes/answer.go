@@ -32,9 +32,9 @@ type Answer struct {
 // AnswerDecision is a report entry, not an action. It describes one decision in an audit report (Answer), with the role
 // that each person and group had in the decision.
 type AnswerDecision struct {
-	Department string  `json:"department"` // id of the department that made the audited decision
-	Initiative string  `json:"initiative"` // id of the working group that made the audited decision
-	Session    string  `json:"session"`    // id of the meeting that made the audited decision
+	Department string  `json:"department"`
+	Initiative string  `json:"initiative"`
+	Session    string  `json:"session"`
 	ID         string  `json:"id"`
 	Outcome    Outcome `json:"outcome"`
 	// StatedOutcome is the audited decision's outcome as written in the minutes. It may be empty or differ from
@@ -44,8 +44,8 @@ type AnswerDecision struct {
 	Winners []string `json:"winners,omitempty"`
 	// Tied are the ids of the options whose tie leaves the decision unresolved.
 	Tied     []string     `json:"tied,omitempty"`
-	ClosedAt time.Time    `json:"closed_at"` // when voting closed on the audited decision
-	Roles    []AnswerRole `json:"roles"`     // one audit report row for each person or group
+	ClosedAt time.Time    `json:"closed_at"`
+	Roles    []AnswerRole `json:"roles"`
 }
 
 // AnswerRole is one row of an audit report: how much say a person or group had in a decision. See docs/rules/roles.md.

@@ -51,7 +51,7 @@ func (c *checker) fillElectorate(d *Decision, electorateNode *node) {
 	for i := range d.Electorate {
 		elector := &d.Electorate[i]
 		participant := c.participants[elector.Participant]
-		voted := elector.Ballot != "" || elector.Cast || elector.pickedOptions() // Cast: took part in a secret vote
+		voted := elector.Ballot != "" || elector.Cast || elector.pickedOptions()
 		absentFromSession := participant != nil && participant.Absent
 		hasPresentKey := electorateNode.entry(i).get("present") != nil
 		if absentFromSession && !hasPresentKey && !voted {

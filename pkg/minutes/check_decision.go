@@ -55,7 +55,7 @@ func (c *checker) checkElector(elector *Elector, n *node, isSecret bool) {
 		}
 	}
 
-	if elector.Cast { // "took part", which only a secret vote records in place of the ballot
+	if elector.Cast {
 		c.checkVote(elector, castNode)
 		if !isSecret {
 			c.report(castNode, "minutes/cast-not-secret", "id", shorten(elector.Participant))
@@ -85,7 +85,7 @@ func (c *checker) checkVote(elector *Elector, voteNode *node) {
 	}
 }
 
-// The holder must be another participant, but does not need to be in the electorate.
+// checkProxy requires that the holder is another participant, who need not be in the electorate.
 func (c *checker) checkProxy(elector *Elector, n *node, electorsByID map[string]*Elector) {
 	if elector.Proxy == nil {
 		return

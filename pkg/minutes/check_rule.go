@@ -81,7 +81,6 @@ func (voters voterSet) addToSubtotal(constituency Constituency, count, weight in
 	}
 }
 
-// totalOf returns the sum of the voters of the given constituencies.
 func (voters voterSet) totalOf(codes ...Constituency) (sum voterCount) {
 	for _, code := range codes {
 		sum.count += voters.byConstituency[code].count
@@ -188,7 +187,6 @@ func (c *checker) checkRuleSatisfiable(rule *Rule, voters voterSet, n *node) {
 		c.checkQuorum(rule.Quorum, voters, n.get("quorum"))
 	}
 
-	// A "second call" repeats a vote that missed its quorum. It has a quorum of its own.
 	secondCallNode := n.get("second_call")
 	if c.checkSecondCall(rule, secondCallNode) && rule.SecondCall.Quorum != nil {
 		c.checkQuorum(rule.SecondCall.Quorum, voters, secondCallNode.get("quorum"))
@@ -290,7 +288,7 @@ func (c *checker) checkStandingRule(rule *Rule, n *node) {
 	if rule.Quorum != nil {
 		c.checkQuorumKeys(rule.Quorum, n.get("quorum"))
 	}
-	if rule.Call != "" { // Call means "this vote repeats an earlier vote", which cannot be a default
+	if rule.Call != "" { // a repeated vote cannot be a default
 		c.report(n.get("call"), "minutes/third-call") // shares the error code for repeating a repeat vote
 	}
 

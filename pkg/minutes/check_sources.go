@@ -99,7 +99,7 @@ func (c *checker) checkRespondents(source *Source, n *node) {
 		c.checkAtMost(countsNode, answeredByGroup.sum(), source.Answered.Total, "answered")
 	}
 
-	// No more people can answer than were asked, overall or in any stakeholder group (constituency).
+	// No more people can answer than were asked, overall or in any constituency.
 	askedWithoutGroup := source.Asked.count(unknownConstituency)
 	if source.Asked != nil && c.checkAtMost(n.get("answered"), source.Answered.Total, source.Asked.sum(), "asked") {
 		for _, code := range slices.Sorted(maps.Keys(answeredByGroup)) {

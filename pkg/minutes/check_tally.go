@@ -5,7 +5,7 @@ import "slices"
 func (c *checker) checkTallies(d *Decision, n *node) {
 	tallyNode := n.get("tally")
 	subtotalsNode := n.get("tally_by_constituency")
-	unnamedVotersNode := n.get("present_count") // this key counts only the voters who are not listed by id
+	unnamedVotersNode := n.get("present_count")
 	hasBallots := d.hasBallots()
 	listsWhoVoted := slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Cast })
 	hasIndividualVotes := hasBallots || listsWhoVoted

@@ -54,10 +54,10 @@ func (d Dispute) hasProposal() bool { return d.Proposal != "" || d.ProposedBy !=
 type Settlement struct {
 	// By is the id of the participant who made the proposal. It is empty if the operator made it.
 	By       string    `json:"by,omitempty"`
-	Text     string    `json:"text,omitempty"` // the proposed way to resolve a dispute about minutes
+	Text     string    `json:"text,omitempty"`
 	At       time.Time `json:"at,omitzero"`
-	Declined bool      `json:"declined,omitempty"` // the person who disputed the minutes rejected this proposal
-	Answer   string    `json:"answer,omitempty"`   // the reply of the participant who raised the dispute
+	Declined bool      `json:"declined,omitempty"`
+	Answer   string    `json:"answer,omitempty"`
 }
 
 // DisputeEnd is how a dispute about minutes ended.
@@ -66,9 +66,9 @@ type DisputeEnd string
 // The ways in which a dispute can end. DisputeDeclined means that only the proposal was declined; the dispute stays
 // open.
 const (
-	DisputeAgreed    DisputeEnd = "agreed"     // the proposed settlement was accepted
-	DisputeTakenBack DisputeEnd = "taken_back" // its author withdrew the dispute
-	DisputeLapsed    DisputeEnd = "lapsed"     // the proposed settlement got no answer in time
+	DisputeAgreed    DisputeEnd = "agreed"
+	DisputeTakenBack DisputeEnd = "taken_back"
+	DisputeLapsed    DisputeEnd = "lapsed" // the proposed settlement got no answer in time
 	DisputeDeclined  DisputeEnd = "declined"
 )
 
@@ -137,7 +137,7 @@ var settlementCodec = objectCodec[Settlement]{
 // maxConfirmDays is the longest deadline, in days, that can be set for ratifying a decision.
 const maxConfirmDays = 365
 
-// The keys are allowed only if the decision requires ratification.
+// checkRatifier allows the keys about the ratifying authority only if the decision requires ratification.
 func (c *checker) checkRatifier(charter *Charter, n *node) {
 	c.checkParticipant(charter.Confirmer, n.get("confirmer"))
 
@@ -170,11 +170,9 @@ func (c *checker) checkDisputes(d *Decision, n *node) {
 
 		isOpen := dispute.Ended == "" || dispute.Ended == DisputeDeclined // declining a proposal leaves the dispute open
 		if isOpen {
-			// A participant can have only one open dispute.
 			authorsOfOpenDisputes.addUnique(c, dispute.By, disputeNode.get("by"), "minutes/duplicate-dispute")
 		}
 
-		// A dispute can be agreed, declined or left to lapse only if someone has proposed a settlement.
 		outcomeNeedsProposal := dispute.Ended != "" && dispute.Ended != DisputeTakenBack
 		if outcomeNeedsProposal && !dispute.hasProposal() {
 			c.report(disputeNode.get("ended"), "minutes/nothing-proposed", "ended", string(dispute.Ended))

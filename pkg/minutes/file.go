@@ -27,22 +27,22 @@ const Format = "tavolo-minutes/1"
 
 // Default values of omitted keys. [Write] omits keys with these values.
 const (
-	DefaultWeight       int64 = 1                // a voter has one vote
-	DefaultPresent            = true             // a listed voter counts as present
-	DefaultStanding           = StandingNone     // a listed person has no voting rights unless the file gives them
-	DefaultRatification       = RatificationNone // a decision needs no approval from an outside authority
-	DefaultBase               = BaseCast         // a majority is measured against the votes for and against
-	DefaultTie                = TieStatusQuo     // a tie rejects the proposal; see ruleDefaults for exceptions
+	DefaultWeight       int64 = 1
+	DefaultPresent            = true
+	DefaultStanding           = StandingNone // a listed person has no voting rights unless the file gives them
+	DefaultRatification       = RatificationNone
+	DefaultBase               = BaseCast     // a majority is measured against the votes for and against
+	DefaultTie                = TieStatusQuo // a tie rejects the proposal; see ruleDefaults for exceptions
 )
 
 // Limits of the reader. Files beyond them are refused.
 const (
-	MaxBytes    = 16 << 20      // size of a file in bytes
+	MaxBytes    = 16 << 20
 	MaxDepth    = 24            // nesting depth of objects and lists; the format needs 9
 	MaxValues   = 500_000       // objects, lists and scalars in a file; 100 times the largest known session
 	MaxNumber   = 1_000_000_000 // maximum of any whole number (weights, seconds, votes), so that sums fit int64
 	MaxIDLength = 64
-	MaxProblems = 20     // maximum number of reported problems
+	MaxProblems = 20
 	MaxUnnamed  = 10_000 // largest head count of people who are not listed by id
 )
 
@@ -462,8 +462,8 @@ const Electorate = "electorate"
 // in the session or later. check_act.go lists the keys that each kind of act allows.
 type Act struct {
 	Kind     ActKind `json:"kind"`
-	By       string  `json:"by,omitempty"`       // id of the participant who acted, or Electorate for all voters
-	Objector string  `json:"objector,omitempty"` // id of the participant who raised the objection
+	By       string  `json:"by,omitempty"` // id of the participant who acted, or Electorate for all voters
+	Objector string  `json:"objector,omitempty"`
 	// AllowedByRule is true if the person who dismissed an objection was entitled to do so by the voting rule.
 	AllowedByRule bool `json:"allowed_by_rule,omitempty"`
 	// SameAsOutcome is true if the ratifying authority agreed with the vote. It is nil unless this is its ruling.

@@ -30,7 +30,7 @@ type fieldCodec[T any] struct {
 type objectCodec[T any] struct {
 	name       string
 	inline     bool // written on one line in YAML
-	defaults   T    // defaults of omitted keys
+	defaults   T
 	fields     []fieldCodec[T]
 	beforeRead func(n *node)                     // rewrites an alternative notation in n; may be nil
 	afterRead  func(r *reader, n *node, into *T) // runs after all keys were read; may be nil
@@ -215,7 +215,7 @@ func newTextNode[W ~string](s W) *node {
 
 func newCodeNode[W ~string](code *W) *node { return &node{kind: textNode, value: string(*code)} }
 
-// The node is written without quotes in YAML.
+// newDateNode returns a node that is written without quotes in YAML.
 func newDateNode[W ~string](date W) *node {
 	return &node{kind: textNode, value: string(date), unquoted: true}
 }
@@ -361,7 +361,7 @@ func readList[E any](r *reader, n *node, read func(*reader, *node) E) []E {
 // oneLine and multiLine are the two layouts of a written list, for the argument inline of newListNode.
 const oneLine, multiLine = true, false
 
-// newListNode encodes a slice as a list node. It returns nil for an empty slice, so that the key is omitted.
+// newListNode returns nil for an empty slice, so that the key is omitted.
 func newListNode[E any](list []E, inline bool, write func(*E) *node) *node {
 	if len(list) == 0 {
 		return nil
@@ -385,8 +385,8 @@ func newMapNode[K ~string, V any](values map[K]V, write func(V) *node) *node {
 	return n
 }
 
-// A duplicate in the list is an error. fieldAddr returns the list's address within a T. enumValues lists the allowed
-// codes, or is nil.
+// codesField treats a duplicate in the list as an error. fieldAddr returns the list's address within a T. enumValues
+// lists the allowed codes, or is nil.
 func codesField[T any, W ~string](
 	key string, enumValues []W, readCode func(*reader, *node) string, fieldAddr func(*T) *[]W,
 ) fieldCodec[T] {

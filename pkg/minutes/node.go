@@ -17,7 +17,7 @@ const (
 	listNode
 	textNode
 	numberNode // as written, not necessarily a whole number
-	boolNode   // true or false
+	boolNode
 	nullNode
 	unreadableNode // already reported (for example a YAML alias), so later steps skip it
 )
@@ -25,12 +25,12 @@ const (
 // node is one value in the syntax tree of a minutes file.
 type node struct {
 	kind         nodeKind
-	value        string // the text of a scalar (string, number or boolean)
+	value        string
 	children     []*node
 	parent       *node
-	key          string // the node's key, if its parent is an object
-	index        int    // the node's index, if its parent is a list
-	line, column int    // 1-based position in the file of the node's key or list entry
+	key          string
+	index        int
+	line, column int // 1-based position in the file of the node's key or list entry
 	// hasError is true if the node or one of its descendants could not be decoded.
 	hasError bool
 	// cutAtComment is true if an unquoted YAML value is followed by a "#", as in "Room #3". YAML reads the rest of the
@@ -42,8 +42,7 @@ type node struct {
 	inline bool
 }
 
-// get returns the member of an object with the given key. It returns nil if there is none or if n is nil, so calls can
-// be chained.
+// get returns nil if the key is missing or n is nil, so calls can be chained.
 func (n *node) get(key string) *node {
 	if n == nil || n.kind != objectNode {
 		return nil
@@ -58,8 +57,7 @@ func (n *node) get(key string) *node {
 	return nil
 }
 
-// entry returns the element of a list at index. It returns nil if there is none or if n is nil, so calls can be
-// chained.
+// entry returns nil if there is no such element or n is nil, so calls can be chained.
 func (n *node) entry(index int) *node {
 	if n == nil || n.kind != listNode || index < 0 || index >= len(n.children) {
 		return nil
@@ -67,7 +65,7 @@ func (n *node) entry(index int) *node {
 	return n.children[index]
 }
 
-// childNodes returns the entries of a list or the members of an object. It returns nil for a nil node.
+// childNodes returns nil for a nil node.
 func (n *node) childNodes() []*node {
 	if n == nil {
 		return nil
@@ -167,7 +165,6 @@ func followPath(n *node, path string) (child *node, rest string) {
 // single key `decision` instead of a list, the path is "items[0].decision".
 func (f *File) DecisionPath(itemIndex, decisionIndex int) string {
 	path := itemPath(itemIndex)
-	// An item has either the singular key "decision" or the list "decisions".
 	usesSingularKey := f.root.get("items").entry(itemIndex).get("decision") != nil
 	if f.root == nil { // f was not parsed, so use the form that Write would choose
 		usesSingularKey = itemIndex < len(f.Items) && len(f.Items[itemIndex].Decisions) == 1

@@ -294,7 +294,6 @@ func (c *checker) checkChoices(d *Decision, rule *Rule, elector *Elector, n *nod
 	isRankedVote := rule != nil && rule.Method == MethodRanked
 	hasRanking := elector.Ranking != nil
 	switch {
-	// A ranked vote needs `ranking`, and every other vote needs `choices`.
 	case hasRanking != isRankedVote, hasRanking && elector.Choices != nil:
 		c.report(choiceNode, "minutes/choices-or-ranking", "key", key)
 	// A ballot must not be empty. Only a ranking may list "none of these" beside other options.

@@ -109,7 +109,6 @@ func Codes() []string {
 // maxQuotedLength is the maximum number of characters of an id or a key that a message quotes.
 const maxQuotedLength = 40
 
-// shorten makes an id or a key safe to quote in a one-line message. See shortenTo.
 func shorten(s string) string { return shortenTo(s, maxQuotedLength) }
 
 // shortenTo makes s safe to quote in a message. It truncates s to limit characters plus an ellipsis, and replaces
@@ -165,7 +164,6 @@ func (r *reader) warn(n *node, code string, args ...string) {
 	r.warnAt(n.line, n.column, n.path(), code, args...)
 }
 
-// reportAt adds a problem at the given position, unless maxCollectedProblems were already found.
 func (r *reader) reportAt(line, column int, path, code string, args ...string) {
 	if len(r.problems) < maxCollectedProblems {
 		r.problems = append(r.problems, r.newProblem(line, column, path, code, args...))

@@ -35,7 +35,7 @@ const (
 type Question struct {
 	Kind QuestionKind
 	Path string
-	ID   string // the participant id or session id that causes the import conflict
+	ID   string
 	// Was is the value in the event log, and Is is the conflicting value in the file. Each is a person's name, or the
 	// date and title of a meeting.
 	Was, Is string

@@ -145,7 +145,7 @@ func (r *reader) reportAfter(prefix []byte, code string, args ...string) {
 // position is a 0-based line and column in a text. The column counts characters, not bytes.
 type position struct{ line, column int }
 
-// The text must not end between the "\r" and the "\n" of a line break.
+// advance requires that text does not end between the "\r" and the "\n" of a line break.
 func (p *position) advance(text string) {
 	for i := 0; i < len(text); i++ {
 		c := text[i]

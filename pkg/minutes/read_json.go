@@ -70,7 +70,7 @@ func (p *jsonParser) skip(characters string) {
 // jsonSeparators are the characters that can appear between two keys or values in valid JSON.
 const jsonSeparators = " \t\r\n,:"
 
-// The caller has already set the line and column of n.
+// readValue expects that the caller has set the line and column of n.
 func (p *jsonParser) readValue(n *node, depth int) {
 	p.r.valueCount++
 	if depth > MaxDepth || p.r.valueCount > MaxValues {
@@ -111,7 +111,6 @@ func (p *jsonParser) reportOverLimit(depth int) {
 	p.r.reportAt(p.pos.line+1, p.pos.column+1, "", code, "limit", strconv.Itoa(limit), "size", strconv.Itoa(size))
 }
 
-// readMembers reports and drops duplicate keys.
 func (p *jsonParser) readMembers(n *node, depth int) {
 	p.consume(len("{"))
 	seenKeys := keySet{}
@@ -153,7 +152,7 @@ func literalLength(text string) int {
 	return end
 }
 
-// If the string has an unpaired surrogate, it adds a problem at n, with the same code as for other invalid characters.
+// readString reports an unpaired surrogate at n, with the same code as other invalid characters.
 func (p *jsonParser) readString(n *node) string {
 	closingQuote := p.offset + 1
 	hasEscapes := false

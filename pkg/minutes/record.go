@@ -61,7 +61,6 @@ type Open func(decider.Words) string
 // Recorded builds the baseline for an import: what the event log already has about the session, with its texts
 // decrypted. The import compares a minutes file with this baseline to find what is new or changed.
 func (r *Record) Recorded(decrypt Open) *Recorded {
-	// baseline is what the event log already has. Frozen will hold each decision's voters as of the start of its vote.
 	baseline := &Recorded{
 		Members: map[string]Member{}, Items: map[string]Item{}, Frozen: map[string]map[string]Member{},
 	}
@@ -193,9 +192,8 @@ func (r *Record) shortIDs(decrypt Open) map[string]string {
 //   - decisions that were struck from the record.
 //   - decisions that are not closed, because their ballots are not public yet and readers would mistake them for final.
 func (r *Record) File(decrypt Open) *File {
-	const forImportDiff = false // this is an export, not the baseline for an import
+	const forImportDiff = false
 	return r.buildFile(decrypt, forImportDiff, func(participant, consent string) bool {
-		// Report whether to omit this participant's name or text.
 		groupOmitsNames := consent == initiative.NameInMinutes && r.Initiative.MinutesWithoutNames
 		return groupOmitsNames || r.Initiative.Refuses(participant, consent)
 	})
@@ -255,7 +253,6 @@ func (r *Record) peopleInMinutes(includeUnclosed bool) (mentioned, disputants ma
 			continue
 		}
 
-		// The people who promised to follow the result, to implement it, and to confirm it.
 		addToMentioned(d.Charter.GetPrecommittedBy(), d.Charter.GetImplementer(), d.Charter.GetConfirmer())
 		for _, elector := range slices.Concat(d.Electors, d.Planned) {
 			addToMentioned(elector.Participant, elector.Proxy.GetTo())
@@ -326,7 +323,7 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 		for _, d := range decisions {
 			exported := exportDecision(d, shortIDs, decrypt, f.sessionEnd())
 			if forImportDiff || defaultRule != nil {
-				// Use the voting procedure as its author wrote it (Stated), so that the group's default rule is not repeated.
+				// Export the charter as its author wrote it, so that the group's default rule is not repeated.
 				exported.Charter = exportCharter(d.WrittenCharter(), shortIDs)
 			}
 			if exported.Charter != nil && exported.Charter.Ratification != RatificationNone {

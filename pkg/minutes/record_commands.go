@@ -180,7 +180,6 @@ func normalize(f *File) *File {
 func normalizeActs(acts []Act, voteClosesAt time.Time) []Act {
 	var beforeClose, afterClose []Act
 	for _, act := range acts {
-		// Use the vote's closing time if the act is undated, or is dated on the closing day without a time of day.
 		hasOnlyClosingDate := act.WholeDay && formatDay(act.At) == formatDay(voteClosesAt)
 		if act.At.IsZero() || hasOnlyClosingDate {
 			act.At = voteClosesAt

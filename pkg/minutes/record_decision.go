@@ -19,7 +19,7 @@ type decisionImport struct {
 	*importPlan
 	decision Decision
 	id       string
-	path     string // path of the decision in the minutes file
+	path     string
 	steps    []Step
 }
 
@@ -44,8 +44,6 @@ func (p *importPlan) decisionSteps(itemIndex, decisionIndex int) []Step {
 	plan.reportResult()
 	plan.notePresence(p.closedAt, absent, leftEarly)
 
-	// d.Acts lists events such as objections. Find where those before the close of the vote end and the later ones
-	// begin.
 	firstActAfterClose := slices.IndexFunc(d.Acts, func(act Act) bool { return !precedesClose(act, p.file.sessionEnd()) })
 	if firstActAfterClose < 0 {
 		firstActAfterClose = len(d.Acts)
@@ -79,7 +77,6 @@ func (p *decisionImport) poseQuestion(itemID string) {
 // lists most voters. Those who join after voting opens are listed here, so that they get their rights on arrival.
 func (p *decisionImport) charterCommand() *commandv1.WriteCharter {
 	d := p.decision
-	// A charter is the voting procedure of a decision.
 	command := &commandv1.WriteCharter{Workspace: p.workspaceID(), Decision: p.id, Options: optionCommands(d.Options)}
 	if d.Charter == nil {
 		return command
@@ -203,8 +200,8 @@ func (p *decisionImport) reportResult() {
 
 func (p *decisionImport) closeVoting() {
 	d := p.decision
-	_, winners := statedOptionResults(d.Options)  // empty unless the vote was secret
-	p.add("", p.closedAt, &commandv1.CloseVoting{ // "": the decision's own YAML path; Stated: the minutes' outcome
+	_, winners := statedOptionResults(d.Options) // empty unless the vote was secret
+	p.add("", p.closedAt, &commandv1.CloseVoting{
 		Workspace: p.workspaceID(), Decision: p.id, Stated: toProto[eventv1.Outcome](d.StatedOutcome), Winners: winners,
 	})
 
@@ -215,7 +212,6 @@ func (p *decisionImport) closeVoting() {
 	}
 }
 
-// recordActs adds a RecordAct command for each follow-up step (such as an objection) in the decision's Acts[start:end].
 func (p *decisionImport) recordActs(start, end int) {
 	for i := start; i < end; i++ {
 		act := p.decision.Acts[i]
@@ -232,7 +228,7 @@ func (p *importPlan) actMessage(act Act) *eventv1.ActRecorded {
 		SameAsOutcome: act.SameAsOutcome != nil && *act.SameAsOutcome,
 	}
 
-	if act.By == Electorate { // the reserved id for all voters together
+	if act.By == Electorate {
 		event.ByElectorate = true
 	} else {
 		event.By = p.pseudonyms[act.By]
@@ -247,7 +243,7 @@ type CharterOf struct {
 	Decision, Path string
 	// Rule is the decision's voting rule, or nil. It names people by short ids such as "u1", not by pseudonyms.
 	Rule     *eventv1.Rule
-	Electors []*eventv1.Elector // the decision's voters
+	Electors []*eventv1.Elector
 }
 
 // Charters returns the voting setup (rule and voters) of every decision in f. Each voter has the participant's

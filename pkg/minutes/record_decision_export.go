@@ -57,7 +57,7 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, 
 }
 
 func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate []Elector) {
-	// A mandate (voting instruction) is recorded by its name, but the file needs a valid id.
+	// A mandate is recorded by its name, but the file needs a valid id.
 	mandateIDs := toIDs(mapSlice(d.Electors, (*eventv1.Elector).GetMandate))
 	method := d.Charter.GetRule().GetMethod()
 	for _, recorded := range d.Electors {

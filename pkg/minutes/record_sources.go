@@ -126,8 +126,7 @@ func (p *importPlan) sourceCommand(source *Source) *commandv1.NewSource {
 	return command
 }
 
-// responseCounts returns a ConsultedSource message for a questionnaire or focus group. The message says how many people
-// of each constituency were asked (Asked) and answered (AnsweredBy). Complete means that these numbers are exact.
+// responseCounts says how many people of each constituency were asked and answered in a questionnaire or focus group.
 func (p *importPlan) responseCounts(source *Source) *eventv1.ConsultedSource {
 	message := &eventv1.ConsultedSource{
 		FromMinutes: true, Answered: uint32(source.Answered.Total), Complete: source.hasFullBreakdown(),

@@ -147,7 +147,7 @@ func (q *SourceQuestion) setCounts(recorded *questionnaire.Question, total *even
 	}
 }
 
-// If the exact count is masked to protect respondents, it returns the placeholder AlmostAll or FewOrNone.
+// publishedCount returns AlmostAll or FewOrNone if the exact count is masked to protect respondents.
 func publishedCount(total *eventv1.QuestionResult, index int, code string) Count {
 	if index < len(total.Counts) {
 		switch count := total.Counts[index]; count.Bound {

@@ -35,8 +35,7 @@ func (r *Record) addSources(
 	list := sourceList{file: f, item: &f.Items[len(f.Items)-1], shortIDs: shortIDs, decrypt: decrypt}
 	nativeSources := r.Sources[itemState.ID]
 
-	// Add the sources from imported minutes (StatedSources). People identifies a source and its respondents. The
-	// sources that were imported with this session are listed first.
+	// The sources that were imported with this session are listed first.
 	allSources := slices.Clone(nativeSources)
 	for _, imported := range itemState.StatedSources(r.fullSessionID()) {
 		result := imported.Result
@@ -54,7 +53,6 @@ func (r *Record) addSources(
 		list.item.Decisions[i].Sources = &sourceIDs
 	}
 
-	// Also list the item's sources that informed none of its decisions.
 	for _, source := range nativeSources {
 		if !containsSource(list.listedSources, source.Consultation()) && f.closedBySessionEnd(source) {
 			list.add(source)
@@ -71,7 +69,7 @@ type sourceList struct {
 	// listedSources has the event log's id and respondents for each entry of item.Sources, in the same order.
 	listedSources []*eventv1.ConsultedSource
 	shortIDs      map[string]string // maps a pseudonym to the file's participant id, such as "u1"
-	decrypt       Open              // a function that decrypts texts from the event log
+	decrypt       Open
 }
 
 // add appends a questionnaire or focus group (source) to the exported agenda item. If its id is already in use there,
@@ -131,7 +129,7 @@ func (l *sourceList) omitDefaults() {
 	}
 }
 
-// If the session has no end time, any time on the day of the session qualifies.
+// closedBySessionEnd accepts any time on the day of a session that has no end time.
 func (f *File) closedBySessionEnd(survey SourceRecord) bool {
 	sameDayWithoutEndTime := f.Session.ClosedAt.IsZero() && formatDay(survey.ClosedAt) == formatDay(f.sessionEnd())
 	return sameDayWithoutEndTime || !survey.ClosedAt.After(f.sessionEnd())

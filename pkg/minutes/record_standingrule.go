@@ -31,7 +31,7 @@ func (p *importPlan) recordStandingRule() {
 	fileRule := p.file.Initiative.StandingRule
 	command := &commandv1.SetStandingRule{
 		Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Rule: p.ruleMessage(fileRule.Rule),
-		Source: plaintext(fileRule.Source), Decisions: p.baseline.Decided, // existing decisions that it may apply to
+		Source: plaintext(fileRule.Source), Decisions: p.baseline.Decided,
 		LastWord: toProto[eventv1.LastWord](fileRule.LastWord),
 	}
 
@@ -52,8 +52,6 @@ func (p *importPlan) defaultRule() *eventv1.Rule {
 	return p.ruleMessage(standingRule.Rule)
 }
 
-// standingRules returns the group's recorded default voting rules, each encoded as in a JSON minutes file so that an
-// import can compare them.
 func (r *Record) standingRules(decrypt Open) (rules []json.RawMessage) {
 	for _, standingRule := range r.Initiative.StandingRules {
 		if standingRule.Rule == nil {

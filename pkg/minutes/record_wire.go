@@ -21,7 +21,7 @@ type loggedStateJSON struct {
 	Unsaid     map[string][]int             `json:",omitempty"` // item id -> indexes of redacted contributions
 	Mended     map[string][]int             `json:",omitempty"` // item id -> indexes of edited contributions
 
-	StandingRules []json.RawMessage `json:",omitempty"` // the group's default voting rules
+	StandingRules []json.RawMessage `json:",omitempty"`
 	Decided       []string          `json:",omitempty"` // ids of all the group's decisions
 
 	FixedSources map[string][]string `json:",omitempty"` // item id -> questionnaires that an import must not change
@@ -72,7 +72,6 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		return nil
 	}
 
-	// The session is encoded as a minutes file.
 	parser := &reader{fileName: "recorded"}
 	root := parser.readTree(state.Session)
 	if root == nil {

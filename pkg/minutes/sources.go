@@ -22,7 +22,7 @@ type Source struct {
 	// Respondents are the ids of the session's participants who answered under their own name.
 	Respondents []string         `json:"respondents,omitempty"`
 	Questions   []SourceQuestion `json:"questions,omitempty"`
-	Reply       *SourceReply     `json:"reply,omitempty"` // the group's reply to the respondents, if any
+	Reply       *SourceReply     `json:"reply,omitempty"`
 }
 
 // SourceKind says whether a Source is a questionnaire or a focus group.
@@ -90,7 +90,7 @@ type Count int64
 // The placeholders for masked counts.
 const (
 	FewOrNone Count = -1 // no respondent or one
-	AlmostAll Count = -2 // sentinel for a count hidden for privacy: all respondents or all but one
+	AlmostAll Count = -2 // hidden for privacy: all respondents or all but one
 )
 
 // keywordByMaskedCount has the words that stand for masked counts in a minutes file.
@@ -170,7 +170,7 @@ func (s *Source) hasFullBreakdown() bool {
 	return s.Asked == nil || s.Answered.By[unknownConstituency] <= s.Asked.count(unknownConstituency)
 }
 
-// If d does not list any ids (Sources is nil), it returns all of them.
+// sourcesFor returns all of the item's sources if d.Sources is nil.
 func (item *Item) sourcesFor(d *Decision) []Source {
 	return slices.DeleteFunc(slices.Clone(item.Sources), func(s Source) bool {
 		return d.Sources != nil && !slices.Contains(*d.Sources, s.ID)

@@ -57,8 +57,8 @@ const (
 // Threshold is the support that a proposal needs to be adopted: a simple majority, a number of votes, or a fraction.
 type Threshold struct {
 	Kind     ThresholdKind
-	Votes    int64    // for ThresholdVotes: 1 to MaxNumber
-	Fraction Fraction // for ThresholdFraction
+	Votes    int64 // for ThresholdVotes: 1 to MaxNumber
+	Fraction Fraction
 }
 
 // majorityWord is how a minutes file spells the threshold of a simple majority.

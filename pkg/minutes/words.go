@@ -11,7 +11,7 @@ type Scope string
 
 const (
 	ScopeStrategicPlanning Scope = "strategic_planning"
-	ScopeArea              Scope = "area" // the group works on a single subject area
+	ScopeArea              Scope = "area"
 )
 
 var scopes = []Scope{ScopeStrategicPlanning, ScopeArea}
@@ -22,7 +22,7 @@ type Area string
 const (
 	AreaRehabilitation Area = "rehabilitation"
 	AreaCarePathways   Area = "care_pathways"
-	AreaNewServices    Area = "new_services" // the working group's subject is creating new services
+	AreaNewServices    Area = "new_services"
 	AreaStaffTraining  Area = "staff_training"
 	AreaOther          Area = "other"
 )
@@ -33,10 +33,10 @@ var areas = []Area{AreaRehabilitation, AreaCarePathways, AreaNewServices, AreaSt
 type Stage string
 
 const (
-	StageCommission Stage = "commission" // commissioning: the phase in which a group decides which services are needed
+	StageCommission Stage = "commission" // the group decides which services are needed
 	StageDesign     Stage = "design"
 	StageDeliver    Stage = "deliver" // providing a service
-	StageAssess     Stage = "assess"  // evaluating a service
+	StageAssess     Stage = "assess"
 )
 
 var stages = []Stage{StageCommission, StageDesign, StageDeliver, StageAssess}
@@ -81,12 +81,12 @@ type Body string
 
 const (
 	BodyAssociation Body = "association"
-	BodyWard        Body = "ward"    // organisation type: a hospital ward
-	BodyService     Body = "service" // organisation type: a care service
+	BodyWard        Body = "ward"
+	BodyService     Body = "service"
 	BodyCooperative Body = "cooperative"
 	BodyInstitution Body = "institution"
 	BodyCommittee   Body = "committee"
-	BodyOther       Body = "other" // any other type of organisation
+	BodyOther       Body = "other"
 )
 
 var organisationTypes = []Body{BodyAssociation, BodyWard, BodyService, BodyCooperative, BodyInstitution,
@@ -96,7 +96,7 @@ var organisationTypes = []Body{BodyAssociation, BodyWard, BodyService, BodyCoope
 type Office string
 
 const (
-	OfficeFacilitator Office = "facilitator" // the duty of moderating a meeting
+	OfficeFacilitator Office = "facilitator"
 	OfficeChair       Office = "chair"
 	OfficeSpeaker     Office = "speaker"
 	OfficeObserver    Office = "observer"
@@ -246,11 +246,11 @@ type Standing string
 const (
 	StandingNone        Standing = "none"         // has no part in the decision
 	StandingInformed    Standing = "informed"     // is only told about the decision
-	StandingConsulted   Standing = "consulted"    // voting right: the person may only give non-binding advice
-	StandingBindingVote Standing = "binding_vote" // voting right: the person's vote counts towards the result
-	StandingConsent     Standing = "consent"      // voting right: the person's consent is needed, so they may object
+	StandingConsulted   Standing = "consulted"    // may only give non-binding advice
+	StandingBindingVote Standing = "binding_vote" // the vote counts towards the result
+	StandingConsent     Standing = "consent"      // the person's consent is needed, so they may object
 	StandingVeto        Standing = "veto"         // can reject the proposal by voting against it
-	StandingDelegated   Standing = "delegated"    // voting right: the person is a service user, and the users decide
+	StandingDelegated   Standing = "delegated"    // the person is a service user, and the users decide
 )
 
 var votingRightLevels = []Standing{StandingNone, StandingInformed, StandingConsulted, StandingBindingVote,
@@ -318,13 +318,13 @@ type ActKind string
 
 const (
 	ActFinalAct                ActKind = "final_act" // an authority's ruling that approves or overrules the vote
-	ActDeferred                ActKind = "deferred"  // the decision was postponed
+	ActDeferred                ActKind = "deferred"
 	ActObjectionRaised         ActKind = "objection_raised"
 	ActObjectionIntegrated     ActKind = "objection_integrated" // the proposal was changed to resolve an objection
 	ActObjectionWithdrawn      ActKind = "objection_withdrawn"
-	ActObjectionDismissed      ActKind = "objection_dismissed" // an objection was set aside
-	ActReversed                ActKind = "reversed"            // the decision was overturned
-	ActImplementationDue       ActKind = "implementation_due"  // a deadline was set
+	ActObjectionDismissed      ActKind = "objection_dismissed"
+	ActReversed                ActKind = "reversed"
+	ActImplementationDue       ActKind = "implementation_due" // a deadline was set
 	ActImplemented             ActKind = "implemented"
 	ActImplementationRefused   ActKind = "implementation_refused"
 	ActImplementationExplained ActKind = "implementation_explained"

@@ -101,7 +101,7 @@ func writeYAML(w *bytes.Buffer, n *node, depth int) {
 		switch {
 		case isSingleLine(child):
 			w.WriteByte(' ')
-			const inFlow = false // the child is not nested in brackets
+			const inFlow = false
 			writeFlow(w, child, inFlow)
 			w.WriteByte('\n')
 		case n.kind == listNode: // the first key of the object follows the dash

@@ -111,8 +111,8 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 	// pendingFiles holds the contents of the message files that are read but not yet copied. An unfinished batch can
 	// span several files, so a file is copied in full only when a later file contains a complete commit.
 	var pendingFiles [][]byte
-	var firstPendingIndex int // position of the first pending file in the list of message files
-	var completeBytes int     // offset in the first pending file at which its last complete commit ends
+	var firstPendingIndex int
+	var completeBytes int // offset in the first pending file at which its last complete commit ends
 
 	flush := func() error {
 		for i, content := range pendingFiles {

@@ -51,7 +51,7 @@ const (
 	sequenceOffset    = 4
 	subjectSizeOffset = 20
 	recordHeadSize    = 22 // bytes before the subject
-	headersLengthSize = 4  // size of the field that holds the length of the headers
+	headersLengthSize = 4
 	checksumSize      = 8
 	minRecordSize     = recordHeadSize + checksumSize
 	hasHeadersFlag    = 1 << 31 // flag in the length field
@@ -71,7 +71,7 @@ func ignoreMessage(uint64, []byte) {}
 
 // The names of the NATS accounts (isolated namespaces) on the server. Each account has a folder of streams.
 const (
-	LogAccount      = "LOG" // the NATS account that holds the event logs
+	LogAccount      = "LOG"
 	ServicesAccount = "SERVICES"
 )
 
@@ -97,8 +97,8 @@ func SurveyStreams(dir string, newCallback func(stream string) Each) ([]Stored, 
 	return scanForDamage(dir, runtime.GOMAXPROCS(0), newCallback)
 }
 
-// scanForDamage checks every stream in a JetStream store directory, up to concurrency at a time, and returns one result
-// (Stored) per stream. newCallback returns the function (Each) that receives a stream's intact messages.
+// scanForDamage checks every stream in a JetStream store directory, up to concurrency at a time. newCallback returns
+// the function that receives a stream's intact messages.
 func scanForDamage(dir string, concurrency int, newCallback func(stream string) Each) ([]Stored, error) {
 	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*"))
 	if err != nil {
@@ -151,7 +151,7 @@ func scanStreamForDamage(folder string, onMessage Each, buffer *[]byte) (stream 
 		return nil, err
 	}
 
-	stream.firstDamaged = len(stream.blockNumbers) // past the end: no damaged file so far
+	stream.firstDamaged = len(stream.blockNumbers)
 	if account == ServicesAccount {
 		return stream, nil // needs no check: if such a stream is damaged, startup deletes and rebuilds it
 	}
@@ -281,8 +281,8 @@ func (s *Stored) blockPath(i int) string {
 // Without this repair, the NATS server would discard intact messages too. An undamaged stream is left unchanged.
 func (s *Stored) CutOff(lostDir string) (wasDamaged bool, err error) {
 	lostDir = filepath.Join(lostDir, s.Name)
-	allMessageFilesIntact := s.firstDamaged == len(s.blockNumbers) // past the last index means "none"
-	if s.Fault != "" && allMessageFilesIntact {                    // move the whole stream: its metadata is damaged
+	allMessageFilesIntact := s.firstDamaged == len(s.blockNumbers)
+	if s.Fault != "" && allMessageFilesIntact { // move the whole stream: its metadata is damaged
 		if err := os.MkdirAll(filepath.Dir(lostDir), 0o700); err != nil {
 			return false, err
 		}
@@ -329,9 +329,9 @@ func (s *Stored) CutOff(lostDir string) (wasDamaged bool, err error) {
 
 // The reasons why readRecords stops.
 const (
-	stoppedAtEOF    = iota // reading reached the end of the file
-	stoppedAtDamage        // reading stopped at a damaged or incomplete message
-	stoppedAtGap           // reading stopped at an intact message whose predecessor is missing
+	stoppedAtEOF    = iota
+	stoppedAtDamage // reading stopped at a damaged or incomplete message
+	stoppedAtGap    // reading stopped at an intact message whose predecessor is missing
 )
 
 // readRecords parses and verifies the records of a message file, and calls handle for each message. lastSeq is the
@@ -375,7 +375,7 @@ func readRecords(
 			return lastSeq, intactBytes, stoppedAtGap
 		default:
 			lastSeq = seq
-			if hasHeaders { // strip them
+			if hasHeaders {
 				headersSize := int(binary.LittleEndian.Uint32(data[subjectEnd:]))
 				body = body[min(headersSize, len(body)):]
 			}

@@ -95,7 +95,7 @@ func NewClient(allowLoopback bool, errForbidden error, allowed ...netip.AddrPort
 	}
 	dialer := &net.Dialer{Timeout: dialTimeout, Control: checkResolvedAddress}
 
-	const requestTimeout, maxHeaderBytes = Within, AnswerMost // the package's time limit and size limit
+	const requestTimeout, maxHeaderBytes = Within, AnswerMost
 	return &http.Client{
 		Timeout:       requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

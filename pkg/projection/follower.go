@@ -59,7 +59,7 @@ type follower struct {
 	buffer            *commitBuffer
 	consumer          jetstream.Consumer
 	consumeCtx        jetstream.ConsumeContext
-	fullBatchesInARow int  // how many consecutive batches reached the maximum size, View.Batch
+	fullBatchesInARow int
 	readsDirectly     bool // the last batch came from a direct read, not from the consumer
 }
 
@@ -196,7 +196,7 @@ func (f *follower) waitForMoreCommits(ctx context.Context) {
 		if f.buffer.fullOrEnded() {
 			return
 		}
-		if f.progress.hasWaiters() { // a caller of Runner.Wait needs a commit now
+		if f.progress.hasWaiters() {
 			return
 		}
 		time.Sleep(burstPollInterval)
@@ -303,7 +303,7 @@ func (f *follower) apply(ctx context.Context, batch []eventlog.Recorded) (err er
 	return nil
 }
 
-// A panic in the callback is only logged, because the rows are already stored.
+// runAfterCallback only logs a panic in the callback, because the rows are already stored.
 func (f *follower) runAfterCallback(lastSeq uint64) {
 	if f.view.After == nil {
 		return

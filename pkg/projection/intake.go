@@ -34,15 +34,15 @@ var errConsumerReplaced = errors.New("projection: the NATS client replaced the l
 // them into batches.
 type commitBuffer struct {
 	workspace string
-	batchSize int // maximum number of commits in a batch
+	batchSize int
 
 	mu           sync.Mutex // guards the fields below
 	consumerName string     // name of the consumer that delivers the messages, "" before the first one
-	nextSeq      uint64     // the sequence that the next message must have
-	expectedID   string     // id that the commit at nextSeq must have, "" to accept any
+	nextSeq      uint64
+	expectedID   string // id that the commit at nextSeq must have, "" to accept any
 	commits      []eventlog.Recorded
-	commitBytes  int   // total encoded size of commits
-	morePending  bool  // the server has further messages that are not buffered yet
+	commitBytes  int
+	morePending  bool
 	endErr       error // why no further commits follow; set once
 
 	batchTaken  chan struct{} // signals that the follower has emptied the buffer, so there is space again

@@ -32,7 +32,6 @@ func (p *progressTracker) watch() (followerState, <-chan struct{}) {
 	return p.state, p.changed
 }
 
-// hasWaiters reports whether a caller of watch may be waiting for the next change.
 func (p *progressTracker) hasWaiters() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

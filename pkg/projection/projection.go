@@ -89,7 +89,7 @@ type Runner struct {
 
 	ctx     context.Context // ends with Stop
 	cancel  context.CancelFunc
-	running sync.WaitGroup // the followers' goroutines
+	running sync.WaitGroup
 
 	followMu sync.Mutex // held during Follow
 
@@ -196,7 +196,7 @@ func (r *Runner) Position(ws string) (seq uint64, errorCode string) {
 func (r *Runner) Wait(ctx context.Context, workspace string, seq uint64) error {
 	for {
 		var state followerState
-		follower, changed := r.follower(workspace) // if there is no follower yet, changed fires when one is added
+		follower, changed := r.follower(workspace)
 		if follower != nil {
 			state, changed = follower.progress.watch()
 			switch {

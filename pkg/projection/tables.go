@@ -29,7 +29,7 @@ const createPositionTableSQL = `CREATE TABLE IF NOT EXISTS projection_position (
 // viewWriter applies commits to the tables of one view, and tracks the view's position in each workspace's log.
 type viewWriter struct {
 	db   *sqlite.DB
-	view View // the read model's name, and its function for applying commits
+	view View
 }
 
 func newViewWriter(ctx context.Context, db *sqlite.DB, view View) (viewWriter, error) {

@@ -78,7 +78,7 @@ func (s *Store) Publish(ctx context.Context, tables []Table, defaultThreshold in
 
 			threshold := cmp.Or(table.Threshold, defaultThreshold)
 			tableToPublish := table.Counts
-			if table.AsIs { // publish as it is: the caller has already hidden the small counts
+			if table.AsIs {
 				err = disclosure.Compare(table.Counts, earlier, threshold)
 			} else {
 				tableToPublish, err = disclosure.Next(table.Counts, earlier, threshold)

@@ -120,11 +120,9 @@ func (group *historyGroup) generateMeeting(year, month int) Meeting {
 		},
 	}
 
-	// Service users have a deciding vote in one decision, and are only consulted in the others.
 	procedures := decisionCounts{decisive: 1, consulted: DecisionsPerMeeting - 1}.randomProcedures(department{}, g.rng)
 	sessionNumber := year*100 + month // so that item ids begin with the year and the month
 	meeting := g.fillMeeting(file, sessionNumber, procedures, 28*day)
-	// Add a news item without a decision.
 	file.Items = append(file.Items, minutes.Item{
 		ID: "i" + g.openedAt.Format("200601") + "-notizie", Title: "Notizie dal dipartimento", ProposedBy: director,
 		Contributions: g.contributions(usersOnlySpeak),
@@ -146,7 +144,7 @@ func (group *historyGroup) generateMeeting(year, month int) Meeting {
 type MeetingExtras struct {
 	// TaskNumber numbers the task (action item) that the meeting assigns. It is 1 in a group's first meeting.
 	TaskNumber uint32
-	TaskOwner  string // participant id of the person who gets the task
+	TaskOwner  string
 	// IsFirstOfYear is true for a year's first meeting, which also creates a shared document and runs a questionnaire.
 	IsFirstOfYear bool
 }

@@ -13,12 +13,12 @@ import (
 
 // percentChances are the probabilities, in percent, that shape the meetings of a generated department.
 type percentChances struct {
-	proposedByUsers int // percent chance that a service user proposes an agenda item
-	itemRefused     int // percent chance, per agenda item, that another proposal is kept off the agenda
-	voteLost        int // percent chance that a vote rejects the proposal
-	groupsDisagree  int // percent chance that service users and professionals vote in opposite ways
-	adviceAnswered  int // percent chance that a service user's advice gets a reply
-	outcomeRatified int // percent chance that management approves a result that needs its approval
+	proposedByUsers int
+	itemRefused     int // per agenda item: another proposal is kept off the agenda
+	voteLost        int // a vote rejects the proposal
+	groupsDisagree  int // service users and professionals vote in opposite ways
+	adviceAnswered  int
+	outcomeRatified int // of the results that need the management's approval
 }
 
 // defaultChances says how often events such as a lost vote occur in a sample department that has no special profile.
@@ -29,16 +29,17 @@ var defaultChances = percentChances{
 // goodFaithProfile holds the generator settings for one type of sample department, such as a small or a quarrelsome
 // one. All these departments sincerely try to involve service users.
 type goodFaithProfile struct {
-	name           string // type of sample department, such as "small"; becomes part of its id
-	percentChances        // how often events such as a lost vote occur in the sample department
+	name string // such as "small"; becomes part of the department's id
+	percentChances
 
-	deferred        int // percent chance that a sample vote is deferred or misses its quorum
-	withoutRule     int // percent chance that a sample vote has no voting rule
-	directorDecides int // percent chance that the director makes a sample decision alone
-	totalsOnly      int // percent chance that a sample vote has totals but no individual ballots
-	reversed        int // percent chance that an adopted sample decision is reversed
-	withDueDate     int // percent chance that an adopted sample decision gets a due date
-	implemented     int // percent chance that a sample decision with a due date is carried out
+	// Further chances in percent, per vote.
+	deferred        int // includes a missed quorum
+	withoutRule     int
+	directorDecides int
+	totalsOnly      int
+	reversed        int // of the adopted decisions
+	withDueDate     int // of the adopted decisions
+	implemented     int // of the decisions with a due date
 
 	// minDecisions, if not 0, sets the department's number of decisions to between minDecisions and 2*minDecisions-1.
 	minDecisions int

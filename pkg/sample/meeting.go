@@ -258,7 +258,7 @@ func (g *generator) contributions(procedure decisionProcedure) []minutes.Contrib
 
 	add(g.pick(g.professionals), minutes.ContributionReport, 60, 240)
 	usersHaveNoSay := procedure >= usersInformed && procedure <= noUsersInGroup // a consecutive range of constants
-	usersNeverSpeak := usersHaveNoSay || len(g.users) == 0                      // left out, or there are none
+	usersNeverSpeak := usersHaveNoSay || len(g.users) == 0
 	for range g.rng.IntN(4) {
 		speaker := g.pick(g.professionals)
 		if !usersNeverSpeak && g.chance(35) {

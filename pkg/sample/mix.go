@@ -22,10 +22,10 @@ const decisionsIfUserRoleUnknown = 5
 
 // decisionCounts counts a working group's decisions by how much say service users have in them.
 type decisionCounts struct {
-	decisive  int // decisions in which service users have a deciding vote
-	consulted int // decisions in which service users are only consulted
-	undecided int // decisions that end without a result
-	none      int // decisions in which service users have no role
+	decisive  int
+	consulted int
+	undecided int
+	none      int
 }
 
 // splitDecisions decides in how many of n decisions service users decide, are consulted or have no say, so that their
@@ -79,14 +79,14 @@ const (
 	implementationRefused
 	directorAfterAdvice // users give advice, and the director decides alone
 	// Decision procedures in which service users have no say.
-	usersInformed        // users are only informed
-	directorDecidesAlone // a procedure without a vote or advice
-	usersWithoutRights   // users are present, but have no rights and do not speak
-	usersAbsent          // users have a vote, but are absent
-	noUsersInGroup       // no service users were invited to the group
+	usersInformed
+	directorDecidesAlone
+	usersWithoutRights // users are present, but have no rights and do not speak
+	usersAbsent        // users have a vote, but are absent
+	noUsersInGroup     // no service users were invited to the group
 	// Procedures that end without a result.
-	deferred // the vote is postponed
-	noQuorum // too few voters are present
+	deferred
+	noQuorum
 	noRule
 )
 

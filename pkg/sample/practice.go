@@ -41,7 +41,7 @@ func (d *department) applyPractice(practice Practice, n int) {
 		d.id = fmt.Sprintf("honest-%s-%03d", d.goodFaith.name, n+1)
 		d.userRole = []medianUserRole{usersMostlyDecide, usersMostlyConsulted}[n%2]
 		if minimum := d.goodFaith.minDecisions; minimum > 0 {
-			d.decisionCount = minimum + n%minimum // varies by department
+			d.decisionCount = minimum + n%minimum
 		}
 	case Tokenistic:
 		d.sham = &shamParticipations[n%len(shamParticipations)]

@@ -75,8 +75,8 @@ type Meeting struct {
 // rejected.
 type EarlyProposal struct {
 	Item, Title       string
-	By                string    // participant id of the person who proposed the item before the meeting
-	Proposed, Decided time.Time // times of proposing the agenda item, and of admitting or rejecting it
+	By                string
+	Proposed, Decided time.Time
 	// Refused is true if the item was not admitted to the agenda.
 	Refused bool
 	// Reason is the explanation that was given for admitting or refusing the item.
@@ -192,7 +192,7 @@ func (y Year) generateInitiatives(department department, rng *rand.Rand) []Initi
 		return []Initiative{y.generateTokenistic(department, rng)}
 	}
 
-	planningDecisions := max(LeastPerDepartment/2, department.decisionCount*35/100) // 35%, but at least 6
+	planningDecisions := max(LeastPerDepartment/2, department.decisionCount*35/100)
 	planningDecisions = min(planningDecisions, department.decisionCount)
 	if department.userRole == userRoleUnknown { // too few decisions, so that no median role can be determined
 		planningDecisions = decisionsIfUserRoleUnknown
@@ -205,7 +205,7 @@ func (y Year) generateInitiatives(department department, rng *rand.Rand) []Initi
 	planningDecisionsByRole := department.userRole.splitDecisions(planningDecisions)
 	initiatives := []Initiative{y.generateInitiative(department, plan, planningDecisionsByRole, rng)}
 
-	chosenTopics := rng.Perm(len(topics))[:1+rng.IntN(3)] // one to three indexes
+	chosenTopics := rng.Perm(len(topics))[:1+rng.IntN(3)]
 	equalWeights := slices.Repeat([]float64{1}, len(chosenTopics))
 	decisionsPerTopic := apportion(department.decisionCount-planningDecisions, equalWeights)
 	for n, decisionCount := range decisionsPerTopic {

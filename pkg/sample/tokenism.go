@@ -153,7 +153,7 @@ func (y Year) generateTokenistic(department department, rng *rand.Rand) Initiati
 
 func flawlessItem(n int, voters []string, openedAt time.Time, topic itemTopic) minutes.Item {
 	due := openedAt.Add(30 * day).Truncate(day)
-	proposer := []string{"u1", "p1"}[n%2] // a service user and a professional alternate
+	proposer := []string{"u1", "p1"}[n%2]
 	return minutes.Item{
 		ID: fmt.Sprint("i", n+1), Title: topic.Title, ProposedBy: proposer,
 		Decisions: []minutes.Decision{{

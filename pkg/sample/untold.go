@@ -44,8 +44,8 @@ type Rounds struct{ Decision, Objector, Text string }
 
 // Report is a participant's report of a decision that was made outside Tavolo.
 type Report struct {
-	By, Text string    // who reports the unrecorded decision (a participant id), and its description
-	On, At   time.Time // On: the day when the decision was made; At: when it was reported
+	By, Text string
+	On, At   time.Time // the day of the decision, and the time of the report
 }
 
 // addEventsOutsideMinutes randomly extends events with things that a minutes file cannot express. The decision's voting

@@ -37,8 +37,7 @@ func (g *generator) generateDecision(id string, procedure decisionProcedure) min
 	return decision
 }
 
-// setRuleAndVoters sets a decision's voters and their ballots for the given procedure and outcome. For some procedures
-// it also changes the voting rule, which starts as a simple majority. In g.voters(group, true), the group votes yes.
+// setRuleAndVoters also changes the voting rule for some procedures; it starts as a simple majority.
 func (g *generator) setRuleAndVoters(decision *minutes.Decision, procedure decisionProcedure, adopted bool) {
 	informedUsers := presentElectors(g.users, minutes.StandingInformed, noBallot)
 	switch procedure {
@@ -195,7 +194,7 @@ func (g *generator) addFollowUp(decision *minutes.Decision, procedure decisionPr
 	decision.Acts = append(decision.Acts,
 		minutes.Act{Kind: minutes.ActImplementationDue, Owner: director, Due: minutes.Deadline{At: due, WholeDay: true}})
 
-	doneAt := due.AddDate(0, 0, g.rng.IntN(40)-20) // within 20 days of the due date
+	doneAt := due.AddDate(0, 0, g.rng.IntN(40)-20)
 	if isInRestOfYear := doneAt.After(g.closedAt) && doneAt.Before(g.yearEnd); !isInRestOfYear {
 		return
 	}
@@ -271,7 +270,7 @@ func (g *generator) advisers() []minutes.Elector {
 }
 
 func (g *generator) absentUsers() []minutes.Elector {
-	electors := g.voters(g.users, true) // true: voting yes; the ballots are cleared below
+	electors := g.voters(g.users, true)
 	for i := range electors {
 		electors[i].Present, electors[i].Ballot = false, noBallot
 	}

@@ -91,9 +91,9 @@ func requestSealing(
 type textCollector struct {
 	findNames         NameFinder
 	commitID          string
-	plaintexts        []*peoplev1.Words // a Words message is one text to encrypt, with its author
+	plaintexts        []*peoplev1.Words
 	textFields        []*commandv1.Text // the fields to update; plaintexts[i] is the content of textFields[i]
-	emptyTextRemovers []func()          // each removes one empty text
+	emptyTextRemovers []func()
 }
 
 var (
@@ -159,7 +159,6 @@ func (c *textCollector) addText(
 		return err
 	}
 
-	// A Words message is one text to encrypt. Its Subject is the person whose personal data the text is.
 	plaintext := &peoplev1.Words{Subject: authorID, Commit: c.commitID, Field: storedName(field), Text: content}
 	if c.findNames != nil && proto.GetExtension(field.Options(), commandv1.E_MayNameMembers) == true {
 		if plaintext.Names, err = c.findNames(content); err != nil {

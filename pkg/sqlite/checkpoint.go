@@ -30,7 +30,7 @@ type backgroundCheckpointer struct {
 	running       bool
 	writes        int // transactions since the last checkpoint
 	pagesPerWrite int // estimated pages per transaction, 0 if unknown
-	walPages      int // pages in the write-ahead log at the last checkpoint
+	walPages      int
 	tasks         sync.WaitGroup
 }
 
@@ -44,7 +44,7 @@ func (b *backgroundCheckpointer) countWrite() {
 
 	b.writes++
 	isCheckpointDue := b.writes >= writesBeforeFirstCheckpoint
-	if b.pagesPerWrite > 0 { // known after the first checkpoint
+	if b.pagesPerWrite > 0 {
 		isCheckpointDue = b.pagesPerWrite*b.writes >= backgroundThresholdPages
 	}
 	if b.stopped || b.running || !isCheckpointDue {
@@ -124,7 +124,6 @@ func (d *delayedCheckpoint) requireTruncate() {
 	d.truncatePending = true
 }
 
-// schedule starts the timer for a checkpoint, unless one is already scheduled or stop was called.
 func (d *delayedCheckpoint) schedule(db *DB) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -137,8 +136,6 @@ func (d *delayedCheckpoint) schedule(db *DB) {
 	d.timer = time.AfterFunc(checkpointDelay, func() { d.run(db) })
 }
 
-// run performs the scheduled checkpoint. If the write-ahead log must be truncated and that fails, it schedules another
-// attempt.
 func (d *delayedCheckpoint) run(db *DB) {
 	defer d.running.Done()
 

@@ -54,7 +54,7 @@ type mirrorState struct {
 	commitCount  atomic.Uint64 // transactions since the database was opened
 }
 
-// If m is nil, it only runs write.
+// writeAndSend only runs write if m is nil.
 func (m *mirrorState) writeAndSend(write func() error) error {
 	if m == nil {
 		return write()
@@ -110,7 +110,7 @@ func (m *mirrorState) readNewCommits() (offset int64, data []byte, err error) {
 	salts := [8]byte(header.salts())
 	offset = m.sentOffset
 	checksum := m.sentChecksum
-	if offset == 0 || salts != m.salts { // the write-ahead log has restarted
+	if offset == 0 || salts != m.salts {
 		offset = 0
 		data = slices.Clone(header)
 		checksum = header.checksum()

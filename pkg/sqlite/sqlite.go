@@ -236,7 +236,6 @@ func (db *DB) Write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 		return err
 	}
 
-	// Have the new commit checkpointed later: after a delay, or once enough pages have accumulated.
 	db.delayed.schedule(db)
 	db.checkpointer.countWrite()
 	return nil
@@ -402,7 +401,8 @@ type connector struct {
 func (c connector) Connect(context.Context) (driver.Conn, error) { return c.sqlite.Open(c.dsn) }
 func (c connector) Driver() driver.Driver                        { return c.sqlite }
 
-// With secureDelete, SQLite overwrites files before it truncates or deletes them.
+// connect opens no connection before the first use. With secureDelete, SQLite overwrites files before it truncates or
+// deletes them.
 func connect(path string, params url.Values, secureDelete bool, pragmas []string) *sql.DB {
 	if secureDelete {
 		registerErasing()

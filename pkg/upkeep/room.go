@@ -13,8 +13,8 @@ type Rooms []Room
 
 // Room is one day's measurement of the room (free space) that is left on the disk.
 type Room struct {
-	Day  time.Time // the date (UTC) on which the free disk space was measured
-	Free uint64    // free disk space in bytes
+	Day  time.Time // UTC
+	Free uint64    // bytes
 }
 
 const (

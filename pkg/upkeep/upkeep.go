@@ -69,8 +69,8 @@ type Findings struct{ Matters []Matter }
 
 // URLChange records that the host name in the server's public URL has changed. The zero value means no change.
 type URLChange struct {
-	FormerURL string    // the server's public URL before the change
-	At        time.Time // when the public URL changed
+	FormerURL string
+	At        time.Time
 }
 
 // Warning returns the message that the server's public URL has changed. The type Refusal only makes it translatable.
@@ -80,8 +80,8 @@ func (change URLChange) Warning() *decider.Refusal {
 
 // Standby describes the second machine, which takes over if this one fails.
 type Standby struct {
-	Set      bool // "set up": true if a standby machine is configured
-	Complete bool // the standby has a complete copy of the data
+	Set      bool // a standby machine is configured
+	Complete bool
 }
 
 // Witness is the status of this server as a witness for other departments. A witness stores checkpoints of a
@@ -204,7 +204,7 @@ func (s State) RunChecks() []Matter {
 		}
 	}
 
-	percent := strconv.Itoa(int(s.Pages*100 + 0.5)) // connected browser pages, as a rounded percentage of the limit
+	percent := strconv.Itoa(int(s.Pages*100 + 0.5))
 	if s.Pages >= connectionWarningRatio {
 		results = append(results, failedCheck("pages", decider.Refuse("upkeep/pages-many", "percent", percent)))
 	} else {
@@ -258,7 +258,7 @@ func (s State) Todo() []Matter {
 }
 
 func (s State) checkDisk() Matter {
-	timeUntilFull := s.Disk.Lasts // how long the free space lasts; 0 if there is no prediction
+	timeUntilFull := s.Disk.Lasts // 0 if there is no prediction
 	daysLeft := strconv.Itoa(int(timeUntilFull / day))
 	freeGiB := strconv.FormatUint(s.Disk.Free>>30, 10)
 	var refusal *decider.Refusal
@@ -271,7 +271,7 @@ func (s State) checkDisk() Matter {
 		return failedCheck("disk", refusal)
 	case timeUntilFull > 0 && timeUntilFull < diskWarningPeriod:
 		return failedCheck("disk", decider.Refuse("upkeep/disk-soon", "gigabytes", freeGiB, "days", daysLeft))
-	case timeUntilFull > 0 && timeUntilFull < 3*365*day: // mention the prediction only if it is under three years
+	case timeUntilFull > 0 && timeUntilFull < 3*365*day:
 		return Passed("disk", "upkeep/disk-lasts", "gigabytes", freeGiB, "days", daysLeft)
 	}
 
@@ -294,7 +294,7 @@ func (s State) checkViews() Matter {
 	case s.ViewsBehind == 0:
 		return Passed("views", "upkeep/views")
 	case s.ViewsBehind < maxViewDelay:
-		return Passed("views", "upkeep/views-soon") // the views are catching up, and will soon be current
+		return Passed("views", "upkeep/views-soon")
 	}
 
 	return failedCheck("views", decider.Refuse("upkeep/views-behind", "minutes", minutes))
@@ -327,8 +327,7 @@ func (s State) checkBackup() Matter {
 	return Passed("backup", "upkeep/backup", "day", formatDay(s.Backup))
 }
 
-// checkTestRestore returns the result (Matter) of the health check that fails if a drill (a test restore of a backup)
-// is overdue. s.Since, s.Backup and s.Drill are the times of the installation, the last backup and the last drill.
+// checkTestRestore fails if a drill (a test restore of a backup) is overdue.
 func (s State) checkTestRestore() Matter {
 	isFirstTestRestoreDue := !s.Backup.IsZero() && s.At.Sub(s.Since) >= maxTestRestoreAge
 	switch {

@@ -178,7 +178,7 @@ func newGCM(key Key) cipher.AEAD {
 	return gcm
 }
 
-// The marker is always added, so that unpad can find the end of the text.
+// pad always adds the marker, so that unpad can find the end of the text.
 func pad(text string) []byte {
 	padded := make([]byte, paddedSize(len(text)))
 	copy(padded, text)

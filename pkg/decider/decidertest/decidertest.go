@@ -175,8 +175,8 @@ func (outcome Outcome) Refused(code string) {
 // Answer holds the error that a function under test returned, so that the test can check the error's code with Refused.
 // Use it for functions other than Decide.
 type Answer struct {
-	T   testing.TB // the running test, to which a failed check is reported
-	Err error      // the error that the function under test returned
+	T   testing.TB
+	Err error
 }
 
 // Refused fails the test unless a.Err is a *decider.Refusal with the given code.

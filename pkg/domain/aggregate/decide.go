@@ -111,7 +111,6 @@ func checkInInitiative(a *Aggregate, cmd *commandv1.Command, group *Aggregate, l
 		return err
 	}
 
-	// Refuse new text by a participant whose data were erased ("forgotten").
 	if group.Initiative.AnyForgotten() && hasTextBy(cmd.ProtoReflect(), group.Initiative.IsErased) {
 		return decider.Refuse("initiative/forgotten")
 	}

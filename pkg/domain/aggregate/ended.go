@@ -21,7 +21,8 @@ func checkNotEnded(group *Aggregate, cmd *commandv1.Command) error {
 	return decider.Refuse("initiative/ended")
 }
 
-// People keep their rights over their own data and their access, and a group can stop publishing.
+// outlastsGroup reports whether an ended group accepts the command. People keep their rights over their own data and
+// their access, and a group can stop publishing.
 func outlastsGroup(cmd *commandv1.Command) bool {
 	switch cmd.Of.(type) {
 	case *commandv1.Command_EndInitiative, *commandv1.Command_ReopenInitiative,

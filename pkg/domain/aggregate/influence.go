@@ -12,8 +12,6 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// checkInfluenceSurvey validates a participant's answers to the survey on perceived influence that follows a meeting.
-// The department must have an open survey period, and the answers must pass influence.Check.
 func checkInfluenceSurvey(
 	meeting *Aggregate, c *commandv1.SubmitInfluence, workspaceState *workspace.State, load Load, now time.Time,
 ) error {

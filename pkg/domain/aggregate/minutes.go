@@ -16,8 +16,8 @@ import (
 // This file decides the approval of a session's minutes, which depends on the session's agenda items and votes
 // (docs/rules/ownership.md, section 10).
 
-// adoptMinutes handles the AdoptMinutes command: a later meeting formally accepts (adopts) the minutes of the given
-// meeting. It refuses the command while a decision in those minutes is disputed.
+// adoptMinutes lets a later meeting formally accept the minutes. It refuses the command while a decision in them is
+// disputed.
 func adoptMinutes(meeting *Aggregate, c *commandv1.AdoptMinutes, load Load, now time.Time) ([]*eventv1.Event, error) {
 	laterMeeting, err := loadWithin(meeting.Key, Key{Session, c.InSession}, load)
 	if err != nil {
@@ -97,7 +97,8 @@ func correctedSession(target Key, cmd *commandv1.Command) (key Key, ok bool) {
 	return Key{}, false
 }
 
-// Discarding a question that was never put to a vote corrects nothing.
+// endApproval makes the minutes of a corrected session a draft again. Discarding a question that was never put to a
+// vote corrects nothing.
 func endApproval(
 	target *Aggregate, cmd *commandv1.Command, corrected Key, load Load, at *timestamppb.Timestamp,
 ) ([]SideEffect, error) {

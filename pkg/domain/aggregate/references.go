@@ -182,7 +182,7 @@ func (r referenceChecker) requireOpenSession(id string) error {
 	return meeting.Session.RequireOpen()
 }
 
-// The items need not exist, because an item can be put on an agenda before it is proposed.
+// checkAgenda does not require that the items exist, because an item can be put on an agenda before it is proposed.
 func (r referenceChecker) checkAgenda(items ...string) error {
 	for _, id := range items {
 		itemKey := Key{Item, id}

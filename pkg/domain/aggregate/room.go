@@ -33,12 +33,9 @@ func VoteContext(group, meeting *Aggregate) decision.Room {
 	meeting.cache.once.Do(func() { meeting.cache.fillAttendance(meeting.Session) })
 
 	return decision.Room{
-		// The member lookup (Roll), the current and former members, and the group's default voting rule.
 		Roll: group.Initiative.LookUpMember, Members: group.cache.votingMembers, FormerMembers: group.cache.formerMembers,
 		StandingRule: group.Initiative.StandingRuleAt,
-		// The merges of duplicate participants, and the merges that were undone.
-		Merged: group.Initiative.Merged(), Split: group.Initiative.Split(),
-		// The attendance list (Seats) and its index (Places), the meeting's last commit, and whether it has closed.
+		Merged:       group.Initiative.Merged(), Split: group.Initiative.Split(),
 		Seats: meeting.cache.attendance, Places: meeting.cache.indexByParticipant, Chair: meeting.cache.chair,
 		AsOf: meeting.Seq, Over: meeting.Session.Phase == session.Closed, StandIn: meeting.Session.Lead,
 	}

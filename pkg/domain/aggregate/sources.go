@@ -25,7 +25,7 @@ type ClosedSource struct {
 	// People holds the turnout of the questionnaire or focus group: who was asked and who answered. If anyone with the
 	// link could answer, only the number of respondents is set.
 	People   *eventv1.ConsultedSource
-	ClosedAt time.Time // when the questionnaire or focus group ended
+	ClosedAt time.Time
 }
 
 // ClosedSources returns the finished consultations ("sources") of an agenda item, each with its turnout. These are the
@@ -144,7 +144,7 @@ func noteTurnInRound(
 }
 
 func (r referenceChecker) checkSource(c *commandv1.LinkSource) error {
-	if (c.Questionnaire == "") == (c.Session == "") { // exactly one must be set
+	if (c.Questionnaire == "") == (c.Session == "") {
 		return decider.Refuse("command/malformed")
 	}
 	if c.Questionnaire != "" {
@@ -180,7 +180,7 @@ func linkToItem(itemKey Key, questionnaireID string, load Load, at *timestamppb.
 // checkImportedConsultations validates the questionnaires and focus groups ("sources") that a command from imported
 // minutes describes. Their ids and codes are stored unencrypted in the event log, so they must not contain free text.
 func checkImportedConsultations(group *Aggregate, cmd *commandv1.Command) error {
-	// Only the commands OpenVoting and StateSources describe consultations. CorrectDecision can nest other commands.
+	// CorrectDecision can nest the commands that describe consultations.
 	consultations := cmd.GetOpenVoting().GetSources().GetSources()
 	for _, source := range cmd.GetStateSources().GetSources() {
 		consultations = append(consultations, source.People)

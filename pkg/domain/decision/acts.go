@@ -218,7 +218,7 @@ func (s *State) Choice(participant string) eventv1.Choice {
 			continue
 		}
 		datedAfterClose := !s.ClosedAt.IsZero() && act.At.After(s.ClosedAt)
-		isAfterClose := act.Late || datedAfterClose // Late: written to the log after the close, whatever its date
+		isAfterClose := act.Late || datedAfterClose // a late act can carry an earlier date
 		if !isAfterClose && !s.Superseded(act) {
 			return eventv1.Choice_CHOICE_ABSTAIN
 		}
@@ -273,7 +273,7 @@ func (s *State) isPostponed() bool {
 	return slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED })
 }
 
-// A date in the past most likely has a mistyped year.
+// checkDueDate rejects a date in the past, which most likely has a mistyped year.
 func checkDueDate(due string, at time.Time) error {
 	deadline, err := DueEnd(due)
 	switch {

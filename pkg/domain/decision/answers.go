@@ -14,7 +14,7 @@ import (
 // Those who were asked for objections can say in secret whether an agreement happened as recorded
 // (docs/rules/agreements.md). Each answer is encrypted together with its author, and the count destroys the keys.
 
-// Both have the same length, so that the length of an encrypted answer reveals nothing.
+// The two answers have the same length, so that the length of an encrypted answer reveals nothing.
 const answerConfirms, answerDenies = "confirms", "disputes"
 
 // AnswerText returns the text that is encrypted for AnswerAgreement.answer.

@@ -69,7 +69,6 @@ func (p *Poll) compareWithThreshold(threshold pollThreshold, subset []int) Calcu
 
 	comparison.Needed = threshold.neededWeight(comparison.All)
 
-	// Find the constituency that reaches the threshold with the fewest other voters.
 	for _, code := range slices.Sorted(maps.Keys(otherWeights)) {
 		voterCount, weight := enoughVoters(otherWeights[code], comparison.Needed)
 		needsFewerVoters := comparison.People == 0 || voterCount < comparison.People

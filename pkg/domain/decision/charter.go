@@ -17,7 +17,7 @@ import (
 // This file validates charters. A charter holds the terms of a vote: its rule, who may vote, whether it is secret, and
 // who ratifies and implements the result.
 
-// The terms can change only until voting opens.
+// The terms of a vote can change only until voting opens.
 func writeCharter(
 	s *State, c *commandv1.WriteCharter, actor *eventv1.Actor, roster Roll, at time.Time,
 ) (proto.Message, error) {
@@ -75,7 +75,6 @@ func checkCharterTerms(charter *eventv1.Charter, roster Roll, at time.Time) erro
 	return checkDueDate(charter.Due, at)
 }
 
-// normalizedCharter returns a copy of the submitted terms of a vote, with the fields reset that a client must not set.
 func normalizedCharter(submitted *eventv1.Charter) *eventv1.Charter {
 	voteTerms := proto.CloneOf(submitted)
 	if voteTerms != nil {
@@ -125,7 +124,7 @@ func (s *State) foldCharter(e *eventv1.CharterWritten, f decider.Fact) {
 		s.Ratifier = f.SealedText("ratifier", e.Ratifier)
 	}
 
-	if !s.usesConsentRule() { // only a decision by consent has rounds
+	if !s.usesConsentRule() {
 		s.Round = eventv1.Round_ROUND_UNSPECIFIED
 	}
 }
@@ -272,7 +271,7 @@ func checkSecretElectors(c *eventv1.Charter, electors []*eventv1.Elector) error 
 	return nil
 }
 
-// Absent electors count as potential voters; recused ones do not.
+// checkRuleAchievable counts absent electors as potential voters, but not recused ones.
 func checkRuleAchievable(rule *eventv1.Rule, electors []*eventv1.Elector) error {
 	if rule == nil {
 		return nil

@@ -56,7 +56,7 @@ func OptionsRule(r *eventv1.Rule, optionCount int) options.Rule {
 	return rule
 }
 
-// As a side effect, it stores the number of options in c.Rule.
+// checkOptions also stores the number of options in c.Rule.
 func checkOptions(c *eventv1.Charter, offered []*commandv1.Option, imported bool) error {
 	rule := c.GetRule()
 	if len(offered) == 0 {

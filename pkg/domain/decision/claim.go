@@ -67,7 +67,7 @@ func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*
 		return nil, decider.Refuse("decision/ballots-are-secret")
 	case !voted:
 		return nil, decider.Refuse("decision/claim-without-ballot", "participant", c.By)
-	// Signed means that the ballot was cast while signed in. Only the voter may dispute such a ballot.
+	// Only the voter may dispute a ballot that was cast while signed in.
 	case countedBallot.SignedIn() && actor.GetParticipant() != c.By:
 		return nil, decider.Refuse("decision/own-ballot", "participant", c.By)
 	}
@@ -107,7 +107,7 @@ func reliesOnOutcome(a Act) bool {
 	switch a.Kind {
 	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT, eventv1.ActKind_ACT_KIND_REVERSED,
 		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED:
-		return a.Late // Late: recorded after the close; an earlier action cannot rely on the outcome
+		return a.Late // an earlier action cannot rely on the outcome
 	}
 	return false
 }
@@ -145,7 +145,6 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 
 func (s *State) resultWithCorrectedBallot(voter string, claim *Claim) Result {
 	hypothetical := s.Clone()
-	// Ignore actions, such as a postponement, that were recorded after the close (Late).
 	hypothetical.Acts = slices.DeleteFunc(hypothetical.Acts, func(a Act) bool { return a.Late })
 	ballot := hypothetical.Ballots[voter]
 	ballot.Choice, ballot.Selection = claim.Choice, claim.Selection
@@ -212,7 +211,6 @@ func answerBallotClaim(
 	answer := &eventv1.BallotClaimAnswered{By: actorID, ClaimedBy: c.ClaimedBy, Agreed: c.Agreed}
 	events := decider.Events(at, answer)
 
-	// List everyone who has confirmed the correction, including now. Drop those who are no longer eligible witnesses.
 	confirmedBy := slices.DeleteFunc(claim.withAnswer(answer).Agreed, func(id string) bool {
 		return id != actorID && !slices.Contains(recount.Asked, id)
 	})
@@ -258,7 +256,7 @@ func (c *Claim) withAnswer(e *eventv1.BallotClaimAnswered) *Claim {
 	return &updatedRequest
 }
 
-// The voter's dispute stays open here; the DisputeSettled event that follows ends it.
+// foldBallotCorrection leaves the voter's dispute open; the DisputeSettled event that follows ends it.
 func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact) {
 	oldBallot := s.Ballots[e.Participant]
 	newBallot := oldBallot

@@ -55,7 +55,7 @@ func closeVoting(
 	votingClosed.ByDeadline = isTimerService(actor)
 	votingClosed.Box = publicResult
 
-	// Telling is the level of detail that a secret vote discloses. Omit totals that would reveal individual votes.
+	// Omit totals that would reveal individual votes.
 	if WithoutVote(s.Charter.GetRule()) ||
 		publicResult != nil && publicResult.Disclosure() != eventv1.Telling_TELLING_TOTALS {
 		votingClosed.Tally = nil

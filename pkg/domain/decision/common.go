@@ -16,10 +16,10 @@ import (
 // The codes of the preset voting rules. They are part of the API and must not change.
 const (
 	PresetGroupDefault   = "standing" // the group's own default rule
-	PresetSimpleMajority = "simple"   // a simple majority of the votes cast
-	PresetDoubleMajority = "double"   // a majority of the service users and a majority of the others
-	PresetConsent        = "consent"  // adopted if no voter objects
-	PresetUsersOnly      = "users"    // service users vote, and the others advise
+	PresetSimpleMajority = "simple"
+	PresetDoubleMajority = "double"  // a majority of the service users and a majority of the others
+	PresetConsent        = "consent" // adopted if no voter objects
+	PresetUsersOnly      = "users"   // service users vote, and the others advise
 )
 
 // PresetRule is a ready-made voting rule that a facilitator can choose. It includes a preview of a vote under that rule

@@ -73,7 +73,6 @@ func (s *State) Confirmation() *Confirmation {
 		confirmation.Due = start.UTC().AddDate(0, 0, days).Format(time.DateOnly)
 	}
 
-	// A "final act" is the managers' confirmation or refusal, because they have the final word.
 	isManagementAnswer := func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT }
 	if i := slices.IndexFunc(s.Acts, isManagementAnswer); i >= 0 {
 		confirmation.Answer = &s.Acts[i]
@@ -180,7 +179,7 @@ func (s *State) foldConfirmationRequest(e *eventv1.ConfirmationRequested, f deci
 	request.Due = cmp.Or(e.Due, request.Due)
 }
 
-// The answer is recorded as the decision's final act, and is accepted even after the deadline.
+// answerConfirmation records the answer as the decision's final act, even after the deadline.
 func answerConfirmation(
 	s *State, c *commandv1.AnswerConfirmation, actor *eventv1.Actor, room Room,
 ) (proto.Message, error) {

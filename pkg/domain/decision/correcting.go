@@ -13,8 +13,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Once voting has opened, a reason is required. A disputed decision cannot be withdrawn, because that would end the
-// dispute without its author's agreement.
+// strike withdraws a decision from the minutes, and requires a reason once voting has opened. A disputed decision
+// cannot be withdrawn, because that would end the dispute without its author's agreement.
 func strike(s *State, c *commandv1.StrikeDecision) (proto.Message, error) {
 	switch {
 	case !hasText(c.Reason) && !s.isBeforeVoting():
@@ -48,7 +48,7 @@ func correct(
 		if !isCorrectionStep(step) {
 			return nil, decider.Refuse("decision/not-its-command")
 		}
-		// Sources are the questionnaires and focus groups before the vote. A live vote must keep the recorded ones.
+		// A live vote must keep its recorded sources.
 		if s.heldInTavolo && step.GetOpenVoting().GetSources() != nil {
 			return nil, decider.Refuse("decision/sources-fixed")
 		}
@@ -77,8 +77,8 @@ func correct(
 	return events, nil
 }
 
-// Corrections cannot be nested. Commands that only make sense live, such as giving a proxy or answering an inquiry, are
-// excluded too.
+// isCorrectionStep excludes nested corrections, and commands that only make sense live, such as giving a proxy or
+// answering an inquiry.
 func isCorrectionStep(step *commandv1.Command) bool {
 	switch step.Of.(type) {
 	case *commandv1.Command_CorrectDecision, *commandv1.Command_StrikeDecision, *commandv1.Command_AnswerSettlement,
@@ -94,13 +94,9 @@ func isCorrectionStep(step *commandv1.Command) bool {
 	return step.Box == nil // Box holds secret-ballot data, which the services never attach to a step
 }
 
-// foldCorrection resets the state, so that the events that follow can record the decision again. It keeps the fields
-// that must survive a correction, such as the history of earlier corrections.
 func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 	old := *s
 	*s = State{
-		// The corrections: their number (Corrections), reasons (CorrectedBecause), those of closed votes (Corrected),
-		// and the subset that changed the rule or the votes (Rewrites).
 		Corrections: old.Corrections + 1, pendingCorrection: old.beginCorrection(f), CorrectedBecause: old.CorrectedBecause,
 		Rewrites: old.Rewrites, Corrected: old.Corrected, CorrectedBallots: old.CorrectedBallots,
 		// What a correction must not change: ballots that signed-in users cast, and the result of a secret vote.

@@ -157,7 +157,6 @@ func (p *Poll) buildBreakdown(totals *voteTotals, abstentions []uint64, nonVoter
 	anyTied, anyFailed := false, false
 	for k, threshold := range p.thresholds {
 		weightFor, weightAgainst := totals.weightFor[k], totals.weightAgainst[k]
-		// Of is the set of constituencies that the threshold counts. Base is the weight that it is measured against.
 		row := ConditionCount{Of: threshold.constituencies, For: weightFor, Against: weightAgainst, Abstain: abstentions[k]}
 		switch p.rule.GetMethod() {
 		case eventv1.Method_METHOD_SOLE:

@@ -92,7 +92,7 @@ func decide(
 	return dispatchCommand(s, cmd, room, at)
 }
 
-// The decision must exist and must not be cancelled.
+// dispatchCommand requires a decision that exists and is not cancelled.
 func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	emit := decider.Emitter(at)
 	switch c := cmd.Of.(type) {
@@ -160,8 +160,7 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 	return nil, decider.Refuse("decision/not-its-command")
 }
 
-// If c.Reword is set, it replaces the question of an existing decision instead. Rewording is allowed until voting
-// opens.
+// pose creates a decision or, if c.Reword is set, replaces its question. Rewording is allowed until voting opens.
 func pose(s *State, c *commandv1.PoseDecision) (proto.Message, error) {
 	encryptedQuestion := c.Question.GetSealed()
 	if !c.Reword {

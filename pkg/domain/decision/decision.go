@@ -44,12 +44,12 @@ import (
 type Phase int
 
 const (
-	Unknown   Phase = iota // the decision does not exist: its question was never put to the meeting
-	Posed                  // the question is on the table, and the terms of the vote can still change
-	Open                   // voters can cast ballots
-	Closed                 // there is an outcome
-	Struck                 // withdrawn from the minutes
-	Cancelled              // opened by mistake, without an outcome
+	Unknown Phase = iota // the decision does not exist: its question was never put to the meeting
+	Posed                // the question is on the table, and the terms of the vote can still change
+	Open
+	Closed    // there is an outcome
+	Struck    // withdrawn from the minutes
+	Cancelled // opened by mistake, without an outcome
 )
 
 // State is the result of folding a decision's events. It must be changed only through Evolve.

@@ -62,7 +62,7 @@ type Dispute struct {
 type Settlement struct {
 	// By is the participant who made the proposal.
 	By string
-	At time.Time // when the settlement was proposed
+	At time.Time
 	// Text is the offer to settle the dispute. Answer is the complainant's reply if they declined. Both are encrypted.
 	Text, Answer decider.Words
 	Declined     bool
@@ -97,8 +97,7 @@ func (s *State) disputeIndex(authorID string) int {
 	return slices.IndexFunc(s.Disputes, func(d Dispute) bool { return authorID == "" || d.By == authorID })
 }
 
-// contestMinutes handles the ContestMinutes command: a participant disputes the minutes of a closed decision. Each
-// participant can have one open dispute per decision.
+// Each participant can have one open dispute per decision.
 func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
 	if s.Phase != Closed {
 		return nil, decider.Refuse("decision/not-closed")
@@ -118,7 +117,7 @@ func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor,
 	return &eventv1.MinutesContested{By: c.By, Text: c.Text.GetSealed(), Ballot: ballotCorrection}, nil
 }
 
-// If the dispute's author sends the command, the dispute ends. If anyone else sends it, it only proposes a settlement.
+// settleDispute ends the dispute if its author sends the command. Anyone else only proposes a settlement.
 func settleDispute(s *State, c *commandv1.SettleDispute, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
 	actorID := actor.GetParticipant()
 	targetIndex := s.disputeIndex(c.ContestedBy)
@@ -169,8 +168,8 @@ func withdrawDispute(s *State, c *commandv1.WithdrawDispute, actor *eventv1.Acto
 	return endOwnDispute(c.By, c.Text, eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK), nil
 }
 
-// lapseDispute handles the LapseDispute command, which ends a dispute because its author did not answer the proposed
-// settlement in time. Normally the timer service sends it. An import of minutes may send it for an imported dispute.
+// lapseDispute ends a dispute whose author did not answer the proposed settlement in time. Normally the timer service
+// sends the command. An import of minutes may send it for an imported dispute.
 func lapseDispute(s *State, c *commandv1.LapseDispute, actor *eventv1.Actor, now time.Time) (proto.Message, error) {
 	i := s.disputeIndex(c.ContestedBy)
 	if i < 0 || s.Disputes[i].LapsesAt().IsZero() {

@@ -30,7 +30,7 @@ type Room struct {
 	Roll Roll
 	// Members lists the group's current members, in order of enrolment.
 	Members       []string
-	FormerMembers []FormerMember // the people whose membership of the group has ended
+	FormerMembers []FormerMember
 	// Seats is the meeting's attendance list, in order of arrival. It omits expected people who never came.
 	Seats []Attendance
 	// Merged is for people who enrolled twice. It maps the duplicate participant id to the original id.
@@ -103,7 +103,7 @@ func (r *Room) canonicalID(participant string) string {
 	return cmp.Or(r.Merged[participant], participant)
 }
 
-// After the meeting, people can vote from anywhere. It returns false if r is nil.
+// isPresentOrMeetingOver returns false if r is nil. After the meeting, people can vote from anywhere.
 func (r *Room) isPresentOrMeetingOver(participant string) bool {
 	return r != nil && (r.Over || r.isPresent(participant))
 }
@@ -407,7 +407,6 @@ func (s *State) NoteCapacity(participant string, capacity Capacity) *eventv1.Cap
 		elector.EmployedByDepartment == capacity.EmployedByDepartment
 	_, votedOpenly := s.Ballots[participant]
 	hasToken := s.HasPaper(participant) // an anonymous voting token may have been used, so it counts as a vote
-	// Secret holds the reported totals, and its TookPart lists the people who cast those ballots.
 	mayHaveVoted := votedOpenly || hasToken || slices.Contains(s.ReportedTotals().GetTookPart(), participant)
 	if isUnchanged || mayHaveVoted {
 		return nil
@@ -456,8 +455,8 @@ func (s *State) foldAffiliation(e *eventv1.CapacityNoted, f decider.Fact) {
 	}
 }
 
-// If the change comes from the meeting's attendance list, sessionSeq is its log sequence there. Otherwise sessionSeq is
-// 0.
+// foldPresence takes as sessionSeq the log sequence of the change in the meeting's attendance list, or 0 if the change
+// has another source.
 func (s *State) foldPresence(participant string, present bool, sessionSeq uint64, f decider.Fact) {
 	if s.presenceSeq == nil {
 		s.presenceSeq, s.departed = map[string]uint64{}, map[string]bool{}

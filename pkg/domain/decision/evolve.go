@@ -107,7 +107,7 @@ func evolve(s *State, f decider.Fact) {
 	}
 }
 
-// If voting had opened, the removal is added to s.Removed for reporting.
+// foldRemoval resets a struck decision. If voting had opened, it adds the removal to s.Removed for reporting.
 func (s *State) foldRemoval(e *eventv1.DecisionStruck, at time.Time, f decider.Fact) {
 	removalHistory := s.Removed
 	// A repeated import first removes the old decision. That is harmless unless signed-in users had voted on it.

@@ -26,7 +26,8 @@ func (p *Poll) Pivotal(choiceOf func(i int) eventv1.Choice, voters []int) bool {
 	return p.isPivotalGivenTotals(totals, p.applyRule(totals).Outcome, choiceOf, voters)
 }
 
-// The function modifies totals temporarily, and restores it before returning.
+// isPivotalGivenTotals modifies totals temporarily, and restores it before returning. totals must include all actual
+// ballots.
 func (p *Poll) isPivotalGivenTotals(
 	totals *voteTotals, actualOutcome eventv1.Outcome, choiceOf func(i int) eventv1.Choice, voters []int,
 ) (pivotal bool) {

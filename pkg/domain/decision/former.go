@@ -33,7 +33,7 @@ func (r *Room) checkMember(participant string) error {
 	return nil
 }
 
-// A planned electorate can include people who left after it was written.
+// withoutFormer drops the people who left the group after the planned electorate was written.
 func (r *Room) withoutFormer(electors []*eventv1.Elector) []*eventv1.Elector {
 	if len(r.FormerMembers) == 0 {
 		return electors

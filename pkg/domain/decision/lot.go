@@ -48,7 +48,8 @@ func (s *State) AwaitsLot() bool {
 
 func (s *State) wasDecidedByDraw() bool { return s.Lot.Seq > 0 }
 
-// If no draw is pending it returns no events, because several instances of the timer service may send the command.
+// drawLot returns no events if no draw is pending, because several instances of the timer service may send the
+// command.
 func drawLot(s *State, c *commandv1.DrawLot, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	if !s.AwaitsLot() {
 		return nil, nil
@@ -74,8 +75,8 @@ func drawLot(s *State, c *commandv1.DrawLot, at *timestamppb.Timestamp) ([]*even
 	return append(decider.Events(at, lot), s.implementationDueEvents(at)...), nil
 }
 
-// In a live vote, the seed must match the hash that was published before the vote. Imported minutes may instead list
-// options that were drawn by hand.
+// drawWinners requires, in a live vote, the seed whose hash was published before the vote. Imported minutes may
+// instead list options that were drawn by hand.
 func (s *State) drawWinners(c *commandv1.DrawLot, tied []string, winnerCount int) ([]string, error) {
 	winnerCount = min(winnerCount, len(tied))
 	if drawnByHand := s.isImported && len(c.Drawn) > 0; drawnByHand {

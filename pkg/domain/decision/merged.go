@@ -329,7 +329,6 @@ func (s *State) foldUnmerge(duplicateID string) {
 
 	s.setOrDeleteBallot(duplicateID, merge.duplicate.ballot, merge.duplicate.voted)
 	if merge.duplicate.advised {
-		// If the original id had given no advice, the merge copied the duplicate's advice to it.
 		hasCopiedAdvice := !merge.original.advised && s.Advice[merge.Into].Seq == merge.duplicate.advice.Seq
 		if hasCopiedAdvice {
 			delete(s.Advice, merge.Into)

@@ -122,7 +122,7 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 	return p
 }
 
-// A proxy holder who is not among the electors is assumed to be present.
+// isRepresented assumes that a proxy holder who is not among the electors is present.
 func isRepresented(electors []*eventv1.Elector, e *eventv1.Elector) bool {
 	if e.Present || e.Proxy == nil {
 		return e.Present
@@ -141,7 +141,8 @@ func (s *State) HolderThere(e *eventv1.Elector) bool {
 	return proxyHolder == nil || proxyHolder.Present
 }
 
-// A nil setting means more than half. base says what the threshold is a share of; the default is the votes cast.
+// addThreshold takes a nil setting to mean more than half. base says what the threshold is a share of; the default is
+// the votes cast.
 func (p *Poll) addThreshold(setting *eventv1.Threshold, base eventv1.Base, minPresent int, constituencies ...string) {
 	threshold := pollThreshold{
 		constituencies: distinct(constituencies), countsVoter: make([]bool, len(p.Voters)),
@@ -261,12 +262,12 @@ type voteTotals struct {
 	weightFor, weightAgainst []uint64 // voting weight for and against, for each of the poll's thresholds
 	// tally holds the totals of all ballots.
 	tally                          Tally
-	votersInFavour                 int            // number of voters in favour, regardless of their weight
-	vetoes                         int            // number of veto holders who voted against
-	requiredInFavour               int            // number of voters whose approval is required and who gave it
-	ballotCount                    int            // number of voters who cast a ballot
-	presentNonVoters               int            // number of voters who are present and cast no ballot
-	chairChoice, soleDeciderChoice eventv1.Choice // how the tie-breaking chair and the sole decider voted
+	votersInFavour                 int // number of voters in favour, regardless of their weight
+	vetoes                         int // number of veto holders who voted against
+	requiredInFavour               int // number of voters whose approval is required and who gave it
+	ballotCount                    int
+	presentNonVoters               int
+	chairChoice, soleDeciderChoice eventv1.Choice
 }
 
 func (p *Poll) emptyVoteTotals() *voteTotals {
@@ -385,7 +386,6 @@ func (p *Poll) convertReportedTotals(reported *eventv1.TallyReported) *voteTotal
 	return totals
 }
 
-// applyRule determines the outcome from the vote totals. It checks the quorum, then vetoes, then the rule's method.
 func (p *Poll) applyRule(totals *voteTotals) Result {
 	result := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Tally: totals.tally}
 	switch {
@@ -465,12 +465,12 @@ func (p *Poll) applyThresholds(totals *voteTotals) (eventv1.Outcome, eventv1.Out
 type verdict int
 
 const (
-	failed verdict = iota // the votes in favour miss the threshold
-	tied                  // the votes for and against are each exactly half of the counted weight
-	passed                // the votes in favour reach the threshold
+	failed verdict = iota
+	tied           // the votes for and against are each exactly half of the counted weight
+	passed
 )
 
-// A tie is possible only under "more than half", when each side has exactly half of the counted weight.
+// evaluate finds a tie only under "more than half", when each side has exactly half of the counted weight.
 func (t *pollThreshold) evaluate(weightFor, weightAgainst uint64) verdict {
 	countedWeight := t.baseWeight(weightFor, weightAgainst)
 	meetsThreshold := false

@@ -177,8 +177,7 @@ func giveProxy(
 	return &eventv1.ProxyGiven{Elector: elector}, nil
 }
 
-// If the previous proxy holder was a different person and already cast a ballot for the elector, that ballot is
-// removed.
+// foldProxy removes a ballot that a different, earlier proxy holder had cast for the elector.
 func (s *State) foldProxy(e *eventv1.Elector) {
 	if s.isBeforeVoting() {
 		s.Planned = withElector(s.Planned, e)
@@ -236,8 +235,8 @@ func takeBackProxy(s *State, c *commandv1.TakeBackProxy, actor *eventv1.Actor, a
 	return &eventv1.ProxyTakenBack{Participant: c.Participant, WithoutVote: true}, nil
 }
 
-// If the member revoked it by voting in person, they are marked as present. Otherwise the ballot cast for them is
-// discarded, and no facilitator may enter a new proxy for them.
+// foldProxyRevocation marks the member as present if they revoked the proxy by voting in person. Otherwise the ballot
+// cast for them is discarded, and no facilitator may enter a new proxy for them.
 func (s *State) foldProxyRevocation(e *eventv1.ProxyTakenBack, f decider.Fact) {
 	if s.isBeforeVoting() {
 		s.Planned = withoutProxy(s.Planned, e.Participant)
@@ -271,7 +270,7 @@ func findElector(electors []*eventv1.Elector, participant string) *eventv1.Elect
 	return nil
 }
 
-// withElector copies the slice because it may belong to a stored event.
+// withElector copies the slice, because it may belong to a stored event.
 func withElector(electors []*eventv1.Elector, elector *eventv1.Elector) []*eventv1.Elector {
 	electors = slices.Clone(electors)
 	if i := electorPosition(electors, elector.Participant); i >= 0 {

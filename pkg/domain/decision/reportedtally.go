@@ -36,8 +36,8 @@ func reportTally(s *State, c *commandv1.ReportTally) (proto.Message, error) {
 
 func (s *State) isImportedSecretVote() bool { return s.isImported && s.Charter.GetSecret() }
 
-// The totals must not exceed the voting weight of the people who took part. Each constituency that the rule counts
-// separately needs a subtotal.
+// checkTally validates totals that were counted outside Tavolo. They must not exceed the voting weight of the people
+// who took part, and each constituency that the rule counts separately needs a subtotal.
 func (s *State) checkTally(tally *eventv1.TallyReported) error {
 	totalWeight, weightByConstituency := uint64(0), map[string]uint64{}
 	seen := map[string]bool{}
@@ -83,7 +83,8 @@ func (s *State) checkTally(tally *eventv1.TallyReported) error {
 	return nil
 }
 
-// If every constituency that voted has a subtotal, they must add up to the total. Otherwise they must not exceed it.
+// subtotalsMatchTotal requires an exact sum only if every constituency that voted has a subtotal. Otherwise the
+// subtotals must not exceed the total.
 func subtotalsMatchTotal(t *eventv1.TallyReported, weightByConstituency map[string]uint64) bool {
 	if len(t.ByConstituency) == 0 {
 		return true

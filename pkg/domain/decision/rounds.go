@@ -35,8 +35,8 @@ type Amendment struct {
 	Round int
 }
 
-// Before the vote, any step except asking for consent is allowed. During the vote, the group can ask for consent again,
-// or amend the text after an objection.
+// beginRound starts a step of a decision by consent. Before the vote, any step except asking for consent is allowed.
+// During the vote, the group can ask for consent again, or amend the text after an objection.
 func beginRound(s *State, c *commandv1.BeginRound, at time.Time) (proto.Message, error) {
 	if !s.usesConsentRule() {
 		return nil, decider.Refuse("decision/rounds-only-by-consent")
@@ -80,8 +80,8 @@ func (s *State) checkNewRound(at time.Time) error {
 	return nil
 }
 
-// amendProposal handles the AmendProposal command, which changes the text of the proposal. During a vote, this is
-// allowed only if the rule lets any objection block the proposal, and only after someone has objected.
+// During a vote, the text can be amended only if the rule lets any objection block the proposal, and only after
+// someone has objected.
 func amendProposal(
 	s *State, c *commandv1.AmendProposal, roster Roll, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -158,7 +158,7 @@ func (s *State) checkRound(round uint32) error {
 	return nil
 }
 
-// If everyone is asked again, it discards the earlier ballots, and removes the deadline if it has already passed.
+// foldRound discards the earlier ballots if everyone is asked again, and then also removes a deadline that has passed.
 func (s *State) foldRound(r eventv1.Round, at time.Time) {
 	s.Round = r
 	if s.Phase != Open || r != eventv1.Round_ROUND_CONSENT {
@@ -184,7 +184,7 @@ func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 		At: f.Event.OccurredAt.AsTime(), Seq: f.Seq, Round: s.ConsentRound,
 	})
 	s.Reworded = s.Phase == Open // the text changed during the vote, so earlier consent no longer holds
-	// In a decision by consent (Round is its current step), the amended text from now on replaces the question.
+	// In a decision by consent, the amended text from now on replaces the question.
 	if s.Phase == Open || s.Round != eventv1.Round_ROUND_UNSPECIFIED {
 		s.questionReplaced = true
 	}

@@ -81,7 +81,7 @@ func (s *State) SameOptions(offered []*commandv1.Option) bool {
 	return slices.EqualFunc(s.Options, offered, func(a Option, b *commandv1.Option) bool { return a.ID == b.Id })
 }
 
-// The repeat must have a lower quorum, and cannot itself be repeated.
+// checkSecondCall requires that the repeat of a vote has a lower quorum, and is not itself repeated.
 func checkSecondCall(r *eventv1.Rule) error {
 	isRepeat, allowsRepeat := r.Call != 0, r.SecondCall != nil
 	if isRepeat && (r.Call != SecondCall || allowsRepeat) {
@@ -135,7 +135,6 @@ func needsMoreAttendance(a, b *eventv1.Quorum) bool {
 		return b.Count == 0
 	}
 
-	// Compare the two shares by cross-multiplying.
 	scaledA := uint64(a.Fraction.Numerator) * uint64(b.Fraction.Denominator)
 	scaledB := uint64(b.Fraction.Numerator) * uint64(a.Fraction.Denominator)
 	return scaledA > scaledB

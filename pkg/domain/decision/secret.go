@@ -55,8 +55,8 @@ func checkBallotBoxRule(c *eventv1.Charter) error {
 	return nil
 }
 
-// All weights must be 1, and no threshold may require every vote. The electorate, and each constituency that is counted
-// separately, must have a minimum number of voters (FewestInSecret).
+// checkVotersStayAnonymous requires that all weights are 1, and that no threshold needs every vote. The electorate,
+// and each constituency that is counted separately, must have at least FewestInSecret voters.
 func checkVotersStayAnonymous(charter *eventv1.Charter, rule *eventv1.Rule, electors []*eventv1.Elector) error {
 	if !requiresSecretBallotBox(charter) {
 		return nil
@@ -65,7 +65,7 @@ func checkVotersStayAnonymous(charter *eventv1.Charter, rule *eventv1.Rule, elec
 		return decider.Refuse("decision/secret-without-rule")
 	}
 
-	// The rule may be the group's default, which has not been checked yet. Boxed: Tavolo collects the secret ballots.
+	// The rule may be the group's default, which has not been checked yet.
 	if err := checkBallotBoxRule(&eventv1.Charter{Rule: rule, Secret: true, Boxed: true}); err != nil {
 		return err
 	}
@@ -179,7 +179,6 @@ func (s *State) AnonymizeBallots(ballots []SecretBallot) *commandv1.Drawn {
 		if b.WithCode {
 			withCode[elector.Constituency]++
 		}
-		// CameForward lists those who voted in person although they were marked absent or had given a proxy.
 		if b.InPerson && (elector.Proxy != nil || !elector.Present) {
 			toCount.CameForward = append(toCount.CameForward, b.Participant)
 		}
@@ -341,8 +340,8 @@ func tallyBallots(ballots []*commandv1.DrawnBallot) *eventv1.TallyReported {
 	return totals
 }
 
-// There must be at least two constituencies, and each must have enough ballots and not be nearly unanimous. It is all
-// or nothing, because a withheld subtotal could be computed from the others.
+// canPublishSubtotals requires at least two constituencies, each with enough ballots and not nearly unanimous. It is
+// all or nothing, because a withheld subtotal could be computed from the others.
 func canPublishSubtotals(tallyByConstituency map[string]*eventv1.Tally) bool {
 	for _, t := range tallyByConstituency {
 		ballotCount, maxSupport := tallyWeight(t), max(t.For, t.Against, t.Abstain)
@@ -389,7 +388,7 @@ func (s *State) foldSecretResult(e *eventv1.VotingClosed, f decider.Fact) {
 	}
 }
 
-// The ballots themselves are not available.
+// resultFromOptionTotals rebuilds the result of a secret vote among options, whose ballots are not available.
 func (s *State) resultFromOptionTotals(
 	votesPerOption []*eventv1.OptionFigure, e *eventv1.VotingClosed, ballotCount int,
 ) *options.Result {

@@ -104,7 +104,7 @@ func CheckStandingRule(r *eventv1.Rule) error {
 		return decider.Refuse("decision/not-a-vote")
 	}
 	if r.Call != 0 {
-		return decider.Refuse("decision/no-second-call") // Call is set only on a vote repeated for lack of a quorum
+		return decider.Refuse("decision/no-second-call")
 	}
 	if r.Tie == eventv1.Tie_TIE_LOT {
 		return decider.Refuse("decision/lot-in-usual-rule") // drawing lots in a tie needs a new seed for each vote
@@ -177,7 +177,7 @@ func (s *State) DefaultRuleEvent(room Room) *eventv1.StandingRuleApplied {
 	switch {
 	case event == nil && s.Charter.GetRule() == nil:
 		return nil
-	case event == nil: // an event without a rule removes the one applied earlier
+	case event == nil:
 		return &eventv1.StandingRuleApplied{}
 	case proto.Equal(event.Rule, s.Charter.GetRule()) && proto.Equal(event.Since, s.StandingSince) &&
 		event.LastWord == s.standingLastWord:
@@ -194,8 +194,8 @@ func (r *Room) defaultRuleAt(at time.Time) *StandingRule {
 	return r.StandingRule(at)
 }
 
-// An event without a rule removes the default rule again. A closed vote is recounted, and the change is recorded as a
-// correction.
+// foldStandingRule applies the group's default rule, or removes it if the event has no rule. A closed vote is
+// recounted, and the change is recorded as a correction.
 func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact) {
 	if s.Phase == Closed {
 		s.pendingCorrection = s.beginCorrection(f)
@@ -204,7 +204,7 @@ func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact)
 
 	s.RuleRecordedAt, s.standingLastWord = f.RecordedAt, e.LastWord
 	if e.Rule == nil {
-		s.Charter, s.StandingSince = s.WrittenCharter(), nil // go back to the terms as their author wrote them (Stated)
+		s.Charter, s.StandingSince = s.WrittenCharter(), nil
 	} else {
 		s.Charter = &eventv1.Charter{}
 		proto.Merge(s.Charter, s.WrittenCharter())

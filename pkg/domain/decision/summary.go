@@ -20,14 +20,14 @@ const (
 	StatusRejected           Status = "rejected"
 	StatusAdopted            Status = "adopted"
 	StatusAwaitingManagement Status = "awaiting_management"
-	StatusRefused            Status = "refused"     // the management refused to confirm the decision
-	StatusReplaced           Status = "replaced"    // the same electorate reversed the decision
-	StatusReversed           Status = "reversed"    // an outside authority reversed the decision
-	StatusInProgress         Status = "in_progress" // the decision is being implemented
-	StatusOverdue            Status = "overdue"     // the deadline for the implementation has passed
-	StatusDone               Status = "done"        // the decision was implemented
-	StatusNotDone            Status = "not_done"    // the implementation was refused
-	StatusStruck             Status = "struck"      // the decision was struck (deleted) from the minutes
+	StatusRefused            Status = "refused"  // the management refused to confirm the decision
+	StatusReplaced           Status = "replaced" // the same electorate reversed the decision
+	StatusReversed           Status = "reversed" // an outside authority reversed the decision
+	StatusInProgress         Status = "in_progress"
+	StatusOverdue            Status = "overdue" // the deadline for the implementation has passed
+	StatusDone               Status = "done"
+	StatusNotDone            Status = "not_done" // the implementation was refused
+	StatusStruck             Status = "struck"
 )
 
 // Statuses returns all values of Status.

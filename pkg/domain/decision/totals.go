@@ -69,7 +69,7 @@ func (s *State) Unnamed() map[string]uint32 {
 	return peopleByConstituency
 }
 
-// Imported minutes can give a number of voters without their names.
+// withUnnamedVoters adds a placeholder for each voter whom imported minutes count but do not name.
 func (s *State) withUnnamedVoters(named []*eventv1.Elector) []*eventv1.Elector {
 	if len(s.unnamedElectors) == 0 {
 		return named

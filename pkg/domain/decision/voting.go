@@ -77,7 +77,7 @@ func openVoting(
 		votingOpened.Box = box
 	}
 
-	// Sources are the questionnaires and focus groups before the vote. A live vote gets them from its agenda item.
+	// A live vote gets its sources from its agenda item.
 	if c.Sources != nil && !isLive(actor) {
 		payloads = append(payloads, c.Sources)
 	}
@@ -105,7 +105,7 @@ func (s *State) prepareOpening(
 
 	hasElectorList := len(requested) > 0 || len(s.Planned) > 0
 	if defaultRuleEvent != nil && followsAttendance && !hasElectorList {
-		// Default voting rights (Standing) depend on the rule, which was not known when the electorate was built.
+		// Default voting rights depend on the rule, which was not known when the electorate was built.
 		charter := &eventv1.Charter{Rule: defaultRuleEvent.Rule, Electorate: s.Charter.Electorate}
 		for _, elector := range electors {
 			elector.Standing = defaultVotingRight(charter, elector.Constituency)
@@ -152,7 +152,7 @@ func (s *State) buildElectorate(
 		return nil, checkRuleAchievable(s.Charter.GetRule(), unnamed)
 	}
 
-	const beforeVote = false // this is the final check at the opening, not the early check of a planned vote
+	const beforeVote = false
 	electors, err := validatedElectors(s.Charter, proposedElectors, unnamed, room.Roll, beforeVote)
 	if err != nil {
 		return nil, err
@@ -189,7 +189,7 @@ func (s *State) foldOpening(e *eventv1.VotingOpened, f decider.Fact) {
 
 func (s *State) isPastDeadline(t time.Time) bool { return !s.ClosesAt.IsZero() && t.After(s.ClosesAt) }
 
-// A newcomer is added to the electorate if the terms of the vote (the charter) admit latecomers.
+// notePresence adds a newcomer to the electorate if the charter admits latecomers.
 func notePresence(s *State, c *commandv1.NotePresence, roster Roll) (proto.Message, error) {
 	switch {
 	case s.Phase != Open:

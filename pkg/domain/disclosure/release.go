@@ -69,7 +69,7 @@ func (t *Table) differenceRevealsCount(old *Table, threshold int) bool {
 	return false
 }
 
-// A cell of the result is hidden if either table hides it. Unlike counts, differences can be negative.
+// minus hides a cell of the result if either table hides it. Unlike counts, differences can be negative.
 func (t *Table) minus(old *Table) *Table {
 	difference := &Table{Names: t.Names, lines: t.lines, Cells: slices.Clone(t.Cells)}
 	for i := range difference.Cells {

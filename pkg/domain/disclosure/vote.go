@@ -92,9 +92,9 @@ func (v Vote) FiguresUnder(thresholds Thresholds) (figures Figures) {
 
 // publishable says which counts of a vote may be published.
 type publishable struct {
-	tally               bool // whether the overall numbers for, against and abstaining may be published
-	constituencyTallies bool // whether those numbers may be published for each constituency
-	voterCounts         bool // whether the numbers of people entitled to vote may be published
+	tally               bool
+	constituencyTallies bool
+	voterCounts         bool
 }
 
 func (p publishable) intersect(other publishable) publishable {

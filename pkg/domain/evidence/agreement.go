@@ -21,7 +21,6 @@ type Agreement struct {
 // to which the first evaluator gave judgement i and the second gave judgement j.
 func Agree(table [][]int) Agreement {
 	categoryCount := len(table)
-	// How often each evaluator chose each category. The counts are divided by the sample size below.
 	rowMarginals, colMarginals := make([]float64, categoryCount), make([]float64, categoryCount)
 	result := Agreement{Interval: Interval{-1, 1}}
 	for i, row := range table {

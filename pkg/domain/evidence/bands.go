@@ -94,7 +94,7 @@ func (facts *Reading) winAndAbstentionRates(
 		if influence.professionalsDisagreed {
 			usersWon := influence.gotPreferredOutcome == "yes"
 			winStats.Share.addCase(usersWon)
-			if !usersWon && !facts.redacted { // list the lost votes, except for evaluators
+			if !usersWon && !facts.redacted {
 				winStats.flaggedVoteIDs = append(winStats.flaggedVoteIDs, d.id)
 			}
 		}

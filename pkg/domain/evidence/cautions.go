@@ -20,20 +20,20 @@ type CautionCode string
 
 // The kinds of cautions. "Users" are service users. CautionCodes gives the display order.
 const (
-	NoRole          CautionCode = "no_role"          // service users typically had no role in decisions
+	NoRole          CautionCode = "no_role"
 	NotInvited      CautionCode = "not_invited"      // service users' role is lower because they were not invited
 	ProposalsFailed CautionCode = "proposals_failed" // most agenda items that users proposed failed
 	FewProposals    CautionCode = "few_proposals"    // users proposed almost no agenda items
-	Vetoed          CautionCode = "vetoed"           // others vetoed or refused many decisions
-	Deferred        CautionCode = "deferred"         // many questions were put off or otherwise left undecided
-	Unanswered      CautionCode = "unanswered"       // most of the users' advice got no answer
-	MostlyNotDone   CautionCode = "not_carried_out"  // most decisions that were due were not implemented
-	NoDueDate       CautionCode = "no_due_date"      // most adopted decisions have no due date and no result
-	Reversed        CautionCode = "reversed"         // many adopted decisions were reversed or replaced
-	FewUsers        CautionCode = "few_users"        // service users were often a tiny minority of the voters
-	NewUsers        CautionCode = "new_users"        // at most meetings, no user had attended before
-	LowWeightVotes  CautionCode = "light_votes"      // service users' votes were often "lighter": they had less weight
-	FewTurns        CautionCode = "few_turns"        // users almost never spoke
+	Vetoed          CautionCode = "vetoed"
+	Deferred        CautionCode = "deferred" // many questions were put off or otherwise left undecided
+	Unanswered      CautionCode = "unanswered"
+	MostlyNotDone   CautionCode = "not_carried_out" // most decisions that were due were not implemented
+	NoDueDate       CautionCode = "no_due_date"     // most adopted decisions have no due date and no result
+	Reversed        CautionCode = "reversed"
+	FewUsers        CautionCode = "few_users"   // service users were often a tiny minority of the voters
+	NewUsers        CautionCode = "new_users"   // at most meetings, no user had attended before
+	LowWeightVotes  CautionCode = "light_votes" // service users' votes were often "lighter": they had less weight
+	FewTurns        CautionCode = "few_turns"
 	Abstained       CautionCode = "abstained"        // in many votes, every service user abstained
 	Outvoted        CautionCode = "outvoted"         // users lost most votes in which professionals disagreed
 	LeftOut         CautionCode = "left_out"         // many votes are left out of the statistics for missing data
@@ -133,8 +133,8 @@ type warningRule struct {
 	// subject names the flaw, such as "closed_early", if the warning is about a frequent procedural flaw.
 	subject    string
 	appliesTo  func(*Vote) bool
-	hasProblem func(*Vote) bool // reports whether a vote has the problem, such as a veto
-	warnIf     func(Share) bool // reports whether the share of votes with the problem calls for a warning
+	hasProblem func(*Vote) bool
+	warnIf     func(Share) bool
 }
 
 func hasEffect(effects ...Effect) func(*Vote) bool {
@@ -241,7 +241,6 @@ func rank(r role.Role) int {
 // their role is decisive, but one person took many decisions alone. recounts holds the roles counted in other ways.
 func (r PeriodData) roleCautions(medianRole role.Role, recounts []Check) []Caution {
 	always := func(Share) bool { return true }
-	// One of the recounts covers only the decisions to which service users were invited.
 	recountIndex := slices.IndexFunc(recounts, func(c Check) bool { return c.Code == OnlyInvited })
 	userRoleIfInvited := recounts[recountIndex].Roles.Median()
 	usersGainRoleIfInvited := rank(userRoleIfInvited) > rank(medianRole) && rank(userRoleIfInvited) > rank(role.None)

@@ -28,7 +28,7 @@ func (s Share) exceeds(baselineRate float64) bool {
 func (s Share) fallsShortOf(population Share) bool {
 	pValue, nonMatching := 0.0, population.Whole-population.Part
 	for k := max(0, s.Whole-nonMatching); k <= s.Part; k++ {
-		// The hypergeometric probability of exactly k matches in the sample. Part counts matches, and Whole all cases.
+		// The hypergeometric probability of exactly k matches in the sample.
 		logProbability := logChoose(population.Part, k) + logChoose(nonMatching, s.Whole-k) -
 			logChoose(population.Whole, s.Whole)
 		pValue += math.Exp(logProbability)

@@ -4,7 +4,7 @@ import "math"
 
 // The methods by which a confidence interval was computed, as reported in the API.
 const (
-	MethodWilson      = "wilson"      // the Wilson interval of a single share
+	MethodWilson      = "wilson"
 	MethodDepartments = "departments" // the Wilson method, adjusted for clustering by department
 	MethodIndependent = "independent" // Newcombe's interval for the difference of two independent shares
 	MethodPaired      = "paired"      // Newcombe's interval for the difference of two shares of the same cases

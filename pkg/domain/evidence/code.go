@@ -21,7 +21,7 @@ import (
 type codec struct {
 	decoding bool
 	output   []byte
-	input    string // the bytes that remain to be decoded
+	input    string
 	// invalid is set after any encoding or decoding error.
 	invalid bool
 }
@@ -101,7 +101,6 @@ func (c *codec) readOrWriteInfluence(influence *userInfluence) {
 	readOrWriteNumber(c, &influence.traits)
 	readOrWriteNumber(c, &influence.answer)
 
-	// A float is stored as its 64 bits. When decoding, the bits are overwritten and then converted back.
 	powerBits := math.Float64bits(influence.power)
 	readOrWriteNumber(c, &powerBits)
 	influence.power = math.Float64frombits(powerBits)
@@ -128,7 +127,7 @@ func (c *codec) readOrWriteCorrection(r *Replacement) {
 	c.text(&r.Because.Commit)
 	c.text(&r.Because.Field)
 
-	// The reason for the correction is encrypted (r.Because.Sealed). It is stored in protobuf format, or as "" if nil.
+	// The encrypted reason is stored in protobuf format, or as "" if nil.
 	encodedReason := ""
 	if r.Because.Sealed != nil {
 		reasonBytes, err := proto.MarshalOptions{Deterministic: true}.Marshal(r.Because.Sealed)
@@ -251,7 +250,7 @@ func (c *codec) abortDecoding() { c.invalid, c.input = true, "" }
 
 func (c *codec) text(s *string) {
 	length := len(*s)
-	readOrWriteNumber(c, &length) // overwrites the length when decoding
+	readOrWriteNumber(c, &length)
 
 	if !c.decoding {
 		c.output = append(c.output, *s...)
@@ -274,7 +273,7 @@ func (c *codec) instant(t *time.Time) {
 		seconds, nanosPlusOne = t.Unix(), t.Nanosecond()+1
 	}
 
-	readOrWriteNumber(c, &nanosPlusOne) // overwrites the variable when decoding
+	readOrWriteNumber(c, &nanosPlusOne)
 	if nanosPlusOne == 0 {
 		return
 	}
@@ -294,7 +293,7 @@ func (c *codec) flags(flags ...*bool) {
 		}
 	}
 
-	readOrWriteNumber(c, &bits) // overwrites bits when decoding; when encoding, the loop below changes nothing
+	readOrWriteNumber(c, &bits)
 	for n, f := range flags {
 		*f = bits&(1<<n) != 0
 	}
@@ -302,7 +301,7 @@ func (c *codec) flags(flags ...*bool) {
 
 func readOrWriteList[T any](c *codec, list *[]T, readOrWriteElement func(*codec, *T)) {
 	length := len(*list)
-	readOrWriteNumber(c, &length) // overwrites the length when decoding
+	readOrWriteNumber(c, &length)
 
 	if c.decoding && length != 0 {
 		if length < 0 || length > len(c.input) { // each element takes at least one byte
@@ -319,7 +318,7 @@ func readOrWriteList[T any](c *codec, list *[]T, readOrWriteElement func(*codec,
 
 func readOrWriteOptional[T any](c *codec, p **T, readOrWriteValue func(*codec, *T)) {
 	isNonNil := *p != nil
-	c.flags(&isNonNil) // overwrites isNonNil when decoding
+	c.flags(&isNonNil)
 
 	if !isNonNil {
 		return

@@ -219,7 +219,7 @@ type Reach struct {
 	// MedianPower is the median voting power of the service users as a bloc, in [0,1].
 	MedianPower  float64
 	WithPower    int // the sample size of MedianPower: decisions with a known voting power, including 0
-	WithoutPower int // the number of decisions in which service users had a voting power of 0
+	WithoutPower int
 	// MedianMargin is the median number of service users who would have had to vote differently to change the outcome.
 	MedianMargin float64
 	// WithMargin is the sample size of MedianMargin: the decisions whose outcome service users could have changed.
@@ -258,14 +258,14 @@ func (facts *Reading) Reach(whoCountsAsUser string, from, to time.Time) Reach {
 
 // Figures is the full set of statistics on the influence of service users in one workspace.
 type Figures struct {
-	View           string         // who counts as a service user in these statistics: Strict or Broad
-	Reach          Reach          // statistics on the service users' voting power
-	Success        Success        // the service users' win rates in votes
-	Voice          Voice          // how much of the talking in meetings was done by service users
-	Agenda         Agenda         // who proposed the agenda items
-	Responsiveness Responsiveness // how often and how quickly the service users' suggestions got an answer
-	Changes        Changes        // how often service users got the text of a decision amended
-	Implementation Implementation // how many adopted decisions were carried out
+	View           string // who counts as a service user in these statistics: Strict or Broad
+	Reach          Reach
+	Success        Success
+	Voice          Voice
+	Agenda         Agenda
+	Responsiveness Responsiveness
+	Changes        Changes
+	Implementation Implementation
 	// SidesEntered is the share of attendees whose side another person wrote down.
 	SidesEntered Share
 }

@@ -181,7 +181,7 @@ var findingsByReason = map[role.Reason]Code{
 	role.ProxyOutOfConstituency: ProxyOutside,
 }
 
-// The result has at most one finding per code.
+// roleFindings returns at most one finding per code.
 func roleFindings(d *aggregate.Aggregate, c *role.Case, judgements []role.Judgement) []Finding {
 	findingsByCode := map[Code]*Finding{}
 	for _, judgement := range judgements {
@@ -269,7 +269,7 @@ func earlyCloseFindings(d *aggregate.Aggregate) []Finding {
 	return []Finding{newFinding(ClosedEarly, d, vote.OpenedSeq, vote.ClosedSeq)}
 }
 
-// Service users, family members and peer workers do not count as staff, even if the department employs them.
+// isStaff is false for service users, family members and peer workers, even if the department employs them.
 func isStaff(p role.Participant) bool {
 	if p.Constituency == "professional" || p.Constituency == "director" {
 		return true
@@ -342,7 +342,6 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 	finalElectorate := decision.NewPoll(vote.Charter.Rule, vote.Electors)
 	initialElectorate := decision.NewPoll(vote.Charter.Rule, electorsAtOpening(vote))
 
-	// Build a function that selects the members of each group: all service users (Broad), and each constituency.
 	memberFilterByGroup := map[string]func(decision.Voter) bool{
 		Broad: func(v decision.Voter) bool { return isUserInBroadSense(v.Constituency) },
 	}
@@ -483,7 +482,7 @@ func unansweredImportFindings(a *aggregate.Aggregate) *initiativeFacts {
 			continue
 		}
 
-		// Stated holds all imported versions of the questionnaire. The group's reply can be in any of them.
+		// The group's reply can be in any imported version of the questionnaire.
 		groupHasReplied := slices.ContainsFunc(a.Item.Stated, func(version questionnaire.Stated) bool {
 			return version.Consultation().Questionnaire == questionnaireID && version.Result.Reply != nil
 		})

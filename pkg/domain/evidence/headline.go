@@ -82,7 +82,7 @@ func (r PeriodData) Roles() RoleCount { return countRoles(r.Votes, anyVote) }
 // Basis holds the sample sizes behind the statistics on the service users' role: decisions, meetings and people.
 type Basis struct {
 	Decisions int
-	HeldLive  int // the number of sampled decisions that were voted on live in Tavolo, not imported
+	HeldLive  int
 	LeftOut   int // the number of decisions excluded from the sample, for lack of data or of an outcome
 	// Meetings and Groups count the meetings and the groups that took the decisions in the sample.
 	Meetings, Groups int
@@ -160,14 +160,14 @@ func (r PeriodData) BasisByGroup() map[string]Basis {
 type CheckCode string
 
 const (
-	PerMeeting   CheckCode = "per_meeting"   // recounts the users' roles with one value per meeting, not per decision
-	PerItem      CheckCode = "per_item"      // recounts the users' roles with one value per agenda item
-	OnlyHeldLive CheckCode = "held_here"     // recounts without the votes that were imported from minutes
-	OnlyMarked   CheckCode = "important"     // recounts only the agenda items that a service user marked "important"
-	OnlyPlanning CheckCode = "planning"      // counts only decisions on strategic planning
-	LaterHalf    CheckCode = "later_half"    // recounts only the decisions in the second half of the period
+	PerMeeting   CheckCode = "per_meeting" // recounts the users' roles with one value per meeting, not per decision
+	PerItem      CheckCode = "per_item"    // recounts the users' roles with one value per agenda item
+	OnlyHeldLive CheckCode = "held_here"
+	OnlyMarked   CheckCode = "important" // recounts only the agenda items that a service user marked "important"
+	OnlyPlanning CheckCode = "planning"
+	LaterHalf    CheckCode = "later_half"
 	WithoutGroup CheckCode = "without_group" // recounts without the group that most improves the users' result
-	OnlyInvited  CheckCode = "invited"       // counts only decisions to which service users were invited
+	OnlyInvited  CheckCode = "invited"
 	// OnlyConfirmed counts a role as decisive only if service users confirmed it themselves.
 	OnlyConfirmed CheckCode = "confirmed"
 )

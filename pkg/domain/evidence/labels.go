@@ -118,7 +118,7 @@ func (facts *Reading) FilterByOrigin(heldLive bool) *Reading {
 	}
 }
 
-// nearestVote returns the vote whose closing time is nearest to at. votes must not be empty.
+// nearestVote requires that votes is not empty.
 func nearestVote(votes []*decisionFacts, at time.Time) *decisionFacts {
 	return slices.MinFunc(votes, func(a, b *decisionFacts) int {
 		return cmp.Compare(a.closedAt.Sub(at).Abs(), b.closedAt.Sub(at).Abs())

@@ -15,8 +15,8 @@ type Line struct {
 	Workspace, Region, Initiative string
 	// Session and Decision are full ids.
 	Session, Decision string
-	Scope             eventv1.Scope // whether the deciding group works on strategic planning
-	Area              eventv1.Area  // the deciding group's subject area, such as staff training
+	Scope             eventv1.Scope
+	Area              eventv1.Area
 	Stage             eventv1.Stage
 	Kind              eventv1.SessionKind
 	ClosedAt          time.Time

@@ -20,11 +20,11 @@ import (
 // Part is one aggregate's part of the input to the statistics and audit findings, for example the facts about one
 // decision or one session. Assemble combines many parts. The zero value holds no facts.
 type Part struct {
-	decision   *decisionFacts   // facts extracted from a closed decision, or nil
-	session    *sessionExtract  // facts extracted from a session, or nil
-	item       *itemFacts       // facts extracted from an agenda item, or nil
-	discussion *discussion      // facts about the discussion of one agenda item in one session, or nil
-	initiative *initiativeFacts // a group's members and audit findings, or nil
+	decision   *decisionFacts
+	session    *sessionExtract
+	item       *itemFacts
+	discussion *discussion
+	initiative *initiativeFacts
 }
 
 // decisionFacts holds what the evaluation needs to know about a closed decision.
@@ -34,14 +34,14 @@ type decisionFacts struct {
 	openedSeq, closedSeq uint64
 	outcome              eventv1.Outcome // the result of the count, even if the question was deferred later
 	adopted, undecided   bool            // the final outcome; a deferred question is undecided
-	amended              bool            // the text of the proposal was changed
+	amended              bool
 	implementation       implementationFacts
-	confirmation         pendingConfirmation              // set if the management's confirmation is missing or was late
-	userInfluence        perUserDefinition[userInfluence] // for service users, narrowly and widely defined
+	confirmation         pendingConfirmation // set if the management's confirmation is missing or was late
+	userInfluence        perUserDefinition[userInfluence]
 	findings             []Finding
 	actSeqs              []uint64 // log sequences of objections and follow-up steps, such as the implementation
 	firstSeq             uint64   // log sequence at which the question was first posed
-	heldInTavolo         bool     // the vote was held live in Tavolo, not imported
+	heldInTavolo         bool
 	// isInForce is true if the decision was adopted, needs no further confirmation, and has not been refused, reversed
 	// or replaced. awaitsManagement is true while the management must still confirm it.
 	isInForce, awaitsManagement bool
@@ -55,7 +55,7 @@ type decisionFacts struct {
 	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
 
 	sessionKind         eventv1.SessionKind
-	isStrategicPlanning bool      // the deciding group was working on strategic planning
+	isStrategicPlanning bool
 	scopeChangedAt      time.Time // when the group first changed its scope after the decision, or zero
 	minutesApprovedAt   time.Time
 }
@@ -90,8 +90,8 @@ type userInfluence struct {
 	// roleReason explains the service users' role in the decision, for example that they were not invited.
 	roleReason          role.Reason
 	traits              Traits // a bit set of the vote's notable properties, such as a veto
-	castNonSecretBallot bool   // at least one service user cast a non-secret ballot
-	abstained           bool   // service users cast non-secret ballots, and all of these were abstentions
+	castNonSecretBallot bool
+	abstained           bool // service users cast non-secret ballots, and all of these were abstentions
 	// usersSideIsSecret is true if evaluators cannot tell which outcome most users wanted.
 	usersSideIsSecret bool
 	// mayAllHaveAbstained is true if evaluators cannot rule out that all users abstained.
@@ -124,7 +124,7 @@ type sessionExtract struct {
 // classifiedMember is a group member or an attendee, classified as a service user or not.
 type classifiedMember struct {
 	participant   string
-	isServiceUser perUserDefinition[bool] // under the narrow and under the wide definition of the term
+	isServiceUser perUserDefinition[bool]
 }
 
 func classifyMember(participant string, c decision.Capacity) classifiedMember {
@@ -145,10 +145,10 @@ func (s *sessionExtract) isUser(participant string) perUserDefinition[bool] {
 type itemFacts struct {
 	id, proposer           string // proposer is empty if none is recorded
 	proposedAt, admittedAt time.Time
-	admissionRefused       bool        // the proposed item was refused a place on the agenda
-	waiting                bool        // the item is proposed, and not yet admitted, refused or withdrawn
-	proposedSeq            uint64      // log sequence of the commit that proposed the item
-	importanceMarks        []item.Mark // the participants' "important to me" marks
+	admissionRefused       bool   // the proposed item was refused a place on the agenda
+	waiting                bool   // the item is proposed, and not yet admitted, refused or withdrawn
+	proposedSeq            uint64 // log sequence of the commit that proposed the item
+	importanceMarks        []item.Mark
 
 	withdrawn bool
 
@@ -162,7 +162,7 @@ type itemFacts struct {
 	passed, failed bool
 	// onAgenda is true if the item is on the agenda of any session.
 	onAgenda       bool
-	proposerIsUser perUserDefinition[bool] // for service users, narrowly and widely defined
+	proposerIsUser perUserDefinition[bool]
 	// sessionKinds has the bit 1<<kind set for each kind of session in which the item was discussed or decided.
 	sessionKinds uint64
 }
@@ -184,22 +184,22 @@ type speakerTotals struct {
 
 // adviceFacts holds a suggestion (advice or a proposal) from a discussion, and the answer that it got within 30 days.
 type adviceFacts struct {
-	Advice      // who made the suggestion, when, and on which agenda item
+	Advice
 	answered    bool
-	reply       eventv1.Reply // whether the advice was accepted, partly accepted or refused
+	reply       eventv1.Reply
 	answerDelay time.Duration
 
 	// Assemble sets the remaining fields.
 
-	authorIsUser perUserDefinition[bool] // for service users, narrowly and widely defined
-	decisions    []string                // ids of the decisions on the same item in the same session
+	authorIsUser perUserDefinition[bool]
+	decisions    []string // ids of the decisions on the same item in the same session
 	sessionKind  eventv1.SessionKind
 }
 
 // initiativeFacts holds the facts about a group: its members, and its audit findings that concern no closed decision.
 type initiativeFacts struct {
 	id          string
-	members     []classifiedMember // each member's id, and whether they are a service user
+	members     []classifiedMember
 	statedSides []statedSide
 	findings    []Finding
 }
@@ -251,7 +251,6 @@ func discussedItems(s *session.State) (items []string) {
 	return items
 }
 
-// attendanceOf summarizes which service users attended a session, and whether that list may be incomplete.
 func attendanceOf(s *session.State, whoCountsAsUser string) Attendance {
 	attendance := Attendance{Incomplete: UserAttendanceUnknown(s)}
 	for _, seat := range s.Seats {

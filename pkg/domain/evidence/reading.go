@@ -16,10 +16,10 @@ import (
 // Reading is the set of facts that was read from the aggregates of one or more initiatives (groups). Statistics,
 // findings and trends for any period are computed from it. Unlike the aggregates, it is small enough to cache.
 type Reading struct {
-	decisions []decisionFacts // the closed decisions, as input for the statistics
-	sessions  []sessionFacts  // attendance and speaking times of the sessions that have begun
-	items     []itemFacts     // the proposed agenda items and what became of them
-	advice    []adviceFacts   // the suggestions made in discussions, with their answers
+	decisions []decisionFacts
+	sessions  []sessionFacts
+	items     []itemFacts
+	advice    []adviceFacts
 	// otherFindings holds the findings that do not belong to a closed decision, such as cancelled votes.
 	otherFindings []Finding
 	// redacted is true if the data that could reveal individual ballots have been removed (see ForEvaluators).
@@ -46,15 +46,15 @@ var userDefinitions = []string{Strict, Broad}
 type sessionFacts struct {
 	id                          string
 	openedSeq                   uint64
-	attendance                  perUserDefinition[Attendance] // service users present, narrowly and widely defined
+	attendance                  perUserDefinition[Attendance]
 	openedAt                    time.Time
 	kind                        eventv1.SessionKind
 	listedPeople                int
-	seconds                     int                    // total speaking time
-	turnCount                   int                    // number of contributions to the discussion
-	speakingTimes               []int                  // seconds spoken by each person, sorted
-	userCount                   perUserDefinition[int] // service users on that list, narrowly and widely defined
-	usersSeconds, userTurnCount perUserDefinition[int] // the service users' speaking time and contributions
+	seconds                     int // total speaking time
+	turnCount                   int
+	speakingTimes               []int // seconds spoken by each person, sorted
+	userCount                   perUserDefinition[int]
+	usersSeconds, userTurnCount perUserDefinition[int]
 	statedSides                 []statedSide
 }
 
@@ -265,7 +265,7 @@ func (i *itemFacts) addDecision(d *decisionFacts) {
 		i.failed = true
 	}
 
-	i.sessionKinds |= 1 << d.sessionKind // add the kind to the bit set
+	i.sessionKinds |= 1 << d.sessionKind
 }
 
 // addSpeakingTime skips sessions that have not begun or have an empty attendance list.
@@ -408,7 +408,7 @@ func concat[T any](factSets []*Reading, factsOf func(*Reading) []T) []T {
 	return slices.Concat(pickedSlices...)
 }
 
-// The facts are large, so it sorts keys and copies each fact once.
+// sortedBy is stable. The facts are large, so it sorts keys and copies each fact once.
 func sortedBy[T any](facts []T, idOf func(*T) string) []T {
 	type sortKey struct {
 		id    string

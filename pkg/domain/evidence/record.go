@@ -21,7 +21,7 @@ type Record struct {
 	Initiatives       []*aggregate.Aggregate
 	Sessions          []*aggregate.Aggregate
 	Items             []*aggregate.Aggregate
-	Decisions         []*aggregate.Aggregate // the closed decisions
+	Decisions         []*aggregate.Aggregate
 	Undecided         []*aggregate.Aggregate // all other decisions: not yet open, open, cancelled or withdrawn
 	Questionnaires    []*aggregate.Aggregate
 	byKey             map[aggregate.Key]*aggregate.Aggregate
@@ -236,6 +236,6 @@ func (r *Record) Findings(timeline *Timeline, from, to time.Time) []Finding {
 
 // Figures computes all statistics on the influence of service users between from and to, from the snapshot r.
 func (r *Record) Figures(whoCountsAsUser string, from, to time.Time) Figures {
-	facts := r.Reading(nil) // extracts the facts; nil omits the history of rules and members, which is not needed
+	facts := r.Reading(nil)
 	return facts.Figures(whoCountsAsUser, from, to, r.AsOf)
 }

@@ -36,11 +36,11 @@ type Vote struct {
 	Decision, Item, Session, Initiative string // full ids
 	ClosedAt                            time.Time
 	Role                                role.Role
-	Reason                              role.Reason // why service users had this role
-	Power                               float64     // the service users' voting power as a bloc; negative if it is undefined
-	HeldLive                            bool        // the vote was held live in Tavolo rather than imported
-	Effect                              Effect      // the implementation status, such as "done"
-	Traits                              Traits      // a bit set of the vote's notable properties, such as WasVetoed
+	Reason                              role.Reason
+	Power                               float64 // the service users' voting power as a bloc; negative if it is undefined
+	HeldLive                            bool
+	Effect                              Effect
+	Traits                              Traits
 	// Findings lists the procedural irregularities of the vote, such as a rule that was changed just before it.
 	Findings []Code
 	// DoneOn is the day (UTC) on which the decision was reported as done, or zero.
@@ -67,8 +67,8 @@ const (
 	EffectNotAdopted Effect = "not_adopted" // nothing to implement: not adopted, overturned or still unconfirmed
 	EffectUndated    Effect = "no_due_date" // adopted, but no one set a due date or reported on the implementation
 	EffectDueLater   Effect = "due_later"   // the due date is still in the future
-	EffectDone       Effect = "done"        // the decision was implemented
-	EffectNotDone    Effect = "not_done"    // the implementation was refused or is overdue
+	EffectDone       Effect = "done"
+	EffectNotDone    Effect = "not_done" // the implementation was refused or is overdue
 )
 
 // Proposal is a proposed agenda item whose proposer is known.
@@ -85,7 +85,7 @@ type ProposalResult string
 const (
 	ProposalPassed    ProposalResult = "passed" // a decision on the item is in force
 	ProposalFailed    ProposalResult = "failed" // the item was refused, rejected, overturned or ignored
-	ProposalStillOpen ProposalResult = "open"   // the item has neither passed nor failed yet
+	ProposalStillOpen ProposalResult = "open"
 )
 
 // maxProposalWait is how long a proposed agenda item can be ignored before it counts as failed.
@@ -221,7 +221,7 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, asOf time.Time) Vote {
 	return vote
 }
 
-// Refused and overdue both count as not done.
+// implementationStatus counts both refused and overdue as not done.
 func (d *decisionFacts) implementationStatus(asOf time.Time) Effect {
 	implementation := d.implementation
 	switch {

@@ -54,7 +54,7 @@ const (
 
 // Signal is a confidential alert that a person may have difficulty taking part, for example because they miss votes.
 type Signal struct {
-	Code SignalCode // the kind of difficulty, such as missed votes
+	Code SignalCode
 	// Sessions and Items list the full ids of the sessions and agenda items in which the person had the difficulty.
 	Sessions, Items []string
 	// Count is the number behind the alert, such as the person's missed votes. Code says what is counted.
@@ -118,7 +118,6 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 			}
 		}
 
-		// A person spoke enough if they had at least half (LittleVoiceBelow) of the average time per attendee.
 		spokeEnough := float64(ownSeconds[meeting.ID]*attendeeCount) >= LittleVoiceBelow*float64(totalSeconds[meeting.ID])
 		if spokeEnough {
 			return Signal{}
@@ -135,7 +134,7 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 	return alert
 }
 
-// Family members and peer workers count as service users here.
+// soleServiceUserSignal counts family members and peer workers as service users.
 func soleServiceUserSignal(participant string, attended []*aggregate.Aggregate) Signal {
 	alert := Signal{Code: OnlyExpert}
 	for _, meeting := range attended {

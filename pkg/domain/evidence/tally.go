@@ -11,7 +11,7 @@ import (
 type Tally struct {
 	Role   role.Role
 	Reason role.Reason
-	N      int // number of decisions
+	N      int
 }
 
 // Tallies counts how often each combination of role and reason occurs in lines. All lines must be about the same person

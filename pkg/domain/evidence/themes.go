@@ -95,7 +95,7 @@ func (c *ThemeComparison) mergeSynonyms(a, b int) {
 		return
 	}
 
-	// The themes may have been merged before. Alike[i] is the index of the theme that now stands for theme i.
+	// The themes may have been merged before.
 	keptIndex, replacedIndex := min(c.Alike[a], c.Alike[b]), max(c.Alike[a], c.Alike[b])
 	for i := range c.Alike {
 		if c.Alike[i] == replacedIndex {
@@ -107,7 +107,7 @@ func (c *ThemeComparison) mergeSynonyms(a, b int) {
 // ThemeCount is a theme with its number of texts.
 type ThemeCount struct {
 	Theme string
-	Texts int // number of texts that have the theme
+	Texts int
 }
 
 // Count returns the number of texts for each theme, the most frequent first. Two people assigned the themes

@@ -31,9 +31,9 @@ type Charters struct{ versions []charterVersion }
 
 // charterVersion is one version of a decision's voting rule.
 type charterVersion struct {
-	at   time.Time // when this version was written
+	at   time.Time
 	rule *eventv1.Rule
-	seq  uint64 // log sequence of the commit that wrote this version
+	seq  uint64
 }
 
 // Note folds one event of a decision into the history of its voting rule. A charter is the document that sets the rule.
@@ -69,7 +69,7 @@ func (c *Charters) Changed(openedAt time.Time) []uint64 {
 type MembershipChange struct {
 	Participant string
 	At          time.Time
-	Seq         uint64 // log sequence of the commit
+	Seq         uint64
 	// For is a fingerprint of whom the person speaks for: their constituency and employment, joined into one string.
 	// Comparing two fingerprints detects a change. It is empty if these are unknown.
 	For string

@@ -84,8 +84,6 @@ const (
 	maxImportDelay = 30 * 24 * time.Hour
 )
 
-// voteTraits returns the notable properties (traits) of a vote, such as having been vetoed. It covers only those that
-// the decision itself shows, without its group or session. users lists the service users.
 func voteTraits(vote *decision.State, poll *decision.Poll, users role.Party) (traits Traits) {
 	var userTotals, otherTotals struct{ voters, weight uint64 }
 	for _, voter := range poll.Voters {

@@ -131,8 +131,6 @@ func countConstituency(code string, answers []Answer, minPeople int) *eventv1.In
 	for _, answer := range answers {
 		people[answer.Person] = true
 
-		// Compare the role that the person believes service users had (Role) with the role in the event log
-		// (Evidenced).
 		perceivedRank, evidencedRank := perceivedRanks[answer.Role], roleRanks[answer.Evidenced]
 		if perceivedRank > 0 && evidencedRank > 0 {
 			roleComparisons.add(cmp.Compare(perceivedRank, evidencedRank), answer.Person)
@@ -177,7 +175,7 @@ func countConstituency(code string, answers []Answer, minPeople int) *eventv1.In
 type choiceCounts struct {
 	answersByChoice map[int]uint32
 	peopleByChoice  map[int]map[string]bool // set of people who ever made the choice, by choice
-	respondents     map[string]bool         // set of all people who answered
+	respondents     map[string]bool
 }
 
 func newChoiceCounts() *choiceCounts {
@@ -195,8 +193,8 @@ func (c *choiceCounts) add(choice int, person string) {
 	c.respondents[person] = true
 }
 
-// At least minPeople people must have answered. No choice may have been made by all of them or by all but one, because
-// that would reveal their answers.
+// isPublishable requires answers from at least minPeople people. No choice may have been made by all of them or by all
+// but one, because that would reveal their answers.
 func (c *choiceCounts) isPublishable(minPeople int) bool {
 	for _, people := range c.peopleByChoice {
 		if len(people) >= len(c.respondents)-1 {

@@ -77,7 +77,7 @@ func AlikeAmong(names []string) [][]int {
 	return similarIndexesByName
 }
 
-// To avoid comparing all pairs, it compares a set only with earlier sets that can match.
+// linkSimilarNames avoids comparing all pairs: it compares a set only with earlier sets that can match.
 func linkSimilarNames(nameSets []*equalNames) {
 	byInitials, abbreviatedByInitials := map[string][]*equalNames{}, map[string][]*equalNames{}
 	fullNamesByWords := map[string][]*equalNames{}

@@ -19,8 +19,8 @@ import (
 // An erased participant can no longer act and takes no part in later decisions. The initiative refuses new data for the
 // id, so that neither an import nor another person can attach a name to it again. A person who returns gets a new id.
 
-// The event lists the encryption keys that are not destroyed yet, so a background job can repeat the command until it
-// returns no event.
+// forget lists in its event the encryption keys that are not destroyed yet, so a background job can repeat the command
+// until it returns no event.
 func (s *State) forget(c *commandv1.ForgetParticipant) (proto.Message, error) {
 	i, ok := s.indexByID[c.Participant]
 	if !ok {

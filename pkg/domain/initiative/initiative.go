@@ -38,8 +38,8 @@ type State struct {
 	// BegunSeq is the log sequence of the commit that created the initiative. It is 0 until that commit is stored.
 	BegunSeq uint64
 	Title    decider.Words
-	Scope    eventv1.Scope // what the group works on: the department's strategic planning, or one area
-	Area     eventv1.Area  // the subject area, such as staff training
+	Scope    eventv1.Scope
+	Area     eventv1.Area
 	Stage    eventv1.Stage
 	// DescriptionChangedSeq is the log sequence of the last commit that changed the title, scope, area or stage. It is
 	// 0 if they never changed.

@@ -10,8 +10,8 @@ import (
 
 // Classification describes what a group works on: its scope, area and stage. It applies until the group changes it.
 type Classification struct {
-	Scope eventv1.Scope // the department's strategic planning, or one area
-	Area  eventv1.Area  // the subject area, such as staff training
+	Scope eventv1.Scope
+	Area  eventv1.Area
 	Stage eventv1.Stage // the stage of co-production, such as designing or assessing a service
 	// Seq is the log sequence of the commit from which the classification applies.
 	Seq uint64

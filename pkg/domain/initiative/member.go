@@ -78,7 +78,7 @@ func (s *State) checkMember(participant string) error {
 	return nil
 }
 
-// If one entry is invalid, the whole command is refused.
+// enrol refuses the whole command if one entry is invalid.
 func (s *State) enrol(
 	c *commandv1.EnrolParticipants, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -146,7 +146,7 @@ func (s *State) evolveEnrolled(e *eventv1.ParticipantEnrolled, f decider.Fact) {
 	})
 }
 
-// The event lists the encryption key of the old name, so that the key is destroyed.
+// renameParticipant lists the old name's encryption key in its event, so that the key is destroyed.
 func (s *State) renameParticipant(c *commandv1.NameParticipant) (proto.Message, error) {
 	if err := s.checkMember(c.Participant); err != nil {
 		return nil, err

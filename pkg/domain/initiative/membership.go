@@ -18,8 +18,8 @@ import (
 type Ending struct {
 	// How says whether the member left, lost access or was removed.
 	How    eventv1.MembershipEnd
-	At     time.Time     // when the membership ended
-	Reason decider.Words // the encrypted reason why the member was removed from the group
+	At     time.Time
+	Reason decider.Words
 }
 
 // Ended reports whether the membership has ended.
@@ -47,7 +47,7 @@ func (s *State) Former() (former []decision.FormerMember) {
 	return former
 }
 
-// A removal needs a reason. It returns no event if the membership has already ended.
+// endMembership returns no event if the membership has already ended. A removal needs a reason.
 func (s *State) endMembership(c *commandv1.EndMembership, actor *eventv1.Actor) (proto.Message, error) {
 	if err := s.checkMember(c.Participant); err != nil {
 		return nil, err

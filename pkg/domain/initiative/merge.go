@@ -46,7 +46,7 @@ func (s *State) Split() map[string]uint64 { return s.unmergeSeqByID }
 // TwoPeople reports whether the participants a and b are confirmed to be two people, and not duplicates of one person.
 func (s *State) TwoPeople(a, b string) bool { return s.differentPeople[s.orderedPair(a, b)] }
 
-// The participant who was enrolled later is merged into the other. Organisations cannot be merged.
+// mergeParticipants merges the participant who was enrolled later into the other. Organisations cannot be merged.
 func (s *State) mergeParticipants(c *commandv1.MergeSeats) (proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.With)); err != nil {
 		return nil, err

@@ -55,8 +55,8 @@ func (s *State) StandingRuleSince(since time.Time) *StandingRule {
 	return &s.StandingRules[i]
 }
 
-// The rule must be consistent. It cites a source, such as a statute, unless it is the group's own answer with its usual
-// last word.
+// setStandingRule requires a consistent rule that cites a source, such as a statute, unless it is the group's own
+// answer with its usual last word.
 func setStandingRule(c *commandv1.SetStandingRule) (proto.Message, error) {
 	rule := c.Rule // nil removes the default rule
 

@@ -27,7 +27,7 @@ type Task struct {
 	Due string
 	// Session and Item are the ids of the meeting and the agenda item from which the task arose. Either may be empty.
 	Session, Item string
-	TakenAt       time.Time // when the task was created
+	TakenAt       time.Time
 	// End says whether the task was done or dropped. It is unspecified while the task is open.
 	End     eventv1.TaskEnd
 	EndedAt time.Time

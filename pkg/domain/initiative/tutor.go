@@ -21,7 +21,8 @@ func (s *State) ChosenBy(tutor string) (members []string) {
 	return members
 }
 
-// An empty c.Tutor removes the current tutor. The gateway has already checked that the member sent the command.
+// chooseTutor removes the current tutor if c.Tutor is empty. The gateway has already checked that the member sent the
+// command.
 func (s *State) chooseTutor(c *commandv1.ChooseTutor) (proto.Message, error) {
 	if err := s.checkMember(c.Participant); err != nil {
 		return nil, err

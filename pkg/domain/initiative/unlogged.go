@@ -15,15 +15,15 @@ import (
 type Unlogged struct {
 	// By is the participant who reported that a decision was taken outside Tavolo.
 	By      string
-	Text    decider.Words // the encrypted description of the decision that was taken outside Tavolo
-	TakenOn string        // the date on which the outside decision was taken, as yyyy-mm-dd, or empty if unknown
+	Text    decider.Words
+	TakenOn string // the date on which the outside decision was taken, as yyyy-mm-dd, or empty if unknown
 	// At is when the member reported the decision that was taken outside Tavolo.
 	At time.Time
 	// Seq is the log sequence of the commit in which a member reported the decision that was taken outside Tavolo.
 	Seq uint64
 }
 
-// Two reports of the same decision are not recognized as duplicates.
+// reportUnlogged does not recognize two reports of the same decision as duplicates.
 func (s *State) reportUnlogged(c *commandv1.ReportUnloggedDecision, reportedAt time.Time) (proto.Message, error) {
 	if err := s.checkMember(c.By); err != nil {
 		return nil, err

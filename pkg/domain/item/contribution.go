@@ -83,7 +83,7 @@ func (s *State) recordContributions(
 	return events, nil
 }
 
-// The event lists the old texts' encryption keys, so that they are destroyed.
+// correctContributions lists the old texts' encryption keys in its event, so that they are destroyed.
 func (s *State) correctContributions(
 	c *commandv1.CorrectContributions, actor *eventv1.Actor, roll decision.Roll,
 ) (proto.Message, error) {
@@ -146,7 +146,7 @@ func nextContribution(
 		return nil, decider.Refuse("item/nobody-said-it")
 	case c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_UNSPECIFIED:
 		return nil, decider.Refuse("item/contribution-without-kind")
-	case c.Beforehand && c.Text == nil: // a contribution made in advance must be written
+	case c.Beforehand && c.Text == nil:
 		return nil, decider.Refuse("item/nothing-said")
 	case answeredNumber >= number:
 		return nil, decider.Refuse("item/answers-nothing", "answers", strconv.Itoa(answeredNumber))
@@ -154,7 +154,7 @@ func nextContribution(
 		return nil, decider.Refuse("item/reply-without-answer")
 	case takenUpNumber >= number:
 		return nil, decider.Refuse("item/takes-up-nothing", "number", strconv.Itoa(takenUpNumber))
-	case amendedNumber != 0 && c.Kind != kindProposal: // an amendment must itself be a proposal
+	case amendedNumber != 0 && c.Kind != kindProposal:
 		return nil, decider.Refuse("item/amends-without-proposal")
 	case amendedNumber != 0 && (amendedNumber >= number || earlier[amendedNumber-1].Kind != kindProposal):
 		return nil, decider.Refuse("item/amends-nothing", "number", strconv.Itoa(amendedNumber))

@@ -96,8 +96,7 @@ func (s *State) checkSpeaker(participant string, roll decision.Roll) error {
 // maxTurn is the maximum duration of a speaking turn. A longer turn means that the facilitator forgot to end it.
 const maxTurn = 4 * time.Hour
 
-// returnFloor handles the ReturnFloor command, which ends a participant's turn to speak. It also emits the contribution
-// that records the turn, so that no turn is lost or counted twice.
+// returnFloor also emits the contribution that records the turn, so that no turn is lost or counted twice.
 func (s *State) returnFloor(
 	c *commandv1.ReturnFloor, lookUpMember decision.Roll, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -112,7 +111,7 @@ func (s *State) returnFloor(
 	}
 
 	turnEnded := &eventv1.FloorReturned{Session: c.Session, Participant: c.Participant}
-	if c.Mistaken { // the turn was given by mistake, so no contribution is recorded
+	if c.Mistaken {
 		return decider.Events(at, turnEnded), nil
 	}
 	if c.Seconds > uint32(maxTurn/time.Second) {
@@ -152,7 +151,7 @@ func (s *State) contributionFromTurn(
 	return nextContribution(turn, c.Session, s.contributionEventsIn(c.Session), lookUpMember)
 }
 
-// The result is at least 1, because 0 means "not measured".
+// turnSeconds returns at least 1, because 0 means "not measured".
 func turnSeconds(turn time.Duration) uint32 {
 	return uint32(min(max(turn, time.Second), maxTurn).Round(time.Second) / time.Second)
 }

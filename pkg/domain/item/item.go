@@ -33,11 +33,11 @@ import (
 type Phase int
 
 const (
-	Unknown   Phase = iota // the agenda item does not exist, because no one has proposed it
-	Proposed               // waiting to be admitted or refused
-	Admitted               // accepted for the agenda
-	Refused                // the item was refused a place on the agenda
-	Withdrawn              // taken back after it was proposed
+	Unknown  Phase = iota // the agenda item does not exist, because no one has proposed it
+	Proposed              // waiting to be admitted or refused
+	Admitted
+	Refused
+	Withdrawn // taken back after it was proposed
 )
 
 // State is the result of folding an agenda item's events. It must be changed only through Evolve.
@@ -60,7 +60,7 @@ type State struct {
 	Reason decider.Words
 	// RefusedAt is when the item was last rejected for the agenda. The time and reason stay if it is accepted later.
 	RefusedAt      time.Time
-	RefusedBecause decider.Words // the encrypted reason why the item was last rejected for the agenda
+	RefusedBecause decider.Words
 	Attachments    []Attachment
 	// Sources lists the questionnaires and focus groups that were held in Tavolo to prepare the item, in the order in
 	// which they were linked.
@@ -91,7 +91,7 @@ type Turn struct {
 
 // Wording is an earlier wording of an agenda item's title, which has since been replaced.
 type Wording struct {
-	Title decider.Words // the agenda item's earlier title, as an encrypted text
+	Title decider.Words
 	// Until is when this title was replaced.
 	Until time.Time
 }

@@ -37,7 +37,6 @@ func importSources(c *commandv1.StateSources) (*eventv1.SourcesStated, error) {
 // code calls them "stated" sources, because the minutes state their results. Imports from other sessions are kept.
 func (s *State) evolveImportedSources(f decider.Fact) {
 	sessionID := f.Event.GetSourcesStated().Session
-	// A Stated is a questionnaire or focus group imported from minutes. In is the session of those minutes.
 	isReplaced := func(source questionnaire.Stated) bool { return source.In == sessionID }
 	keptImports := slices.DeleteFunc(slices.Clone(s.Stated), isReplaced)
 	s.Stated = append(keptImports, questionnaire.FoldStated(f)...)

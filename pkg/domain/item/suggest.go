@@ -33,10 +33,10 @@ type Spoken struct {
 type Because string
 
 const (
-	OnlyHand             Because = "only_hand"              // reason: no one else has raised a hand to speak
-	PerspectiveHeardLess Because = "perspective_heard_less" // reason: their stakeholder group spoke less than others
-	PersonHeardLess      Because = "person_heard_less"      // reason: the person spoke less than others who wait
-	FirstToAsk           Because = "first_to_ask"           // reason: the person was the first to ask to speak
+	OnlyHand             Because = "only_hand"              // no one else has raised a hand
+	PerspectiveHeardLess Because = "perspective_heard_less" // their stakeholder group spoke less than others
+	PersonHeardLess      Because = "person_heard_less"      // the person spoke less than others who wait
+	FirstToAsk           Because = "first_to_ask"
 )
 
 // SuggestSpeaker returns the participant who should speak next, and the reason. It prefers the stakeholder group with
@@ -71,7 +71,6 @@ func (h Heard) less(other Heard) bool {
 	return h.Seconds*uint64(max(other.People, 1)) < other.Seconds*uint64(max(h.People, 1))
 }
 
-// keepSmallest returns the smallest elements according to less, including all ties, in their original order.
 func keepSmallest(elements []string, less func(a, b string) bool) []string {
 	var smallestElements []string
 	for _, element := range elements {

@@ -93,8 +93,8 @@ func (s *State) hideContribution(c *commandv1.HideContribution) (proto.Message, 
 	}, nil
 }
 
-// forgetContribution handles the ForgetContribution command, which destroys the text of a contribution, even a hidden
-// text. A person whom the text mentions can request this. It returns no event if the contribution has no text.
+// forgetContribution destroys the text of a contribution, even a hidden text. A person whom the text mentions can
+// request this. It returns no event if the contribution has no text.
 func (s *State) forgetContribution(c *commandv1.ForgetContribution) (proto.Message, error) {
 	contribution, err := s.contribution(c.Session, c.Number)
 	if err != nil || contribution.Text == nil {
@@ -127,7 +127,8 @@ func (s *State) contributionBy(session string, number uint32, speakerID string) 
 	return contribution, nil
 }
 
-// An operator always may. An import must not replace texts that speakers typed themselves. A participant or facilitator
+// checkReplaceable returns an error unless the actor may replace all of the item's contributions in a session. An
+// operator always may. An import must not replace texts that speakers typed themselves. A participant or facilitator
 // may replace only texts that they spoke or typed.
 func (s *State) checkReplaceable(session string, actor *eventv1.Actor) error {
 	for _, contribution := range s.ContributionsIn(session) {
@@ -174,15 +175,14 @@ func (c Contribution) withHistoryOf(previous *Contribution) Contribution {
 	c.Corrections, c.CorrectedAt = previous.Corrections, previous.CorrectedAt
 
 	hasText := c.Text != nil
-	c.Withdrawn = previous.Withdrawn && !hasText                // a new text ends a withdrawal
-	c.Forgotten = previous.Forgotten && !hasText                // a new text ends an erasure
+	c.Withdrawn = previous.Withdrawn && !hasText
+	c.Forgotten = previous.Forgotten && !hasText
 	c.Hidden = previous.Hidden && hasText                       // only a text can be hidden
 	c.Words.Hidden, c.Reason = previous.Hidden, previous.Reason // the encrypted text has its own Hidden flag
 	return c
 }
 
-// The speaker, the duration, the count of corrections and the time of the last change of kind (SortedAt, SortedSeq) are
-// kept.
+// removeText keeps the speaker, the duration, the count of corrections and the time of the last change of kind.
 func (c *Contribution) removeText() {
 	recorded := proto.CloneOf(c.ContributionRecorded) // clones of the state share the embedded event
 	recorded.Text, recorded.EnteredBy = nil, ""

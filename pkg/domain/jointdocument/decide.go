@@ -55,12 +55,12 @@ func dispatch(s *State, cmd *commandv1.Command, group Group) ([]proto.Message, e
 	return nil, decider.Refuse("jointdocument/not-its-command")
 }
 
-// The new revision replaces only the revisions that its author had seen, so two simultaneous edits are both kept.
+// writePassage replaces only the revisions that the author had seen, so two simultaneous edits are both kept.
 func (s *State) writePassage(c *commandv1.WritePassage, group Group) ([]proto.Message, error) {
 	authorIsMember := group.HasMember(c.By)
 	hasNewText := c.Text.GetSealed() != nil
 	isUnknownPassage := func(number uint32) bool { return number != 0 && s.passage(number) == nil }
-	// Only an imported document may arrive with an agenda item (Item) or a status such as "agreed" (Stated).
+	// Only an imported document may arrive with an agenda item or a status such as "agreed".
 	setsAgendaItem, setsStatus := c.Item != "", c.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED
 
 	switch {
@@ -136,7 +136,6 @@ func (s *State) move(c *commandv1.MovePassage, group Group) ([]proto.Message, er
 func (s *State) remove(c *commandv1.RemovePassage, group Group) ([]proto.Message, error) {
 	senderIsMember := group.HasMember(c.By)
 	passage := s.passage(c.Passage)
-	// passage.Texts lists the numbers of the current revisions, and c.Texts the revisions to remove.
 	isCurrentRevision := func(number uint32) bool { return slices.Contains(passage.CurrentRevisions(), number) }
 	switch {
 	case !senderIsMember:

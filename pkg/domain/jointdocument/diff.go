@@ -54,7 +54,6 @@ func Diff(before, after string) []Edit {
 	return mergedEdits
 }
 
-// align returns the edits that turn one list of tokens into another, keeping as many bytes unchanged as possible.
 func align(before, after []string) (edits []Edit) {
 	matches := matchTokens(before, after)
 	var position indexPair

@@ -66,7 +66,6 @@ func (s *State) applyPassageWritten(e *eventv1.PassageWritten, f decider.Fact) {
 	s.retireRevisions(e.Replaces, f.Seq)
 }
 
-// applyPassageRemoved removes revisions from a passage of the document. Their content stays in the history, s.Texts.
 func (s *State) applyPassageRemoved(e *eventv1.PassageRemoved, f decider.Fact) {
 	s.Change++
 	passage := s.passage(e.Passage)
@@ -80,8 +79,8 @@ func (s *State) applyPassageRemoved(e *eventv1.PassageRemoved, f decider.Fact) {
 	s.retireRevisions(removedRevisions, f.Seq)
 }
 
-// retireRevisions marks the revisions with the given numbers as no longer current. seq is the position in the event log
-// at which they were replaced or removed. It is stored in each revision's field Until, unless that is already set.
+// retireRevisions stores seq, the log sequence at which the revisions were replaced or removed, in their field Until,
+// unless that is already set.
 func (s *State) retireRevisions(numbers []uint32, seq uint64) {
 	for _, number := range numbers {
 		if revision := &s.Texts[number-1]; revision.Until == 0 {

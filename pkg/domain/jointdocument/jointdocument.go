@@ -76,7 +76,7 @@ type Text struct {
 
 	// The remaining fields are set only in a document that was agreed before the group used Tavolo.
 
-	Item string // the id of the agenda item under which the passage was decided
+	Item string
 	// Stated is the status, such as "agreed", that an imported passage had before its import.
 	Stated eventv1.PassageStatus
 	// StatedIn is an encrypted citation. It says where the status of an imported passage is documented.
@@ -86,7 +86,7 @@ type Text struct {
 // DiscussionRequest records that a participant put a passage (a section of the document) on the agenda.
 type DiscussionRequest struct {
 	Item string
-	By   string // id of the participant who asked for the discussion
+	By   string
 	// Disputes is a flag. It is true if the participant also objects to the text that is to be discussed.
 	Disputes bool
 	// Objection is the participant's reason for objecting to the passage.

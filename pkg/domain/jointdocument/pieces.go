@@ -126,8 +126,7 @@ func (s *revisionBuilder) addNewWords(words string, overwritten []*eventv1.Passa
 		&eventv1.PassagePiece{Start: uint32(start), End: uint32(s.added.Len()), Replaces: overwritten})
 }
 
-// piecesBetween returns where w.Text[start:end] is stored. The result is a list of pieces. A piece is a revision number
-// (its field Text) and a byte range in the text that is stored with that revision.
+// piecesBetween returns the pieces in which w.Text[start:end] is stored.
 func (w FullText) piecesBetween(start, end int) (pieces []*eventv1.PassagePiece) {
 	pieceOffset := 0
 	for _, piece := range w.Pieces {
@@ -169,7 +168,7 @@ func (s *State) FullText(number uint32, decrypt func(Text) string) FullText {
 // fullTextBuilder assembles the readable text of a document's section. Each edit stores only the newly typed words, so
 // the builder concatenates byte ranges from several revisions. See State.FullText.
 type fullTextBuilder struct {
-	state *State // the joint document, with all its revisions
+	state *State
 	// decrypt takes a revision (type Text) and returns what its author typed, or "" if the author's data were erased.
 	decrypt func(Text) string
 	// output is the text that has been composed so far.
@@ -186,7 +185,7 @@ type fullTextBuilder struct {
 
 // insertedFragment identifies a run of words that an author inserted into a passage.
 type insertedFragment struct {
-	revision uint32 // the number of the revision that inserted the words
+	revision uint32
 	offset   uint32 // where the fragment begins, in bytes, in the text that is stored with its revision
 }
 
@@ -196,7 +195,7 @@ func (c *fullTextBuilder) writeRevision(number uint32) {
 	revision := c.state.Revision(number)
 	if len(revision.Pieces) > 0 {
 		for _, piece := range revision.Pieces {
-			sourceRevision := cmp.Or(piece.Revision(), number) // piece.Text is a revision number; 0 means this revision
+			sourceRevision := cmp.Or(piece.Revision(), number)
 			c.writePiece(sourceRevision, piece)
 		}
 		return
@@ -210,7 +209,7 @@ func (c *fullTextBuilder) writeRevision(number uint32) {
 	}
 }
 
-// If that text was erased with its author's data, it appends a substitute.
+// writePiece appends a substitute if the piece's text was erased with its author's data.
 func (c *fullTextBuilder) writePiece(sourceRevision uint32, piece *eventv1.PassagePiece) {
 	words := c.decrypt(c.state.Revision(sourceRevision))
 	if int(piece.End) <= len(words) {
@@ -227,7 +226,7 @@ func (c *fullTextBuilder) writeErased(sourceRevision, offset uint32) {
 	revision := c.state.Revision(sourceRevision)
 	var erasedRange *eventv1.PassagePiece
 	for _, piece := range revision.Pieces {
-		isOwnText := piece.Revision() == 0 // Text is the number of the source revision; 0 means this revision
+		isOwnText := piece.Revision() == 0
 		if isOwnText && piece.Start <= offset && offset < piece.End {
 			erasedRange = piece
 		}

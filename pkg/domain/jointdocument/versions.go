@@ -84,7 +84,7 @@ func samePassage(a, b *eventv1.PublishedPassage) bool {
 	return a.Text == b.Text && a.Decision == b.Decision
 }
 
-// A yes or no is accepted only for the latest version, but an answer about any version can be withdrawn.
+// endorse accepts a yes or no only for the latest version, but an answer about any version can be withdrawn.
 func (s *State) endorse(c *commandv1.StateEndorsement, group Group) ([]proto.Message, error) {
 	isWithdrawal := c.Endorsement == eventv1.Endorsement_ENDORSEMENT_WITHDRAWN
 	switch {

@@ -14,7 +14,7 @@ type amount struct {
 	large *big.Int // nil unless the number exceeds math.MaxInt64
 }
 
-// The caller must not change n afterwards.
+// amountOf may keep n, so the caller must not change it afterwards.
 func amountOf(n *big.Int) amount {
 	if n.IsInt64() {
 		return amount{small: n.Uint64()}

@@ -90,7 +90,7 @@ func maxVotesWithin(limit, voteWeight int64) int {
 
 // ballotCounter counts the ballot combinations of a single-choice vote, given a limit on the votes for each option.
 type ballotCounter struct {
-	choose       [][]*big.Int          // binomial coefficients: choose[n][k] is n choose k
+	choose       [][]*big.Int          // choose[n][k] is n choose k
 	atMostCache  map[[2]int][]*big.Int // results of atMost, by {options, vote limit} and then by number of people
 	atLeastCache map[[3]int]*big.Int   // results of atLeast, by {people, options, minVotes}
 }
@@ -153,7 +153,7 @@ func (counter *ballotCounter) atLeast(people, options, minVotes int) *big.Int {
 type scoreState struct {
 	// scores has the scores of the options in descending order, followed by the score of "none of these".
 	scores []int64
-	ways   *big.Int // number of combinations of ballots that lead to these scores
+	ways   *big.Int
 }
 
 // countFixedResultsWeighted helps to compute the power of some voters in a single-choice vote with unequal weights. It
@@ -190,8 +190,6 @@ func (e *electorate) countFixedResultsWeighted() *big.Int {
 	return fixedResultCount
 }
 
-// addVote adds to next every state that results from one more vote of this weight, for any option or for "none of
-// these".
 func (s scoreState) addVote(weight int64, next map[string]scoreState) {
 	noneIndex := len(s.scores) - 1
 	for i := 0; i <= noneIndex; {

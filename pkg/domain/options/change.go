@@ -172,8 +172,8 @@ func totalWeight(group []Voter) (sum int64) {
 // looks for a result so close that the tested voters could change it.
 type closeResultSearch struct {
 	rule            Rule
-	testedWeight    int64           // total weight of the voters whose power is tested
-	requiredSupport int64           // the weight that an option needs to win
+	testedWeight    int64
+	requiredSupport int64
 	weights         []int64         // of the other voters, in descending order
 	remaining       []int64         // remaining[i] is the sum of weights[i:]
 	visited         map[string]bool // partial results already tried, by encoded voter index and scores
@@ -188,7 +188,7 @@ func (s *closeResultSearch) canReachCloseResult(i int, scores []int64, noneOfThe
 		secondScore = scores[1]
 	}
 
-	// With a single winner and no minimum support (denominator Of is 0), only the top option's lead matters.
+	// With a single winner and no minimum support, only the top option's lead matters.
 	onlyLeadMatters := s.rule.places() == 1 && s.rule.MinSupport.Of == 0
 	if i == len(s.weights) && !onlyLeadMatters {
 		return !resultIsFixed(scores, noneOfTheseScore, s.testedWeight, s.requiredSupport, s.rule.places())
@@ -231,5 +231,5 @@ func (s *closeResultSearch) canReachCloseResult(i int, scores []int64, noneOfThe
 		}
 	}
 
-	return s.canReachCloseResult(i+1, scores, noneOfTheseScore+s.weights[i]) // voter i chooses "none of these"
+	return s.canReachCloseResult(i+1, scores, noneOfTheseScore+s.weights[i])
 }

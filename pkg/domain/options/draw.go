@@ -71,7 +71,7 @@ func (r Rule) dotsGenerator(random func() uint64) func(*Ballot) {
 	}
 }
 
-// Several options may share a rank. All such rankings are equally likely.
+// rankingGenerator draws rankings in which several options may share a rank. All such rankings are equally likely.
 func (r Rule) rankingGenerator(random func() uint64) func(*Ballot) {
 	n := r.Options + 1               // including "none of these"
 	rankings := make([]float64, n+1) // rankings[i] is the number of rankings of i options, with ties

@@ -191,7 +191,6 @@ func (r Rule) Check(b Ballot) error {
 		return decider.Refuse("options/ballot-one")
 	case r.Method == Dots && markTotal > r.Dots:
 		return decider.Refuse("options/ballot-dots", "dots", itoa(r.Dots), "found", itoa(markTotal))
-	// b.None is the rank of "none of these", which only a ranked ballot can have.
 	case b.None < 0, b.None > r.Options+1, b.None > 0 && r.Method != Ranked:
 		return decider.Refuse("options/ballot-mark", "found", itoa(b.None), "most", itoa(r.maxMark()))
 	}

@@ -34,7 +34,7 @@ const VotersMax = 120
 // Voter is one voter, with a weight and a constituency.
 type Voter struct {
 	Weight int64
-	Side   string // code of the stakeholder group (constituency) that the voter represents
+	Side   string
 }
 
 // Tries is the sample size for an estimate of voting power: the function PowerAmong simulates this many random votes.

@@ -27,10 +27,8 @@ func (b Ballot) isEmpty() bool {
 	return !slices.ContainsFunc(b.Marks, func(mark int) bool { return mark > 0 })
 }
 
-// addPreferences adds the ballot's weight to beats[i][j] for every pair in which the ballot ranks option i above option
-// j.
 func addPreferences(beats [][]int64, b Ballot) {
-	var ranks [Most + 1]int // Most is the maximum number of options; the extra entry is for "none of these"
+	var ranks [Most + 1]int
 	for i := range beats {
 		ranks[i] = b.rank(i)
 	}
@@ -54,7 +52,7 @@ func newMatrix(n int) [][]int64 {
 }
 
 func (r Rule) countSchulze(ballots []Ballot, result *Result) {
-	noneIndex := r.Options // "none of these" competes as an extra option
+	noneIndex := r.Options
 	result.Beats = newMatrix(r.Options + 1)
 	for _, b := range ballots {
 		addPreferences(result.Beats, b)

@@ -38,7 +38,7 @@ type otherVoter struct {
 // voterClass stands for several other voters with the same weight and constituency (stakeholder group).
 type voterClass struct {
 	otherVoter
-	size int // number of voters in the class
+	size int
 }
 
 // electorate is the input of an exact computation of voting power. It separates the "tested" voters, whose joint power
@@ -48,11 +48,11 @@ type electorate struct {
 	classes              []voterClass // the other voters, grouped by weight and constituency
 	otherCount           int          // number of other voters; a bloc counts once
 	weight               int64        // total weight of the other voters
-	testedWeight         int64        // total weight of the voters whose power is computed
-	requiredSupport      int64        // weight that an option needs to win
-	testedByConstituency []int64      // testedWeight within each group that must consent (Rule.Consent)
-	totalByConstituency  []int64      // weight of all voters in each group that must consent (Rule.Consent)
-	steps                int          // computing time spent so far, in steps of about 20 ns
+	testedWeight         int64
+	requiredSupport      int64
+	testedByConstituency []int64 // testedWeight within each group that must consent (Rule.Consent)
+	totalByConstituency  []int64 // weight of all voters in each group that must consent (Rule.Consent)
+	steps                int     // computing time spent so far, in steps of about 20 ns
 }
 
 // computeExactPower returns the joint voting power of testedVoters: the share of the others' ballot combinations in

@@ -82,22 +82,22 @@ func (r *ranking) bestRanked(candidates optionSet) (best optionSet) {
 // copied once for each tied option. Ballots with the same ranking may be counted together as a group.
 type runOffState struct {
 	rule         Rule
-	ballotGroups []ranking // the ranking that each group of identical ballots shares
+	ballotGroups []ranking
 	// votes has the current votes of each ballot group for each option, at index group*(Options+1) + option.
 	votes []amount
 	// oneVote is the integer that represents one whole vote; it grows when votes must be divided. quota is the number
 	// of votes that elects an option, on the same scale.
 	oneVote, quota amount
-	continuing     optionSet     // the options that are neither elected nor eliminated yet
-	elected        []int         // the options elected so far, in order
-	rounds         []roundTotals // the totals of each round so far
+	continuing     optionSet // the options that are neither elected nor eliminated yet
+	elected        []int
+	rounds         []roundTotals
 }
 
 // roundTotals has the votes of each option in one round, as scaled integers: option i has votes[i]/oneVote votes.
 type roundTotals struct {
 	votes      []amount
-	continuing optionSet // the options that were neither elected nor eliminated yet
-	oneVote    amount    // the integer that represents one whole vote in this round
+	continuing optionSet
+	oneVote    amount // the integer that represents one whole vote in this round
 }
 
 func (t roundTotals) fractions() Round {
@@ -113,7 +113,7 @@ func (t roundTotals) fractions() Round {
 // branchResults collects the results of a count in rounds. The count splits into branches when several options tie for
 // elimination.
 type branchResults struct {
-	branches       int                 // number of branches started so far
+	branches       int
 	visited        map[optionSet]bool  // sets of continuing options already explored; single winner only
 	electionOrders map[optionSet][]int // for each distinct set of elected options, their order of election
 	rounds         []roundTotals       // of the first branch
@@ -124,8 +124,7 @@ type branchResults struct {
 // ballot separately.
 const minBallotsForGrouping = 64
 
-// newRunOffState returns the s before the first round, with each ballot's vote given to its first preference.
-// cast is the total weight of the ballots.
+// newRunOffState gives each ballot's vote to its first preference. cast is the total weight of the ballots.
 func newRunOffState(r Rule, ballots []Ballot, cast int64) *runOffState {
 	allOptions := optionSet(1<<(r.Options+1) - 1)
 	droopQuota := cast/int64(r.places()+1) + 1
@@ -236,13 +235,12 @@ func (s *runOffState) distribute(votesByGroup []amount, transferred fraction) {
 		scalePerOption := scale.dividedBy(amount{small: nextOptions.size()})
 		votesPerOption := groupVotes.times(transferred.num).times(scalePerOption)
 		for ; nextOptions != 0; nextOptions &= nextOptions - 1 { // visit each set bit
-			optionVotes := s.votesOf(group, bits.TrailingZeros32(uint32(nextOptions))) // option = lowest set bit
+			optionVotes := s.votesOf(group, bits.TrailingZeros32(uint32(nextOptions)))
 			*optionVotes = optionVotes.plus(votesPerOption)
 		}
 	}
 }
 
-// votesOf returns a pointer to the votes that a group of identical ballots currently gives to an option.
 func (s *runOffState) votesOf(group, option int) *amount {
 	return &s.votes[group*(s.rule.Options+1)+option] // each group has an extra entry for "none of these"
 }
@@ -262,7 +260,6 @@ func (s *runOffState) scaleVotes(factor amount) {
 	}
 }
 
-// totals returns the current votes of each option and of "none of these", summed over all groups of ballots.
 func (s *runOffState) totals() []amount {
 	totals := make([]amount, s.rule.Options+1)
 	for groupVotes := range slices.Chunk(s.votes, len(totals)) {
@@ -326,7 +323,6 @@ func (s *runOffState) run(results *branchResults) {
 			continue
 		}
 
-		// No option has reached the quota, so eliminate the weakest.
 		fewestVotes := votes[remaining[len(remaining)-1]]
 		firstWeakest := slices.IndexFunc(remaining, func(i int) bool { return votes[i].compare(fewestVotes) == 0 })
 		weakest := slices.Clone(remaining[firstWeakest:])
@@ -408,7 +404,6 @@ func (s *runOffState) fork(results *branchResults, weakest []int) {
 	}
 }
 
-// recordOutcome adds the elected options of a finished branch to results.
 func (s *runOffState) recordOutcome(results *branchResults) {
 	key := setOf(s.elected...)
 	if _, ok := results.electionOrders[key]; !ok { // branches that differ only in the order count once

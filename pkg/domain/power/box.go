@@ -44,15 +44,15 @@ type playerGroup struct {
 // coalitionCounter counts sets of voters in order to compute voting power. A set is counted if its total weight toward
 // each quota k is at most bounds[k]. Normally this means that the proposal passes even if the whole set votes no.
 type coalitionCounter struct {
-	polyMath    polynomialMath // arithmetic on the polynomials that hold the counts
+	polyMath    polynomialMath
 	mode        shapleyMode
 	playerCount int
 	// countsLosing says which sets are counted. If true, they are sets of yes-voters that are too small to win. If
 	// false, they are sets of no-voters that are too small to block the proposal.
 	countsLosing bool
-	bounds       []uint64       // the largest total weight that a counted set may have, by condition
-	fields       []bitField     // where a key stores each condition's weight sum
-	groups       []*playerGroup // the voters, grouped by the quotas that their votes count toward
+	bounds       []uint64   // the largest total weight that a counted set may have, by condition
+	fields       []bitField // where a key stores each condition's weight sum
+	groups       []*playerGroup
 }
 
 // bitField locates the bits that hold one condition's weight sum in the key of a polynomial's term.
@@ -66,7 +66,7 @@ type bitField struct {
 // coalition, and tracking this number can multiply the work by up to the number of players.
 type shapleyMode bool
 
-// The values of shapleyMode: compute the Shapley-Shubik index, or skip it to save work.
+// Skipping the Shapley-Shubik index saves work.
 const withShapley, withoutShapley shapleyMode = true, false
 
 // newCoalitionCounter validates g and returns a counter for its coalitions (sets of voters). It returns an error if g
@@ -81,7 +81,7 @@ func newCoalitionCounter(g Game, maxWork int, mode shapleyMode) (*coalitionCount
 			len(g.Players), maxPlayers)
 	}
 
-	// If reaching any one quota wins (g.Any), only the losing coalitions are below a bound for every quota.
+	// If reaching any one quota wins, only the losing coalitions are below a bound for every quota.
 	counter := &coalitionCounter{mode: mode, playerCount: len(g.Players), countsLosing: g.Any}
 	if len(g.Quotas) == 1 {
 		// With a single quota, either the yes-voters or the no-voters can be counted. The smaller bound is cheaper.
@@ -314,8 +314,8 @@ func (cc *coalitionCounter) polynomialExcluding(target *playerGroup) polynomial 
 		group := remaining[nextGroupIndex]
 		remaining = slices.Delete(remaining, nextGroupIndex, nextGroupIndex+1)
 
-		stillNeededMask := targetMask | conditionMaskExcept(remaining, group)   // quotas that later groups count toward
-		groupOnlyMask := group.conditionMask &^ (trackedMask | stillNeededMask) // quotas of this group alone
+		stillNeededMask := targetMask | conditionMaskExcept(remaining, group)
+		groupOnlyMask := group.conditionMask &^ (trackedMask | stillNeededMask)
 		voterSetCounts = cc.addGroup(voterSetCounts, group, groupOnlyMask)
 		trackedMask |= group.conditionMask
 		voterSetCounts = cc.dropConditions(voterSetCounts, trackedMask&^stillNeededMask)
@@ -356,9 +356,9 @@ func (cc *coalitionCounter) addGroup(p polynomial, group *playerGroup, groupOnly
 func (cc *coalitionCounter) cheapestGroup(remaining []*playerGroup, trackedMask, alwaysNeededMask uint64) int {
 	cheapestIndex, fewestTerms := 0, 0.0
 	for i, g := range remaining {
-		stillNeededMask := alwaysNeededMask | conditionMaskExcept(remaining, g) // quotas needed after adding g
-		nextTrackedMask := (trackedMask | g.conditionMask) & stillNeededMask    // quotas stored after adding g
-		maxTerms := 1.0                                                         // one for each combination of sums
+		stillNeededMask := alwaysNeededMask | conditionMaskExcept(remaining, g)
+		nextTrackedMask := (trackedMask | g.conditionMask) & stillNeededMask
+		maxTerms := 1.0 // one for each combination of sums
 		for k, bound := range cc.bounds {
 			if nextTrackedMask>>k&1 == 1 {
 				maxTerms *= float64(bound) + 1
@@ -404,7 +404,7 @@ func (cc *coalitionCounter) computePowerIndex(factors factoredPolynomial, class 
 		return Index{}, cc.tooLarge()
 	}
 
-	setsOfOtherVoters := polyMath.removePlayer(factors.related, class.playerKey) // leaves out one voter of class
+	setsOfOtherVoters := polyMath.removePlayer(factors.related, class.playerKey)
 	decidingSets := polyMath.termsPushedOverBound(setsOfOtherVoters, class.playerKey)
 
 	// Only the size of each set matters from here on, so mask out the weights. Then multiply in the other factor.

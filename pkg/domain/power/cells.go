@@ -63,8 +63,6 @@ func (pm *polynomialMath) checkWorkLimit(wordsToCompute int) {
 	pm.exceeded = pm.exceeded || pm.wordsComputed+wordsToCompute > pm.maxWork
 }
 
-// addWork records that newWords more machine words were computed. If that passes pm.maxWork, it sets pm.exceeded
-// instead.
 func (pm *polynomialMath) addWork(newWords int) {
 	pm.checkWorkLimit(newWords)
 	if !pm.exceeded {
@@ -99,7 +97,6 @@ func (pm *polynomialMath) merge(dst, a, b polynomial, shift []uint64) polynomial
 	lenA, lenB := pm.termCount(a), pm.termCount(b)
 	hasShiftedB := false // true while pm.shiftedKey holds the exponent of b's term j, plus shift
 	for !pm.exceeded {
-		// Advance to the next term of b that stays within the bounds.
 		for !hasShiftedB && j < lenB {
 			hasShiftedB = pm.shiftKey(pm.key(b, j), shift)
 			if !hasShiftedB {
@@ -206,8 +203,8 @@ func (pm *polynomialMath) fullKeyMask() []uint64 {
 // termTable is a hash table from an exponent (key) to the position of its term in a polynomial. It uses open
 // addressing, and is at most half full.
 type termTable struct {
-	polyMath *polynomialMath // knows the memory layout of the terms
-	slots    []int32         // the position of a term plus 1, or 0 for a free slot
+	polyMath *polynomialMath
+	slots    []int32 // the position of a term plus 1, or 0 for a free slot
 }
 
 // slot returns the hash table slot for the term of p whose exponent is key. If p has no such term, it returns the free

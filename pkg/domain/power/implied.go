@@ -5,8 +5,6 @@ import "slices"
 // This file removes redundant conditions from a game. A player who is too light for the real conditions may seem to
 // matter in a redundant one, and only an expensive count would show that they do not.
 
-// withoutImpliedConditions returns an equivalent voting rule without the quotas (conditions) that obviously follow from
-// the other quotas.
 func (g Game) withoutImpliedConditions() Game {
 	// The checks assume that all quotas must be reached, which g.Any contradicts. They also take quadratic time.
 	if g.Any || len(g.Quotas) > maxConditions {
@@ -57,7 +55,7 @@ func (g Game) isImpliedByHeadcount(k int) bool {
 
 		descendingWeights := g.ascendingWeights(otherQuotaIndex)
 		slices.Reverse(descendingWeights)
-		minYesVoters := playersNeeded(descendingWeights, quota) // the fewest voters whose weights reach this threshold
+		minYesVoters := playersNeeded(descendingWeights, quota)
 		neededBySingleQuota = max(neededBySingleQuota, minYesVoters)
 
 		if weights := g.weightsTowardQuota(otherQuotaIndex); areDisjoint(weights, alreadyCounted) {
@@ -80,7 +78,7 @@ func areDisjoint(a, b []int64) bool {
 	return true
 }
 
-// The sum of all weights must be at least quota.
+// playersNeeded requires that the weights sum to at least quota.
 func playersNeeded(weights []int64, quota int64) (players int) {
 	for ; quota > 0; players++ {
 		quota -= weights[players]

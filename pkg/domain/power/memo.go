@@ -19,13 +19,13 @@ type Memo struct {
 	mu            sync.Mutex // guards the fields below
 	results       map[memoKey]memoResult
 	bytes         int // estimated size of results
-	wordsComputed int // total cost of all computations so far, in machine words computed
+	wordsComputed int // in machine words
 }
 
 // memoKey identifies a cached result. It includes the limit of work, so that a call with a low limit never gets the
 // result of an earlier call with a high limit.
 type memoKey struct {
-	encodedGame string // the quotas and weights, as encoded by cacheKey
+	encodedGame string
 	computation computationKind
 	player      int // index of the voter whose power is cached; 0 if the result covers all voters
 	maxWork     int
@@ -35,7 +35,7 @@ type memoKey struct {
 type computationKind int
 
 const (
-	kindPowerOfAll computationKind = iota // the voting power of every voter
+	kindPowerOfAll computationKind = iota
 	kindPowerOfOne
 	kindBanzhafOfOne // the voting power of one voter, without the Shapley-Shubik index
 	kindHasAnyPower  // for every voter, whether they can ever change the result
@@ -46,7 +46,7 @@ type memoResult struct {
 	indices       []Index
 	verdicts      []Verdict
 	err           error
-	wordsComputed int // cost of the computation, in machine words computed
+	wordsComputed int // the cost, in machine words
 }
 
 // All returns the voting power of all voters of g. It caches the result.
@@ -140,7 +140,7 @@ func (m *Memo) lookup(g Game, key memoKey, compute func() memoResult) memoResult
 	return result
 }
 
-// Every list is preceded by its length, so that different games get different strings.
+// cacheKey writes each list's length before the list, so that different games get different keys.
 func cacheKey(g Game) string {
 	key := make([]byte, 0, 4+2*len(g.Quotas)*(1+len(g.Players)))
 	add := func(n int64) { key = binary.AppendVarint(key, n) }

@@ -62,9 +62,9 @@ func (g Game) wins(sums []int64) bool {
 
 // powerlessSearch holds the state of a search for the voters who can never change the result of a vote.
 type powerlessSearch struct {
-	game          Game      // the voting rule and the voters' weights
-	verdicts      []Verdict // for each voter, whether they have any power
-	wordsComputed int       // the work done so far, in machine words
+	game          Game
+	verdicts      []Verdict
+	wordsComputed int // in machine words
 }
 
 // findVerdicts returns for each voter whether they can ever change the result. g must be valid. It also returns the
@@ -73,9 +73,9 @@ type powerlessSearch struct {
 func findVerdicts(g Game, maxWork int) (verdicts []Verdict, work int) {
 	search := &powerlessSearch{game: g.withoutImpliedConditions(), verdicts: make([]Verdict, len(g.Players))}
 	// The first two methods get only a part of the work, so that some is left for the full count.
-	search.markLightPlayers(maxWork / 2)                  // proves that voters with very little weight are powerless
-	search.searchSwings(search.wordsComputed + maxWork/8) // looks for a case in which a vote decides
-	search.countSwings(maxWork)                           // counts all such cases
+	search.markLightPlayers(maxWork / 2)
+	search.searchSwings(search.wordsComputed + maxWork/8)
+	search.countSwings(maxWork)
 
 	return search.verdicts, search.wordsComputed
 }

@@ -5,17 +5,17 @@ import "fmt"
 // Codes of the refusals of this package. They are stable: clients translate them, tests compare them.
 const (
 	CodeNoPlayers         = "power/no-players"
-	CodeNoConditions      = "power/no-conditions"       // Game.Quotas, the conditions for winning, is empty
-	CodeWeightsMismatch   = "power/weights-mismatch"    // a player with more or fewer weights than there are conditions
-	CodeNegativeWeight    = "power/negative-weight"     // a weight below 0
+	CodeNoConditions      = "power/no-conditions"
+	CodeWeightsMismatch   = "power/weights-mismatch" // a player with more or fewer weights than there are conditions
+	CodeNegativeWeight    = "power/negative-weight"
 	CodeWeightsTooHeavy   = "power/weights-too-heavy"   // the weights of a condition sum beyond a 64-bit integer
 	CodeQuotaNotPositive  = "power/quota-not-positive"  // a quota of 0 or less, so that no yes vote is needed
 	CodeQuotaOutOfReach   = "power/quota-out-of-reach"  // a quota above the sum of all weights
 	CodeTooManyConditions = "power/too-many-conditions" // more than maxConditions conditions
 	CodeTooLarge          = "power/too-large"           // the exact count would take too much memory or time
-	CodeNoSuchPlayer      = "power/no-such-player"      // a player number outside the game
-	CodeRepeatedPlayer    = "power/repeated-player"     // the same player twice in one bloc
-	CodeNegativeCount     = "power/negative-count"      // fewer than 0 voters of a type
+	CodeNoSuchPlayer      = "power/no-such-player"
+	CodeRepeatedPlayer    = "power/repeated-player"
+	CodeNegativeCount     = "power/negative-count"
 )
 
 // Error is the error type of this package. Code is stable and meant for programs. Text tells people what happened and

@@ -64,7 +64,7 @@ type yesNoAbstainCounter struct {
 	otherVotersByType []int
 	// passes reports whether a proposal passes, given the yes, no and abstain counts for each type of voter.
 	passes           func(yes, no, abstain []int) bool
-	voterType        int // index in the slices for the voter whose power is measured
+	voterType        int
 	yes, no, abstain []int
 	// decidingCases counts the combinations of the others' ballots in which the voter decides the outcome.
 	decidingCases *big.Int

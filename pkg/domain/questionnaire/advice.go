@@ -44,7 +44,6 @@ func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 		return nil
 	}
 
-	// A ConsultedSource holds the turnout. AskedBy and AnsweredBy are numbers of people by constituency.
 	turnout := &eventv1.ConsultedSource{Asked: s.AskedBy(), Answered: s.Closing.GetAnswered()}
 	if s.RecordsNames() {
 		respondents := s.OncePerPerson(group.Person).Respondents

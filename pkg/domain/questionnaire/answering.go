@@ -23,8 +23,8 @@ type Answer struct {
 	Number *uint32
 }
 
-// submit handles the SubmitAnswers command, which records a respondent's non-anonymous answers. A command without
-// answers withdraws the earlier ones, which is also allowed after the close.
+// submit records non-anonymous answers. A command without answers withdraws the earlier ones, which is also allowed
+// after the close.
 func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (proto.Message, error) {
 	isWithdrawal := len(c.Answers) == 0
 	switch {

@@ -82,7 +82,7 @@ func (s *State) Asked() (people uint32) {
 	return totalPeople(s.AskedBy())
 }
 
-// Organisations and people outside the group are counted under the empty constituency code.
+// countRecipients counts organisations and people outside the group under the empty constituency code.
 func countRecipients(added *eventv1.RecipientsAdded, group Group) []*eventv1.ConstituencyCount {
 	counts := group.countByConstituency(added.Participants)
 	outsiderCount := added.People + uint32(len(added.Organisations))

@@ -139,7 +139,7 @@ func (s *State) close(anonymized *commandv1.DrawnAnswers, group Group) (proto.Me
 	return closed, nil
 }
 
-// A reason is required, unless the encryption key of the answers was lost.
+// cancel requires a reason, unless the encryption key of the answers was lost.
 func (s *State) cancel(c *commandv1.CancelQuestionnaire, keyLost bool) (proto.Message, error) {
 	switch {
 	case s.Phase != Open:

@@ -29,7 +29,8 @@ func (s *State) deleteText(c *commandv1.DeleteAnswerText) (proto.Message, error)
 	return &eventv1.AnswerTextDeleted{Question: c.Question, Number: c.Number, DestroyedKeys: decider.Keys(ciphertext)}, nil
 }
 
-// The questionnaire must no longer be collecting answers.
+// forget destroys the keys of the free texts and of the individual responses. The questionnaire must no longer be
+// collecting answers.
 func (s *State) forget(now time.Time) (proto.Message, error) {
 	if s.Phase == Open && !s.HasEnded(now) {
 		return nil, decider.Refuse("questionnaire/still-open")

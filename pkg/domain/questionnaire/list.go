@@ -243,7 +243,7 @@ func readRow(row []string, columns []columnKind) (organisation Listed, fault Lis
 
 // listRow collects the values of one spreadsheet row, which describes an organisation, while its cells are parsed.
 type listRow struct {
-	Listed // the organisation's name, e-mail address, region and population
+	Listed
 	// servesAreaCell is the cell that says whether the organisation serves a geographic area: "yes", "no" or "".
 	servesAreaCell string
 }

@@ -87,7 +87,6 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 }
 
 func setUpAnonymity(openingEvent *eventv1.QuestionnaireOpened, c *commandv1.OpenQuestionnaire, box *eventv1.Box) error {
-	// There are two anonymous modes: ANONYMOUS keeps each response without a name, and TOTALS keeps only counts.
 	keepsIndividualResponses := c.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 	isFreeText := func(q *commandv1.NewQuestion) bool { return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT }
 	minRecipients := FewestAsked
@@ -106,7 +105,6 @@ func setUpAnonymity(openingEvent *eventv1.QuestionnaireOpened, c *commandv1.Open
 	}
 	openingEvent.Box = box
 
-	// Look for the national survey's question about the role that service users have in a department.
 	hasRoleQuestion := slices.ContainsFunc(c.Questions, func(q *commandv1.NewQuestion) bool {
 		return q.SameAs == roleQuestionCode && q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE
 	})
@@ -196,7 +194,6 @@ func hasValidSurveyCodes(q *commandv1.NewQuestion) bool {
 
 // A question with a condition is asked only of respondents who chose one of the trigger options in an earlier question.
 func addFollowUpCondition(question *eventv1.Question, input *commandv1.NewQuestion, earlier []*eventv1.Question) error {
-	// AskedIf is the 1-based number of the question on which this one depends. AnyOf lists options of that question.
 	parentNumber, triggerOptions := input.AskedIf, input.AnyOf
 	if parentNumber == 0 && len(triggerOptions) == 0 {
 		return nil
@@ -224,7 +221,6 @@ func wholeDays(d time.Duration) int { return int((d + 24*time.Hour - 1) / (24 * 
 // old box was lost. A questionnaire that keeps only totals is refused.
 func (s *State) replaceBox(fromBallotsService *commandv1.BoxWork) (proto.Message, error) {
 	newBox := fromBallotsService.GetBox()
-	// There are two anonymous modes: ANONYMOUS keeps each response without a name, and TOTALS keeps only counts.
 	keepsIndividualResponses := s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 	switch {
 	case s.Phase != Open:

@@ -49,7 +49,7 @@ type Phase int
 
 const (
 	Unknown Phase = iota
-	Open          // the questionnaire was opened for answers, and has not been closed or cancelled
+	Open
 	Closed
 	Cancelled
 )

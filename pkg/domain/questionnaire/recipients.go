@@ -77,7 +77,6 @@ func (s *State) hasOutsideRecipient(respondent string) bool {
 }
 
 func (s *State) recipientsAddedEvent(c *commandv1.NewRecipients, group Group) (*eventv1.RecipientsAdded, error) {
-	// The event starts with only People, the number of non-members who will answer with a printed code.
 	event := &eventv1.RecipientsAdded{People: c.GetPeople()}
 	for _, participant := range c.GetParticipants() {
 		if isMember := group.HasMember(participant); !isMember {
@@ -135,7 +134,7 @@ func (s *State) addRecipients(c *commandv1.AddRecipients, group Group, now time.
 		return nil, decider.Refuse("questionnaire/not-open")
 	case s.Terms.Respondents != eventv1.Respondents_RESPONDENTS_LISTED:
 		return nil, decider.Refuse("questionnaire/no-list")
-	case s.RecordsNames() && c.Recipients.GetPeople() > 0: // a non-anonymous questionnaire needs every respondent's name
+	case s.RecordsNames() && c.Recipients.GetPeople() > 0:
 		return nil, decider.Refuse("questionnaire/link-with-names") // the same code as for a public link
 	}
 

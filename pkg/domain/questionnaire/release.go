@@ -88,7 +88,6 @@ func (s *State) AnonymizeAnswers(
 		}
 	}
 
-	// There are two anonymous modes: ANONYMOUS keeps each response without a name, and TOTALS keeps only counts.
 	keepsIndividualResponses := s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 	if keepsIndividualResponses && len(rows) >= s.minAnswers() {
 		anonymized.Rows = plaintext(s.responsesCSV(rows))
@@ -119,7 +118,6 @@ func plaintext(text string) *commandv1.Text {
 	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
 }
 
-// dropRareTexts removes all free-text answers to a question if that question has fewer than minAnswers such answers.
 func dropRareTexts(texts []*commandv1.DrawnText, minAnswers int) []*commandv1.DrawnText {
 	countByQuestion := map[string]int{}
 	for _, t := range texts {
@@ -148,7 +146,7 @@ func compareMessages[M proto.Message](a, b M) int {
 type tally struct {
 	respondents    uint32
 	byOption       map[string]uint32
-	numericAnswers []uint32 // the answers themselves, if the question asks for a number
+	numericAnswers []uint32
 }
 
 func (q *Question) tally(answers []*commandv1.SecretAnswer) tally {
@@ -173,7 +171,7 @@ func (q *Question) tally(answers []*commandv1.SecretAnswer) tally {
 // hides the counts that could reveal an individual's answer (docs/rules/asking.md).
 func (s *State) Release(anonymized *commandv1.DrawnAnswers) (results []*eventv1.QuestionResult) {
 	for _, q := range s.Questions {
-		if q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE { // a note is only read, not answered
+		if q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE {
 			results = append(results, s.questionResult(&q, anonymized))
 		}
 	}
@@ -229,8 +227,8 @@ func (q *Question) withheldResult() *eventv1.QuestionResult {
 	return &eventv1.QuestionResult{Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW}
 }
 
-// With fewer than minAnswers answers, the result is withheld. In a small sample, nearly unanimous counts are replaced
-// by "almost all" or "few or none", and quartiles are omitted.
+// publishableResult withholds a result with fewer than minAnswers answers. In a small sample, it replaces nearly
+// unanimous counts by "almost all" or "few or none", and omits the quartiles.
 func (q *Question) publishableResult(t tally, minAnswers int) *eventv1.QuestionResult {
 	if int(t.respondents) < minAnswers || t.respondents == 0 {
 		return q.withheldResult()

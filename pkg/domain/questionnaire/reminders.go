@@ -22,8 +22,8 @@ const (
 // shortReminderRules schedules the single reminder of a questionnaire that ends before its first regular reminder. The
 // first matching entry applies. Questionnaires normally end at midnight, so the reminder goes out at noon.
 var shortReminderRules = []struct {
-	minOpenTime time.Duration // the questionnaire is open for at least this long
-	beforeEnd   time.Duration // the reminder is sent this long before the end
+	minOpenTime time.Duration
+	beforeEnd   time.Duration
 }{
 	{minOpenTime: 72 * time.Hour, beforeEnd: 36 * time.Hour},
 	{minOpenTime: 24 * time.Hour, beforeEnd: 12 * time.Hour},

@@ -35,7 +35,6 @@ func (s Stated) Consultation() *eventv1.ConsultedSource { return s.People }
 // NewStated validates an imported consultation: a questionnaire or focus group whose results are stated in the minutes
 // of a meeting. It returns the form that is stored in an event, without the counts that could reveal a person's answer.
 func NewStated(c *commandv1.NewSource) (*eventv1.StatedSource, error) {
-	// A StatedSource is a questionnaire or focus group as it is described in imported minutes.
 	consultation := &eventv1.StatedSource{People: c.People, Title: c.Title.GetSealed(), ClosedAt: c.ClosedAt}
 	if len(c.Questions) > 0 {
 		questionsEvent, err := newQuestionsSet(c.Questions)
@@ -136,7 +135,7 @@ func (s *State) Total(q *Question) *eventv1.QuestionResult {
 		}
 	}
 
-	exactResult := q.publishableResult(q.tally(answers), minAnswersWithoutPrivacy) // with this minimum, nothing is hidden
+	exactResult := q.publishableResult(q.tally(answers), minAnswersWithoutPrivacy)
 
 	return q.ReleaseTotal(exactResult)
 }

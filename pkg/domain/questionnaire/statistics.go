@@ -80,7 +80,7 @@ func Consensus(counts []int) float64 {
 		meanRating += float64(rating*n) / float64(people)
 	}
 
-	score, scaleWidth := 1.0, float64(len(counts)-1) // the score starts at full consensus, and disagreement lowers it
+	score, scaleWidth := 1.0, float64(len(counts)-1)
 	for rating, n := range counts {
 		if n > 0 {
 			share := float64(n) / float64(people)

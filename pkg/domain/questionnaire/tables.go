@@ -33,8 +33,8 @@ type Row struct {
 
 // Given is the answer that a respondent gave to one question: chosen options or a number. Free text is not included.
 type Given struct {
-	Options []string // the codes of the options that the respondent chose
-	Number  *uint32  // the respondent's answer to a numeric question; nil for other questions
+	Options []string
+	Number  *uint32 // nil unless the question asks for a number
 }
 
 func (r *Row) wasAsked(q *Question) bool {
@@ -57,7 +57,7 @@ type Table struct {
 
 // TableLine is a row of a frequency table.
 type TableLine struct {
-	Option string // the code of the answer option that this row of the frequency table counts
+	Option string
 	// People is the number of respondents who chose the option. Tenths is their share of all who answered the question,
 	// in tenths of a percent: 344 means 34.4%.
 	People, Tenths int
@@ -181,7 +181,6 @@ func (s *State) NamesConstituency(code string) bool {
 // One has the respondent's constituency (stakeholder group). The other has the role of service users in the responding
 // department, as evidenced by its event log. Each column is omitted if it could identify a respondent.
 func (s *State) responsesCSV(rows []Row) string {
-	// A row's stakeholder group must be hidden unless NamesConstituency says that showing its name is safe.
 	mustHideConstituency := func(r Row) bool { return !s.NamesConstituency(r.Constituency) }
 	withConstituency := !slices.ContainsFunc(rows, mustHideConstituency)
 	withRoles := canShowRoles(rows)
@@ -286,7 +285,7 @@ func constituencyRevealsAnswers(heading []string, lines [][]string) bool {
 type Unit struct {
 	// Area is the code of the geographic area in which this survey unit (an invited organisation) lies.
 	Area     string
-	Answered bool // true if this survey unit (an invited organisation) responded
+	Answered bool
 	// WithoutTerritory is true if the organisation serves no geographic area, so that it has no residents to count.
 	WithoutTerritory bool
 	// Residents is the population of the area that the organisation serves.

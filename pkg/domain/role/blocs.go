@@ -75,14 +75,14 @@ func (c *Case) groupVoters(nameOf func(e *eventv1.Elector) string) (blocs []voti
 	return blocs
 }
 
-// Secret ballots are never returned.
+// ballot never returns a secret ballot.
 func (c *Case) ballot(i int) (b decision.Ballot, cast bool) {
 	b, cast = c.Decision.Ballots[c.poll().Voters[i].Participant]
 	return b, cast
 }
 
-// If no member has a recorded ballot, as in a secret vote, the bloc is assumed to have voted together and all members
-// are returned.
+// membersWithBallots returns the whole bloc if no member has a recorded ballot, as in a secret vote: the bloc is then
+// assumed to have voted together.
 func (c *Case) membersWithBallots(members []int) []int {
 	voted := slices.DeleteFunc(slices.Clone(members), func(i int) bool {
 		_, cast := c.ballot(i)
@@ -121,7 +121,6 @@ func (c *Case) voterKinds() []voterKind {
 		return c.voterKindCache
 	}
 
-	// Poll.Contract gives each voter a bloc number. A voter who votes independently is a bloc of size 1.
 	blocCount, blocByVoter := c.poll().Contract(c.blocs()...)
 	blocSizes := make([]int, blocCount)
 	for _, bloc := range blocByVoter {

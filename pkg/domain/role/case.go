@@ -30,7 +30,7 @@ func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.Stat
 	c.addWaysOfBeingHeard(agendaItem, meeting)
 	c.resolveMergedIDs()
 	index := c.index()
-	// Imported minutes may count people by constituency (stakeholder group) without naming them.
+	// Imported minutes may count people by constituency without naming them.
 	unnamedCounts := vote.Unnamed()
 	// An elector keeps the constituency that they had when voting opened. Other attendees get theirs from the
 	// attendance list.

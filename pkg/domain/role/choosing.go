@@ -90,7 +90,7 @@ func (c *Case) powerAmongConstituencies(voters []int) optionPower {
 	var constituencies [][]options.Voter
 	indexByConstituency := map[string]int{}
 	for _, bloc := range otherBlocs {
-		constituency := bloc[0].Side // voters who vote together count for their first member's constituency (Side)
+		constituency := bloc[0].Side // a bloc counts for its first member's constituency
 		constituencies = addToGroup(constituencies, indexByConstituency, constituency, bloc...)
 	}
 
@@ -183,7 +183,7 @@ func (c *Case) computePartyPower(party Party) optionPower {
 	if cached, ok := c.powerByKind[cacheKey]; ok {
 		return cached
 	}
-	// If the caller cannot wait (Hurried), skip individuals once their time budget is spent or the vote is too large.
+	// If the caller cannot wait, skip individuals once their time budget is spent or the vote is too large.
 	if c.Hurried && (c.individualPowerSteps > maxQuickSteps || c.pivotalityTakesLong()) {
 		return optionPower{postponed: true}
 	}
@@ -220,7 +220,7 @@ func normalizeVoters(
 ) ([]options.Voter, [][]options.Voter) {
 	normalize := func(group []options.Voter) []options.Voter {
 		group = slices.Clone(group)
-		if len(rule.Consent) == 0 { // no constituency has to consent, so a voter's constituency (Side) is irrelevant
+		if len(rule.Consent) == 0 { // no constituency has to consent, so membership does not matter
 			for i := range group {
 				group[i].Side = ""
 			}

@@ -12,19 +12,19 @@ import (
 // roleFacts holds the facts that determine the role of a person or a group in one decision, such as who voted. The
 // rules in Rules read these facts, and add remarks (flags) and references to the event log (evidence).
 type roleFacts struct {
-	input                *Case           // everything recorded about the decision
-	decision             *decision.State // the vote in which the role is determined
-	personOrGroup        Party           // whose role is determined
+	input                *Case
+	decision             *decision.State
+	personOrGroup        Party
 	poll                 *decision.Poll
-	outcome              eventv1.Outcome // the final outcome of the vote
-	eligibleVoters       []int           // the members with a binding vote, as indexes of poll.Voters
-	actualVoters         []int           // the eligible voters who cast a ballot or objected
-	participationUnknown bool            // an eligible voter was present, but only totals were recorded
-	flags                []string        // codes of remarks on the role, such as "abstained"
-	evidenceSeqs         []uint64        // log sequences of the commits that prove the facts; may contain duplicates
+	outcome              eventv1.Outcome
+	eligibleVoters       []int // the members with a binding vote, as indexes of poll.Voters
+	actualVoters         []int // the eligible voters who cast a ballot or objected
+	participationUnknown bool  // an eligible voter was present, but only totals were recorded
+	flags                []string
+	evidenceSeqs         []uint64 // log sequences of the commits that prove the facts; may contain duplicates
 }
 
-// The result is valid only until the next call, because every call reuses the same memory.
+// factsAbout returns facts that are valid only until the next call, because every call reuses the same memory.
 func (c *Case) factsAbout(party Party) *roleFacts { return c.fillFacts(&c.reusedFacts, party) }
 
 // fillFacts reuses the slices of f.
@@ -82,8 +82,8 @@ func (f *roleFacts) inferActualVoters() {
 	}
 }
 
-// Open, secret and proxy ballots all count, and so do abstentions. As a side effect, it adds the event log position of
-// the proof to f.evidenceSeqs.
+// tookPart counts objections, abstentions, and open, secret and proxy ballots. It also adds the log sequence of the
+// proof to f.evidenceSeqs.
 func (f *roleFacts) tookPart(participant string) bool {
 	if b, ok := f.decision.Ballots[participant]; ok {
 		f.addEvidence(b.Seq)
@@ -284,8 +284,8 @@ func (f *roleFacts) hasVeto(i int) bool {
 		slices.Contains(f.decision.Charter.GetRule().GetVeto(), f.voterID(i))
 }
 
-// For a group, an outsider belongs to none of its constituencies (stakeholder groups). For a person, an outsider has a
-// different constituency.
+// hasOutsideProxy reports whether voter i let an outsider vote for them without instructions. For a group, an outsider
+// belongs to none of its constituencies. For a person, an outsider has a different constituency.
 func (f *roleFacts) hasOutsideProxy(i int) bool {
 	proxy := f.elector(i).GetProxy()
 	if proxy == nil || proxy.Instructed {
@@ -332,7 +332,7 @@ func (f *roleFacts) addActsAsEvidence(matches func(a decision.Act) bool) bool {
 	return found
 }
 
-// The dismissal is ignored (superseded) if the objector voted again afterwards.
+// dismissesObjection ignores a dismissal if the objector voted again afterwards.
 func (f *roleFacts) dismissesObjection(act decision.Act) bool {
 	dismissalWasAllowed := act.AllowedByRule || act.ByElectorate
 	if act.Kind != eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED || dismissalWasAllowed {

@@ -17,9 +17,9 @@ import (
 
 // Constituency codes that the rules refer to. Departments may add others.
 const (
-	User        = "user"   // users of the mental health service
-	Family      = "family" // family members of service users
-	PSW         = "psw"    // peer support workers
+	User        = "user"
+	Family      = "family"
+	PSW         = "psw" // peer support workers
 	Association = "association"
 )
 
@@ -73,9 +73,9 @@ type Case struct {
 	usedThirdVersion bool
 
 	// Everything below is a cache that is filled on first use.
-	peopleIndexCache    *peopleIndex     // finds voters and participants by id
-	partiesCache        []Party          // the people and groups whose roles are determined
-	pollCache           *decision.Poll   // the voters and the voting rule
+	peopleIndexCache    *peopleIndex
+	partiesCache        []Party
+	pollCache           *decision.Poll
 	choices             []eventv1.Choice // by index of the voter in the poll
 	blocCache           [][]int          // for each bloc of voters who vote together, their indexes in the poll
 	voterKindCache      []voterKind
@@ -87,8 +87,8 @@ type Case struct {
 	originalRuleChecked bool                    // underOriginalRule is computed, even if it is nil
 
 	// Caches for computing voting power in a yes/no vote.
-	allVotersGame, actualVotersGame *yesNoGame                          // the rule, with all or only the actual voters
-	powerByPlayer                   *powerResult[[]power.Index]         // the voting power of each voter or bloc
+	allVotersGame, actualVotersGame *yesNoGame
+	powerByPlayer                   *powerResult[[]power.Index]
 	powerByGroup                    map[string]powerResult[power.Index] // joint voting power, by encoded list of voters
 	isAbstainerPowerless            map[voterKind]bool                  // cached for each kind of abstaining voter
 	// isPivotalByVoter says for each voter whether a different ballot would have changed the outcome.
@@ -102,8 +102,8 @@ type Case struct {
 	soleDeciders         map[int]bool            // results of decidesAlone, by voter index
 	powerCache           map[string]optionPower  // by the rule and the normalized voters
 	powerByKind          map[voterKind]optionPower
-	powerByPartyID       map[string]optionPower // voting power by the id of a person or a group
-	pendingParties       []Party                // queue of parties whose power is not computed yet
+	powerByPartyID       map[string]optionPower
+	pendingParties       []Party
 }
 
 // peopleIndex finds the people involved in a decision by participant id. Without it, determining everyone's role would
@@ -144,7 +144,7 @@ func (c *Case) index() *peopleIndex {
 	return people
 }
 
-// If an id occurs more than once, the first entry wins.
+// indexParticipants keeps the first entry of an id that occurs more than once.
 func (index *peopleIndex) indexParticipants(participants []Participant) {
 	for i := range slices.Backward(participants) {
 		index.participantsByID[participants[i].ID] = &participants[i]
@@ -214,16 +214,16 @@ func (p *Party) includesConstituency(constituency, personConstituency string) bo
 // Judgement is the role that a person or a group had in one decision, with the reason and their voting power.
 type Judgement struct {
 	Who            string // id of the person or group, such as "constituency:family"
-	Role           Role   // how far they shared in the decision, such as Consultative
-	Rule           int    // ID of the entry of Rules that determined Role
-	Reason         Reason // why they had this role, such as AdviceGiven
-	RoleAtDecision Role   // the role at the close, before later events such as a reversal
+	Role           Role
+	Rule           int // ID of the entry of Rules that determined Role
+	Reason         Reason
+	RoleAtDecision Role // the role at the close, before later events such as a reversal
 	// Power is the absolute Banzhaf index, nil if undefined. Shapley is the Shapley-Shubik index, for persons only.
 	Power, Shapley *big.Rat
 	// Prevent is a group's power to block a proposal, and Initiate its power to pass one (Coleman). Nil if undefined.
 	Prevent, Initiate *big.Rat
-	Pivotal           Pivotal  // whether voting differently could have changed the outcome
-	Flags             []string // codes of remarks on the role, such as "abstained" or "outvoted"
+	Pivotal           Pivotal // whether voting differently could have changed the outcome
+	Flags             []string
 	// CanStop is true if a single objection or veto from the party is enough to stop the proposal. It is false if that
 	// right existed only on paper, for example because nobody was asked for objections.
 	CanStop bool
@@ -301,7 +301,7 @@ func JudgeOf(c *Case, who string) (j Judgement, known bool) {
 	return Judgement{}, false
 }
 
-// If the voting rule was changed late, the role is at most the one that the original rule gives.
+// deriveRole limits the role to the one that the original rule gives, if the voting rule was changed late.
 func (c *Case) deriveRole(p Party) Judgement {
 	return c.capByOriginalRule(p, c.deriveRoleUnderCurrentRule(p))
 }
@@ -356,7 +356,7 @@ func (f *roleFacts) addGeneralFlags() {
 		f.addFlag("outvoted")
 	}
 	if f.input.ProposedBy != "" && !slices.Contains(f.personOrGroup.Members, f.input.ProposedBy) {
-		f.addFlag("agenda_others") // someone outside the party proposed the item
+		f.addFlag("agenda_others")
 	}
 	if f.isQuorumCritical() {
 		f.addFlag("quorum_critical")
@@ -447,7 +447,8 @@ func (c *Case) choice(i int) eventv1.Choice {
 	return c.choices[i]
 }
 
-// If the individual choices are unknown (a secret vote, or only totals), it reports whether the voter may have done so.
+// votedYesOrNo reports whether the voter may have done so, if the individual choices are unknown (a secret vote, or
+// only totals).
 func (c *Case) votedYesOrNo(i int) bool {
 	voter := c.poll().Voters[i]
 	switch {
@@ -477,7 +478,7 @@ func (c *Case) quorateWithout(voters []int) bool {
 	}
 
 	v := c.poll().Voters[voters[0]]
-	cacheKey := decision.Voter{Constituency: v.Constituency, Here: v.Here, Weight: v.Weight} // Here means present
+	cacheKey := decision.Voter{Constituency: v.Constituency, Here: v.Here, Weight: v.Weight}
 	if _, cached := c.quorateWithoutVoter[cacheKey]; !cached {
 		putLazily(&c.quorateWithoutVoter, cacheKey, checkQuorum())
 	}
@@ -517,7 +518,6 @@ func (c *Case) hasUndeclaredPerson() bool {
 func (c *Case) lastReply(contribution Contribution) eventv1.Reply {
 	reply := eventv1.Reply_REPLY_UNSPECIFIED
 	for _, r := range c.Replies {
-		// r.Answers is the number of the contribution that r replies to.
 		if r.Session == contribution.Session && r.Answers == contribution.Number {
 			reply = r.Reply
 		}

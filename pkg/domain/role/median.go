@@ -16,8 +16,8 @@ const LeastIncluded = 3
 
 // Weighted is an input value for Median: someone's role in one decision, together with that decision's weight.
 type Weighted struct {
-	Role   Role   // how far the person or group shared in the decision
-	Reason Reason // why the person or group had this role
+	Role   Role
+	Reason Reason
 	// Weight is the importance of the decision. It is 1 unless the terms of the vote set a weight. 0 is read as 1.
 	Weight uint64
 }

@@ -30,14 +30,14 @@ func (f *roleFacts) powerlessAmongOptions() bool {
 type voterScope int
 
 const (
-	wholeElectorate  voterScope = iota // everyone who may vote
-	onlyActualVoters                   // only the people who cast a ballot
+	wholeElectorate voterScope = iota
+	onlyActualVoters
 )
 
 // voterCategory is a cache key for voters who differ only in weight, as far as their voting power is concerned.
 type voterCategory struct {
-	scope        voterScope // whether people who did not vote are considered
-	constituency string     // the voters' stakeholder group; "" if the rule needs no group's consent
+	scope        voterScope
+	constituency string // the voters' stakeholder group; "" if the rule needs no group's consent
 }
 
 // isPowerlessAmongOptions reports whether the given voters together certainly cannot change the result of a vote among

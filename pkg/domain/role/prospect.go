@@ -39,7 +39,7 @@ type Seat struct {
 type Alternative struct {
 	// Kind is a stable identifier of the suggested voting rule, such as "users_veto" or "two_thirds".
 	Kind string
-	Rule *eventv1.Rule // the voting rule that is suggested instead of the current rule
+	Rule *eventv1.Rule
 	// Users is a preview of the voting power that the group of service users would have under the suggested rule.
 	Users Seat
 }
@@ -267,8 +267,8 @@ func commonRules(electors []*eventv1.Elector) []Alternative {
 	return suggestions
 }
 
-// If the current rule lets one person decide alone, all advisers get a vote, because they only advise as a result of
-// that rule.
+// withVotesForAdvisers gives advising service users a binding vote. If the current rule lets one person decide alone,
+// all advisers get a vote, because they only advise as a result of that rule.
 func withVotesForAdvisers(rule *eventv1.Rule, electors []*eventv1.Elector) []*eventv1.Elector {
 	onePersonDecides := rule.GetMethod() == eventv1.Method_METHOD_SOLE
 	updated := slices.Clone(electors)

@@ -29,7 +29,6 @@ func (c *Case) UnderOriginalRule() *Case {
 
 	if recounted := c.Decision.RecountedUnder(originalTerms); recounted != nil {
 		recountedCopy := c.withDecision(recounted)
-		// Copy the cache (Games) and the settings that limit the time for computing voting power.
 		recountedCopy.Games, recountedCopy.AllPower, recountedCopy.Hurried = c.Games, c.AllPower, c.Hurried
 		recountedCopy.originalRuleChecked = true
 		c.underOriginalRule = recountedCopy
@@ -71,7 +70,7 @@ func (c *Case) capByOriginalRule(party Party, currentResult Judgement) Judgement
 func (c *Case) Calculations(p Party) []decision.Calculation {
 	participation := c.factsAbout(p)
 	if len(participation.actualVoters) == 0 && len(participation.eligibleVoters) > 0 {
-		return nil // p had the right to vote, but cast no ballot
+		return nil
 	}
 	return participation.poll.Calculations(participation.actualVoters)
 }

@@ -86,7 +86,7 @@ type Role string
 
 // The four roles, as defined by the national survey on participation that Tavolo's reports follow.
 const (
-	None         Role = "none"         // took no part in the decision
+	None         Role = "none"
 	Consultative Role = "consultative" // was heard, but did not share in deciding
 	Decisive     Role = "decisive"     // had a real say in the result, for example a binding vote
 	Other        Role = "other"        // undetermined: none of the other three roles can be assigned
@@ -187,8 +187,8 @@ type Rule struct {
 
 // Given is a possible result of a Rule: a role in a decision, and the reason for that role.
 type Given struct {
-	Role   Role   // the role that a Rule assigns, such as Consultative
-	Reason Reason // why the Rule assigns that role, such as AdviceGiven
+	Role   Role
+	Reason Reason
 }
 
 // Rules is the table that determines the role of a person or a group in a decision. The first matching entry applies.

@@ -26,7 +26,8 @@ func (f *roleFacts) answeredAnySurvey() answerStatus {
 	return bestStatus
 }
 
-// For anonymous respondents, it infers a group's status from the numbers of people who were asked and who answered.
+// answeredSurvey infers, for anonymous respondents, a group's status from the numbers of people who were asked and who
+// answered.
 func (f *roleFacts) answeredSurvey(survey *eventv1.ConsultedSource) answerStatus {
 	isRespondent := func(id string) bool { return slices.Contains(survey.Respondents, id) }
 	if slices.ContainsFunc(f.personOrGroup.Members, isRespondent) {

@@ -189,7 +189,6 @@ func (f *roleFacts) countAdvice() (given, answered int) {
 
 		given++
 		isTimelyAnswer := func(reply Contribution) bool {
-			// The field Answers holds the number of the contribution that is replied to.
 			isReplyToAdvice := reply.Session == advice.Session && reply.Answers == advice.Number
 			return isReplyToAdvice && reply.By != advice.By && reply.At.Sub(advice.At) <= AnsweredWithin
 		}
@@ -206,8 +205,8 @@ type Pivotal string
 
 // The values of Pivotal. It is empty if no ballots are recorded.
 const (
-	IsPivotal  Pivotal = "true"       // voting differently could have changed the outcome
-	NotPivotal Pivotal = "false"      // voting differently could not have changed the outcome
+	IsPivotal  Pivotal = "true"
+	NotPivotal Pivotal = "false"
 	Suppressed Pivotal = "suppressed" // not disclosed, because the answer could reveal secret ballots
 )
 

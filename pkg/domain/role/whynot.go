@@ -218,7 +218,6 @@ func (c *Case) setInclusiveRule() string {
 		return "another_rule"
 	}
 
-	// For a yes/no vote, require a majority in every constituency.
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES}
 	var seenConstituencies []string
 	for _, v := range c.poll().Voters {

@@ -53,7 +53,7 @@ func (c *Case) votingPowerCache() *power.Memo {
 	return c.Games
 }
 
-// People who vote together (blocs) count as a single voter. The result is cached.
+// electorateGame counts each bloc as a single voter. The result is cached.
 func (c *Case) electorateGame() *yesNoGame {
 	if c.allVotersGame == nil {
 		c.allVotersGame = &yesNoGame{maxWork: powerlessSearchLimit}
@@ -100,7 +100,6 @@ func (c *Case) jointPower(voters []int) (power.Index, error) {
 		maxWordsComputed = quickGroupWorkLimit / c.groupCount()
 	}
 
-	// A bloc is a set of people who vote together. Add the given voters as one more bloc.
 	game, playerOf := c.poll().Game(append(slices.Clone(c.blocs()), voters)...)
 	powerIndex, err := c.votingPowerCache().BanzhafWithin(game, playerOf[voters[0]], maxWordsComputed)
 	putLazily(&c.powerByGroup, string(key), powerResult[power.Index]{powerIndex, err})

@@ -93,8 +93,8 @@ func (s *State) setItemAndPauseIfValid(item string, paused bool) {
 
 // Reached records the moment at which a meeting reached an agenda item, that is, first began to discuss it.
 type Reached struct {
-	Item string    // the id of the agenda item that the meeting began to discuss
-	At   time.Time // when the discussion of the agenda item began
+	Item string
+	At   time.Time
 }
 
 // ReachedAt returns when the meeting first began to discuss an agenda item. ok is false if it has not reached the item.

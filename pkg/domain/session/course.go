@@ -52,8 +52,7 @@ func (s *State) reopen(now time.Time) (proto.Message, error) {
 	return &eventv1.SessionReopened{}, nil
 }
 
-// takeBackOpening handles the TakeBackOpening command, which undoes an accidental opening of the meeting. This is
-// allowed only within undoWindow, and only if no vote was opened.
+// takeBackOpening is allowed only within undoWindow, and only if no vote was opened.
 func (s *State) takeBackOpening(now time.Time) (proto.Message, error) {
 	switch {
 	case s.Phase == Prepared, s.Phase == CalledOff:

@@ -134,8 +134,7 @@ func (s *State) requireDatePoll() error {
 	return nil
 }
 
-// The event lists the encryption key of the person's name, so that the key is destroyed and the name becomes
-// unreadable.
+// withdrawPollAnswer lists the encryption key of the person's name in its event, so that the key is destroyed.
 func (s *State) withdrawPollAnswer(c *commandv1.TakeBackDatesAnswer) (proto.Message, error) {
 	if err := s.requireDatePoll(); err != nil {
 		return nil, err
@@ -180,7 +179,7 @@ func (s *State) endDates() (proto.Message, error) {
 	return pollEndedEvent, nil
 }
 
-// An empty c.Into undoes the merge.
+// mergeDatesAnswers undoes the merge if c.Into is empty.
 func (s *State) mergeDatesAnswers(c *commandv1.MergeDatesAnswers) (proto.Message, error) {
 	if err := s.requireDatePoll(); err != nil {
 		return nil, err
@@ -310,7 +309,6 @@ func (s *State) evolveDates(f decider.Fact) {
 	}
 }
 
-// applyProposedDates replaces the dates that the poll proposes for a meeting, and reopens the poll.
 func (d *Dates) applyProposedDates(e *eventv1.DatesAsked, f decider.Fact) {
 	var days []Day
 	for _, start := range e.StartsAt {

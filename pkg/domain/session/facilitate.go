@@ -58,8 +58,7 @@ const (
 // maxThumbs is the maximum total count in a show of thumbs. No meeting has more people.
 const maxThumbs = 10_000
 
-// signalUnclear handles the AskClarity command: a participant anonymously signals that the current agenda item is
-// unclear. It returns no event once there are as many signals as people present.
+// signalUnclear returns no event once there are as many of these anonymous signals as people present.
 func (s *State) signalUnclear() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil {
 		return nil, err

@@ -28,7 +28,7 @@ func (s *State) chooseGroup(c *commandv1.ChooseWorkingGroup, roll decision.Roll)
 	return &eventv1.WorkingGroupsAssigned{Groups: []*eventv1.WorkingGroup{group}}, nil
 }
 
-// People who already have a group keep it.
+// assignGroups leaves people in the group that they already have.
 func (s *State) assignGroups(c *commandv1.AssignWorkingGroups) (proto.Message, error) {
 	if err := s.requireNotOver(); err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ import (
 
 // Ask records that a participant has asked to lead the meeting. The people present have not yet elected them.
 type Ask struct {
-	Participant string // the candidate, who asked to lead the meeting
+	Participant string
 	// Among lists the people among whom the election of a meeting leader is held: the eligible voters. Agreed lists the
 	// voters who support this candidate. The candidate is in both lists.
 	Among, Agreed []string
@@ -111,7 +111,7 @@ func (s *State) askToLead(c *commandv1.AskToLead, now time.Time) (proto.Message,
 	isBeforeStart := s.StartsAt.IsZero() || now.Before(s.StartsAt)
 	switch {
 	case s.Phase == Prepared && isBeforeStart:
-		return nil, decider.Refuse("session/lead-too-early") // the facilitators are not late yet
+		return nil, decider.Refuse("session/lead-too-early")
 	case !s.isPresent(c.Participant):
 		return nil, decider.Refuse("session/not-here")
 	case slices.Contains(c.CanLead, c.Participant):
@@ -120,7 +120,7 @@ func (s *State) askToLead(c *commandv1.AskToLead, now time.Time) (proto.Message,
 		return nil, nil
 	}
 
-	// CanLead lists the people who have the right to lead anyway, such as facilitators. They do not vote.
+	// People who have the right to lead anyway, such as facilitators, do not vote.
 	voters := slices.DeleteFunc(s.presentPeople(), func(p string) bool { return slices.Contains(c.CanLead, p) })
 	if len(voters) < minSupporters {
 		return nil, decider.Refuse("session/lead-nobody-else")

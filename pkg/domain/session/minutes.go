@@ -17,7 +17,7 @@ import (
 
 // Adoption is the group's approval of a session's minutes. The zero value means that the minutes are still a draft.
 type Adoption struct {
-	At time.Time // when the group approved the minutes
+	At time.Time
 	// BySession is the id of the later session that approved the minutes. It is empty if a majority of the attendees
 	// approved them individually.
 	BySession string

@@ -113,7 +113,7 @@ func (s *State) addAttendees(
 	return events, nil
 }
 
-// The departure can give a majority to a candidate for leading the meeting.
+// A departure can give a majority to a candidate for leading the meeting.
 func (s *State) unseatParticipant(c *commandv1.UnseatParticipant, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	if err := s.requireNotOver(); err != nil {
 		return nil, err
@@ -215,7 +215,7 @@ func (s *State) applyAttendance(e *eventv1.ParticipantSeated, seq uint64, at tim
 	entry.CameAt, entry.LeftAt = timeOrZero(e.CameAt), timeOrZero(e.LeftAt)
 	entry.setAway(e.Absent, seq, at)
 
-	if e.CalledLast && s.Circle != nil { // a latecomer gets the last turn in the current round
+	if e.CalledLast && s.Circle != nil {
 		speakingRound := *s.Circle
 		speakingRound.Next = append(slices.Clone(speakingRound.Next), e.Participant)
 		s.Circle = &speakingRound
@@ -234,7 +234,6 @@ func (s *State) applyDeparture(e *eventv1.ParticipantLeft, seq uint64, at time.T
 		s.Lead = ""
 	}
 
-	// Drop their request to lead (Asks), their turn in the round of speakers (Circle) and their call for help (Calls).
 	s.Asks = slices.DeleteFunc(s.Asks, func(a Ask) bool { return a.Participant == e.Participant })
 	s.removeFromCircle(e.Participant)
 	s.Calls = withoutParticipant(s.Calls, e.Participant)

@@ -30,11 +30,11 @@ import (
 type Phase int
 
 const (
-	Unknown   Phase = iota // the meeting does not exist, because no one has announced it
-	Prepared               // announced, but not begun
-	Open                   // in progress
-	Closed                 // ended
-	CalledOff              // the meeting was cancelled
+	Unknown  Phase = iota // the meeting does not exist, because no one has announced it
+	Prepared              // announced, but not begun
+	Open
+	Closed
+	CalledOff
 )
 
 // State is the result of folding a session's events. It must be changed only through Evolve.
@@ -76,7 +76,7 @@ type State struct {
 	Corrections int
 	// CurrentItem is the agenda item under discussion, or empty. It is set only while the session is open.
 	CurrentItem string
-	Paused      bool // true while an open meeting is taking a break
+	Paused      bool
 	// Reached lists the agenda items that the meeting has reached so far, each with the time when its discussion began.
 	Reached []Reached
 	// MinutesSeq is the log sequence of the last commit of the session itself that changed the minutes. It does not
@@ -309,7 +309,7 @@ func (s *State) open(c *commandv1.OpenSession, roll decision.Roll, at *timestamp
 	return events, nil
 }
 
-// The event is dated at c.EndedAt, or else at commandTime. It returns no event if the meeting is already closed.
+// close dates its event at c.EndedAt, or else at commandTime. It returns no event if the meeting is already closed.
 func (s *State) close(
 	c *commandv1.CloseSession, commandTime *timestamppb.Timestamp, now time.Time,
 ) ([]*eventv1.Event, error) {
@@ -454,8 +454,7 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 	*s = State{
 		Phase: Prepared, Corrections: old.Corrections + 1,
 		Title: f.SealedText("title", e.Title), Kind: e.Kind, Items: e.Items, WholeDay: e.WholeDay, Unnamed: e.Unnamed,
-		// Kept from the old state, including the activities (Forms), discussed items (Reached) and past leaders
-		// (Leads):
+		// Kept from the old state:
 		PreparedAt: old.PreparedAt, StartsAt: old.StartsAt, MovedFrom: old.MovedFrom, Dates: old.Dates,
 		Minutes: old.Minutes, Place: old.Place, Votes: old.Votes, Documents: old.Documents, Themes: old.Themes,
 		Forms: old.Forms, Reached: old.Reached, Leads: old.Leads, PartOf: old.PartOf, Groups: old.Groups,
@@ -478,7 +477,7 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 	for _, entry := range e.Seats {
 		s.applyAttendance(entry, f.Seq, f.Event.OccurredAt.AsTime())
 		oldIndex := old.attendeeIndex(entry.Participant)
-		// Left and Absent both mean "not present". Unchanged presence must not count as a new arrival or departure.
+		// Unchanged presence must not count as a new arrival or departure.
 		isPresenceUnchanged := oldIndex >= 0 && old.Seats[oldIndex].Left == entry.Absent
 		if isPresenceUnchanged {
 			newEntry := &s.Seats[len(s.Seats)-1]

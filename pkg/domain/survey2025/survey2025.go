@@ -22,8 +22,8 @@ type Question struct {
 	Code string `json:"id"`
 	// Kind is "one" (a single choice), "scale" (a single choice among ordered options) or "several".
 	Kind    string `json:"kind"`
-	It      string `json:"it"` // the wording in Italian (language code "it")
-	En      string `json:"en"` // the English wording
+	It      string `json:"it"`
+	En      string `json:"en"`
 	Options []Option
 	// AskedIf makes the question conditional: it is asked only if the earlier question AskedIf.Question was answered
 	// with one of the options in AskedIf.AnyOf. It is zero for an unconditional question.
@@ -36,8 +36,8 @@ type Question struct {
 // Option is a possible answer to a question, with its Italian and English wording.
 type Option struct {
 	Code string `json:"code"`
-	It   string `json:"it"` // the wording in Italian (language code "it")
-	En   string `json:"en"` // the English wording
+	It   string `json:"it"`
+	En   string `json:"en"`
 }
 
 // Figure is a published result: N out of Base departments chose an option.

@@ -29,8 +29,8 @@ import (
 type Region struct {
 	// Code is the national statistical office's code: 01 to 20 for the regions, and 21 and 22 for the two provinces.
 	Code string `json:"code"`
-	It   string `json:"it"` // the name in Italian (language code "it")
-	En   string `json:"en"` // the English name
+	It   string `json:"it"`
+	En   string `json:"en"`
 	// Also lists the spellings by which the region is also known.
 	Also []string `json:"also,omitempty"`
 	// Within is set only if this entry is an autonomous province. It is the code of the surrounding region.
@@ -40,8 +40,8 @@ type Region struct {
 // Area is a macro area of Italy: a group of regions, such as the North.
 type Area struct {
 	Code string `json:"code"`
-	It   string `json:"it"` // the Italian name
-	En   string `json:"en"` // the English name
+	It   string `json:"it"`
+	En   string `json:"en"`
 	// Regions lists the codes of the area's regions. A province that is not listed belongs to the area of its region.
 	Regions []string `json:"regions"`
 }
@@ -57,8 +57,8 @@ type Partition struct {
 
 // The names of the built-in partitions.
 const (
-	Macro5 = "macro5" // the division of Italy into five macro areas
-	Macro3 = "macro3" // the division of Italy into three macro areas
+	Macro5 = "macro5"
+	Macro3 = "macro3"
 )
 
 //go:embed lists/*.json
@@ -168,7 +168,7 @@ func Parse(data []byte) (*Partition, error) {
 	if err := decoder.Decode(partition); err != nil {
 		return nil, parseError(err, data)
 	}
-	if name := partition.List; !codePattern.MatchString(name) || name == "region" { // "region" is reserved in URLs
+	if name := partition.List; !codePattern.MatchString(name) || name == "region" {
 		return nil, decider.Refuse("territory/list-name", "list", name)
 	}
 	if partition.Version < 1 {
@@ -185,7 +185,7 @@ func Parse(data []byte) (*Partition, error) {
 func (p *Partition) resolveRegions() error {
 	isAssigned := map[string]bool{}
 	for i, area := range p.Areas {
-		isValidCode := codePattern.MatchString(area.Code) && area.Code != "unknown" // "unknown" is reserved in URLs
+		isValidCode := codePattern.MatchString(area.Code) && area.Code != "unknown"
 		hasBothNames := area.It != "" && area.En != ""
 		if !isValidCode || !hasBothNames {
 			return decider.Refuse("territory/area-incomplete", "number", strconv.Itoa(i+1))

@@ -37,7 +37,7 @@ func (s *State) CommentOn(caution, subject string, start, end time.Time) (answer
 		beginsBeforeEnd := end.IsZero() || c.From.Add(zoneOffset).Before(end)
 		overlaps := beginsBeforeEnd && c.To.After(start.Add(zoneOffset))
 		if c.Caution == caution && c.Subject == subject && overlaps {
-			isWithdrawal := c.Text.Sealed == nil // an entry without (encrypted) text withdraws the earlier answer
+			isWithdrawal := c.Text.Sealed == nil
 			return c, !isWithdrawal
 		}
 	}
@@ -48,8 +48,8 @@ func (s *State) CommentOn(caution, subject string, start, end time.Time) (answer
 // unencrypted field.
 var checkOrFindingCodePattern = regexp.MustCompile(`^[a-z_]{1,32}$`)
 
-// The answer applies to the period from c.From to c.To. c.To defaults to now, so that the answer is not shown with the
-// warnings of later years.
+// answerCaution records an answer for the period from c.From to c.To. c.To defaults to now, so that the answer is not
+// shown with the warnings of later years.
 func (s *State) answerCaution(c *commandv1.AnswerCaution, now time.Time) (proto.Message, error) {
 	if err := s.requireFounded(c.Workspace); err != nil {
 		return nil, err

@@ -15,7 +15,7 @@ import (
 
 // Restore records that the event log was restored from a backup.
 type Restore struct {
-	Seq         uint64 // log sequence of the commit that reports the restore
+	Seq         uint64
 	Kept        uint64 // how many commits were kept, because the backup contained them
 	Explanation eventv1.RestoreExplanation
 	At          time.Time

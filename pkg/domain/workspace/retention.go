@@ -33,7 +33,7 @@ type Retention struct {
 	BeginsAt time.Time
 	// Gone counts the deletions of expired personal data so far.
 	Gone   uint32
-	GoneAt time.Time // when expired personal data were last deleted
+	GoneAt time.Time
 }
 
 // Cutoff returns the time before which data are old enough to be deleted. ok is false if nothing may be deleted,
