@@ -63,8 +63,7 @@ func exampleMessage(
 
 		omitted := slices.Contains(choices.Omitted, string(field.Name())) ||
 			slices.Contains(choices.Omitted, qualifiedName(field))
-		tooDeep := field.Message() != nil && depth == maxExampleDepth
-		if omitted || tooDeep {
+		if omitted || (field.Message() != nil && depth == maxExampleDepth) {
 			continue
 		}
 
@@ -77,8 +76,7 @@ func exampleMessage(
 		case field.IsMap():
 			// Leave maps empty. Their schema is self-explanatory.
 		case field.IsList():
-			list := msg.Mutable(field).List()
-			list.Append(exampleValue(field, valueName, depth))
+			msg.Mutable(field).List().Append(exampleValue(field, valueName, depth))
 		default:
 			msg.Set(field, exampleValue(field, valueName, depth))
 		}

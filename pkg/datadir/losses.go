@@ -48,8 +48,7 @@ func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Log
 	}
 
 	for workspace, minCommits := range c.requiredCommits(manifest) {
-		logIsIntact := c.lastSeqs[workspace] >= minCommits && !c.differsFromCheckpoint[workspace]
-		if logIsIntact {
+		if c.lastSeqs[workspace] >= minCommits && !c.differsFromCheckpoint[workspace] {
 			continue
 		}
 		markLostAndQueueCleanup(workspace)

@@ -31,8 +31,7 @@ func (r *roster) add(person *apiv1.GuessedPerson, listStart int) int {
 
 	index := len(r.draft.People)
 	r.draft.People, r.byName[key] = append(r.draft.People, person), index
-	distinctWords := slices.Compact(slices.Sorted(strings.FieldsSeq(key)))
-	for _, word := range distinctWords {
+	for _, word := range slices.Compact(slices.Sorted(strings.FieldsSeq(key))) {
 		r.byWord[word] = append(r.byWord[word], index)
 	}
 

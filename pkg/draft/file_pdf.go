@@ -81,8 +81,7 @@ func readPage(page pdf.Page) (lines []string, ok bool) {
 	ok = painter.paintPage(page)
 
 	lines = layOutPage(painter.characters, pageWidth(page))
-	isOnlyPicture := painter.hasPicture && len(lines) == 0
-	if !ok || isOnlyPicture {
+	if !ok || (painter.hasPicture && len(lines) == 0) {
 		lines = append(lines, "", unreadable, "")
 	}
 

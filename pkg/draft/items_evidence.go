@@ -53,8 +53,7 @@ func findReliableItems(doc outline, isEnglish bool) []bool {
 			continue
 		}
 
-		isUnnumberedEntry := source == fromAgenda && origin.number == 0
-		isInOrder := origin.number == titleCount || isUnnumberedEntry
+		isInOrder := origin.number == titleCount || (source == fromAgenda && origin.number == 0)
 		isCompleteTitle := !origin.hasTextAfterTitle && !doc.continuesBelow[doc.items[i].line]
 		allowLongTitle := source == fromAgenda && !isEnglish // in English, long entries are often notes, not titles
 		if !isInOrder || !isCompleteTitle || !isCleanItemTitle(doc.items[i].text, allowLongTitle) {

@@ -119,8 +119,7 @@ func decisionLinesBelow(heading block) int {
 		if isNumber(heading.cells[len(heading.cells)-1]) { // a page number in the table of contents
 			return 0
 		}
-		firstCapitalized := slices.IndexFunc(heading.cells, startsUpper)
-		heading.text = stringAt(heading.cells, firstCapitalized)
+		heading.text = stringAt(heading.cells, slices.IndexFunc(heading.cells, startsUpper))
 	}
 
 	length := wordCount(heading.text)

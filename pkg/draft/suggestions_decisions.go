@@ -308,8 +308,7 @@ func meetingActs(p phrase, meeting meetingGroup) bool {
 		}
 		isListLabel := presentWords[word] && start == i // "Presenti", as opposed to "I presenti"
 		refersToMeeting := isGroupNoun(word) && meeting.isMeeting(word) && !isListLabel
-		startsClause := isPunctuation(p.at(start - 1))
-		if !refersToMeeting || !startsClause {
+		if !refersToMeeting || !isPunctuation(p.at(start-1)) {
 			continue
 		}
 

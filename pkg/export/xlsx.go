@@ -199,8 +199,7 @@ func (b *workbook) addTable(name string, t *Table, useLabels bool) error {
 		if useLabels {
 			header[i] = c.Labels.In(b.lang)
 		}
-		showsCodeLabels := c.Kind == Code && useLabels
-		if c.Kind == Text || showsCodeLabels {
+		if c.Kind == Text || (c.Kind == Code && useLabels) {
 			widths[i] = wide
 		}
 	}

@@ -194,8 +194,7 @@ func (d *Disk) Leave(powerCut Cut, dir string, skip func(path string) bool) erro
 	if powerCut.Keep != All {
 		durableOpCount = countDurableOps(ops, powerCut.Lies)
 		if powerCut.Keep == Some {
-			unsyncedOps := len(ops) - durableOpCount
-			durableOpCount += rng.IntN(unsyncedOps + 1)
+			durableOpCount += rng.IntN(len(ops) - durableOpCount + 1)
 		}
 	}
 

@@ -98,8 +98,7 @@ func Atom(site Site, lang string, page *feedv1.PullResponse, before, limit uint6
 	}
 
 	if page.More && len(page.Entries) > 0 {
-		oldestNumber := page.Entries[len(page.Entries)-1].N
-		olderPage := pageURL(oldestNumber)
+		olderPage := pageURL(page.Entries[len(page.Entries)-1].N)
 		document.Links = append(document.Links,
 			atomLink{Rel: "prev-archive", Type: mediaType, Href: olderPage},
 			atomLink{Rel: "next", Type: mediaType, Href: olderPage})

@@ -58,8 +58,7 @@ func JSONFeed(site Site, lang string, page *feedv1.PullResponse, before, limit u
 		document.Checkpoints = &jsonCheckpoints{site.Sealed}
 	}
 	if page.More && len(page.Entries) > 0 {
-		oldestNumber := page.Entries[len(page.Entries)-1].N
-		document.NextURL = pageURL(oldestNumber)
+		document.NextURL = pageURL(page.Entries[len(page.Entries)-1].N)
 	}
 
 	for _, combined := range combineFollowUps(page.Entries) {

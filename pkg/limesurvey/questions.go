@@ -218,8 +218,7 @@ func (file *surveyFile) addQuestion(survey *Survey, q record, position int) {
 		return
 	}
 
-	hasOtherOption := q["other"] == limeYes && strings.Contains(otherTypes, typeCode)
-	if hasOtherOption {
+	if q["other"] == limeYes && strings.Contains(otherTypes, typeCode) {
 		text := cmp.Or(plainText(file.attributes(q["qid"])["other_replace_text"]), file.translate(otherText))
 		question.Options = append(question.Options, Option{otherOption, text, question.column.textField("other")})
 	}

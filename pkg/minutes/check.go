@@ -53,8 +53,7 @@ func (c *checker) fillElectorate(d *Decision, electorateNode *node) {
 		participant := c.participants[elector.Participant]
 		voted := elector.Ballot != "" || elector.Cast || elector.pickedOptions()
 		absentFromSession := participant != nil && participant.Absent
-		hasPresentKey := electorateNode.entry(i).get("present") != nil
-		if absentFromSession && !hasPresentKey && !voted {
+		if absentFromSession && electorateNode.entry(i).get("present") == nil && !voted {
 			elector.Present = false
 		}
 	}

@@ -99,8 +99,7 @@ func (c *checker) checkRule(d *Decision, n *node) {
 		c.checkNothingCounted(d, n)
 	}
 
-	hasOnlyTotals := d.Tally != nil && !d.hasBallots()
-	if d.isSecret() || hasOnlyTotals {
+	if d.isSecret() || (d.Tally != nil && !d.hasBallots()) {
 		c.checkRuleFitsTotals(d, n)
 	}
 

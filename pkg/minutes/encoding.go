@@ -43,8 +43,7 @@ func withoutFence(data []byte) []byte {
 	fillWithSpaces(fenceLineSpans[0])
 
 	lastFence := fenceLineSpans[len(fenceLineSpans)-1]
-	textAfterFence := bytes.TrimSpace(data[lastFence[1]:])
-	if len(textAfterFence) == 0 {
+	if len(bytes.TrimSpace(data[lastFence[1]:])) == 0 {
 		fillWithSpaces(lastFence)
 	}
 

@@ -31,8 +31,7 @@ func toIDs(texts []string) map[string]string {
 		id := slug
 		for n := 2; usedIDs[id]; n++ {
 			suffix := "-" + strconv.Itoa(n)
-			slugLength := min(len(slug), MaxIDLength-len(suffix))
-			id = slug[:slugLength] + suffix
+			id = slug[:min(len(slug), MaxIDLength-len(suffix))] + suffix
 		}
 		idByText[text], usedIDs[id] = id, true
 	}

@@ -163,8 +163,7 @@ func (e *Elector) marksByOption() map[string]int64 {
 
 func (c *checker) checkOptions(d *Decision, n *node) {
 	rule := d.rule()
-	breaksTiesByLot := rule != nil && rule.Tie == TieLot
-	if d.Lot != nil && !breaksTiesByLot {
+	if d.Lot != nil && (rule == nil || rule.Tie != TieLot) {
 		c.report(n.get("lot"), "minutes/lot-without-rule")
 	}
 	if len(d.Options) == 0 {

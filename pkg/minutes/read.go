@@ -79,8 +79,7 @@ func (r *reader) readTree(data []byte) *node {
 	if isJSON(data) {
 		replacement = `\n`
 	}
-	text := typed.BreakLines(string(data), replacement)
-	data = []byte(typed.Text(text))
+	data = []byte(typed.Text(typed.BreakLines(string(data), replacement)))
 
 	switch {
 	case len(bytes.TrimLeft(data, " \t\r\n")) == 0:

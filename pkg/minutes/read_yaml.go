@@ -306,8 +306,7 @@ func yamlErrorLine(message string, linesRead int) int {
 // reportYAMLError does not keep the decoder's message, which may quote private text from the file.
 func (r *reader) reportYAMLError(data []byte, err error, linesRead int) {
 	if match := unknownAnchorPattern.FindStringSubmatch(err.Error()); match != nil {
-		alias := "*" + match[1]
-		beforeAlias, _, _ := bytes.Cut(data, []byte(alias))
+		beforeAlias, _, _ := bytes.Cut(data, []byte("*"+match[1]))
 		r.reportAfter(beforeAlias, "minutes/yaml-reference")
 		return
 	}

@@ -239,8 +239,7 @@ func (p *importPlan) recordDepartment() {
 	}
 
 	nameChanged := inFile.Name != "" && inFile.Name != recorded.Name
-	regionChanged := inFile.Region != "" && inFile.Region != region
-	if nameChanged || regionChanged {
+	if nameChanged || (inFile.Region != "" && inFile.Region != region) {
 		p.add("department", p.openedAt, &commandv1.DescribeWorkspace{
 			Workspace: inFile.ID, Name: plaintext(cmp.Or(inFile.Name, recorded.Name)), Region: cmp.Or(inFile.Region, region),
 		})

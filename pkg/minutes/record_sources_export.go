@@ -163,8 +163,7 @@ func (r *Record) protectedSourceIDs(record ItemRecord, loggedMinutes *File) (ids
 	importedWithSession := map[string]bool{}
 	for _, imported := range record.Stated {
 		if imported.In == r.fullSessionID() {
-			fullID := decision.SourceID(imported.Consultation())
-			importedWithSession[localIDOf(fullID)] = true
+			importedWithSession[localIDOf(decision.SourceID(imported.Consultation()))] = true
 		}
 	}
 

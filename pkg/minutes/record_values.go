@@ -154,8 +154,7 @@ func toProto[E protoEnum, W ~string](word W) E {
 }
 
 func enumPrefix(values protoreflect.EnumValueDescriptors) string {
-	zeroValueName := string(values.ByNumber(0).Name())
-	return strings.TrimSuffix(zeroValueName, "UNSPECIFIED")
+	return strings.TrimSuffix(string(values.ByNumber(0).Name()), "UNSPECIFIED")
 }
 
 func fromProto[W ~string](e protoreflect.Enum) W { return W(Word(e)) }

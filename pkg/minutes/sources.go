@@ -153,8 +153,7 @@ func (q *SourceQuestion) respondentCount(source *Source) int64 {
 
 	// The sum of the answers equals the number of respondents, except with hidden counts or multiple choice.
 	sum, isExact := q.sumCounts()
-	hasMultipleChoiceCounts := q.Several && sum > 0
-	if !isExact || hasMultipleChoiceCounts {
+	if !isExact || (q.Several && sum > 0) {
 		return source.Answered.Total
 	}
 

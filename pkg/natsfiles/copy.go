@@ -154,8 +154,7 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		return 0, nil
 	}
 
-	committedPartOfLastFile := pendingFiles[0][:completeBytes]
-	return lastSeq, put(blockFile(blocks[firstPendingIndex]), committedPartOfLastFile)
+	return lastSeq, put(blockFile(blocks[firstPendingIndex]), pendingFiles[0][:completeBytes])
 }
 
 func blockFile(n int) string { return filepath.Join("msgs", strconv.Itoa(n)+".blk") }

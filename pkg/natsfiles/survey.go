@@ -193,8 +193,7 @@ func listBlocks(folder string) (numbers []int, err error) {
 func checkMetaFiles(folder string, hasMessages bool) (damagedPath string, err error) {
 	metaPath := filepath.Join(folder, "meta.inf")
 	meta, err := os.ReadFile(metaPath)
-	isEmpty := err == nil && len(meta) == 0
-	if errors.Is(err, fs.ErrNotExist) || isEmpty {
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && len(meta) == 0) {
 		if hasMessages {
 			return metaPath, nil
 		}

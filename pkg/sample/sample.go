@@ -207,8 +207,7 @@ func (y Year) generateInitiatives(department department, rng *rand.Rand) []Initi
 
 	chosenTopics := rng.Perm(len(topics))[:1+rng.IntN(3)]
 	equalWeights := slices.Repeat([]float64{1}, len(chosenTopics))
-	decisionsPerTopic := apportion(department.decisionCount-planningDecisions, equalWeights)
-	for n, decisionCount := range decisionsPerTopic {
+	for n, decisionCount := range apportion(department.decisionCount-planningDecisions, equalWeights) {
 		if decisionCount == 0 {
 			continue
 		}

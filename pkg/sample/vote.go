@@ -189,8 +189,7 @@ func (g *generator) addFollowUp(decision *minutes.Decision, procedure decisionPr
 		return
 	}
 
-	daysUntilDue := 20 + g.rng.IntN(80)
-	due := g.closedAt.AddDate(0, 0, daysUntilDue).Truncate(day)
+	due := g.closedAt.AddDate(0, 0, 20+g.rng.IntN(80)).Truncate(day)
 	decision.Acts = append(decision.Acts,
 		minutes.Act{Kind: minutes.ActImplementationDue, Owner: director, Due: minutes.Deadline{At: due, WholeDay: true}})
 
@@ -219,8 +218,7 @@ func (g *generator) votersWithRights(group []string, inFavour bool, standing min
 	}
 
 	electors := presentElectors(group, standing, majorityChoice)
-	majoritySize := len(group)/2 + 1
-	for i := majoritySize; i < len(group); i++ {
+	for i := len(group)/2 + 1; i < len(group); i++ {
 		electors[i].Ballot = pick(g.rng, []minutes.Choice{
 			majorityChoice, majorityChoice, opposite, minutes.ChoiceAbstain,
 		})

@@ -75,8 +75,7 @@ func (b *backgroundCheckpointer) checkpoint() {
 		b.walPages = 0
 	}
 
-	addedPages := walPages - b.walPages
-	b.pagesPerWrite = max(1, addedPages/writes)
+	b.pagesPerWrite = max(1, (walPages-b.walPages)/writes)
 	b.walPages = walPages
 }
 

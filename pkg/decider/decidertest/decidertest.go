@@ -118,8 +118,7 @@ func (s Scenario[S]) When(command proto.Message) Outcome {
 	outcome := Outcome{t: s.t, scenario: s.describe(cmd)}
 	outcome.events, outcome.err = s.rules.Decide(state, cmd)
 
-	stateBefore := s.State()
-	if diff := Differ(stateBefore, state); diff != "" {
+	if diff := Differ(s.State(), state); diff != "" {
 		s.t.Fatalf("%sDecide changed the state (-before +after):\n%s", outcome.scenario, diff)
 	}
 	if diff := Differ(cmdBefore, cmd); diff != "" {
@@ -212,8 +211,7 @@ func Differ(want, got any, ignoredFields ...string) string {
 	}
 
 	isIgnored := func(p cmp.Path) bool {
-		fieldName := strings.TrimPrefix(p.Last().String(), ".")
-		return slices.Contains(ignoredFields, fieldName)
+		return slices.Contains(ignoredFields, strings.TrimPrefix(p.Last().String(), "."))
 	}
 	includeUnexported := cmp.Exporter(func(reflect.Type) bool { return true })
 	return cmp.Diff(want, got, protocmp.Transform(), includeUnexported, cmp.FilterPath(isIgnored, cmp.Ignore()))

@@ -100,8 +100,7 @@ func (ownership textOwnership) ownerID(
 		return cmp.Or(act.GetBy(), actor.GetParticipant())
 	}
 
-	ownerFieldName := string(ownership)
-	return cmp.Or(stringField(parent, ownerFieldName), actor.GetParticipant())
+	return cmp.Or(stringField(parent, string(ownership)), actor.GetParticipant())
 }
 
 func stringField(m protoreflect.Message, name string) string {

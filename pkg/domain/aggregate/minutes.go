@@ -42,8 +42,7 @@ func approveMinutes(
 	meeting *Aggregate, cmd *commandv1.Command, group *initiative.State, load Load, now time.Time,
 ) ([]*eventv1.Event, error) {
 	events, err := session.Decide(meeting.Session, cmd, group.LookUpMember, now)
-	alreadyApprovedByGroup := meeting.Session.MinutesApproved()
-	if err != nil || alreadyApprovedByGroup {
+	if err != nil || meeting.Session.MinutesApproved() {
 		return events, err
 	}
 
@@ -69,8 +68,7 @@ func minutesStatus(meeting *Aggregate, load Load) (lastChangeSeq uint64, hasDisp
 		if err != nil {
 			return 0, false, err
 		}
-		contributionsChangedSeq := agendaItem.Item.SaidSeq[meeting.ID]
-		lastChangeSeq = max(lastChangeSeq, contributionsChangedSeq)
+		lastChangeSeq = max(lastChangeSeq, agendaItem.Item.SaidSeq[meeting.ID])
 	}
 
 	for _, key := range voteKeys(meeting) {

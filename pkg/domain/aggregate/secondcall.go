@@ -23,8 +23,7 @@ func applyRepeatVoteRules(a *Aggregate, cmd *commandv1.Command, load Load, now t
 		return cmd, nil
 	}
 
-	isAwaitingVote := a.Decision.Phase == decision.Posed
-	if isImport(cmd) || !isAwaitingVote { // imported minutes supply their own terms
+	if isImport(cmd) || a.Decision.Phase != decision.Posed { // imported minutes supply their own terms
 		return cmd, nil
 	}
 

@@ -71,8 +71,7 @@ func (p *Poll) compareWithThreshold(threshold pollThreshold, subset []int) Calcu
 
 	for _, code := range slices.Sorted(maps.Keys(otherWeights)) {
 		voterCount, weight := enoughVoters(otherWeights[code], comparison.Needed)
-		needsFewerVoters := comparison.People == 0 || voterCount < comparison.People
-		if voterCount > 0 && needsFewerVoters {
+		if voterCount > 0 && (comparison.People == 0 || voterCount < comparison.People) {
 			comparison.People, comparison.Constituency, comparison.Have = voterCount, code, weight
 		}
 	}

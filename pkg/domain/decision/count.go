@@ -74,8 +74,7 @@ func (s *State) Count() *Count {
 	if secretResult := s.SecretResult(); secretResult != nil {
 		totalsPublished := s.TotalsPublished() // conditions must not reveal unpublished totals
 		count.Conditions = slices.DeleteFunc(count.Conditions, func(condition ConditionCount) bool {
-			isSubtotalWithheld := len(condition.Of) > 0 && secretResult.ByConstituency == nil
-			return !totalsPublished || isSubtotalWithheld
+			return !totalsPublished || (len(condition.Of) > 0 && secretResult.ByConstituency == nil)
 		})
 		count.Tie = count.Tie && totalsPublished
 	}
@@ -163,8 +162,7 @@ func (p *Poll) buildBreakdown(totals *voteTotals, abstentions []uint64, nonVoter
 			row = soleDeciderCount(totals.soleDeciderChoice)
 		case eventv1.Method_METHOD_CONSENT, eventv1.Method_METHOD_CONSENSUS:
 			row.Base = totals.tally.For + totals.tally.Against + totals.tally.Abstain + nonVoterWeight
-			allPresentVoted := totals.ballotCount > 0 && totals.presentNonVoters == 0
-			row.Passed = allPresentVoted && weightAgainst == 0
+			row.Passed = totals.ballotCount > 0 && totals.presentNonVoters == 0 && weightAgainst == 0
 		default:
 			row.Base = threshold.baseWeight(weightFor, weightAgainst)
 			row.Needed = threshold.neededWeight(row.Base)

@@ -32,8 +32,7 @@ func DecideIn(s *State, cmd *commandv1.Command, room Room, now time.Time) ([]*ev
 	}
 
 	attendanceChanges := s.attendanceEvents(room, at)
-	updated := s.withEvents(attendanceChanges, room)
-	events, err := decide(updated, cmd, room, at, now)
+	events, err := decide(s.withEvents(attendanceChanges, room), cmd, room, at, now)
 	if err != nil || len(events) == 0 {
 		return nil, err
 	}

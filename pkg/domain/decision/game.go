@@ -63,8 +63,7 @@ func (p *Poll) quota(threshold *pollThreshold) (int64, func(i int) int64) {
 	weightOf := func(i int) int64 { return oneIf(threshold.countsVoter[i]) * int64(p.Voters[i].Weight) }
 
 	canTie := threshold.kind == moreThanHalf && !threshold.hasOmittedVoters // a tie needs all of totalWeight to be cast
-	chairBreaksTie := p.rule.GetTie() == eventv1.Tie_TIE_CHAIR && p.chairIndex >= 0
-	if canTie && chairBreaksTie {
+	if canTie && p.rule.GetTie() == eventv1.Tie_TIE_CHAIR && p.chairIndex >= 0 {
 		// Double all weights and give the chair 1 more, which matters only in a tie. For example, 10 votes become 20
 		// plus the chair's 1, and a majority is 11.
 		doubledWeightOf := func(i int) int64 { return 2*weightOf(i) + oneIf(i == p.chairIndex) }

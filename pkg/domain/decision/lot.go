@@ -93,8 +93,7 @@ func (s *State) drawWinners(c *commandv1.DrawLot, tied []string, winnerCount int
 		return nil, decider.Refuse("decision/lot-seed")
 	}
 
-	shuffled := options.LotOrder(c.Seed, tied)
-	return shuffled[:winnerCount], nil
+	return options.LotOrder(c.Seed, tied)[:winnerCount], nil
 }
 
 // closeByDraw returns the events for a tied yes/no vote that a random draw ("lot") has decided. It records the outcome

@@ -35,8 +35,7 @@ func CheckMeetingNotEnded(s *State, meeting Meeting, cmd *commandv1.Command) err
 		*commandv1.Command_NotePresence:
 		isTooLate = s.Phase == Open // these commands need the meeting, even if the vote has its own deadline
 	default:
-		hasOwnDeadline := !s.ClosesAt.IsZero()
-		isTooLate = s.Phase == Open && !hasOwnDeadline && affectsOutcome(cmd)
+		isTooLate = s.Phase == Open && s.ClosesAt.IsZero() && affectsOutcome(cmd)
 	}
 
 	if isTooLate {

@@ -182,8 +182,7 @@ func (s *State) foldProxy(e *eventv1.Elector) {
 	if s.isBeforeVoting() {
 		s.Planned = withElector(s.Planned, e)
 	} else {
-		holderChanged := s.proxyHolderOf(e.Participant) != e.Proxy.GetTo()
-		if s.Ballots[e.Participant].Origin == originProxy && holderChanged {
+		if s.Ballots[e.Participant].Origin == originProxy && s.proxyHolderOf(e.Participant) != e.Proxy.GetTo() {
 			delete(s.Ballots, e.Participant)
 		}
 		s.Electors = withElector(s.Electors, e)

@@ -103,8 +103,7 @@ func (s *State) Summary() Summary {
 // deadline for voting. If the implementation is late, it also sets the status to StatusOverdue.
 func (s Summary) At(now time.Time) Summary {
 	deadline, err := DueEnd(s.Until)
-	isPastDeadline := err == nil && !now.Before(deadline)
-	s.Late = isPastDeadline && s.WaitsFor != NextStepVoting
+	s.Late = err == nil && !now.Before(deadline) && s.WaitsFor != NextStepVoting
 	if s.Late && s.WaitsFor == NextStepImplementation {
 		s.Status = StatusOverdue
 	}

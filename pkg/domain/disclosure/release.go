@@ -60,8 +60,7 @@ func (t *Table) differenceRevealsCount(old *Table, threshold int) bool {
 		}
 		// If one version shows the cell, a reader can add or subtract its change to get the other version's hidden
 		// count.
-		isHiddenInOneTable := t.Cells[i].Hidden != old.Cells[i].Hidden
-		if isSmall(cell.Count) || isHiddenInOneTable {
+		if isSmall(cell.Count) || t.Cells[i].Hidden != old.Cells[i].Hidden {
 			return true
 		}
 	}

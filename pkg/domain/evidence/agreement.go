@@ -45,8 +45,7 @@ func Agree(table [][]int) Agreement {
 	}
 
 	result.Defined = true
-	observedAgreement := float64(result.Same) / sampleSize
-	result.Kappa = (observedAgreement - chanceAgreement) / (1 - chanceAgreement)
+	result.Kappa = (float64(result.Same)/sampleSize - chanceAgreement) / (1 - chanceAgreement)
 	if result.Same == result.Cases {
 		// With perfect agreement, the variance formula below gives an interval of zero width, which a small sample
 		// cannot justify. Use the lowest plausible rate of agreement (by the Wilson interval) for the lower end.

@@ -27,8 +27,7 @@ func (a *Aggregate) Missing() int {
 // Possible returns worst-case bounds for how often the role r, such as "decisive", occurred. The lower bound assumes
 // that none of the cases with missing data had this role, and the upper bound that all of them did.
 func (a *Aggregate) Possible(r role.Role) Bounds {
-	allCases := a.Included + a.Missing()
-	low, high := a.Share(r).WorstCase(allCases)
+	low, high := a.Share(r).WorstCase(a.Included + a.Missing())
 	return Bounds{low, high}
 }
 

@@ -317,8 +317,7 @@ func (facts *Reading) addSpeakingTime(sessions map[string]*sessionExtract, discu
 	}
 
 	for sessionAndPerson, seconds := range secondsByPerson {
-		sessionID := sessionAndPerson.scope
-		totals := &facts.sessions[sessionIndexes[sessionID]]
+		totals := &facts.sessions[sessionIndexes[sessionAndPerson.scope]]
 		totals.speakingTimes = append(totals.speakingTimes, seconds)
 	}
 

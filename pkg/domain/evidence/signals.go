@@ -199,8 +199,7 @@ func (r *Record) missedVotesSignal(participant string) Signal {
 		}
 
 		alert.Count++
-		sessionID := vote.ID[:strings.LastIndexByte(vote.ID, ':')]
-		alert.Sessions = appendNew(alert.Sessions, sessionID)
+		alert.Sessions = appendNew(alert.Sessions, vote.ID[:strings.LastIndexByte(vote.ID, ':')])
 	}
 
 	if alert.Count < VotesMissedRunning {

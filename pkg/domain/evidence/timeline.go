@@ -212,8 +212,7 @@ func (t *Timeline) knownConstituency(initiativeID string, change MembershipChang
 	var latest MembershipChange
 	person := [2]string{initiativeID, change.Participant}
 	for _, entry := range t.changesByPerson[person] {
-		isLatestSoFar := compareMembershipChanges(latest, entry) <= 0
-		if isLatestSoFar && !entry.At.After(change.At) {
+		if compareMembershipChanges(latest, entry) <= 0 && !entry.At.After(change.At) {
 			latest = entry
 		}
 	}

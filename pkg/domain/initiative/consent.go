@@ -45,8 +45,7 @@ const ConsentsVersion = 3
 // is the case for people from imported minutes.
 func (m *Member) Refuses(code string) bool {
 	i := m.consentIndex(code)
-	isWithheld := i >= 0 && !m.Consents[i].Given
-	return m.Forgotten || isWithheld
+	return m.Forgotten || (i >= 0 && !m.Consents[i].Given)
 }
 
 // SaysNo reports whether the member was asked for the privacy consent with this code and refused it. It is also true if

@@ -49,8 +49,7 @@ func (s *State) setDelegation(c *commandv1.SetDelegation) (proto.Message, error)
 		if err := s.checkMember(delegate); err != nil {
 			return nil, err
 		}
-		isListedTwice := slices.Contains(c.Delegates[:i], delegate)
-		if s.IsOrganisation(delegate) || isListedTwice {
+		if s.IsOrganisation(delegate) || slices.Contains(c.Delegates[:i], delegate) {
 			return nil, decider.Refuse("initiative/delegate-malformed")
 		}
 

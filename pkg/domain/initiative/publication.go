@@ -8,8 +8,7 @@ import (
 )
 
 func (s *State) setPublication(c *commandv1.SetPublication) proto.Message {
-	changesNameSetting := c.MinutesWithoutNames != nil && *c.MinutesWithoutNames != s.MinutesWithoutNames
-	if changesNameSetting {
+	if c.MinutesWithoutNames != nil && *c.MinutesWithoutNames != s.MinutesWithoutNames {
 		return &eventv1.PublicationSet{Public: c.Public, MinutesWithoutNames: c.MinutesWithoutNames}
 	}
 	if c.Public != s.Public {

@@ -244,8 +244,7 @@ func applyEdit(c Contribution, edit *eventv1.ContributionWorded, at time.Time, f
 	}
 
 	if edit.Text != nil {
-		hadText := recorded.Text != nil || c.Withdrawn
-		if hadText {
+		if recorded.Text != nil || c.Withdrawn {
 			c.Corrections++
 			c.CorrectedAt = at
 		}

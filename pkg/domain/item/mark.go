@@ -24,8 +24,7 @@ type Mark struct {
 // Covers reports whether the "important to me" mark was in place at the given time.
 func (m Mark) Covers(instant time.Time) bool {
 	hadStarted := !m.From.After(instant)
-	notYetRemoved := m.Until.IsZero() || m.Until.After(instant)
-	return hadStarted && notYetRemoved
+	return hadStarted && (m.Until.IsZero() || m.Until.After(instant))
 }
 
 // MarkedBy reports whether the participant currently has the item marked as "important to me".

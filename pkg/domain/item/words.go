@@ -138,8 +138,7 @@ func (s *State) checkReplaceable(session string, actor *eventv1.Actor) error {
 			actorMayReplace = true
 		case eventv1.Capacity_CAPACITY_PARTICIPANT, eventv1.Capacity_CAPACITY_FACILITATOR:
 			actorIsAuthor := contribution.By == actor.Participant || contribution.EnteredBy == actor.Participant
-			isActorsText := actor.Participant != "" && actorIsAuthor
-			actorMayReplace = contribution.Text == nil || isActorsText
+			actorMayReplace = contribution.Text == nil || (actor.Participant != "" && actorIsAuthor)
 		default:
 			actorMayReplace = !contribution.OwnHand
 		}

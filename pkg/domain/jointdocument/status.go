@@ -46,8 +46,7 @@ func objectionStands(d *decision.State) bool {
 	for _, act := range d.Acts {
 		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_OBJECTION_RAISED:
-			replacedByLaterBallot := d.Superseded(act)
-			hasOpenObjection[act.Objector] = act.Reason != nil && !replacedByLaterBallot
+			hasOpenObjection[act.Objector] = act.Reason != nil && !d.Superseded(act)
 		case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN:
 			hasOpenObjection[act.Objector] = false
 		}
@@ -91,8 +90,7 @@ func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (vote
 		// imported with the vote's agenda item.
 		concernsCurrentText := startSeq > currentText.Seq || d.Item == currentText.Item
 		winsTie := startSeq == latestSeq && id > voteID // keeps the result independent of map order
-		isLatest := startSeq > latestSeq || winsTie
-		if concernsCurrentText && isLatest {
+		if concernsCurrentText && (startSeq > latestSeq || winsTie) {
 			voteID, latestSeq = id, startSeq
 		}
 	}

@@ -40,8 +40,7 @@ func (a amount) compare(b amount) int {
 }
 
 func (a amount) plus(b amount) amount {
-	bothSmall := a.large == nil && b.large == nil
-	if sum := a.small + b.small; bothSmall && sum <= math.MaxInt64 {
+	if sum := a.small + b.small; a.large == nil && b.large == nil && sum <= math.MaxInt64 {
 		return amount{small: sum}
 	}
 	return amountOf(new(big.Int).Add(a.big(), b.big()))

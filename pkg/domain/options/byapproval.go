@@ -133,8 +133,7 @@ func (e *electorate) countFixedResultsApproval() *big.Int {
 func (a *approvalCounter) countFrom(i, constituency int, approvals approvalWeights, ways *big.Int) {
 	// If a constituency that must consent has no more classes, apply its condition and move on to the next one.
 	for ; constituency < len(a.testedByConstituency); constituency++ {
-		constituencyHasMoreVoters := i < len(a.classes) && a.classes[i].constituency <= constituency
-		if constituencyHasMoreVoters {
+		if i < len(a.classes) && a.classes[i].constituency <= constituency {
 			break
 		}
 		approvals.mergeIfConsenting(a.testedByConstituency[constituency], a.totalByConstituency[constituency])

@@ -45,8 +45,7 @@ func (r Rule) extremeBallots(winners []int) (ballots [][]int) {
 func Pivotal(r Rule, ballots []Ballot, isExamined func(i int) bool) bool {
 	actual := r.outcome(ballots)
 	trialBallots := slices.Clone(ballots)
-	leaders := slices.Concat(actual.Winners, actual.Tied)
-	for _, marks := range r.extremeBallots(leaders) {
+	for _, marks := range r.extremeBallots(slices.Concat(actual.Winners, actual.Tied)) {
 		for i := range trialBallots {
 			if isExamined(i) {
 				trialBallots[i].Marks = marks

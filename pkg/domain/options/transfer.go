@@ -373,8 +373,7 @@ func (s *runOffState) elect(votes []amount, remaining []int, allRemainingCanWin 
 	for _, i := range elected {
 		surplus := votes[i].minus(quota)
 		gcd := surplus.gcd(votes[i])
-		surplusShare := fraction{num: surplus.dividedBy(gcd), den: votes[i].dividedBy(gcd)}
-		s.remove(i, surplusShare)
+		s.remove(i, fraction{num: surplus.dividedBy(gcd), den: votes[i].dividedBy(gcd)})
 	}
 
 	return false

@@ -85,8 +85,7 @@ func (s *State) checkAnonymousAnswers(c *commandv1.SubmitSecretAnswers, group Gr
 	optionsByQuestion := map[string][]string{}
 	for _, answer := range c.Answers {
 		_, isRepeated := optionsByQuestion[answer.Question]
-		hasText := answer.Words != ""
-		if isRepeated || !s.isValidAnswer(answer.Question, answer.Options, hasText, answer.Number) {
+		if isRepeated || !s.isValidAnswer(answer.Question, answer.Options, answer.Words != "", answer.Number) {
 			return decider.Refuse("questionnaire/answer-malformed")
 		}
 		optionsByQuestion[answer.Question] = answer.Options

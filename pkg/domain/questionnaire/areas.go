@@ -28,8 +28,7 @@ func AreaCode(region string) string {
 // countAreas returns, for each geographic area, how many organisations answered and how many residents they serve. It
 // returns nil if the questionnaire also asks people, or if a respondent's id was lost in a restore from a backup.
 func (s *State) countAreas(respondentIDs []string) []*eventv1.AreaTurnout {
-	hasUnknownRespondent := slices.Contains(respondentIDs, "")
-	if !s.OfOrganisations() || hasUnknownRespondent {
+	if !s.OfOrganisations() || slices.Contains(respondentIDs, "") {
 		return nil
 	}
 

@@ -25,8 +25,7 @@ func (s *State) correct(c *commandv1.CorrectWording, now time.Time) (proto.Messa
 	}
 
 	i := s.questionIndex(c.Question)
-	targetExists := i >= 0 && s.Questions[i].wording(c.Option) != nil
-	if !targetExists || c.Text.GetSealed() == nil {
+	if i < 0 || s.Questions[i].wording(c.Option) == nil || c.Text.GetSealed() == nil {
 		return nil, decider.Refuse("command/malformed")
 	}
 

@@ -59,8 +59,7 @@ func (q *Question) protectFollowUp(result, parent *eventv1.QuestionResult, respo
 
 	// The number of answers to a follow-up shows how many people chose the options that lead to it.
 	revealsHiddenCount := result.Answered > 0 && !q.audienceSizeIsPublic(parent, respondents)
-	isEmpty := result.Answered == 0 && len(result.Constituencies) == 0
-	if revealsHiddenCount || isEmpty {
+	if revealsHiddenCount || (result.Answered == 0 && len(result.Constituencies) == 0) {
 		return q.withheldResult()
 	}
 

@@ -158,8 +158,7 @@ func isTotal(name string) bool {
 // first data row and the kind of each column. If there are no headings, it returns 0 and nil.
 func findHeadings(rows [][]string) (firstDataRow int, columns []columnKind) {
 	const maxIntroRows, maxCellsPerIntroRow = 10, 2 // limits for the title and notes above the headings
-	candidateRows := rows[:min(len(rows), maxIntroRows+1)]
-	for i, row := range candidateRows {
+	for i, row := range rows[:min(len(rows), maxIntroRows+1)] {
 		if columns = readHeadings(row); len(columns) > 0 {
 			return i + 1, columns
 		}

@@ -22,8 +22,7 @@ func WholeNumber(text, extraSeparators string) (number uint32, ok bool) {
 	if match := groupedNumberPattern.FindStringSubmatch(text); match != nil {
 		separator, secondSeparator := match[1], match[2]
 		isAllowed := strings.Contains(commonSeparators+extraSeparators, separator)
-		isConsistent := secondSeparator == "" || secondSeparator == separator
-		if isAllowed && isConsistent {
+		if isAllowed && (secondSeparator == "" || secondSeparator == separator) {
 			text = strings.ReplaceAll(text, separator, "")
 		}
 	}

@@ -40,8 +40,7 @@ func (s *State) roleQuestion() *Question {
 // their answers about the role of service users are compared with their event logs. It returns nil unless the
 // respondents were told of this comparison in advance.
 func (s *State) DepartmentsToCompare() []string {
-	comparisonWasAnnounced := s.Terms.GetEvidencedRoles()
-	if !comparisonWasAnnounced || s.roleQuestion() == nil || !s.OfOrganisations() {
+	if !s.Terms.GetEvidencedRoles() || s.roleQuestion() == nil || !s.OfOrganisations() {
 		return nil
 	}
 

@@ -230,8 +230,7 @@ func ProtectRows(csvText string) (string, error) {
 // formatResponses drops the constituency column if that could reveal a person's answer. It sorts the rows only
 // afterwards, because their order would otherwise reveal the dropped column.
 func formatResponses(heading []string, lines [][]string) string {
-	hasConstituencyColumn := len(heading) > 0 && heading[0] == constituencyColumn
-	if hasConstituencyColumn && constituencyRevealsAnswers(heading, lines) {
+	if len(heading) > 0 && heading[0] == constituencyColumn && constituencyRevealsAnswers(heading, lines) {
 		heading = heading[1:]
 		for i := range lines {
 			lines[i] = lines[i][1:]

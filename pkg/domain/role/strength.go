@@ -274,8 +274,7 @@ func (f *roleFacts) pivotal() Pivotal {
 	case len(f.decision.Ballots) == 0:
 		return ""
 	case len(f.actualVoters) == 1:
-		isPivotalByVoter := f.input.pivotalVoters()
-		return pivotalIf(isPivotalByVoter[f.actualVoters[0]])
+		return pivotalIf(f.input.pivotalVoters()[f.actualVoters[0]])
 	}
 	return pivotalIf(f.poll.Pivotal(f.input.choice, f.actualVoters))
 }

@@ -185,8 +185,7 @@ func (c *Case) addBallots(party *Party) {
 	for _, id := range party.Members {
 		_, voted := d.Ballots[id]
 		elector := d.ElectorOf(id)
-		mayVote := decision.CanVote(elector.GetStanding()) && !elector.GetRecused()
-		if mayVote && !voted {
+		if decision.CanVote(elector.GetStanding()) && !elector.GetRecused() && !voted {
 			d.Ballots[id] = c.plausibleBallot(elector)
 		}
 	}

@@ -186,8 +186,7 @@ func (p *Partition) resolveRegions() error {
 	isAssigned := map[string]bool{}
 	for i, area := range p.Areas {
 		isValidCode := codePattern.MatchString(area.Code) && area.Code != "unknown"
-		hasBothNames := area.It != "" && area.En != ""
-		if !isValidCode || !hasBothNames {
+		if !isValidCode || area.It == "" || area.En == "" {
 			return decider.Refuse("territory/area-incomplete", "number", strconv.Itoa(i+1))
 		}
 
@@ -222,8 +221,7 @@ func (p *Partition) resolveRegions() error {
 
 func lineAt(data []byte, offset int64) string {
 	offset = min(max(offset, 0), int64(len(data)))
-	newlinesBefore := bytes.Count(data[:offset], []byte("\n"))
-	return strconv.Itoa(newlinesBefore + 1)
+	return strconv.Itoa(bytes.Count(data[:offset], []byte("\n")) + 1)
 }
 
 // unknownKeyPattern extracts the field name from encoding/json's error for an unknown field, which has no error type.

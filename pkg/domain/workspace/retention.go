@@ -72,8 +72,7 @@ func RetainedKinds() []eventv1.PersonalData {
 
 // CheckPeriod returns an error if a retention period is too short or too long. It accepts 0, which means unlimited.
 func CheckPeriod(months uint32) error {
-	isInRange := minRetentionMonths <= months && months <= maxRetentionMonths
-	if months == 0 || isInRange {
+	if months == 0 || (minRetentionMonths <= months && months <= maxRetentionMonths) {
 		return nil
 	}
 	return decider.Refuse("workspace/retention-months", "count", strconv.Itoa(int(months)),

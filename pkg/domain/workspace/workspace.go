@@ -155,8 +155,7 @@ func (s *State) describe(
 		return nil, decider.Refuse("workspace/since-later")
 	}
 
-	effectiveAt := cmp.Or(c.Since, commandTime)
-	return decider.Events(effectiveAt, &eventv1.WorkspaceDescribed{
+	return decider.Events(cmp.Or(c.Since, commandTime), &eventv1.WorkspaceDescribed{
 		Name: c.Name.GetSealed(), Region: c.Region, Closed: c.Closed, MergedInto: c.MergedInto,
 	}), nil
 }
