@@ -43,7 +43,7 @@ type Description struct {
 	Subject           string
 	Request, Response protoreflect.MessageType
 	Service           *Service
-	Flags             Flag // bit mask of the method's properties, such as Repeatable (idempotent)
+	Flags             Flag
 }
 
 // Method is a request of type Request that a service answers with a Response.

@@ -202,7 +202,7 @@ func Plain(parts []Part) string {
 	return text.String()
 }
 
-// In doubt it does not cut, so that more is withheld rather than less.
+// splitSentences does not cut when in doubt, so that more is withheld rather than less.
 func splitSentences(text string) (sentences []string) {
 	start, ended := 0, false
 	for i, r := range text {

@@ -10,8 +10,8 @@ import (
 // Reads counts the rows and table scans of the SQL statements that one query runs. It is safe for concurrent use.
 type Reads struct {
 	mu    sync.Mutex
-	rows  int64    // the number of rows that the statements returned
-	scans []string // the statements that scanned a whole table
+	rows  int64
+	scans []string
 }
 
 // readsContextKey is the context key under which CountReads stores a *Reads.

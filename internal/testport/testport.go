@@ -13,7 +13,7 @@ import (
 const (
 	lowestPort    = 10_000
 	portCount     = 18_000
-	maxPortsToTry = 100 // how many random ports Reserve tries before it fails the test
+	maxPortsToTry = 100
 )
 
 // Reserve returns an unused port of 127.0.0.1 that no other test receives until this test ends. It also reserves

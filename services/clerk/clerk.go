@@ -76,7 +76,7 @@ type Clerk struct {
 	// and then discoverWorkspaces use it.
 	followedWorkspaces map[string]bool
 
-	workers sync.WaitGroup // the goroutines that read event logs, consume timers and erase data
+	workers sync.WaitGroup
 	cancel  context.CancelFunc
 	done    chan struct{} // closed when the workers and the router have ended
 }

@@ -58,7 +58,7 @@ func (c *Clerk) erasePerson(ctx context.Context, erasure *peoplev1.Leaving) erro
 	if _, err := bus.Call(ctx, c.conn, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: erasure.Id}); err != nil {
 		return fmt.Errorf("complete a person's erasure in the people service: %w", err)
 	}
-	if erasure.Again { // Again: a repeat of an earlier erasure, which was already counted and logged
+	if erasure.Again {
 		return nil
 	}
 
@@ -139,7 +139,7 @@ func (c *Clerk) cutNameFromNotes(ctx context.Context, person *apiv1.WordsOfReque
 	}
 }
 
-// Clerk.sendAs encrypts the text before sending the command.
+// clearText leaves the encryption to Clerk.sendAs.
 func clearText(text string) *commandv1.Text {
 	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
 }

@@ -68,8 +68,8 @@ func (c *Clerk) followLog(ctx context.Context, ws string) {
 			return
 		}
 
-		level := slog.LevelWarn                       // usually a server restart
-		if decider.CodeOf(err) == eventlog.CodeHole { // a commit is missing from the log
+		level := slog.LevelWarn // usually a server restart
+		if decider.CodeOf(err) == eventlog.CodeHole {
 			level = slog.LevelError
 		}
 		c.logger.Log(ctx, level, "clerk: failed to read the event log, so timers for new deadlines are delayed; retrying",

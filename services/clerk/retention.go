@@ -74,7 +74,6 @@ func (c *Clerk) eraseExpired(ctx context.Context, ws string) (erased bool, err e
 		}
 	}
 
-	// Build the erasure ("Forget") commands. Words are the texts that people contributed in meetings.
 	var textErasures, documentErasures, noteErasures []proto.Message
 	for _, text := range overdue.Words {
 		textErasures = append(textErasures, &commandv1.ForgetContribution{

@@ -116,7 +116,7 @@ func (t timer) subjectSuffix() string {
 	return suffix
 }
 
-// Only one of the fields is non-zero.
+// sequence relies on only one of the timer's sequences being non-zero.
 func (t timer) sequence() uint64 {
 	return max(t.OpenedSeq, t.ProposedSeq, t.TiedSeq, t.DueDateSeq, t.MeetingSeq)
 }
@@ -168,7 +168,7 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 	t.stream, err = bus.AwaitLeader(ctx, nc, func(ctx context.Context) (jetstream.Stream, error) {
 		return js.CreateStream(ctx, config)
 	})
-	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) { // the stream exists with other settings
+	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
 		if t.stream, err = js.Stream(ctx, streamTimers); err == nil {
 			err = checkTimersConfig(t.stream.CachedInfo().Config)
 		}

@@ -23,7 +23,7 @@ import (
 type delivery struct {
 	wake   chan struct{}
 	cancel context.CancelFunc
-	done   chan struct{} // closed when the goroutine has ended
+	done   chan struct{}
 }
 
 // errWebhookEnded reports that a webhook was deleted or its subscription has ended, so that its goroutine must stop.
@@ -182,7 +182,7 @@ func (s *Service) resendDeadLetter(ctx context.Context, webhookID string) (found
 	}
 }
 
-// For an entry that the receiver rejected earlier, it is how often a manager has asked to resend it.
+// attemptDelivery takes in resendRequests how often a manager has asked to resend an entry that the receiver rejected.
 func (s *Service) attemptDelivery(
 	ctx context.Context, webhookID string, entry *feedv1.NumberedEntry, resendRequests uint64,
 ) error {
@@ -223,7 +223,7 @@ type webhookTarget struct {
 	nextAttempt time.Time
 }
 
-// For an unknown id, it returns the error code feeds/unknown.
+// For an unknown id, loadWebhookTarget returns the error code feeds/unknown.
 func (s *Service) loadWebhookTarget(ctx context.Context, id string) (webhookTarget, error) {
 	webhook := webhookTarget{id: id}
 	var sealedURL, sealedSecret []byte

@@ -98,8 +98,8 @@ type Service struct {
 	index           *entryIndex
 	followers       *followers
 	client          *http.Client
-	webhookAttempts *messaging.Subscriber // passes entries to the handler that posts them to webhooks
-	natsReaders     *natsReaders          // serves feeds over NATS; nil if that is disabled
+	webhookAttempts *messaging.Subscriber
+	natsReaders     *natsReaders // serves feeds over NATS; nil if that is disabled
 
 	ctx                 context.Context // ends with Stop
 	cancel              context.CancelFunc
@@ -257,7 +257,7 @@ func (s *Service) watchNewEntries() <-chan struct{} {
 	return s.newEntries
 }
 
-// If no goroutine is waiting, the signal stays in the buffer. signal never blocks.
+// signal never blocks. If no goroutine is waiting, the signal stays in the buffer.
 func signal(wake chan struct{}) {
 	select {
 	case wake <- struct{}{}:

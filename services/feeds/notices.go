@@ -52,12 +52,12 @@ type unusualTokenUse struct {
 // tokenMonitor watches for signs that a feed subscription's access token has leaked, such as a use from a new network.
 // It counts these signs in memory, and stores them in batches as notices for the subscription's managers.
 type tokenMonitor struct {
-	db *sqlite.DB // stores the notices, the known IP ranges and the daily request counts
+	db *sqlite.DB
 	// networkHashKey is the HMAC key for hashing the IP ranges of clients, which are not stored in clear.
 	networkHashKey []byte
 
 	mu              sync.Mutex
-	pendingCounts   map[unusualTokenUse]uint64 // number of unusual uses not written yet
+	pendingCounts   map[unusualTokenUse]uint64
 	pendingNetworks map[string]map[string]bool // hashed IP ranges not stored yet, by subscription id
 }
 
@@ -76,7 +76,7 @@ func openTokenMonitor(dir string, storeKey []byte) (*tokenMonitor, error) {
 	return n, err
 }
 
-// The count stays in memory until the next flush.
+// countUnusualUse keeps the count in memory until the next flush.
 func (n *tokenMonitor) countUnusualUse(subscription string, kind feedv1.NoticeKind) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -61,7 +61,7 @@ type entryIndex struct {
 
 	mu                sync.Mutex
 	changedWorkspaces map[string]bool
-	allChanged        bool // poll every workspace
+	allChanged        bool
 }
 
 type cachedEntry struct {
@@ -161,7 +161,7 @@ func (idx *entryIndex) importWorkspace(ctx context.Context, ws string) (imported
 	}
 }
 
-// The numbers are on disk when it returns, because a published number must never be reused.
+// assignNumbers returns only when the numbers are on disk, because a published number must never be reused.
 func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEntry) error {
 	numbers := make([]uint64, len(entries))
 	err := sqlq.Write(ctx, idx.store.db, func(tx sqlq.Conn) error {
@@ -199,7 +199,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 	}
 
 	for i, published := range entries {
-		if !published.Withheld { // a withheld entry is no longer public, and has no content
+		if !published.Withheld {
 			idx.entryCache.Add(numbers[i], cachedEntry{entry: published.Entry, cachedAt: idx.clock()})
 		}
 	}
@@ -207,7 +207,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 	return nil
 }
 
-// For a malformed id it returns 0, which matches no entry.
+// For a malformed id firstEntrySequence returns 0, which matches no entry.
 func firstEntrySequence(entry *feedv1.Entry) uint64 {
 	firstEntryID := entry.About
 	seq, _ := strconv.ParseUint(firstEntryID[strings.LastIndex(firstEntryID, ":")+1:], 10, 63)
@@ -414,7 +414,7 @@ func (idx *entryIndex) loadEntries(
 		switch {
 		case published == nil: // the views do not have it yet
 			return entries, i, nil
-		case !published.Withheld: // still public
+		case !published.Withheld:
 			entries = append(entries, withPublicIDs(idHost, refs[i].number, published.Entry))
 		}
 	}

@@ -323,7 +323,7 @@ func (s *Service) flushUsesPeriodically() {
 	}
 }
 
-// If storing the counts fails, it keeps them for the next call.
+// If storing the counts fails, flushUses keeps them for the next call.
 func (s *Service) flushUses(ctx context.Context) error {
 	s.mu.Lock()
 	pending := s.pendingUses
@@ -362,7 +362,6 @@ func (s *Service) storeUses(ctx context.Context, usesBySubscription map[string]t
 	return wrap("store token uses", err)
 }
 
-// putBackUses returns token uses that could not be stored to the pending ones, so that the next flush stores them.
 func (s *Service) putBackUses(usesBySubscription map[string]tokenUses) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -163,8 +163,8 @@ func (s *Service) enableWebhook(ctx context.Context, request *feedv1.WebhookActR
 	return webhook, err
 }
 
-// When it returns, no request to the webhook is in progress. For a webhook that is already deleted, it returns
-// feeds/unknown.
+// When deleteWebhook returns, no request to the webhook is in progress. For a webhook that is already deleted, it
+// returns feeds/unknown.
 func (s *Service) deleteWebhook(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.WebhookEnded, error) {
 	if _, err := s.loadWebhook(ctx, request.Webhook); err != nil {
 		return nil, err
@@ -225,7 +225,7 @@ func (s *Service) replayDeadLetters(
 
 	var replayed int64
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		// Request a resend of each selected dead letter, by incrementing its counter "again".
+		// The column "again" counts the requests to resend.
 		updateResult, err := tx.ExecContext(ctx, `UPDATE dead_letter SET again = again + 1 WHERE `+where, args...)
 		if err == nil {
 			replayed, err = updateResult.RowsAffected()
@@ -248,8 +248,6 @@ func (s *Service) publicKeys(ctx context.Context, request *feedv1.KeysRequest) (
 	return &feedv1.KeysResponse{Keys: []string{publicKey(key)}}, nil
 }
 
-// signingKeyForToken returns the key that signs the webhooks of the token's subscription. Without a token, it returns
-// the installation's shared key, which also signs older webhooks.
 func (s *Service) signingKeyForToken(ctx context.Context, tokenHash []byte) (ed25519.PrivateKey, error) {
 	if len(tokenHash) == 0 {
 		return s.store.installationKey(ctx)

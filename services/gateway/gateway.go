@@ -157,7 +157,7 @@ type Gateway struct {
 	routes   router
 	server   *http.Server
 	listener net.Listener
-	serving  sync.WaitGroup // the background goroutines that Stop waits for
+	serving  sync.WaitGroup
 }
 
 // readyTimeout limits how long /readyz waits for the views and ledger services. It is shorter than the timeout of

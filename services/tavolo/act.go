@@ -25,7 +25,7 @@ func (c *sendCommandCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	case receipt.GetAwaitsAnswer(): // the command was recorded only as a proposal; the other party of a dispute must agree
 		return t.Say("cli/act-proposed", "sequence", receipt.Sequence)
-	case receipt.Commits == 0: // nothing was appended to the event log
+	case receipt.Commits == 0:
 		return t.Say("cli/unchanged")
 	default:
 		return t.Say("cli/act-done", "sequence", receipt.Sequence)

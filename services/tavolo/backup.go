@@ -50,7 +50,7 @@ type backupCmd struct {
 	To     string `required:"" type:"path"`
 	KeysTo string `name:"keys-to" required:"" type:"path"`
 	Keep   int    `default:"0"` // how many backups to retain; 0 retains all
-	Drill  bool   // run a test restore after the backup
+	Drill  bool
 	layoutFlags
 }
 
@@ -71,7 +71,7 @@ type restoreCmd struct {
 	KeysFrom       string `name:"keys-from" required:"" type:"path"`
 	Data           string `default:"./tavolo-data" type:"path"`
 	Backup         string `placeholder:"NAME"`
-	WithoutAnswers bool   `name:"without-answers"` // omit the answers to questionnaires that are still open
+	WithoutAnswers bool   `name:"without-answers"`
 	Drill          bool   `xor:"only"`
 	List           bool   `xor:"only"`
 	layoutFlags

@@ -34,7 +34,7 @@ type benchCmd struct {
 
 func (c *benchCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	program := benchhost.Program{Version: version, Evaluation: queryDefaultReport}
-	if c.Child != "" { // a benchmark started this process to run one task
+	if c.Child != "" {
 		return bench.RunChild(ctx, program, c.Child, c.Dir, t.Out, t.Err)
 	}
 

@@ -103,7 +103,7 @@ func checkContinues(currentExport, earlierExport history.Found) (history.Signed,
 
 func countCommits(n uint64) string { return terminal.Count("cli/n-commits", int(n)) }
 
-// If publicKey is empty, it uses the key that the file contains.
+// If publicKey is empty, readCheckpoints uses the key that the file contains.
 func readCheckpoints(path, publicKey string) (history.Found, error) {
 	data, err := localfile.Read(path)
 	if err != nil {
@@ -128,9 +128,9 @@ const maxHistoryBytes = 256 << 20
 //
 //	tavolo witness write FILE   here, each night   ──file──►   tavolo witness keep FILE   there, each night
 type witnessCmd struct {
-	Write witnessWriteCmd     `cmd:""` // exports this server's checkpoints
-	Keep  storeCheckpointsCmd `cmd:""` // stores the checkpoints that another department sent
-	List  listCheckpointsCmd  `cmd:""` // lists the stored checkpoints of other departments
+	Write witnessWriteCmd     `cmd:""`
+	Keep  storeCheckpointsCmd `cmd:""`
+	List  listCheckpointsCmd  `cmd:""`
 }
 
 // witnessWriteCmd implements `tavolo witness write`. It writes a ZIP file with the checkpoint history of every
@@ -179,7 +179,7 @@ func (c *witnessWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 // storeCheckpointsCmd implements `tavolo witness keep`. It stores another department's signed checkpoints, after
 // checking that they continue the checkpoints stored before.
 type storeCheckpointsCmd struct {
-	File string `arg:""` // the path of the ZIP file that the other department sent
+	File string `arg:""`
 	Data string `help:"help/shared/own-data" default:"./tavolo-data" type:"path"`
 	// AfterRestore accepts a history that does not continue the stored one, because the other department restored a
 	// backup.
@@ -200,7 +200,7 @@ func (c *storeCheckpointsCmd) Run(t *terminal.Terminal) error {
 	checkpointsDir := filepath.Join(c.Data, datadir.WitnessFolder)
 	var divergedErr error
 	for _, received := range histories {
-		// Keep verifies and stores the checkpoints. Other is the path of a saved file that contradicts them, or "".
+		// Other is the path of a saved file that contradicts the checkpoints, or "".
 		storedLog, hasNewCheckpoint, err := history.Keep(checkpointsDir, received, c.AfterRestore)
 		conflictingFile := storedLog.Other
 		var refusal *decider.Refusal

@@ -86,7 +86,7 @@ type forgetCmd struct {
 	Initiative string `arg:""`
 	Person     string `arg:""`
 	Reason     string `required:""`
-	AtOnce     bool   `name:"at-once"` // erase now, without the period in which the person can cancel
+	AtOnce     bool   `name:"at-once"`
 	serverAccessFlags
 }
 

@@ -113,7 +113,7 @@ type exportCmd struct {
 	Format string `enum:"sav,xlsx,csv,csv-it,zip,popolo" required:""`
 	// Table names the table to export. For example, "table3" is the comparison with Table 3 of a national survey.
 	Table  string `enum:"roles,departments,table3,findings,decisions,strength,trends,cautions,checks,votes,proposals,ballots,people,spread" default:"roles"`
-	Labels bool   `negatable:"" default:"true"` // write words instead of codes in xlsx and csv-it files
+	Labels bool   `negatable:"" default:"true"`
 	// NoPeople omits all counts of people.
 	NoPeople bool
 	Out      string `short:"o"`

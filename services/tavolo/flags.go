@@ -58,8 +58,8 @@ func (f sourceFlags) usesServer() bool {
 	return isServiceFolder && (hasExternalNATS || apiclient.IsRunning(f.Data))
 }
 
-// The client talks to a running server, or to services that withClient starts on the data folder and stops afterwards.
-// It fails if the data folder is missing.
+// withClient connects to a running server, or starts the services on the data folder and stops them afterwards. It
+// fails if the data folder is missing.
 func (f sourceFlags) withClient(ctx context.Context, t *terminal.Terminal, use func(apiclient.Client) error) error {
 	if !f.usesServer() && !localfile.Exists(f.Data) {
 		return terminal.Refuse("cli/no-data-folder-or-server", "folder", f.Data)

@@ -54,7 +54,6 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	// The reason for a correction comes from the flag --because, or from the text of a minutes file.
 	hasCorrectionReason := c.Because != "" || slices.ContainsFunc(files, importer.File.ExplainsCorrection)
 	if summary.Corrected > 0 && !hasCorrectionReason {
 		t.Warn("cli/import-no-reason")

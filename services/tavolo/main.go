@@ -33,22 +33,22 @@ type commands struct {
 
 	Import importCmd      `cmd:"" group:"help/group/minutes"`
 	Audit  auditCmd       `cmd:"" group:"help/group/minutes"`
-	Act    sendCommandCmd `cmd:"" group:"help/group/minutes"` // sends one API command as the operator
+	Act    sendCommandCmd `cmd:"" group:"help/group/minutes"`
 
 	Roles   rolesCmd   `cmd:"" group:"help/group/evaluate"`
-	Why     whyCmd     `cmd:"" group:"help/group/evaluate"` // explains someone's role in a decision
+	Why     whyCmd     `cmd:"" group:"help/group/evaluate"`
 	Report  reportCmd  `cmd:"" group:"help/group/evaluate"`
 	Export  exportCmd  `cmd:"" group:"help/group/evaluate"`
 	Power   powerCmd   `cmd:"" group:"help/group/evaluate"`
 	Rules   rulesCmd   `cmd:"" group:"help/group/evaluate"`
-	Figures figuresCmd `cmd:"" group:"help/group/evaluate"` // exchanges statistics between servers
+	Figures figuresCmd `cmd:"" group:"help/group/evaluate"`
 
 	Forget    forgetCmd    `cmd:"" group:"help/group/personal-data"`
 	Retention retentionCmd `cmd:"" group:"help/group/personal-data"`
 	IDs       idsCmd       `cmd:"" name:"ids" group:"help/group/personal-data"`
 
 	Verify  verifyCmd  `cmd:"" group:"help/group/evidence"`
-	Witness witnessCmd `cmd:"" group:"help/group/evidence"` // exchanges log checkpoints between departments
+	Witness witnessCmd `cmd:"" group:"help/group/evidence"`
 	// ExplainRestore records why the event log was restored from a backup copy.
 	ExplainRestore explainRestoreCmd `cmd:"" name:"explain-copy" group:"help/group/evidence"`
 	Replay         replayCmd         `cmd:"" group:"help/group/evidence"`
@@ -102,7 +102,7 @@ func run(args []string, stdout, stderr io.Writer) (status int) {
 		return terminal.ExitRefused
 	}
 
-	command.BindTo(ctx, (*context.Context)(nil)) // lets kong pass ctx to the command's Run method
+	command.BindTo(ctx, (*context.Context)(nil))
 	if err := command.Run(t); err != nil {
 		message, status := terminal.DescribeError(err)
 		_, _ = fmt.Fprintln(stderr, message)

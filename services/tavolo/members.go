@@ -143,7 +143,7 @@ func (c *userCmd) listOrSignOutDevices(ctx context.Context, t *terminal.Terminal
 	return t.Say("cli/user-signed-out", "name", member.Name, "devices", terminal.Count("cli/n-devices", signedOutCount))
 }
 
-// The first characters encode the time, so they are often the same.
+// shortDeviceID avoids the id's first characters, which encode the time and so are often the same.
 func shortDeviceID(id string) string { return id[max(0, len(id)-6):] }
 
 // inviteCmd implements `tavolo invite`, with which the operator creates an invitation. It is meant for a department's

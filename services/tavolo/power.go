@@ -13,7 +13,7 @@ import (
 type powerCmd struct {
 	File      string `arg:"" optional:""`
 	Weights   []int64
-	Threshold int64  // the total weight that a proposal needs to pass
+	Threshold int64
 	Options   int    // how many alternatives the voters choose from; 0 for a yes/no vote
 	Method    string `enum:"one,approval,dots,ranked" default:"approval"`
 	Voters    int

@@ -128,7 +128,7 @@ type whyCmd struct {
 	sourceFlags
 	Workspace string
 	AsOf      *dateOrTime `help:"help/shared/as-of"`
-	KnownAt   *dateOrTime `help:"help/shared/known-at"` // ignore events that were recorded after this time
+	KnownAt   *dateOrTime `help:"help/shared/known-at"`
 	Format    string      `help:"help/shared/format" enum:"table,json" default:"table"`
 }
 

@@ -38,7 +38,7 @@ type serveCmd struct {
 	Services       []string
 	FeedsNATS      string   `name:"feeds-nats" placeholder:"HOST:PORT"`
 	FeedsNATSURL   string   `name:"feeds-nats-url" placeholder:"URL"`
-	PartitionFiles []string `name:"partition" placeholder:"FILE"` // files that group regions into larger areas
+	PartitionFiles []string `name:"partition" placeholder:"FILE"`
 	NATS           string   `name:"nats"`
 	NATSReaders    string   `name:"nats-readers" placeholder:"URL"`
 	NATSSecrets    string   `name:"nats-secrets" type:"path"`
@@ -62,7 +62,7 @@ type serveCmd struct {
 	CheckpointInterval time.Duration          `name:"keep-every" hidden:""` // how often the event log is signed
 	RetryImmediately   bool                   `name:"webhooks-again-at-once" hidden:""`
 	MaxConnectedPages  int                    `name:"max-pages" default:"4096"`
-	BlindVotes         bool                   `name:"blind-votes"` // allows secret votes that use blind signatures
+	BlindVotes         bool                   `name:"blind-votes"`
 	Standby            standbyFlags           `embed:"" group:"help/group/standby"`
 	Login              loginFlags             `embed:"" group:"help/group/login"`
 	AcceptedLosses     datadir.AcceptedLosses `embed:"" prefix:"accept-" group:"help/group/losses"`
@@ -230,8 +230,8 @@ func warnIfWebClientMissing(t *terminal.Terminal, scriptURL string) {
 	}
 }
 
-// If the people service runs in another process and does not respond, it returns the error and keeps trying in the
-// background.
+// If the people service runs in another process and does not respond, inviteFirstFacilitator returns the error and
+// keeps trying in the background.
 func (c *serveCmd) inviteFirstFacilitator(
 	ctx context.Context, t *terminal.Terminal, n *node.Node, baseURL string,
 ) error {

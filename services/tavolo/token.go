@@ -22,7 +22,7 @@ type tokenCmd struct {
 	May      string    `enum:"figures,feeds,minutes" default:"figures"`
 	Group    string    `placeholder:"ID"`
 	Until    time.Time `format:"2006-01-02" placeholder:"DAY"`
-	Withdraw string    `placeholder:"ID"` // the id of the token to revoke
+	Withdraw string    `placeholder:"ID"`
 	serverAccessFlags
 }
 
@@ -61,7 +61,6 @@ func (c *tokenCmd) create(ctx context.Context, t *terminal.Terminal) error {
 		expiry = time.Date(c.Until.Year(), c.Until.Month(), c.Until.Day(), 23, 59, 59, 0, time.Local)
 	}
 
-	// c.May is the name of a permission. For example, "feeds" becomes TOKEN_RIGHT_FEEDS.
 	permission := apiv1.TokenRight(apiv1.TokenRight_value["TOKEN_RIGHT_"+strings.ToUpper(c.May)])
 	request := &apiv1.CreateTokenRequest{
 		Workspace: c.Workspace, Initiative: c.Group, Name: c.Name, ExpiresAt: timestamppb.New(expiry), Right: permission,

@@ -27,7 +27,7 @@ func (c *queryCounter) wrap(handler bus.Handler) bus.Handler {
 	}
 }
 
-// When the number reaches 0, it wakes the callers of waitForIdle.
+// add wakes the callers of waitForIdle when the count reaches 0.
 func (c *queryCounter) add(delta int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 // statements that scanned a whole table.
 const QueryLogMessage = "views: answered query"
 
-// If debug logging is disabled, it returns the handler unwrapped.
+// withQueryLog returns the handler unwrapped if debug logging is disabled.
 func withQueryLog(logger *slog.Logger, endpoint bus.Endpoint) bus.Handler {
 	if !logger.Enabled(context.Background(), slog.LevelDebug) {
 		return endpoint.Handler

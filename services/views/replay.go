@@ -18,8 +18,8 @@ import (
 // ReplayReport says whether the current tables equal a fresh replay of the log.
 type ReplayReport struct {
 	Workspaces []ReplayedWorkspace
-	Commits    uint64 // the total of all workspaces
-	Equal      bool   // true if no table of any workspace differs from its replay
+	Commits    uint64
+	Equal      bool
 	// Difference names the workspace and the line of the table dump in which the first difference occurs. It does not
 	// contain the differing data.
 	Difference string

@@ -5,8 +5,8 @@ package announce
 import "strings"
 
 const (
-	changeSubjectPrefix = "changed." // starts the subjects that announce a change in a read model
-	accessSubjectPrefix = "left."    // starts the subjects that announce a sign-out ("left") or a change of rights
+	changeSubjectPrefix = "changed."
+	accessSubjectPrefix = "left."
 
 	// AllChanges is a wildcard for every subject that starts with "changed.", whatever its number of tokens.
 	AllChanges = changeSubjectPrefix + ">"

@@ -25,8 +25,8 @@ import (
 const ExampleWorkspace = "dsm-esempio"
 
 const (
-	Workspace  = "dsm-valle" // the id of the invented demo department
-	Initiative = "casa"      // the id of that department's only group
+	Workspace  = "dsm-valle"
+	Initiative = "casa"
 )
 
 //go:embed year.yaml
@@ -34,14 +34,14 @@ var yearFile []byte
 
 // scenario is the invented history of the demo group, as read from year.yaml. It names people by their first names.
 type scenario struct {
-	Department, Region, Group string // the display names of the demo department, its region and its group
+	Department, Region, Group string
 	// People maps each constituency (stakeholder group) to the first names of its members.
 	People    map[string][]string
 	NoteTaker string `yaml:"noteTaker"`
 	Meetings  []meeting
 	// Next lists the agenda items of the demo group's next meeting.
 	Next          []agendaItem
-	Tasks         []task // what members agreed to do at the last meeting
+	Tasks         []task
 	Questionnaire questionnaire
 	HouseRules    houseRules `yaml:"houseRules"`
 }
@@ -91,7 +91,7 @@ type questionnaire struct {
 		Text    string
 		Options []string
 	}
-	Answered []string // the first names of the people who have already answered
+	Answered []string
 }
 
 // houseRules is the demo group's code of conduct. Each passage is written by one member.
@@ -108,7 +108,6 @@ func Record(ctx context.Context, nc *nats.Conn, now time.Time) error {
 		return err
 	}
 
-	// Enrol everyone with the people service, which returns a pseudonym for each person.
 	names := builder.names()
 	request := &peoplev1.EnrolRequest{Workspace: Workspace, Initiative: Initiative}
 	for i := range names {

@@ -95,8 +95,6 @@ func (b *commandBuilder) meetingTime(weeksAgo int) time.Time {
 	return midnight.Add(meetingHour*time.Hour - time.Duration(weeksAgo)*week)
 }
 
-// dateInWeeks returns the date that is the given number of weeks after today, as yyyy-mm-dd. It negates weeks because
-// meetingTime counts weeks into the past.
 func (b *commandBuilder) dateInWeeks(weeks int) string {
 	return b.meetingTime(-weeks).Format(time.DateOnly)
 }
@@ -243,7 +241,6 @@ func (b *commandBuilder) vote(decision, itemID string, item agendaItem, voters [
 		Workspace: Workspace, Decision: decision, Item: itemID, Question: text(item.Question),
 	})
 
-	// The charter holds the rules of the vote. By default a majority of those present decides.
 	charter := &commandv1.WriteCharter{Workspace: Workspace, Decision: decision, Charter: &eventv1.Charter{
 		Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Ratification: eventv1.Ratification_RATIFICATION_NONE,
 		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},

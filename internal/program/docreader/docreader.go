@@ -119,7 +119,7 @@ func RunChild(stdin io.Reader, stdout io.Writer) error {
 
 	response, err := draft.Answer(request)
 	if encodedRefusal := draft.Said(err); encodedRefusal != "" {
-		return terminal.Refusal(encodedRefusal) // printed to stderr, where the parent process decodes it
+		return terminal.Refusal(encodedRefusal)
 	}
 	if err != nil {
 		return err

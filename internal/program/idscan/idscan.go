@@ -22,7 +22,7 @@ import (
 // Finding is an identifier in the event log that might reveal a name or a topic, such as "meeting-about-anna".
 type Finding struct {
 	Workspace, Kind, ID string
-	Since               time.Time // when it was first recorded
+	Since               time.Time
 	// Occurrences is how often the identifier appears in the event log. One commit can contain it several times.
 	Occurrences int
 }
@@ -84,7 +84,7 @@ func (r *Result) scanWorkspace(ctx context.Context, log *eventlog.Log, workspace
 
 		r.Commits++
 		lastSegment := commit.AggregateId[strings.LastIndexByte(commit.AggregateId, ':')+1:]
-		if containsWord := aggregate.ContainsWord(lastSegment); containsWord { // a word might reveal a name
+		if containsWord := aggregate.ContainsWord(lastSegment); containsWord {
 			addFinding(commit.Aggregate, commit.AggregateId)
 		}
 		for _, event := range commit.Events {

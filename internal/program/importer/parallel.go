@@ -18,7 +18,7 @@ const (
 
 // Summary counts the results of an import.
 type Summary struct {
-	Recorded, Corrected, Unchanged int // the numbers of meetings that were new, corrected and unchanged
+	Recorded, Corrected, Unchanged int
 	SkippedTexts                   int // contribution texts that were not imported, because they were edited in Tavolo
 }
 

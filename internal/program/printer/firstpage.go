@@ -24,7 +24,7 @@ type SummaryPagePrinter struct {
 	Queries report.TerritoryQueries
 	// WithoutServer omits the link to the whole report.
 	WithoutServer bool
-	Server        string // address of the server, for the link to the whole report
+	Server        string
 	Workspace     string // empty means all workspaces that the caller may read
 	Period        *apiv1.EvidencePeriod
 	// From and To limit the report's period. Events that happened after AsOf or were recorded after KnownAt are
@@ -97,7 +97,7 @@ func (p SummaryPagePrinter) departmentPage(
 		return page, err
 	}
 
-	// Compare the department with Table 3 of a national survey. Regional: the selection is not the whole country.
+	// Regional means that the selection is not the whole country.
 	surveyComparison, err := p.Queries.GetTable3(ctx,
 		&apiv1.GetTable3Request{Workspace: workspace, Period: period, Regional: true})
 	if err != nil {

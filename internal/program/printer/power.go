@@ -146,7 +146,6 @@ func printPower(w io.Writer, decisionID string, response *apiv1.PowerResponse) e
 			share = "~ " + share
 		}
 
-		// PowerAmongBlocs is the power if each of the other stakeholder groups votes as a bloc.
 		blocText := ""
 		if voterOrGroup.PowerAmongBlocs != "" {
 			blocText = terminal.Sentence("power/among-blocs", "power", fractionInPercent(voterOrGroup.PowerAmongBlocs))

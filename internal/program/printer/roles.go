@@ -42,7 +42,6 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 		}
 
 		printDecisionHeading(w, list.Decisions[i], string(decision.Outcome), decision.ClosedAt)
-		// Warn if the minutes state another outcome than the one computed from the votes.
 		if statedOutcome := decision.StatedOutcome; statedOutcome != "" && statedOutcome != decision.Outcome {
 			printSentence(w, "cli/stated-otherwise", "outcome", terminal.Sentence("outcome/"+string(statedOutcome)))
 		}

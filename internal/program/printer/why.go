@@ -22,10 +22,10 @@ type roleExplanationJSON struct {
 	// RuleSays is the text of the rule that determined the role.
 	RuleSays  string                 `json:"rule_says"`
 	Proof     []supportingCommitJSON `json:"proof"`
-	Obstacles []obstacleJSON         `json:"obstacles"` // the rules that kept the person or group from being decisive
+	Obstacles []obstacleJSON         `json:"obstacles"`
 	// DecisiveWithout is true if the person or group would have been decisive without the listed Obstacles.
 	DecisiveWithout bool            `json:"decisive_without"`
-	Strength        *apiv1.Strength `json:"strength,omitempty"` // statistics on their votes and speaking time
+	Strength        *apiv1.Strength `json:"strength,omitempty"`
 }
 
 // supportingCommitJSON identifies a commit that is evidence for how a person or group took part in a decision.
@@ -39,8 +39,8 @@ type supportingCommitJSON struct {
 // obstacleJSON describes a rule that kept a person or group from being decisive in a decision, and its remedy.
 type obstacleJSON struct {
 	Rule   uint32 `json:"rule"`
-	Reason string `json:"reason"` // a code for why the person or group was not decisive
-	Remedy string `json:"remedy"` // a code for what would have had to be different
+	Reason string `json:"reason"`
+	Remedy string `json:"remedy"`
 }
 
 // WhyJSON writes, as JSON, why a person or a group was decisive, was consulted or had no part in a decision.

@@ -33,7 +33,7 @@ type Guard struct {
 	callers         callerCache
 	accessLog       accessLog
 	recentLeaders   recentLeaders
-	usedPermissions permissionsUsedToday // limits "permission was used" reports to one a day
+	usedPermissions permissionsUsedToday
 }
 
 // meetingTracker is the part of live.Hub that this package uses.

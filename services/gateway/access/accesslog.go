@@ -20,15 +20,15 @@ import (
 
 // Kinds of entry in the access log.
 const (
-	ReadOfStatistics = "figures"  // access log entry: someone read a workspace's statistics
-	ReadOfFindings   = "findings" // access log entry: someone read audit findings
-	ReadOfGroup      = "group"    // access log entry: someone read a group's pages
-	ReadOfMeeting    = "meeting"  // access log entry: someone read a meeting
-	ReadOfDecision   = "decision" // access log entry: someone read a decision
-	ReadOfExport     = "file"     // access log entry: someone downloaded an export file
+	ReadOfStatistics = "figures"
+	ReadOfFindings   = "findings"
+	ReadOfGroup      = "group"
+	ReadOfMeeting    = "meeting"
+	ReadOfDecision   = "decision"
+	ReadOfExport     = "file"
 	// Only administrators cause the next two kinds of entry, because evaluators cannot open the pages.
-	ReadOfPeople   = "people"   // access log entry: an administrator read a list of people
-	ReadOfDocument = "document" // access log entry: an administrator read a file attached to a meeting
+	ReadOfPeople   = "people"
+	ReadOfDocument = "document"
 )
 
 // ReadsAsAdministrator reports whether the caller can read the target initiative (a group) only because they administer

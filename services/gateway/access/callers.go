@@ -14,7 +14,7 @@ import (
 type callerCache struct {
 	mu         sync.RWMutex
 	byToken    map[[sha256.Size]byte]cachedCaller // by the hash of the device's token
-	generation uint64                             // how often the cache was cleared
+	generation uint64
 }
 
 // cachedCaller is a cache entry: a caller and the time at which the people service was queried.

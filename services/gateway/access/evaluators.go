@@ -66,7 +66,7 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 // not read it. It also records why the text is missing.
 func clearContributions(contributions []*apiv1.ContributionView) {
 	for _, c := range contributions {
-		if c.Text != "" || c.TextLeftOut { // TextLeftOut: there is a text, but it was omitted to save space
+		if c.Text != "" || c.TextLeftOut {
 			c.Text, c.TextLeftOut = "", false
 			c.WordsGone = apiv1.WordsGone_WORDS_GONE_OF_GROUP
 		}
@@ -304,7 +304,7 @@ func (r Reader) restrictStatisticsFilter(filter *apiv1.EvidencePeriod) *apiv1.Ev
 	}
 
 	filter = cmp.Or(filter, &apiv1.EvidencePeriod{})
-	filter.ForEvaluators = true // turns on the omission, for members as well as evaluators
+	filter.ForEvaluators = true
 	return filter
 }
 

@@ -20,9 +20,9 @@ type Method struct {
 	Procedure string
 	// Grant is the lowest grant that the method needs.
 	Grant apiv1.Grant
-	Rules // who else may call the method and for whom, and how calls are logged
+	Rules
 
-	allowsAnonymous bool // the method needs no authentication
+	allowsAnonymous bool
 }
 
 // Rules contains the access rules of a method other than its required grant, and says how calls are logged.

@@ -44,7 +44,6 @@ func PublicRoles(decision *apiv1.DecisionView, roles []*apiv1.Judgement) (public
 	return public
 }
 
-// groupSize returns how many of the electors belong to a stakeholder group, such as "constituency:family".
 func groupSize(electors []*eventv1.Elector, group string) (size int) {
 	for _, elector := range electors {
 		var isMember bool

@@ -3,7 +3,7 @@ package access
 // Reader is the recipient of a response, whose rights determine what is redacted. For live updates, which many people
 // share, only Audience is set.
 type Reader struct {
-	Audience     // the recipient's access level: facilitator, evaluator or read-only
+	Audience
 	caller       Caller
 	participant  string // the reader's participant id, or ""
 	personFilter string // a participant id or pseudonym by which RedactRoles filters its list, or ""

@@ -29,7 +29,6 @@ func (r Reader) RedactWorkspaces(list *apiv1.ListWorkspacesResponse) {
 		})
 	}
 
-	// A workspace stays if the reader may read one of its initiatives, or the workspace as a whole.
 	list.Workspaces = slices.DeleteFunc(list.Workspaces, func(w *apiv1.WorkspaceView) bool {
 		if w.SignedAt != nil {
 			return !r.caller.readsWholeDepartment()
@@ -259,7 +258,6 @@ func (r Reader) SpeakingTimes(view *apiv1.SessionView) []*apiv1.TalkTime {
 	return speakingTimes
 }
 
-// redactHiddenReasons removes the reason why each contribution was hidden, except for its author and facilitators.
 func (r Reader) redactHiddenReasons(contributions []*apiv1.ContributionView) {
 	for _, contribution := range contributions {
 		if !r.maySeePrivateData(contribution.By) {

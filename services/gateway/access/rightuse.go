@@ -26,7 +26,7 @@ type permissionsUsedToday struct {
 // permissionKey identifies the permission that one account has in one workspace or initiative.
 type permissionKey struct {
 	account string
-	scope   InitiativeRef // the workspace or group that the permission covers
+	scope   InitiativeRef
 }
 
 func (u *permissionsUsedToday) markUsed(permission permissionKey, day string) (isFirstUse bool) {

@@ -188,7 +188,6 @@ func (r Reader) RedactTrends(trends *apiv1.ListTrendsResponse) {
 			point.Answered = nil
 			point.Turns, point.Agenda = nil, nil
 			point.DaysToAdmission, point.Admitted = 0, 0
-			// Tell clients that the success rate and the values per stakeholder group (side) are hidden.
 			point.SuccessWithheld, point.SidesWithheld = true, true
 		}
 	}
@@ -212,7 +211,6 @@ func (g *Guard) DenyOthersShortID(ctx context.Context, req *Request, whyReq *api
 		return nil
 	}
 
-	// Run the query to find out which person whyReq.Who refers to.
 	response, err := bus.Call(ctx, g.Conn, query.Why, whyReq)
 	if err != nil {
 		return err

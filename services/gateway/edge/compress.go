@@ -110,7 +110,7 @@ func mayRevealSecret(r *http.Request, body []byte) bool {
 		return true
 	}
 
-	fetchSite := r.Header.Get("Sec-Fetch-Site") // who initiated the request; "none" means that the user did
+	fetchSite := r.Header.Get("Sec-Fetch-Site")
 	mayBeCrossSite := fetchSite != "same-origin" && fetchSite != "none"
 	mayBeSignedIn := r.Header.Get("Cookie") != ""
 	// Another site can make a signed-in browser request a page with text of its choice in the query string.

@@ -22,7 +22,7 @@ import (
 type deviceLimit struct {
 	overallLimiter   *rate.Limiter
 	nonStaticLimiter *rate.Limiter // counts all requests except static files, and allows a smaller burst
-	slots            chan struct{} // a slot for each request in progress
+	slots            chan struct{}
 }
 
 func (e *Edge) findDevice(token string) *deviceLimit {
@@ -76,7 +76,7 @@ func (q *requestQueue) enter(ctx context.Context) bool {
 
 // acquireSlot takes a slot of a semaphore. It returns false if none becomes free before the timeout or the end of ctx.
 func acquireSlot(ctx context.Context, slots chan struct{}, timeout time.Duration) bool {
-	select { // fast path without a timer
+	select {
 	case slots <- struct{}{}:
 		return true
 	default:
@@ -117,7 +117,7 @@ func (e *Edge) acquireSlots(ctx context.Context, limit rateLimit) (release func(
 	}
 
 	if !e.queue.enter(ctx) {
-		<-device.slots // release the device's slot
+		<-device.slots
 		return nil, decider.Refuse("gateway/busy")
 	}
 

@@ -107,7 +107,7 @@ type Edge struct {
 	devices        *lru.Cache[string, *deviceLimit] // recently active devices, by token
 	addressBuckets *Buckets
 	crossOrigin    *http.CrossOriginProtection
-	proxyWarnings  proxyWarningThrottle // limits the log warnings about a misconfigured reverse proxy
+	proxyWarnings  proxyWarningThrottle
 }
 
 // New returns an Edge that enforces config.Limits. It panics if Limits.Addresses is not positive.

@@ -237,7 +237,6 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 		}
 
 		if part.FormName() != "file" {
-			// Add stores the field. It returns false if the field comes from another form on the same page.
 			isUploadFormField := form.Input.Add(part.FormName(), string(value))
 			if !isUploadFormField {
 				continue

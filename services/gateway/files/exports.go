@@ -260,8 +260,8 @@ func (fl *Files) applyDisclosureRules(
 	return nil
 }
 
-// The request must list them in ?departments=, or name a territory in ?place=. Vote results (votesFile) are refused,
-// because they are exported for only one department at a time.
+// parseMultiDepartmentRequest requires a list in ?departments=, or a territory in ?place=. Vote results (votesFile) are
+// refused, because they are exported for only one department at a time.
 func (fl *Files) parseMultiDepartmentRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 	parameters := r.URL.Query()
 	selectsNothing := strings.Trim(parameters.Get("departments"), ",") == "" && parameters.Get("place") == ""

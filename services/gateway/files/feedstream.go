@@ -45,7 +45,7 @@ const (
 // feedState holds the rate limits and the open streams of feed readers, and notifies the streams of new entries.
 type feedState struct {
 	requestLimiter    *edge.Buckets
-	reportLimiter     *edge.Buckets // limits how often reportRateLimited calls the feeds service for a token
+	reportLimiter     *edge.Buckets
 	subscription      *nats.Subscription
 	announcementCount atomic.Uint64 // how often the feeds service has announced new entries
 
@@ -54,7 +54,7 @@ type feedState struct {
 	// streamsByToken counts the open streams of each token. The key is the token's hash in hex.
 	streamsByToken map[string]int
 	streamCount    int
-	openStreams    sync.WaitGroup // lets shutdown wait for the streams
+	openStreams    sync.WaitGroup
 }
 
 func newFeedState(nc *nats.Conn, maxTrackedTokens int) (*feedState, error) {
@@ -70,7 +70,7 @@ func newFeedState(nc *nats.Conn, maxTrackedTokens int) (*feedState, error) {
 
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		close(f.changed) // wakes all waiting streams
+		close(f.changed)
 		f.changed = make(chan struct{})
 	})
 	if err != nil {
@@ -201,7 +201,7 @@ func asDisconnected(err error) error {
 // streamEnd is the last event of a stream that the server ends. It gives the reason.
 type streamEnd struct {
 	Code     string `json:"code"`
-	Sentence string `json:"sentence"` // the error message, in the client's language
+	Sentence string `json:"sentence"`
 }
 
 func (fl *Files) streamError(ctx context.Context, err error) *decider.Refusal {
@@ -248,7 +248,6 @@ func (fl *Files) feedLive(w http.ResponseWriter, r *http.Request, tokenHash []by
 }
 
 func (fl *Files) streamToSocket(ctx context.Context, conn *websocket.Conn, tokenHash []byte) {
-	// Interrupt the wait for the cursor if the gateway stops.
 	stopWatchingContext := context.AfterFunc(ctx, func() { _ = conn.NetConn().SetReadDeadline(time.Now()) })
 	defer stopWatchingContext()
 
@@ -366,7 +365,7 @@ func (fl *Files) followFeed(
 		}
 
 		if isFirstPull {
-			if err := sendHeartbeat(); err != nil { // confirms the connection to the client
+			if err := sendHeartbeat(); err != nil {
 				return err
 			}
 		}

@@ -27,7 +27,7 @@ type Config struct {
 	Logger  *slog.Logger
 	Replies *reply.Replies
 	Guard   *access.Guard
-	Edge    *edge.Edge // limits the rate, size and duration of requests
+	Edge    *edge.Edge
 	API     *rpc.API
 	// Documents stores the pictures and PDFs of sessions.
 	Documents *documents.Store
@@ -46,7 +46,7 @@ type Config struct {
 // Files serves the gateway's downloads and feeds. Its methods are HTTP handlers, and its fields are their shared state.
 type Files struct {
 	Config
-	feedState        *feedState // the rate limits and open streams of those who subscribe to decisions
+	feedState        *feedState
 	dailyCheckpoints dailyCheckpoints
 	publicCache      publicCache
 	filteredCache    publicCache

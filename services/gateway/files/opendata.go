@@ -32,8 +32,8 @@ const (
 
 // openDataCache caches the latest open data files, and limits the work for them.
 type openDataCache struct {
-	requestQueue *exportQueue // limits the requests in progress
-	buildQueue   *exportQueue // limits the concurrent builds of files
+	requestQueue *exportQueue
+	buildQueue   *exportQueue
 	mu           sync.Mutex
 	files        []openDataFile // the oldest first
 }
@@ -223,7 +223,6 @@ func (fl *Files) collectOpenData(
 		Workspaces: &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{department}},
 		Roles:      &apiv1.ListRolesResponse{},
 	}
-	// The export of votes starts with only the department's name. The loop adds the votes.
 	votesExport := &export.Published{Departments: map[string]string{department.Id: department.Name}}
 
 	for _, initiative := range initiatives {

@@ -36,7 +36,7 @@ func (fl *Files) withAPITokenScope(r *http.Request, tokenHash []byte) (*http.Req
 
 	feedName := strings.TrimPrefix(r.URL.Path, "/v1/feeds/")
 	mayReadFeed := apiToken.Right == apiv1.TokenRight_TOKEN_RIGHT_FEEDS &&
-		slices.Contains(access.APITokenFeeds, feedName) // the feeds that API tokens may read
+		slices.Contains(access.APITokenFeeds, feedName)
 	if !mayReadFeed {
 		return r, decider.Refuse("token/not-allowed")
 	}

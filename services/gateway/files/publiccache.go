@@ -52,8 +52,8 @@ func (fl *Files) cacheFor(r *http.Request) *publicCache {
 	return &fl.filteredCache
 }
 
-// The key includes how far the read models have processed the event log of the workspace, or of all workspaces if
-// workspace is empty. Call it before reading the content, so that the content is never older than its key.
+// publicCacheKey includes how far the read models have processed the event log of the workspace, or of all workspaces
+// if workspace is empty. Call it before reading the content, so that the content is never older than its key.
 func (fl *Files) publicCacheKey(ctx context.Context, workspace string, requestKey []string) (publicContentKey, error) {
 	viewProgress, err := bus.Call(ctx, fl.Conn, query.Progress, &apiv1.StandingRequest{})
 	if err != nil {
@@ -73,7 +73,7 @@ func (fl *Files) publicCacheKey(ctx context.Context, workspace string, requestKe
 
 // publicContentKey is the key of an entry in a publicCache.
 type publicContentKey struct {
-	request string // identifies the request, for example by its path and language
+	request string
 	// logPositions lists the last commit of each workspace that the content depends on.
 	logPositions string
 	// unixMinute is the time of the request, in minutes since 1970.

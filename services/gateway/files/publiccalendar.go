@@ -24,7 +24,8 @@ func CalendarAddress(filter *feedv1.PublicFilter) string {
 	return publiclist.Path(filter) + "/calendar.ics?" + query.Encode()
 }
 
-// Without a filter it has only meetings, as existing subscribers expect, unless the request has ?decisions=true.
+// publicCalendar serves only meetings, as existing subscribers expect, unless the request has a filter or
+// ?decisions=true.
 func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	filter, err := publiclist.Parse(r.PathValue("workspace"), query)

@@ -92,7 +92,7 @@ func (fl *Files) publicFeed(queue *exportQueue, format feedFormat) reply.Handler
 	}
 }
 
-// If before is 0, it returns the newest page.
+// If before is 0, buildPublicFeed returns the newest page.
 func (fl *Files) buildPublicFeed(
 	r *http.Request, filter *feedv1.PublicFilter, format feedFormat, lang string, before uint64, limit uint32,
 ) ([]byte, error) {
@@ -145,7 +145,7 @@ func (fl *Files) publicEntries(
 	return page, nil
 }
 
-// feedTitle returns "" if the subscription covers everything or more than three of them.
+// feedTitle returns "" if the subscription covers everything, or more than three departments or groups.
 func (fl *Files) feedTitle(ctx context.Context, scope *feedv1.FeedScope) string {
 	const maxNames = 3
 	if len(scope.GetPlaces()) == 0 || len(scope.Places) > maxNames {

@@ -84,7 +84,6 @@ func cachedQuery[Req, Resp proto.Message](
 		return resp, err
 	}
 
-	// Decode into a new message of type Resp, so that each caller gets its own copy.
 	resp = resp.ProtoReflect().New().Interface().(Resp)
 	return resp, proto.Unmarshal(encodedResponse, resp)
 }

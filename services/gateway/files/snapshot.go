@@ -42,7 +42,7 @@ type snapshot struct {
 
 // snapshotSubject is the department or territory that a snapshot is about.
 type snapshotSubject struct {
-	namePrefix string // the start of the snapshot's name
+	namePrefix string
 	// title identifies the territory (by name) or the department (by id) in the text for citing the statistics.
 	title string
 	// pagePath and filePath are the URL paths of the statistics page and of the CSV file, without the leading slash.

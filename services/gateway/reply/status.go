@@ -133,7 +133,6 @@ func statusForCode(code string) connectStatus {
 	isMalformed := strings.HasSuffix(codeName, "malformed")
 	// Codes such as "initiative/standing-rule-without-source" report a missing field.
 	reportsMissingField := strings.Contains(codeName, "-without-") || strings.HasSuffix(codeName, "-missing")
-	// Error codes with these prefixes come from input validation.
 	isValidationError := slices.Contains([]string{"command", "query", "id", "minutes", "gateway"}, prefix)
 	switch {
 	case codeName == "conflict":

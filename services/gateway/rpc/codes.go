@@ -46,8 +46,6 @@ func newCode() (string, error) {
 	return string(code), nil
 }
 
-// retryWhileTaken calls create, which generates and stores a random code or phrase. If that value is already in use, it
-// calls create again, up to maxCodeAttempts times in total.
 func retryWhileTaken[T any](create func() (T, error)) (T, error) {
 	for attempt := 1; ; attempt++ {
 		created, err := create()
@@ -98,7 +96,7 @@ func CallWithCode[Req, Resp proto.Message](
 	}
 
 	if method.Service == peoplecall.Service {
-		response, err = CallPeople(ctx, api, method, req) // like bus.Call, but can also clear the cache of sign-ins
+		response, err = CallPeople(ctx, api, method, req)
 	} else {
 		response, err = bus.Call(ctx, api.Conn, method, req)
 	}

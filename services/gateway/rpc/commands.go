@@ -108,8 +108,8 @@ func (api *API) addClosedDecisions(ctx context.Context, _ *access.Request, cmd *
 	return nil
 }
 
-// assignParticipantIDs rejects any other id from the client, because a real name used as an id would stay in the event
-// log forever.
+// assignParticipantIDs accepts only the people service's pseudonyms as ids, because a real name used as an id would
+// stay in the event log forever.
 func (api *API) assignParticipantIDs(ctx context.Context, _ *access.Request, cmd *commandv1.EnrolParticipants) error {
 	request := &peoplev1.EnrolRequest{Workspace: cmd.Workspace, Initiative: cmd.Initiative}
 	var withRef, withoutRef []*commandv1.Enrolment

@@ -39,7 +39,7 @@ func (api *API) listUnfinished(ctx context.Context, req *access.Request, cmd *co
 	return nil
 }
 
-// An id may appear more than once.
+// unfinishedSessions may return an id more than once.
 func unfinishedSessions(group *apiv1.InitiativeView) (ids []string) {
 	for _, session := range group.GetSessions() {
 		if session.ClosedAt == nil && session.CalledOffAt == nil {

@@ -84,7 +84,7 @@ func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest)
 
 	tallies := export.Count(decision)
 	privacyThreshold := export.Thresholds(decision).Current()
-	mayShowTallyPerGroup := tallies.ForEvaluators(privacyThreshold).Sides // Sides is a flag: show results per group
+	mayShowTallyPerGroup := tallies.ForEvaluators(privacyThreshold).Sides
 	access.WithholdCounts(decision)
 	if !mayShowTallyPerGroup {
 		decision.Ballots = nil

@@ -25,7 +25,6 @@ func (api *API) requestOwnErasure(
 func (api *API) cancelOwnErasure(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.StayRequest,
 ) (*apiv1.MeView, error) {
-	// A StayRequest means "keep my account after all".
 	return changeAccount(ctx, api, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: reqCtx.Account})
 }
 

@@ -87,8 +87,8 @@ func (api *API) invite(
 	})
 }
 
-// The workspace, initiative and session that it leads to must exist. An invitation to a whole workspace also requires
-// the caller to pass the passkey check.
+// checkInvitation requires that the invitation's workspace, initiative and session exist. For an invitation to a whole
+// workspace, the caller must also pass the passkey check.
 func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invitation *apiv1.InviteRequest) error {
 	// A read-only invitation to a whole workspace may cover more workspaces, if the caller facilitates each of them.
 	extraWorkspaces := invitation.Also
@@ -312,7 +312,7 @@ func (api *API) hasMemberNamed(ctx context.Context, invitation *apiv1.Invitation
 
 	return slices.ContainsFunc(group.Participants, func(p *apiv1.ParticipantView) bool {
 		isDuplicateOrErased := p.MergedInto != "" || p.Forgotten
-		refusedToShowName := access.HasConsent(p.Consents, initiative.NameInMinutes, false) // true if consent was refused
+		refusedToShowName := access.HasConsent(p.Consents, initiative.NameInMinutes, false)
 		return !isDuplicateOrErased && !refusedToShowName && initiative.SameName(p.Name, name)
 	}), nil
 }

@@ -13,8 +13,8 @@ import (
 // This file implements single sign-on with the department's identity provider. The people service talks to the
 // provider. The gateway ties each attempt to the browser that started it.
 
-// Normally the attempt signs the device in. If req.Link is set, it instead links the external login to the caller's
-// account.
+// beginLogin normally leads to signing the device in. If req.Link is set, it links the external login to the caller's
+// account instead.
 func (api *API) beginLogin(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskLoginRequest,
 ) (*apiv1.AskLoginResponse, error) {

@@ -61,7 +61,7 @@ func (api *API) checkMayReadmit(ctx context.Context, req *access.Request, cmd *c
 	return nil
 }
 
-// The command is already recorded, so a failure is only logged.
+// withdrawAccess only logs a failure, because the command is already recorded.
 func (api *API) withdrawAccess(ctx context.Context, req *access.Request) {
 	participant := req.Message.(*commandv1.EndMembership).Participant
 	if err := api.setAccess(ctx, req, participant, apiv1.Grant_GRANT_UNSPECIFIED); err != nil {
@@ -69,7 +69,7 @@ func (api *API) withdrawAccess(ctx context.Context, req *access.Request) {
 	}
 }
 
-// The command is already recorded, so a failure is only logged.
+// restoreAccess only logs a failure, because the command is already recorded.
 func (api *API) restoreAccess(ctx context.Context, req *access.Request) {
 	participant := req.Message.(*commandv1.ResumeMembership).Participant
 	if err := api.setAccess(ctx, req, participant, apiv1.Grant_GRANT_TAKE_PART); err != nil {
@@ -77,7 +77,7 @@ func (api *API) restoreAccess(ctx context.Context, req *access.Request) {
 	}
 }
 
-// GRANT_UNSPECIFIED revokes their access. Department-wide rights are not changed.
+// setAccess revokes access if the grant is GRANT_UNSPECIFIED. Department-wide rights are not changed.
 func (api *API) setAccess(ctx context.Context, req *access.Request, participant string, grant apiv1.Grant) error {
 	target := req.Target()
 	group, err := api.queryGroup(ctx, target)

@@ -24,7 +24,6 @@ func (api *API) queryGroup(ctx context.Context, target access.InitiativeRef) (*a
 	return api.queryGroupAfter(ctx, target, 0)
 }
 
-// queryGroupAfter first waits until the read models have applied the event log up to minSequence.
 func (api *API) queryGroupAfter(
 	ctx context.Context, target access.InitiativeRef, minSequence uint64,
 ) (*apiv1.InitiativeView, error) {

@@ -18,7 +18,7 @@ import (
 // Method is an API method together with the pipeline steps that run for it.
 type Method struct {
 	*access.Method
-	methodPipeline // the hooks and settings that process a request after authorization
+	methodPipeline
 	// commandField is the field of tavolo.command.v1.Command that holds the request, or nil if the method is not a
 	// command.
 	commandField protoreflect.FieldDescriptor
@@ -62,7 +62,7 @@ const (
 // methodConfig contains the access rules and pipeline steps of one API method. They are declared in methods.go.
 type methodConfig struct {
 	access.Rules
-	methodPipeline // the hooks and settings that process a request after authorization
+	methodPipeline
 }
 
 // methodTable contains the configuration of the API methods, keyed by the full name of the request type, which is
@@ -165,10 +165,10 @@ func untypedRedaction[Resp proto.Message](redact func(access.Reader, Resp)) func
 // ownDataOnly declares that a response needs no redaction, because it contains only the caller's own data.
 func ownDataOnly[Resp proto.Message](access.Reader, Resp) {}
 
-// noRedaction is a no-op redaction function, for responses that every authorized caller may read in full.
 func noRedaction[Resp proto.Message](access.Reader, Resp) {}
 
-// Callers who may act for anyone skip it. The method must already have the option onBehalfOf or allowParticipants.
+// withAccessCheck adds a check that callers who may act for anyone skip. The method must already have the option
+// onBehalfOf or allowParticipants.
 func (e Endpoint[Req, Resp]) withAccessCheck(
 	check func(*access.Guard, context.Context, *access.Request, Req) error,
 ) Endpoint[Req, Resp] {
@@ -235,7 +235,7 @@ func allowTutor(c *methodConfig) { c.OnBehalf.ListRepresented = (*access.Guard).
 
 func denyWithCode(code string) option { return func(c *methodConfig) { c.OnBehalf.ErrorCode = code } }
 
-// The command is recorded without its author.
+// allowAnonymousAttendees has the command recorded without its author.
 func allowAnonymousAttendees(c *methodConfig) {
 	c.OnBehalf = &access.OnBehalfRule{ExtraCheck: (*access.Guard).RequireAttendance, OmitsAuthor: true}
 }
@@ -265,7 +265,7 @@ func withFile(mebibytes int) func(*methodConfig) {
 	return func(c *methodConfig) { c.fileMiB, c.accessLogTiming = mebibytes, skipAccessLog }
 }
 
-// An empty kind turns the entry off.
+// logEvaluator with an empty kind turns the access log's entry off.
 func logEvaluator(kind string) option { return func(c *methodConfig) { c.EvaluatorLogKind = kind } }
 
 func logAdministrator(kind string) option { return func(c *methodConfig) { c.AdminLogKind = kind } }

@@ -108,8 +108,8 @@ func derivedID(id uuid.UUID, label string) string {
 // codePattern matches a valid code of a stakeholder group (such as "family") or of a consent.
 var codePattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
 
-// No consent may appear twice. The check must run before the people service stores the enrolment, because the ledger
-// would reject malformed codes afterwards.
+// checkEnrolment must run before the people service stores the enrolment, because the ledger would reject malformed
+// codes afterwards. No consent may appear twice.
 func checkEnrolment(constituency string, consentLists ...[]string) error {
 	if constituency != "" && !codePattern.MatchString(constituency) {
 		return decider.Refuse("initiative/constituency-malformed")

@@ -67,7 +67,7 @@ func (api *API) sendCommand(
 ) (*commandv1.Receipt, error) {
 	cmd := &commandv1.Command{Id: id, Actor: req.Caller.Actor(req.Target()), Correlation: bus.Correlation(ctx)}
 	if method.OnBehalf != nil && method.OnBehalf.OmitsAuthor {
-		cmd.Actor = participantActor("") // an anonymous command does not record who sent it
+		cmd.Actor = participantActor("")
 	}
 	cmd.ProtoReflect().Set(method.commandField, protoreflect.ValueOfMessage(req.Message.ProtoReflect()))
 
@@ -95,7 +95,7 @@ func (api *API) sendAndRedact(
 	ctx context.Context, method *Method, reader access.Reader, message proto.Message, beforeRedact func(proto.Message),
 ) (proto.Message, error) {
 	if method.restrictRequest != nil {
-		method.restrictRequest(&reader, message) // narrows the request to what the reader may see
+		method.restrictRequest(&reader, message)
 	}
 	if method.isQuery {
 		ctx = reader.HideSides(ctx)

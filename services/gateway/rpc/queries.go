@@ -163,7 +163,6 @@ func (api *API) retryAfterViewsCatchUp(ctx context.Context, workspace string, lo
 	return lookup()
 }
 
-// awaitViews returns once the views have read the whole log of a workspace.
 func (api *API) awaitViews(ctx context.Context, workspace string) error {
 	_, err := bus.Call(ctx, api.Conn, query.Recorded, &apiv1.RecordedRequest{Workspace: workspace, CaughtUp: true})
 	return err

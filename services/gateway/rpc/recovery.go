@@ -127,11 +127,11 @@ func (api *API) recoverAccount(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ComeBackRequest,
 ) (*apiv1.MeView, error) {
 	var secret string
-	shortcutSecret, isShortcut := strings.CutPrefix(req.Words, IconPrefix) // a shortcut sends its secret in Words
+	shortcutSecret, isShortcut := strings.CutPrefix(req.Words, IconPrefix)
 	if isShortcut {
 		_, secret, _ = strings.Cut(shortcutSecret, ".") // the format is language.secret
 	} else {
-		phrase := strings.TrimPrefix(strings.TrimSpace(req.Words), recoveryPrefix) // a phrase from a link has the prefix
+		phrase := strings.TrimPrefix(strings.TrimSpace(req.Words), recoveryPrefix)
 		words, err := wayback.Read(phrase)
 		if err != nil {
 			return nil, err

@@ -78,7 +78,6 @@ func (api *API) createToken(
 		return nil, err
 	}
 
-	// The token's workspace and initiative must exist.
 	var err error
 	if req.Initiative == "" {
 		err = api.requireExistsNoWait(ctx, req.Workspace, req.Initiative)

@@ -27,7 +27,7 @@ type Config struct {
 	Limits  edge.Limits
 	Replies *reply.Replies
 	Guard   *access.Guard
-	Edge    *edge.Edge // the HTTP middleware that enforces size, rate and time limits
+	Edge    *edge.Edge
 	// Methods lists the API methods, as returned by the package-level function Methods.
 	Methods []*Method
 	// Version is the version of the program, for the API reference.

@@ -34,7 +34,6 @@ func (s *Site) deriveCode(commandID, person string) string {
 	base := big.NewInt(int64(len(rpc.CodeAlphabet)))
 	digit := new(big.Int)
 
-	// Write the lowest digits of the number with the characters of the alphabet.
 	code := make([]byte, codeLength)
 	for i := range code {
 		number.DivMod(number, base, digit)

@@ -33,7 +33,7 @@ func (r *Request) frame() doc.Frame {
 	}
 }
 
-// If the state is unknown, the header gets no sign-in link.
+// headerUser offers no sign-in link if it is unknown whether the caller is signed in.
 func (r *Request) headerUser() doc.User {
 	if r.API == nil { // the API is not running until the server's clock is confirmed
 		return doc.User{CannotSignIn: true}

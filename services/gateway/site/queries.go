@@ -87,7 +87,7 @@ func LoadContributions(r *Request, query contributionQuery, item, session string
 // the user's access to the session.
 func LoadOmitted(r *Request, view *apiv1.SessionView) (err error) {
 	for _, item := range view.Items {
-		hasOmittedContributions := item.EarlierContributions > 0 // EarlierContributions counts the omitted ones
+		hasOmittedContributions := item.EarlierContributions > 0
 		if hasOmittedContributions || slices.ContainsFunc(item.Contributions, (*apiv1.ContributionView).GetTextLeftOut) {
 			item.EarlierContributions = 0
 			item.Contributions, err = LoadContributions(r, rpc.ListContributions.Unredacted, item.Id, view.Session.GetId())

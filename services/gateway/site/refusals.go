@@ -56,7 +56,7 @@ func (r *Request) OfferRetry(refusal *decider.Refusal, page doc.Page) error {
 // RefuseAsPage responds with an HTML error page for err, or with a JSON error if the page cannot be rendered.
 func (r *Request) RefuseAsPage(err error) {
 	refusal := r.Refusal(err)
-	message := r.ReportRefusal(refusal) // also sets the header with the error code
+	message := r.ReportRefusal(refusal)
 	if r.Show(reply.Status(refusal.Code), doc.Problem(r.Locale(), message)) != nil {
 		r.Replies.Refuse(r.Writer, r.Request, err)
 	}

@@ -26,7 +26,7 @@ type Site struct {
 	Limits  edge.Limits
 	Replies *reply.Replies
 	Guard   *access.Guard
-	Edge    *edge.Edge // limits the rate, size and duration of requests
+	Edge    *edge.Edge
 	API     *rpc.API
 	Files   *files.Files
 	// Style is the address of the style sheet; "" for none.

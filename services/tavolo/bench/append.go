@@ -20,9 +20,9 @@ import (
 )
 
 var (
-	singleClientWrites = 600 // writes per round in the single-client benchmark
-	appendsPerClient   = 40  // commands that each concurrent client sends per round
-	latencySamples     = 300 // commands per round that are timed until the read model shows them
+	singleClientWrites = 600
+	appendsPerClient   = 40
+	latencySamples     = 300
 )
 
 // concurrentClients is the number of clients that send commands at once in benchAppend.

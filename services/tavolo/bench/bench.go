@@ -53,10 +53,10 @@ type Options struct {
 type ResultRow struct {
 	Label    string  `json:"what"`
 	Unit     string  `json:"unit"`
-	Baseline float64 `json:"floor"`  // the baseline value that Tavolo is compared with
-	Measured float64 `json:"ours"`   // the value measured for Tavolo ("ours")
-	Ratio    float64 `json:"ratio"`  // Measured divided by Baseline, or 0 without a baseline
-	Target   string  `json:"target"` // the goal as text, such as "< 2 ms"
+	Baseline float64 `json:"floor"`
+	Measured float64 `json:"ours"`
+	Ratio    float64 `json:"ratio"` // Measured divided by Baseline, or 0 without a baseline
+	Target   string  `json:"target"`
 	Note     string  `json:"note,omitempty"`
 }
 
@@ -91,7 +91,7 @@ func onNode(
 	}
 }
 
-// If several calls fail, it returns the error with the lowest index.
+// If several calls fail, inParallel returns the error with the lowest index.
 func inParallel(n, workers int, do func(i int) error) error {
 	errs := make([]error, n)
 	var counter atomic.Int64

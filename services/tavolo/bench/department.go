@@ -38,7 +38,7 @@ type DepartmentServer struct {
 	// meeting is in progress, and voteID is the id of its open vote.
 	meeting       *Meeting
 	voteID        string
-	participantID string // the id under which the simulated user Participant votes
+	participantID string
 	// castBallotCalls counts the calls of CastBallot, which alternates between voting for and against.
 	castBallotCalls int
 	// codedSample is the query string of a sample of decisions that the evaluator has coded.
@@ -57,9 +57,9 @@ const (
 	Administrator UserKind = "administrator"
 	Evaluator     UserKind = "evaluator"
 	Association   UserKind = "association" // an outside organisation with a feed token
-	Anyone        UserKind = "anyone"      // not signed in
+	Anyone        UserKind = "anyone"
 
-	operator UserKind = "operator" // the person who runs the server
+	operator UserKind = "operator"
 )
 
 // participantGroups is the number of groups that the simulated participant joins.
@@ -248,7 +248,7 @@ var errRefused = errors.New("the server rejected the HTTP request")
 // gzipMode says whether DepartmentServer.send decompresses a response.
 type gzipMode bool
 
-const gunzipResponse, keepGzipped gzipMode = false, true // the value says whether the body stays compressed
+const gunzipResponse, keepGzipped gzipMode = false, true
 
 // send sends an HTTP request as the given kind of user: a POST with body, or a GET if body is nil. Timed requests use
 // keepGzipped: client and server share this process, so decompressing would count as the server's processor time.

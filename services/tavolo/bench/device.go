@@ -22,7 +22,7 @@ import (
 type Device struct {
 	cookie      string // the sign-in cookie as name=value; empty before the person has signed in
 	Token       string // a bearer token, set only if the device acts as the server's operator
-	Participant string // the person's pseudonym
+	Participant string
 	address     string
 	conn        net.Conn
 	reader      *bufio.Reader

@@ -81,8 +81,8 @@ type waitingBallot struct {
 	result chan error
 }
 
-// Like the ledger service, it writes a batch once half of the concurrent voters are waiting, or after 3 ms without a
-// new ballot.
+// appendInBatches writes a batch once half of the concurrent voters are waiting, or after 3 ms without a new ballot,
+// like the ledger service.
 func (b *standaloneLog) appendInBatches(ctx context.Context, queue <-chan waitingBallot) {
 	for ctx.Err() == nil {
 		var batch []waitingBallot

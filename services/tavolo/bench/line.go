@@ -18,7 +18,7 @@ import (
 // MeetingSize is the size of a meeting to measure.
 type MeetingSize struct {
 	Name                                string
-	People, Items, Contributions, votes int // votes is the number of closed decisions
+	People, Items, Contributions, votes int
 }
 
 // MeetingSizes are the meetings whose network traffic is measured: a typical one, a large one and a long one.
@@ -166,7 +166,6 @@ func MeasureActions(ctx context.Context, node Node, index int, size MeetingSize)
 		topic  string
 		mode   listMode
 	}{
-		// Two clients show the meeting.
 		{&changesOnlyClient, "room:" + meeting.Session, changedEntries},
 		{&fullListsClient, "session:" + meeting.Session, wholeLists},
 		// Two clients show the group's page. The second also gets the names of those who have not voted yet.

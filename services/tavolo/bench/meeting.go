@@ -146,7 +146,7 @@ func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*
 
 // Meeting is a simulated meeting in progress, to which a benchmark sends commands.
 type Meeting struct {
-	Workspace, Session, Item string // the ids of the workspace, the meeting and its agenda item
+	Workspace, Session, Item string
 	// People has the pseudonyms of the participants.
 	People        []string
 	Conn          *nats.Conn // connected with the rights of the server's operator
@@ -248,7 +248,7 @@ func (r *Meeting) Record(ctx context.Context, bodies ...proto.Message) (lastSequ
 	return lastSequence, nil
 }
 
-// Before the session is in the read model, a client's subscription to it would be refused.
+// awaitSession waits until the session is in the read model. Before that, a client's subscription would be refused.
 func (r *Meeting) awaitSession(ctx context.Context, sequence uint64) error {
 	request := &apiv1.GetSessionRequest{Workspace: r.Workspace, Session: r.Session, AtLeastSequence: sequence}
 	_, err := bus.Call(ctx, r.Conn, query.GetSession, request)

@@ -162,8 +162,8 @@ func (r *Meeting) load(ctx context.Context, device *Device) error {
 	return err
 }
 
-// The step has everyone answer the questionnaire, and returns a function that loads the page. query is appended to the
-// page's URL.
+// prepareResultPage returns a step that has everyone answer the questionnaire, and then returns a function that loads
+// the page. query is appended to the page's URL.
 func prepareResultPage(query string) func(context.Context, *Meeting, *VotingMeeting) (func() error, error) {
 	return func(ctx context.Context, meeting *Meeting, api *VotingMeeting) (func() error, error) {
 		id, err := meeting.recordNamedAnswers(ctx)

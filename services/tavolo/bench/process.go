@@ -103,7 +103,7 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 	}, nil
 }
 
-// The copies differ in their date and initiative, so that each is a separate session.
+// writeSessionFiles varies the date and initiative of the copies, so that each is a separate session.
 func writeSessionFiles(dir string, minutes []byte) ([]string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err

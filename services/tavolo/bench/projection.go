@@ -134,8 +134,8 @@ func watchMemory() (peak func() float64) {
 	}
 }
 
-// The files go into the folder that the environment variable profileDirEnv names. Without that variable, nothing is
-// profiled.
+// startProfile writes into the folder that the environment variable profileDirEnv names. Without that variable, nothing
+// is profiled.
 func startProfile(name string) (stopProfile func() error, err error) {
 	dir := os.Getenv(profileDirEnv)
 	if dir == "" {

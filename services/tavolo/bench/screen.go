@@ -52,7 +52,7 @@ func subscribeMessage(workspace, topic string, mode listMode) []byte {
 		workspace, topic, mode == changedEntries)
 }
 
-// Like the web client, it asks for only the changed entries of lists.
+// subscribeToMeeting asks only for the changed entries of lists, like the web client.
 func (d *Device) subscribeToMeeting(
 	ctx context.Context, dialer *websocket.Dialer, address, workspace, session string,
 ) (*wsClient, error) {

@@ -40,7 +40,7 @@ type Resource struct {
 
 	// userKinds lists the simulated users who try to load the resource, in order. The first who has access is used.
 	userKinds []UserKind
-	requests  []benchRequest // the HTTP requests that make up one load
+	requests  []benchRequest
 	// afterBallot makes the simulated participant cast a ballot before each load of the resource.
 	afterBallot bool
 	// isGone marks a resource that exists only for a moment, so that the server responds with "not found".
@@ -217,7 +217,7 @@ func allGETRoutes() []string {
 		"/me/data.html", "/me/data.json", "/v1/workspaces/{workspace}/initiatives/{initiative}/tasks.ics",
 		"/v1/workspaces/{workspace}/sessions/{session}.ics", "/v1/feeds/keys", "/feeds/sample.atom", "/feeds/sample.json",
 	}
-	for _, route := range gateway.PageRoutes(true) { // true includes the pages for stored documents
+	for _, route := range gateway.PageRoutes(true) {
 		if route.Get != nil {
 			patterns = append(patterns, route.Path)
 		}

@@ -106,7 +106,7 @@ func (s *clientDelays) add(delays []float64) {
 	s.p50, s.p99 = append(s.p50, median(delays)), append(s.p99, percentile(delays, 0.99))
 }
 
-// No result is negative.
+// shiftTimes never returns a negative time.
 func shiftTimes(delays []float64, oldStart, newStart time.Time) []float64 {
 	delaysFromNewStart := slices.Clone(delays)
 	for i := range delaysFromNewStart {

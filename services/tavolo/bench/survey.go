@@ -102,7 +102,7 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]ResultRow, 
 	}, nil
 }
 
-// When everyone has voted, it goes on by changing their ballots.
+// timeBallotsWhile goes on by changing the ballots once everyone has voted.
 func (r *Meeting) timeBallotsWhile(
 	ctx context.Context, vote string, proceed func(ballotsSoFar int) bool,
 ) (millis []float64, err error) {
@@ -125,7 +125,7 @@ func (r *Meeting) timeBallotsWhile(
 // survey is an open questionnaire for organisations. codes has the access code of each organisation.
 type survey struct {
 	baseURL, operatorToken string
-	meeting                *Meeting // supplies the workspace and the group, and sends commands
+	meeting                *Meeting
 	codes                  []string
 }
 
@@ -202,7 +202,6 @@ func (s *survey) answer(ctx context.Context, code string) error {
 			return fmt.Errorf("found no form on the survey page for question %d", i+1)
 		}
 
-		// Fill in the form for the next post.
 		form.Set("command", commandIDMatch[1])
 		form.Set("at", strconv.Itoa(i))
 		form.Set("do", "next")

@@ -74,7 +74,7 @@ func measureVotes(
 	}
 	tavolo, fileServer, sqlServer, librariesOnlyServer := servers[0], servers[1], servers[2], servers[3]
 
-	operatorToken, err := p.OperatorToken(filepath.Join(dir, "votes")) // "votes" is the Tavolo server's data folder
+	operatorToken, err := p.OperatorToken(filepath.Join(dir, "votes"))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -146,7 +146,8 @@ func compareToSecret(prefix string, open, secret ballotSamples) []ResultRow {
 	}
 }
 
-// The order is reversed after each round, because a scenario can be slowed down by the cleanup after its predecessor.
+// measureInTurn reverses the order after each round, because a scenario can be slowed down by the cleanup after its
+// predecessor.
 func measureInTurn(ctx context.Context, meeting *VotingMeeting, scenarios []ballotScenario, rounds int) error {
 	scenarios = slices.Clone(scenarios)
 	for round := range rounds {
@@ -170,11 +171,11 @@ type ballotSamples struct {
 
 // ballotScenario is one configuration that the ballot benchmark measures: a server, and the kind of vote.
 type ballotScenario struct {
-	name            string         // used in errors and profile names
-	server          *childServer   // the server under test
-	withLiveUpdates bool           // each voter receives live updates over a WebSocket
-	secret          bool           // the vote uses secret ballots
-	samples         *ballotSamples // receives the measurements
+	name            string
+	server          *childServer
+	withLiveUpdates bool
+	secret          bool
+	samples         *ballotSamples
 }
 
 // measure casts ballotsPerRound ballots and appends the results to c.samples. For a non-secret vote, the processor time

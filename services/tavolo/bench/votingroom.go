@@ -127,7 +127,6 @@ func (v *VotingMeeting) openVote(ctx context.Context, secret bool) (id string, e
 	v.voteCount++
 	id = votingSessionID + ":d" + strconv.Itoa(v.voteCount)
 	charter := SimpleMajority()
-	// Everyone who attends the session may vote.
 	charter.Electorate = &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
 	charter.Boxed = secret
 	charterRequest, err := protojson.Marshal(&commandv1.WriteCharter{

@@ -182,7 +182,6 @@ func measurePage(
 	return measuredPage{ResultRow: row, cpuMillis: cpuMillis}, stopProfile()
 }
 
-// sendRequest sends one request of a page to the server at base, and returns the body of the response.
 func sendRequest(ctx context.Context, base, token string, request benchRequest) ([]byte, error) {
 	method := http.MethodGet
 	var requestBody io.Reader
@@ -291,8 +290,6 @@ func roleLedgerRequest(q *apiv1.ListRoleLedgerRequest) benchRequest {
 	return benchRequest{apiv1connect.EvidenceServiceListRoleLedgerProcedure, q}
 }
 
-// withBroadUsers returns a copy of filter that uses the broad definition of service users, which includes relatives and
-// peer workers.
 func withBroadUsers(filter *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
 	broadUsersFilter := proto.CloneOf(filter)
 	broadUsersFilter.Who = evidence.Broad

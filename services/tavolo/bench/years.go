@@ -83,7 +83,7 @@ func benchYears(
 	return append(rows, importTimeRow), errors.Join(err, stopProfile())
 }
 
-// Reports may take time linear in the history, and all other resources must stay below 20 ms. It fails if a resource
+// compareResources allows reports a time linear in the history, and all other resources 20 ms. It fails if a resource
 // cannot be loaded.
 func compareResources(
 	ctx context.Context, departments [2]*DepartmentServer, rounds int, nameFilter string,

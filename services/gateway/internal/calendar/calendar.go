@@ -66,7 +66,6 @@ type Meeting struct {
 // a thin line.
 const assumedDuration = 2 * time.Hour
 
-// endTime returns when a meeting ends. If it has no planned length (plannedMinutes is 0), it lasts assumedDuration.
 func endTime(start time.Time, plannedMinutes uint32) time.Time {
 	return start.Add(cmp.Or(time.Duration(plannedMinutes)*time.Minute, assumedDuration))
 }

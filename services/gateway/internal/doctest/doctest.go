@@ -28,7 +28,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 //go:embed testdata/*.json
 var responses embed.FS
 
-// The files contain recorded query responses for a demo meeting.
+// loadResponse reads a query response that was recorded for a demo meeting.
 func loadResponse[M proto.Message](t *testing.T, name string, response M) M {
 	t.Helper()
 	data, err := responses.ReadFile("testdata/" + name + ".json")

@@ -67,8 +67,6 @@ func (s *Server) serve(service string, handlers map[string]bus.Handler) (conn *n
 	return conn, stop
 }
 
-// handlers returns a fake handler for each method of a service, keyed by NATS subject. Each handler records the request
-// and calls the function that the test set with Respond. Without such a function it returns an empty response.
 func (s *Server) handlers(service *call.Service) map[string]bus.Handler {
 	handlers := map[string]bus.Handler{}
 	for _, method := range service.Methods() {

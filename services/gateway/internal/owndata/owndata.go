@@ -57,8 +57,8 @@ func (d Draft) texts() (texts []string) {
 
 // GroupData contains a person's data from one group: the events about them, and the files that they uploaded.
 type GroupData struct {
-	Workspace, Initiative string               // the ids of the department and of the group
-	Events                *apiv1.OfOneResponse // the group's events that concern this one person
+	Workspace, Initiative string
+	Events                *apiv1.OfOneResponse
 	// Files contains the documents that the person uploaded, keyed by the index of their entry in Events.Entries.
 	Files map[int]File
 }
@@ -104,7 +104,7 @@ func (d Data) HTML(w io.Writer, lang string) error {
 
 	notifications := exportSection{Title: loc.Say("page/own-data-news")}
 	for _, channel := range d.NotificationChannels {
-		channelLabel := cmp.Or(channel.Mail, loc.Say("page/own-data-browser")) // Mail is "" for a browser
+		channelLabel := cmp.Or(channel.Mail, loc.Say("page/own-data-browser"))
 		notifications.Lines = append(notifications.Lines, newDatedEntry(channelLabel, channel.Since.AsTime()))
 	}
 

@@ -54,7 +54,7 @@ func accessibilityPage(loc doc.Locale) doc.Document {
 
 // departmentRetention contains a department's retention periods for personal data.
 type departmentRetention struct {
-	department *apiv1.WorkspaceView // the API calls a department a workspace
+	department *apiv1.WorkspaceView
 	rules      []*apiv1.RetentionRule
 }
 

@@ -53,7 +53,6 @@ func (q *ClockCheckPage) Serve(r *site.Request) error {
 		}
 	}
 
-	// By default, the page says that the server needs today's date before it starts, and explains why.
 	page := forms.Page{Title: r.Say("page/date-waiting"), Notes: []string{r.Say("page/date-why")}, Problem: problem}
 	switch {
 	case q.Confirmed():

@@ -100,7 +100,6 @@ func (in EvaluatorsInput) describeAccess(loc doc.Locale, entry *peoplev1.Opened)
 
 	line := loc.Plain(accessTextKeys[entry.Kind])
 	if title != "" {
-		// A title without a link is marked as user-written text (Verbatim).
 		line = append(line, doc.Piece{Text: " "}, doc.Piece{Text: title, Href: href, Verbatim: href == ""})
 	}
 

@@ -86,7 +86,6 @@ func personalDataPage(loc doc.Locale, input DataInput) doc.Document {
 	linkParagraph := func(key, page string) doc.Block {
 		return doc.Paragraph(doc.Line{loc.Link(key, "/w/"+input.Workspace.GetId()+page)})
 	}
-	// The section "looked" lists the groups that administrators have looked at.
 	accessLogSection := loc.Section("looked", "page/looked", input.adminAccessLog(loc)...)
 	document.Add(input.privacyThresholdSection(loc), accessLogSection, linkParagraph("page/record-link", "/record"))
 	if input.CanChange {
@@ -149,7 +148,6 @@ func suggestedRetentionPage(loc doc.Locale, viewer forms.Viewer, input DataInput
 
 func (in DataInput) adminAccessLog(loc doc.Locale) []doc.Block {
 	var lines []doc.Line
-	// The evaluators' page formats its access log in the same way, so reuse its method describeAccess.
 	logFormatter := EvaluatorsInput{Workspace: in.Workspace, Initiatives: in.Initiatives}
 	for _, entry := range in.Accesses {
 		administrator := doc.Piece{Text: entry.Name, Verbatim: true}
@@ -226,7 +224,6 @@ func retentionPage(
 	} else {
 		effect := loc.Say(expiryTextKeys[kind], "time", periodText)
 		proposedRule := retention.GetTried()
-		// The last sentence says that deletion is final and that the groups are notified.
 		form.Explanation = effect + " " + firstDeletionText(loc, proposedRule) + " " + loc.Say("page/data-told")
 	}
 

@@ -156,7 +156,7 @@ var sectionByGrant = map[apiv1.Grant]string{
 // sectionSpec defines a section of the access rights page. title and explanation are translation keys.
 type sectionSpec struct {
 	id, title, explanation string
-	omitEmpty              bool // hide the section if it has no rows
+	omitEmpty              bool
 }
 
 // sectionSpecs lists the sections of the access rights page, in display order.
@@ -189,7 +189,7 @@ func (in RightsInput) personRow(loc doc.Locale, right *apiv1.RightView) AccessRo
 	}
 
 	if right.Initiative != "" {
-		row.Group = right.Initiative // fallback if the loop below finds no title
+		row.Group = right.Initiative
 		row.Subject = right.Account + " " + right.Initiative
 		row.Facts = []string{lastUseText}
 		for _, initiative := range in.Workspace.GetInitiatives() {

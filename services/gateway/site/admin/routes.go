@@ -53,7 +53,6 @@ func requireAdministrator(r *site.Request, procedure string) error {
 	return nil
 }
 
-// readSubmitted parses a submitted form of the access rights page or the API tokens page.
 func readSubmitted(r *site.Request) (forms.Submission, error) {
 	form, err := r.ReadForm(site.TextForm)
 	return forms.Submission{

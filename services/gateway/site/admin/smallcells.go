@@ -56,7 +56,6 @@ func thresholdPage(loc doc.Locale, viewer forms.Viewer, department *apiv1.Worksp
 		return page
 	}
 
-	// Add the confirmation form. It has no quotation and no input, and its texts show the new threshold as "n".
 	form := page.AddForm(loc, viewer, actionSetThreshold, doc.Itoa(proposed), "", "", "n", proposed)
 	form.Explanation = loc.Say("page/small-higher")
 	if proposed < currentThreshold {

@@ -109,7 +109,7 @@ var checkTitleKeys = map[string]string{
 	"address": "page/status-address", "settings": "page/status-settings",
 }
 
-// Only administrators of all workspaces may see it.
+// showStatus is only for administrators of all workspaces.
 func showStatus(r *site.Request) error {
 	state, err := r.ServerState(r.Request)
 	if err != nil {

@@ -79,7 +79,7 @@ func tokensPage(
 	}
 
 	page.Blocks = append(page.Blocks, loc.BulletsOr(lines, "page/tokens-none"))
-	keepInput := created == nil // after a success, the forms start empty again
+	keepInput := created == nil
 	page.Forms = append(newTokenForms(loc, viewer, groupOptions, keepInput, now), page.Forms...)
 	return page
 }
@@ -124,9 +124,9 @@ func newTokenForms(
 // tokenFormResult is the outcome of a form on the API tokens page. The zero value means that there is nothing to
 // report.
 type tokenFormResult struct {
-	problem      string // the error message, if the form was rejected
+	problem      string
 	rejectedForm forms.Submission
-	created      *apiv1.CreateTokenResponse // the new token with its secret, if the form created one
+	created      *apiv1.CreateTokenResponse
 }
 
 func showTokens(r *site.Request) error { return showTokensWith(r, http.StatusOK, tokenFormResult{}) }
@@ -145,7 +145,6 @@ func showTokensWith(r *site.Request, status int, result tokenFormResult) error {
 		return err
 	}
 
-	// A forms.Viewer is the viewer's form state. Here it carries the error and the input of a rejected form.
 	formState := forms.Viewer{Problem: result.problem, RejectedInput: result.rejectedForm, NewCommandID: site.NewFormID}
 	r.Writer.Header().Set("Cache-Control", "no-store")
 

@@ -56,7 +56,7 @@ type DrawSampleForm struct{ DefaultSize, MaxSize int }
 
 // JudgementForm is the form in which an evaluator enters the role of service users in one decision, with a reason.
 type JudgementForm struct {
-	Question, Decision, Role, Reason string // the form's heading, the decision's id, and two prefilled inputs
+	Question, Decision, Role, Reason string
 	Roles                            []RoleOption
 }
 
@@ -106,7 +106,7 @@ type StartedSample struct {
 	Query string
 	// Size is the number of decisions in the sample, and JudgedCount is how many of them the evaluator has judged.
 	Size, JudgedCount int
-	BegunAt           *timestamppb.Timestamp // when the evaluator began to judge these decisions
+	BegunAt           *timestamppb.Timestamp
 	FinishedAt        *timestamppb.Timestamp
 }
 
@@ -116,8 +116,6 @@ var roleExplanations = map[string]string{
 	"none": "page/coding-means-none", "other": "page/coding-means-other",
 }
 
-// startPage explains that Tavolo's results stay hidden while the evaluator judges. It has the form that draws a new
-// sample of decisions, and lists the evaluator's earlier samples.
 func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSamples []StartedSample) JudgingPage {
 	page := JudgingPage{
 		Document: doc.Document{Kind: departmentName, Title: loc.Plain("page/coding")}, Problem: problem,
@@ -234,7 +232,7 @@ func judgedRole(loc doc.Locale, role string) string {
 // index in SampledDecision.Judgements.
 const (
 	tavoloRater      = -1 // used in place of an evaluator's index to select Tavolo's computed result
-	currentEvaluator = 0  // the index of the signed-in evaluator in SampledDecision.Judgements
+	currentEvaluator = 0
 )
 
 // roleBy returns the role that service users had in the decision according to one rater. rater is an evaluator's index
@@ -319,7 +317,6 @@ func (s DecisionSample) compare(loc doc.Locale, raterA, raterB int) []doc.Block 
 		return []doc.Block{loc.Empty("page/coding-none-shared")}
 	}
 
-	// For example, "Decisions judged alike: 17 of 20."
 	agreementText := loc.Say("page/coding-same", "same", agreement.Same, "n", agreement.Cases)
 	kappaSentence := loc.Say("page/coding-no-kappa")
 	if agreement.Defined {

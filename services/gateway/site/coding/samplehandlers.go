@@ -47,7 +47,7 @@ const (
 	readModelLag = 3 * time.Second
 )
 
-// The sample is nil if the URL has no seed. Its decisions are not loaded yet.
+// parseSample returns a nil sample if the URL has no seed. It does not load the sample's decisions.
 func parseSample(r *site.Request) (*DecisionSample, int, error) {
 	query := r.URL.Query()
 	if !query.Has("seed") {
@@ -120,7 +120,6 @@ func (s *DecisionSample) draw(r *site.Request, size int) error {
 
 	var candidateIDs []string
 	candidatesByID := map[string]SampledDecision{}
-	// A decision has several computed roles. Who says whose role it is, such as "users:strict".
 	isForServiceUsers := func(computed *apiv1.Judgement) bool { return computed.Who == s.UserDefinition }
 	for _, decision := range list.Decisions {
 		if i := slices.IndexFunc(decision.Roles, isForServiceUsers); i >= 0 {
@@ -166,7 +165,7 @@ func (s *DecisionSample) indexOfDecision(id string) int {
 	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool { return decision.ID == id })
 }
 
-// The sample is nil if the URL defines none. It fails unless the caller is an evaluator.
+// loadSample fails unless the caller is an evaluator. The sample is nil if the URL defines none.
 func loadSample(r *site.Request) (sample *DecisionSample, departmentName string, err error) {
 	if err := site.RequireEvaluator(r); err != nil {
 		return nil, "", err
@@ -250,7 +249,6 @@ func (s sampleStep) show(r *site.Request) error {
 	// loadDecisionToJudge bypasses the access log, so write the entry here.
 	r.API.LogRead(r.Context(), &apiv1.GetDecisionRequest{Workspace: r.Workspace(), Decision: decision.ID})
 
-	// Prefill the form with the input that just failed validation, or else with the saved judgement.
 	formValues := cmp.Or(s.rejectedInput, decision.Judgements[currentEvaluator])
 	return r.Show(status, decisionPage(r.Locale(), *s.sample, index, input, participation, formValues, s.problem))
 }
@@ -345,7 +343,6 @@ func handleSampleForm(r *site.Request) error {
 		judgement.Role = skippedMarker
 	}
 
-	// A CodingRequest updates an evaluator's judgements. It identifies the sample by its URL query string.
 	request := &peoplev1.CodingRequest{Account: r.Caller().Account, Workspace: r.Workspace(), Sample: sample.Query}
 	switch form.Get("do") {
 	case "judge":

@@ -30,8 +30,8 @@ import (
 // themeTask holds the state of the page on which two people independently assign themes to texts. The texts are either
 // the free-text answers to a question or the contributions in a focus group.
 type themeTask struct {
-	ThemeSource // the texts, with the page's title and URLs
-	group       access.InitiativeRef
+	ThemeSource
+	group access.InitiativeRef
 	// storageKey is the key under which the people service stores the themes assigned to these texts.
 	storageKey string
 	// questionnaire and question identify the question, if the texts are free-text answers.
@@ -63,7 +63,6 @@ func loadThemeTask(r *site.Request) (*themeTask, error) {
 
 	task.DownloadPath = task.Path + "/texts.txt"
 	if r.Caller().Facilitates(task.group) {
-		// Facilitators get a link that creates a questionnaire from the themes.
 		query := url.Values{"themes": {task.questionnaire + task.session}, "question": {task.question}}
 		newQuestionnairePath := doc.InitiativeAddress(r.Workspace(), task.group.Initiative, "/questions/new")
 		task.QuestionnaireAddress = newQuestionnairePath + "?" + query.Encode()
@@ -206,7 +205,7 @@ func (t *themeTask) show(r *site.Request, index int, problem string, form url.Va
 		page = assignThemesPage(r.Locale(), t.ThemeSource, t.assignments.Own, index, form.Get("new"))
 	}
 
-	page.Problem, page.Command = problem, site.NewFormID() // Command makes resubmitting the form safe
+	page.Problem, page.Command = problem, site.NewFormID()
 	if problem != "" {
 		return r.Show(http.StatusUnprocessableEntity, page)
 	}

@@ -53,8 +53,8 @@ const answerYes, answerNo = "yes", "no"
 
 // answerPage is the template data for the page on which the management confirms or rejects a decision.
 type answerPage struct {
-	Kind, Title, Problem string      // the label above the heading, the heading, and an error message
-	Blocks, After        []doc.Block // the content above the form, and the content below it
+	Kind, Title, Problem string // the label above the heading, the heading, and an error message
+	Blocks, After        []doc.Block
 	// Form is nil if the reader cannot answer.
 	Form *answerForm
 }
@@ -79,7 +79,6 @@ func buildAnswerPage(loc doc.Locale, req confirmationRequest, form answerForm) a
 		Kind: loc.Say("page/confirm-answer"), Title: feedv1.Wording(req.decision), Blocks: req.decisionSummary(builder),
 	}
 	if !cameBySecretLink {
-		// Put a link to the decision's history below the form.
 		page.After = linkBlock(loc, "page/confirm-history", doc.DecisionAddress(req.workspace, req.decision.Id))
 	}
 
@@ -115,7 +114,7 @@ func (req confirmationRequest) decisionSummary(builder decisions.Builder) (block
 
 	var winningOptions []doc.Line
 	for _, option := range req.decision.Options {
-		if option.Place > 0 { // only winners have a rank
+		if option.Place > 0 {
 			winningOptions = append(winningOptions, doc.UserText(option.Title))
 		}
 	}

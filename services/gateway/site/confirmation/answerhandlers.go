@@ -64,7 +64,7 @@ func loadByLink(r *site.Request) (confirmation confirmationRequest, err error) {
 		return confirmation, decider.Refuse("gateway/confirm-link")
 	}
 
-	access.WithholdCounts(confirmation.decision) // removes counts that could reveal how someone voted
+	access.WithholdCounts(confirmation.decision)
 	confirmation.group, err = site.LoadUnredactedInitiative(r, confirmation.workspace, confirmation.decision.Id)
 	return confirmation, err
 }
@@ -119,7 +119,7 @@ func (loadConfirmation requestLoader) handleAnswer(r *site.Request) error {
 	return r.RedirectAfter(receipt, r.URL.Path)
 }
 
-// Resubmitting it is safe, because the form keeps its command id.
+// unsentPage is safe to resubmit, because its form keeps the command id.
 func unsentPage(r *site.Request, form answerForm) answerPage {
 	form.Question = r.Say("page/confirm-question")
 	return answerPage{Kind: "Tavolo", Title: r.Say("page/unsent"), Problem: r.Say("page/unsent-what"), Form: &form}

@@ -126,7 +126,7 @@ func ballotPage(loc doc.Locale, input BallotInput) BallotPage {
 		DecisionAddress: doc.DecisionAddress(input.Workspace, decision.Id), Problem: input.Problem,
 		RuleSummary: builder.RuleAndFinalDecider(), RemovedMembersWarning: builder.RemovedMembersWarning(),
 	}
-	if page.Proposal == page.Question { // do not show the same text twice
+	if page.Proposal == page.Question {
 		page.Proposal = ""
 	}
 	for _, note := range builder.newRoundNotes() {

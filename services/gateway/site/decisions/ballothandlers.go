@@ -73,7 +73,6 @@ func parseBallot(decision *apiv1.DecisionView, form url.Values) (ballot *eventv1
 	return ballot, form.Get("choice"), ok
 }
 
-// castBallot handles a submitted ballot form. It records the vote and redirects to the page that confirms it.
 func castBallot(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {

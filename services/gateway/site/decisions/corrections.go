@@ -30,7 +30,7 @@ func (b Builder) correctionsSection() (blocks []doc.Block) {
 
 		reason := b.Quote(correction.By, correction.Reason)
 		if reason == nil {
-			reason = b.Plain("page/inquiry-gone") // "The text was erased."
+			reason = b.Plain("page/inquiry-gone")
 		}
 
 		line := doc.Plain(b.Say("page/correction-when", "when", b.Moment(correction.RecordedAt), "by", author) + " ")
@@ -110,7 +110,7 @@ func (b Builder) inquiriesSection() (blocks []doc.Block) {
 
 	labelledText := func(label, text string) doc.Block {
 		line := doc.Plain(label + ": ")
-		if text == "" { // the text was erased
+		if text == "" {
 			return doc.Paragraph(line.Add(b.Say("page/inquiry-gone")))
 		}
 		return doc.Paragraph(append(line, doc.UserText(text)...))

@@ -220,7 +220,6 @@ func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
 // Overview returns a list with the decision's group, meeting and phase. A public page shows the meeting's date but not
 // its title, because a title may contain a person's name.
 func (b Builder) Overview(input Input) doc.Block {
-	// Prefer the meeting in which the vote took place. Otherwise use the meeting that discussed the agenda item.
 	meeting := input.Origin.GetSession()
 	for _, candidate := range input.Initiative.GetSessions() {
 		if candidate.Id == doc.SessionOf(b.Decision.Id) {

@@ -19,8 +19,8 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// If the caller may not read the decision, or asks for ?public, it serves the public version without names, provided
-// that the group is public.
+// If the caller may not read the decision, or asks for ?public, showDecision serves the public version without names,
+// provided that the group is public.
 func showDecision(r *site.Request) error {
 	input, memberErr := loadForMember(r)
 	if memberErr == nil && !r.URL.Query().Has("public") {
@@ -35,8 +35,8 @@ func showDecision(r *site.Request) error {
 	})
 }
 
-// If the parameter ?why= identifies a person or group, it redirects to the explanation of their role. Signed-out
-// visitors are redirected to sign in, unless the decision is public.
+// If the parameter ?why= identifies a person or group, showDecisionByShortURL redirects to the explanation of their
+// role. Signed-out visitors are redirected to sign in, unless the decision is public.
 func showDecisionByShortURL(r *site.Request) error {
 	if subject := r.URL.Query().Get("why"); subject != "" && r.Caller().Authenticated() {
 		query := url.Values{"who": {subject}}

@@ -111,7 +111,7 @@ func (b Builder) hasLapsedProxy(participant string) bool {
 	})
 }
 
-// While voting is open, or if the choice was redacted, it says only that the person voted.
+// While voting is open, or if the choice was redacted, electorBallotText says only that the person voted.
 func (b Builder) electorBallotText(elector *eventv1.Elector) string {
 	for _, advice := range b.Decision.Advice {
 		switch {

@@ -169,7 +169,6 @@ func (b Builder) Result() doc.Line {
 	return doc.Strong(b.DecisionState(b.Decision))
 }
 
-// Only winners have a place, counted from 1.
 func isWinner(option *apiv1.OptionView) bool { return option.Place > 0 }
 
 // winnersLine omits hidden counts.
@@ -228,7 +227,6 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 		return blocks
 	}
 
-	// The table has one column for binding votes, and one for the non-binding votes of advisers.
 	hasBindingVotes := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
 	hasAdvice := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Advised > 0 })
 	hasOnlyAdvice := hasAdvice && !hasBindingVotes

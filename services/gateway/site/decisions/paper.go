@@ -149,7 +149,7 @@ func codesPage(loc doc.Locale, input CodesInput) CodesPage {
 // the electorate is not known yet, it returns all members except organisations.
 func codeRecipients(input CodesInput) (recipientIDs []string) {
 	electors := input.Decision.Electors
-	if input.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED { // voting has not opened yet
+	if input.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED {
 		electors = input.Decision.PlannedElectors
 	}
 

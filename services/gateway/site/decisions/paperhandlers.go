@@ -208,7 +208,7 @@ func receiptOfResubmission(r *site.Request, form url.Values, code string) string
 		return ""
 	}
 
-	workspace, decisionID, _ := strings.Cut(form.Get("of"), " ") // this hidden field has both ids
+	workspace, decisionID, _ := strings.Cut(form.Get("of"), " ")
 	// Repeating the command id returns the original receipt, so the ballot can be empty.
 	emptyBallot := &commandv1.CastSecretBallot{Workspace: workspace, Decision: decisionID}
 	receipt, err := castWithCode(r, commandID, code, emptyBallot)

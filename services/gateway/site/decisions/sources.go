@@ -50,7 +50,7 @@ func SourceAddress(workspace string, source *apiv1.ItemSource) string {
 	return ""
 }
 
-// A public page shows only their kinds, because a title may contain a person's name.
+// sourcesSection shows only the kinds of the sources on a public page, because a title may contain a person's name.
 func (b Builder) sourcesSection(workspace string) []doc.Block {
 	var lines []doc.Line
 	for _, source := range b.Decision.Sources {

@@ -62,7 +62,7 @@ func (b Builder) originSteps(origin *apiv1.DecisionOrigin) (steps []timelineStep
 	if origin.GetSpeakers() > 0 {
 		meetingDate := b.Date(doc.SessionStart(origin.Session))
 		stepText := meetingDate
-		if !b.Anonymous { // public pages omit the number of speakers
+		if !b.Anonymous {
 			stepText = b.Say("page/step-speakers", "n", origin.Speakers, "day", meetingDate)
 		}
 		steps = append(steps, newStep(b.Say("page/step-discussed"), doc.Plain(stepText)))
@@ -184,7 +184,7 @@ func (b Builder) followUpSteps() (steps []timelineStep) {
 	return steps
 }
 
-// The action has no link to that answer, so the two are matched by time and verdict.
+// isManagementAnswer matches by time and verdict, because an action has no link to the management's answer.
 func (b Builder) isManagementAnswer(followUp *apiv1.ActView) bool {
 	confirmation := b.Decision.Confirmation
 	// A final act is an authority's formal ruling on the decision.
@@ -199,7 +199,7 @@ func (b Builder) isManagementAnswer(followUp *apiv1.ActView) bool {
 func (b Builder) managementAnswerStep(answeredAt *timestamppb.Timestamp) timelineStep {
 	confirmation := b.Decision.Confirmation
 	whenAndHow := doc.Plain(b.Date(answeredAt) + ". " + b.managementAnswerNote())
-	if !confirmation.Confirmed { // the reason for a refusal is shown at the top of the page
+	if !confirmation.Confirmed {
 		return newStep(b.Say("outcome/refused"), whenAndHow)
 	}
 	return newStep(b.Say("page/step-confirmed"), whenAndHow, b.quoteWithoutAuthor(confirmation.Reason))
@@ -222,7 +222,7 @@ func (b Builder) pendingStep() (step timelineStep, ok bool) {
 	return timelineStep{}, false
 }
 
-// Either part is omitted if it is empty, and public pages omit the owner.
+// ownerAndDeadline omits an empty part, and on public pages the owner.
 func (b Builder) ownerAndDeadline(ownerID, due string) (line doc.Line) {
 	if ownerID != "" && !b.Anonymous {
 		line = b.Plain("page/act-owner", "who", b.Name(ownerID)).Add(" ")

@@ -45,7 +45,6 @@ func showRoleExplanations(r *site.Request) error {
 
 	var explanations []*apiv1.WhyResponse
 	for _, holderID := range roleHolderIDs {
-		// Ask why this person or stakeholder group had their role.
 		request := &apiv1.WhyRequest{Workspace: input.Workspace, Decision: input.Decision.Id, Who: holderID}
 		explanation, err := rpc.Why.Call(r.Context(), r.API, request)
 		if err != nil {
@@ -70,7 +69,6 @@ func roleHolderID(judgement *apiv1.Judgement) string {
 func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.WhyResponse) doc.Document {
 	b := newBuilder(loc, input)
 	page := doc.Document{Title: loc.Plain("page/to-why")}
-	// Introduce the page with the decision's user-written text and its current state.
 	decisionText, state := doc.UserText(feedv1.Wording(b.Decision)), doc.Strong(b.DecisionState(b.Decision))
 	page.Add(doc.Paragraph(decisionText.Add(" – ", state...)))
 
@@ -104,7 +102,6 @@ func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 		{Para: &doc.Para{Line: b.RoleName(assignedRole.Role), Class: "lead"}},
 		doc.Paragraph(doc.Plain(b.RoleReason(assignedRole))),
 	}
-	// Cite the source of the group's default voting rule. typed.Isolate makes user-written text safe to embed.
 	if source := response.StandingRule.GetSource(); source != "" {
 		blocks = append(blocks, b.Paragraph("page/why-standing", "source", typed.Isolate(source)))
 	}
@@ -140,7 +137,6 @@ func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 }
 
 func (b Builder) votesNeededText(calc *apiv1.Calculation, groupName string) string {
-	// calc.Constituency is another stakeholder group that has enough votes on its own, or "" if there is none.
 	totalVotes, otherGroupCode := calc.All, calc.Constituency
 	if totalVotes == 1 {
 		soleVoterGroupName := groupName
@@ -181,7 +177,6 @@ func (b Builder) influenceFigures(response *apiv1.WhyResponse) (lines []doc.Line
 		addIf(power.Sign() > 0, "page/why-power", "hundred", b.Decimal(roundedPercent(power)))
 	}
 
-	// A voter is pivotal if voting differently would have changed the outcome.
 	addIf(judgement.Pivotal == "true", "page/why-pivotal")
 	addIf(judgement.Pivotal == "false", "page/why-not-pivotal")
 	addIf(judgement.PivotalWithheld, "page/why-pivotal-withheld")

@@ -25,12 +25,12 @@ type Bar struct {
 
 // BarSegment is one segment of a stacked bar.
 type BarSegment struct {
-	Name string // the segment's label in the legend
+	Name string
 	// Style selects the segment's colour (pages.css) and texture (doc.html). The styles are named after the roles
 	// that people can have in a decision: "decisive", "consultative", "none" or "other". Small bars also have
 	// "reached", "waiting", "lost" and "rest".
 	Style string
-	Value int // the quantity that determines the segment's share of the bar
+	Value int
 	// From and Width are the segment's left edge and width in a bar that is 1000 units wide. NewBar sets them.
 	From, Width int
 }

@@ -52,7 +52,7 @@ type Block struct {
 	Chart *Chart
 	// Picture is an image, and Link is a link on a line of its own. Both appear only on web pages.
 	Picture *Picture
-	Link    *Piece // a span of text with its Href set
+	Link    *Piece
 	Code    *Code
 	// Fold is a section that the reader can fold away or expand on screen. It is printed only if expanded. In a
 	// downloaded document it starts a new page.
@@ -63,9 +63,9 @@ type Block struct {
 
 // Collapsible is a section that the reader can collapse and expand, like an HTML <details> element.
 type Collapsible struct {
-	Title  string  // always visible
-	Open   bool    // the section is expanded at first
-	Blocks []Block // the content, hidden while the section is collapsed
+	Title  string
+	Open   bool
+	Blocks []Block
 	// Unprinted is a notice for paper printouts, which stands in for the content of a collapsed section. It may be
 	// empty.
 	Unprinted string
@@ -75,9 +75,9 @@ type Collapsible struct {
 type Code struct {
 	// ID is unique in the document.
 	ID     string
-	Text   string // the content of the code block
-	Copy   string // the label of the copy button
-	Copied string // the label of the copy button after a click
+	Text   string
+	Copy   string
+	Copied string
 }
 
 // Section has a heading and content.
@@ -99,8 +99,8 @@ type Para struct {
 
 // Fact is one entry of a description list: a label with one or more values.
 type Fact struct {
-	Name   string // the label, shown as <dt>
-	Values []Line // the lines of text beside the label, each shown as <dd>
+	Name   string
+	Values []Line
 }
 
 // List is a list with one line per entry.

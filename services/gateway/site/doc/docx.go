@@ -182,7 +182,7 @@ func (f *docx) chart(chart *Chart) {
 		f.Body.WriteString(`</w:p>`)
 	}
 
-	const swatchWidth = barHeight // each legend entry has a square colour sample
+	const swatchWidth = barHeight
 	f.Body.WriteString(`<w:p><w:pPr/>`)
 	for _, legendEntry := range chart.Key {
 		legendEntry.From, legendEntry.Width = 0, swatchWidth
@@ -193,7 +193,6 @@ func (f *docx) chart(chart *Chart) {
 	f.Body.WriteString(`</w:p>`)
 }
 
-// table shrinks the font if words would be split.
 func (f *docx) table(table *Table) {
 	if table.Caption != "" {
 		f.paragraph("Caption", Plain(table.Caption), "")

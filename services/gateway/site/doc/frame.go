@@ -28,7 +28,6 @@ type User struct {
 func NewUser(me *apiv1.MeView) User {
 	isErasureScheduled := me.GetForgottenAt() != nil
 	signedInOnNewDevice := len(me.GetNewDevices()) > 0
-	// MergedSeats lists participant records that were merged with this user. The user has yet to confirm them.
 	hasUnconfirmedMerge := len(me.GetMergedSeats()) > 0
 	devicePeople := me.GetPeople()
 
@@ -51,7 +50,7 @@ type Trail struct {
 	// Group links to the page's working group. It is empty if the page has no group, or the user may not read the
 	// group.
 	Group Link
-	Tabs  []TabLink // the group's navigation tabs; empty for a page without tabs
+	Tabs  []TabLink
 	// Home is an alternative first breadcrumb for visitors of public pages. It is empty on other pages.
 	Home Link
 	// Crumbs are the pages between home and this one.

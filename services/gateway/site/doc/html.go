@@ -36,8 +36,8 @@ type Frame struct {
 	Style, FrameStyle string
 	// Person is the id of the signed-in account, or "". Forms include it as a hidden field.
 	Person string
-	Reader User  // the user who views the page
-	Trail  Trail // the breadcrumbs and navigation tabs
+	Reader User
+	Trail  Trail
 }
 
 // HasCode reports whether blocks contain a copyable text (a Code block) at any depth. Its copy button needs JavaScript.
@@ -123,7 +123,7 @@ var docTemplate = NewTemplate(baseTemplates, "doc.html")
 // Render writes the document as a web page.
 func (d Document) Render(w io.Writer, frame Frame) error {
 	head := Head{Title: PlainText(d.Title), Crumb: d.Crumb, Feed: d.Feed, Renews: d.Renews}
-	head.Script = d.Renews || HasCode(d.Blocks) // automatic reloading and copy buttons need JavaScript
+	head.Script = d.Renews || HasCode(d.Blocks)
 	return frame.Write(w, docTemplate, head, d)
 }
 

@@ -17,8 +17,8 @@ import (
 // who refused to be named appears under an alias. A participant who refused to be quoted has their words replaced by a
 // note. People who were imported from paper minutes were never asked for consent, so nothing about them is withheld.
 type People struct {
-	Locale // the page's language, for aliases and placeholders
-	ByID   map[string]*apiv1.ParticipantView
+	Locale
+	ByID map[string]*apiv1.ParticipantView
 	// Anonymous omits all names, aliases and quotes, because the page is public.
 	Anonymous bool
 	// isForMembersOnly is true if only group members read the page. Unlike the minutes, such a page also names people
@@ -103,7 +103,7 @@ func (p People) Alias(participant *apiv1.ParticipantView) string {
 	match := generatedShortID.FindStringSubmatch(shortID)
 	if match == nil { // Tavolo did not generate the id: it was imported, or is a pseudonym shown to evaluators
 		isPseudonym := strings.Contains(shortID, " ") // pseudonyms look like "persona 7"; real ids have no space
-		if isPseudonym || !p.isForMembersOnly {       // only pages for members add "Participant" to an imported id
+		if isPseudonym || !p.isForMembersOnly {
 			return shortID
 		}
 		return p.Say("page/participant-n", "n", shortID)

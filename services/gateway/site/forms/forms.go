@@ -76,7 +76,7 @@ type Form struct {
 // <input> of the given Type. Two names are special: the value of "who" arrives in Submission.Subject, and the value of
 // "when" arrives in Submission.Time.
 type ExtraField struct {
-	Field      // the label, hint and value
+	Field
 	Name, Type string
 	Options    []Option
 }
@@ -180,7 +180,7 @@ type Viewer struct {
 	AdministersData bool
 	// Problem is the error message to show to this user because their form was just rejected, or "".
 	Problem       string
-	RejectedInput Submission // what the user had entered in the rejected form
+	RejectedInput Submission
 	// NewCommandID returns a new command id for a form.
 	NewCommandID func() string
 }
@@ -197,7 +197,6 @@ func (r Viewer) Form(loc doc.Locale, action, subject, quote, initialValue string
 		form.Explanation = loc.Say(textKeys.Explanation)
 	}
 
-	// If this same form was just submitted and rejected, restore the submitted input.
 	submitted := r.RejectedInput
 	wasRejected := r.Problem != "" && submitted.Act == action && submitted.Subject == subject
 	if wasRejected && submitted.Command != "" {

@@ -35,7 +35,7 @@ type Input struct {
 
 // sentForm contains the submitted values of one of a page's forms with text fields.
 type sentForm struct {
-	number         string   // the form's position among the page's forms with text fields
+	number         string
 	fieldChecksums []string // the text fields, each as "name:checksum of its initial text"
 	values         url.Values
 }
@@ -48,7 +48,7 @@ func NewInput(address *url.URL) *Input {
 // Add records a submitted field. One submission may contain the fields of several forms, so fields must be added in the
 // order in which the browser sent them. Add reports whether the field belongs to the form whose button was pressed.
 func (in *Input) Add(name, value string) bool {
-	if name == markerFieldName { // this hidden field starts the next form
+	if name == markerFieldName {
 		formNumber, checksums, _ := strings.Cut(value, " ")
 		nextForm := sentForm{number: formNumber, fieldChecksums: strings.Fields(checksums), values: url.Values{}}
 		in.forms = append(in.forms, nextForm)

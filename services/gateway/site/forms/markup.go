@@ -177,7 +177,6 @@ func (c *control) setText(text string) {
 		return
 	}
 
-	// For a <textarea>, drop the old content and insert the new text after the start tag.
 	if c.content != nil {
 		c.content.raw = ""
 	}

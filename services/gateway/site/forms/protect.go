@@ -57,7 +57,6 @@ func RewriteForms(page []byte, opts RewriteOptions) []byte {
 
 	parsed := parseMarkup(page)
 	unsavedIndexByForm := parsed.matchSentForms(unsavedForms)
-	// If typed text no longer has a form on this page, show it in a panel below the title.
 	if orphaned := parsed.orphanedTexts(unsavedForms, unsavedIndexByForm); len(orphaned) > 0 && parsed.titleEnd != nil {
 		parsed.titleEnd.htmlAfter = unsavedTextsPanel(opts.Lang, orphaned)
 		parsed = parseMarkup(parsed.bytes()) // parse again, because the panel is a new form

@@ -82,7 +82,6 @@ func (s pageState) itemRow(people doc.People, entry *apiv1.GroupItem) doc.Row {
 func loadNewItemFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	req := newGroupRequest(r, reader)
 	itemIDPrefix := req.groupID + ":"
-	// Show the form only to users who may propose an item in this group.
 	permissionErr := r.API.Permit(r.Context(), &commandv1.ProposeItem{Workspace: req.Workspace, Item: itemIDPrefix})
 
 	return site.FormPage{
@@ -114,7 +113,6 @@ func loadNewItemFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 }
 
 func (s pageState) proposalPage() forms.Page {
-	// If the form was just refused, fill it with the submitted values again.
 	previousInput := s.formValues(actionProposeItem, forms.Submission{})
 	// All forms share the same field names. The field "who" arrives as Subject, and here it carries the purpose.
 	purposeField := forms.ExtraField{Name: "who", Field: forms.Field{Label: s.Say("page/propose-purpose")}}

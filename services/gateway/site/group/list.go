@@ -28,7 +28,7 @@ type section struct {
 	// SeeAll is the link to the complete list. It is set only if the section shows just a part of that list.
 	SeeAll link
 	Rows   []doc.Row
-	Empty  string         // the text that is shown if Rows is empty
+	Empty  string
 	Years  []forms.Option // the options of the year filter; nil hides the filter
 	// HiddenParams has the query parameters that the year filter submits as hidden fields, so that they are preserved.
 	HiddenParams []forms.Option

@@ -16,7 +16,7 @@ import (
 type decisionsTab struct {
 	// FormAction is the URL that the search form posts to. CountText says how many decisions match.
 	FormAction, SearchWords, CountText string
-	Years, States                      []forms.Option // the options of the two filters
+	Years, States                      []forms.Option
 	// ClearFilters is the link to the unfiltered list. Its Href is "" if no filter is set.
 	ClearFilters link
 	Rows         []decisionsTabRow

@@ -25,7 +25,7 @@ const (
 
 // searchPage is the template data of the search form and its results.
 type searchPage struct {
-	Words, Hint string // what the user typed in the search box, and the help shown before the first search
+	Words, Hint string
 	Sections    []section
 }
 
@@ -39,7 +39,7 @@ func (p searchPage) Render(w io.Writer, frame doc.Frame) error {
 type searchedGroup struct {
 	pageState
 	title      string // labels the group's results; "" if this is the only group searched
-	department string // the name of the group's department
+	department string
 }
 
 // searchResult is a search hit together with the group in which it was found.
@@ -93,7 +93,6 @@ func groupsToSearch(r *site.Request) ([]searchedGroup, error) {
 		return []searchedGroup{{pageState: newPageState(r.Workspace(), groupID)}}, permissionErr
 	}
 
-	// The API calls a department a workspace, and a group an initiative.
 	list, err := rpc.ListWorkspaces.Call(r.Context(), r.API, &apiv1.ListWorkspacesRequest{})
 	if r.Caller().Account != "" && isForbidden(r, err) { // the user belongs to no group, so there is nothing to search
 		return nil, nil

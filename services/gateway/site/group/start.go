@@ -10,8 +10,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// The maximum number of entries of each list on the start tab. They are small so that the tab fits on two phone
-// screens.
+// The limits of the start tab's lists are small, so that the tab fits on two phone screens.
 const maxStartTabDecisions, maxStartTabTasks, maxStartTabDocuments = 3, 2, 3
 
 // maxRankedDocuments is the number of recent joint documents that the start tab loads and ranks. It is the largest page
@@ -24,7 +23,7 @@ type startPage struct {
 	Settings             link
 	Next                 nextMeeting
 	Decisions            section
-	SideSections         []section // the side column: open tasks and joint documents
+	SideSections         []section
 	// Roles shows the influence of service users. It is nil if the group took no decision in the last twelve months.
 	Roles *roleSummaryBox
 }

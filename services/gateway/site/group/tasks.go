@@ -257,8 +257,6 @@ func (s pageState) addUntitledForm(page *forms.Page, act, subject string) *forms
 	return form
 }
 
-// formValues returns the values with which to fill the form of an action. If that form was just refused, these are the
-// values that the user submitted. Otherwise they are the initial values.
 func (s pageState) formValues(act string, initial forms.Submission) forms.Submission {
 	if s.Problem != "" && s.RejectedInput.Act == act {
 		return s.RejectedInput

@@ -47,7 +47,7 @@ func redirectToResults(r *site.Request) error {
 
 	if characters := []rune(typed.Line(form.Get("words"))); len(characters) > 0 {
 		truncated := string(characters[:min(len(characters), maxSearchCharacters)])
-		encrypted := searchWordsCipher(r).Seal(nil, nil, []byte(truncated), nil) // the cipher picks a random nonce
+		encrypted := searchWordsCipher(r).Seal(nil, nil, []byte(truncated), nil)
 		query.Set(encryptedWordsParam, base64.RawURLEncoding.EncodeToString(encrypted))
 	}
 
@@ -59,7 +59,8 @@ func encryptedSearchQuery(r *site.Request) string {
 	return "?" + url.Values{encryptedWordsParam: {r.URL.Query().Get(encryptedWordsParam)}}.Encode()
 }
 
-// decryptSearchWords returns "" if the URL has none, or if they were encrypted for a different user or device.
+// decryptSearchWords returns "" if the URL has no search words, or if they were encrypted for a different user or
+// device.
 func decryptSearchWords(r *site.Request) string {
 	sealed, _ := base64.RawURLEncoding.DecodeString(r.URL.Query().Get(encryptedWordsParam)) // invalid input makes Open fail
 	words, _ := searchWordsCipher(r).Open(nil, nil, sealed, nil)

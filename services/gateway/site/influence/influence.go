@@ -87,8 +87,8 @@ func parseAnswers(form url.Values) *commandv1.SubmitInfluence {
 	}
 }
 
-// The three questions ask which role service users had ("role"), how much say they had ("extent"), and whether the
-// outcome would be the same without them ("same"). done is true if form answers all three.
+// questionPage asks which role service users had ("role"), how much say they had ("extent"), and whether the outcome
+// would be the same without them ("same"). done is true if form answers all three.
 func questionPage(loc doc.Locale, title string, form url.Values) (page SurveyPage, done bool) {
 	answers := parseAnswers(form)
 	page = SurveyPage{Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-who-reads")}}

@@ -34,7 +34,6 @@ var Routes = []site.Route{
 //go:embed *.html
 var templates embed.FS
 
-// show renders a page after giving its form a new command id.
 func show(r *site.Request, status int, page SurveyPage) error {
 	page.Command = site.NewFormID()
 	return r.Show(status, page)
@@ -47,7 +46,6 @@ func loadMeetingInfluence(r *site.Request) (title string, meetingInfluence *apiv
 		return "", nil, err
 	}
 
-	// Load the meeting's group ("initiative" in the API) without its older history, to find the title.
 	group, err := rpc.GetInitiative.Call(r.Context(), r.API, site.RecentRequest(r.Workspace(), sessionID))
 	for _, session := range group.GetSessions() {
 		if session.Id == sessionID {

@@ -77,7 +77,7 @@ func passagePath(workspace, id string, passage uint32) string {
 // pages that are not about a single document.
 type pageBuilder struct {
 	doc.People
-	viewer   forms.Viewer // the current user's id, permissions and last form input
+	viewer   forms.Viewer
 	group    *apiv1.InitiativeView
 	document *apiv1.JointDocumentView
 	page     forms.Page
@@ -284,7 +284,7 @@ func undecidedPassages(document *apiv1.JointDocumentView) (numbers []uint32) {
 	isOnAgenda := func(item *apiv1.PassageItem) bool { return !item.Withdrawn }
 	for _, passage := range document.Passages {
 		isUndecided := passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_OPEN && passage.Decision == ""
-		hasNoEditConflict := len(passage.Texts) == 1 // concurrent edits leave several competing texts
+		hasNoEditConflict := len(passage.Texts) == 1
 		if isUndecided && hasNoEditConflict && !slices.ContainsFunc(passage.Items, isOnAgenda) {
 			numbers = append(numbers, passage.Passage)
 		}
@@ -369,7 +369,7 @@ func (b *pageBuilder) draftPassageBlocks(passage *apiv1.PassageView) []doc.Block
 // isOpenObjection reports whether an agenda item is an objection to a passage, and is neither withdrawn nor decided.
 // The API calls an objection a dispute.
 func isOpenObjection(passage *apiv1.PassageView, item *apiv1.PassageItem) bool {
-	return item.Disputes && !item.Withdrawn && passage.Disputed // Disputed is false once the group has decided
+	return item.Disputes && !item.Withdrawn && passage.Disputed
 }
 
 func passagePage(
@@ -403,7 +403,6 @@ func passagePage(
 	lastText := passage.Texts[len(passage.Texts)-1].Text
 	builder.addForm(actionEditPassage, seenRevisions, lastText)
 
-	// A viewer who already has an open objection to the passage can withdraw it. Anyone else can raise one.
 	objectionIndex := slices.IndexFunc(passage.Items, func(item *apiv1.PassageItem) bool {
 		return item.By == viewer.Me && isOpenObjection(passage, item)
 	})
@@ -422,7 +421,7 @@ func passagePage(
 	return builder.build()
 }
 
-// Forms submit the numbers, so that the server can detect concurrent edits.
+// formatRevisionNumbers encodes the revisions that a form submits, so that the server can detect concurrent edits.
 func formatRevisionNumbers(passage *apiv1.PassageView) string {
 	var numbers []string
 	for _, text := range passage.Texts {

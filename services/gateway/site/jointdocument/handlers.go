@@ -340,7 +340,6 @@ func loadOrganisationFormPage(r *site.Request, caller forms.Viewer) (site.FormPa
 				return nil
 			}
 
-			// The entered text is the name of the organisation, which joins the group like a participant.
 			orgName := typed.Line(form.Text)
 			enrolment := &commandv1.Enrolment{
 				Ref: rpc.ClearText(orgName), Name: rpc.ClearText(orgName), Constituency: "association", Body: "association",

@@ -16,7 +16,7 @@ var actionRestoreRevision = forms.DeclareAct("passage-restore", forms.TextKeys{
 	Title: "page/text-restore", Explanation: "page/text-restore-what", Button: "page/text-restore-yes",
 })
 
-// Like the document itself, it does not show authors.
+// historyPage shows no authors, like the document itself.
 func historyPage(
 	loc doc.Locale, viewer forms.Viewer, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, passage uint32,
 ) forms.Page {

@@ -33,7 +33,6 @@ func loadAdvanceFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 			if form.Act != actionWriteInAdvance || reader.Me == "" {
 				return nil
 			}
-			// The form's Subject is the id of the selected agenda item.
 			return &commandv1.RecordContributions{
 				Workspace: reader.Workspace, Item: form.Subject, Session: view.GetSession().GetId(),
 				Contributions: []*commandv1.Contribution{{
@@ -45,8 +44,6 @@ func loadAdvanceFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 	}, err
 }
 
-// advancePage shows the contributions that the user has written in advance of a meeting. It also has a form for writing
-// on any agenda item that the meeting has not started to discuss.
 func advancePage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView, selectedItem string) forms.Page {
 	sessionURL := "/w/" + reader.Workspace + "/s/" + view.GetSession().GetId()
 	page := forms.Page{
@@ -55,14 +52,13 @@ func advancePage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView, s
 	}
 
 	if written := advanceContributionLines(loc, reader.Me, view); len(written) > 0 {
-		// The page /words lets users correct or withdraw their contributions.
 		correctionLink := doc.Paragraph(doc.Line{loc.Link("page/beforehand-correct", sessionURL+"/words")})
 		page.Blocks = []doc.Block{loc.Section("written", "page/beforehand-written", doc.Bullets(written), correctionLink)}
 		doc.SetLevels(page.Blocks, 2)
 	}
 
 	wasRefused := reader.Problem != "" && reader.RejectedInput.Act == actionWriteInAdvance
-	if wasRefused { // keep the selection of the refused form
+	if wasRefused {
 		selectedItem = reader.RejectedInput.Subject
 	}
 

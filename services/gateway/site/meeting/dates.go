@@ -19,13 +19,13 @@ type DatePollInput struct {
 	Response *apiv1.DatesResponse
 	// OwnAnswer is the visitor's latest answer. It is nil if there is none, or if several people share the device.
 	OwnAnswer    *apiv1.DatesAnswerView
-	SharedDevice bool   // several people answer on this device
+	SharedDevice bool
 	Name         string // the initial value of the name field
 	// FormID is the UUID in the form's hidden field. The id of the resulting command is derived from it.
 	FormID string
 	// RefusedAnswer is the answer that was just submitted and refused, or nil.
 	RefusedAnswer *SubmittedAvailability
-	Problem       string // the error message for RefusedAnswer
+	Problem       string
 	// DuplicateName is set if an earlier answer from this shared device has the name that was just submitted. The page
 	// then asks whether the user is that same person.
 	DuplicateName string
@@ -38,7 +38,7 @@ type DatePollInput struct {
 type SubmittedAvailability struct {
 	Name       string
 	Days       []string // the start times that the person can attend, in RFC 3339 format
-	NoDaySuits bool     // the person can attend on none of the days
+	NoDaySuits bool
 }
 
 // The values of the form field "do", which says which button of the date poll was pressed.
@@ -51,11 +51,11 @@ const (
 
 // DatePollPage is the template data of the page for finding a date.
 type DatePollPage struct {
-	Kind, Title string   // the label above the heading, and the meeting's title
-	Facts       []string // short lines below the title: the meeting's place and its duration
+	Kind, Title string
+	Facts       []string
 	// Status is a sentence about the state of the poll or of the user's answer. Problem is an error message.
 	Status, Problem string
-	Open            bool   // people can still answer
+	Open            bool
 	FormID, Name    string // a hidden UUID that makes resubmitting safe, and the name field's value
 	// ShowNameField shows the name field. NoDaySuits checks the box "I cannot come on any of these days".
 	ShowNameField, NoDaySuits bool
@@ -64,7 +64,7 @@ type DatePollPage struct {
 	// person", or "" to hide that button.
 	Button, SamePersonButton string
 	HasAnswered              bool
-	SharedDevice             bool // several people answer on this device
+	SharedDevice             bool
 }
 
 var datePollTemplate = doc.NewTemplate(templates, "dates.html")
@@ -154,7 +154,6 @@ func (d *DatePollPage) addDayCheckboxes(loc doc.Locale, input DatePollInput) {
 	}
 }
 
-// dateValue returns the form value for a proposed day: its start time in UTC, in RFC 3339 format.
 func dateValue(instant *timestamppb.Timestamp) string {
 	return instant.AsTime().UTC().Format(time.RFC3339)
 }

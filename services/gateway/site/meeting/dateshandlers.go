@@ -48,7 +48,7 @@ type datePollVisit struct {
 	workspace, session string
 	response           *apiv1.DatesResponse
 	deviceID           string // the random id from the poll's cookie
-	isSharedDevice     bool   // several people answer on this device
+	isSharedDevice     bool
 	// memberID and memberName identify a visitor who is a signed-in member of the group. Both are "" for anyone else.
 	memberID, memberName string
 }
@@ -91,7 +91,6 @@ func (v *datePollVisit) ownAnswer() *apiv1.DatesAnswerView {
 	return nil
 }
 
-// setCookie saves the device id in a cookie, with a suffix if several people share the device.
 func (v *datePollVisit) setCookie(r *site.Request) {
 	cookieValue := v.deviceID
 	if v.isSharedDevice {
@@ -170,7 +169,7 @@ func answerDatePoll(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	const anySequence = 0 // do not wait for a particular commit
+	const anySequence = 0
 	poll, err := loadDatePoll(r, anySequence)
 	if err != nil {
 		return err

@@ -68,8 +68,6 @@ func documentsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView)
 	return page.NoteIfEmpty(loc)
 }
 
-// mayUpload reports whether the user may upload documents. Facilitators may, and so may members, who are the users with
-// a participant id in Me.
 func mayUpload(reader forms.Viewer) bool { return reader.Me != "" || reader.Facilitates }
 
 // Uploaders can withdraw their own documents, administrators can erase other people's documents, and facilitators can
@@ -133,7 +131,6 @@ func addDocument(r *site.Request) error {
 		return r.RedirectAfter(receipt, "/w/"+r.Workspace()+"/s/"+r.PathValue("session")+"/documents")
 	}
 
-	// Show the form again. If its page cannot be built, return the upload's error instead.
 	r.SetInput(upload.Input)
 	refusal := r.Refusal(uploadErr)
 	reader, err := site.LoadViewer(r)

@@ -14,9 +14,9 @@ import (
 
 // The actions that change who leads a session.
 const (
-	actionHandOverLead  = "hand-over" // changes who chairs the meeting
+	actionHandOverLead  = "hand-over"
 	actionAskToLead     = "ask"
-	actionSupportLeader = "agree" // supports a person's request to chair the meeting
+	actionSupportLeader = "agree"
 )
 
 func leadPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) forms.Page {

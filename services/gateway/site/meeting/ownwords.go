@@ -14,7 +14,7 @@ import (
 
 // ownContributions says whether the current user contributed text or documents to one session.
 type ownContributions struct {
-	Workspace, Session, Title string // the ids of the department and the session, and the session's title
+	Workspace, Session, Title string
 	HasText, HasDocuments     bool
 }
 
@@ -78,7 +78,6 @@ func showOwnContributions(r *site.Request) error {
 			continue
 		}
 
-		// An OfOneRequest asks for the events about one participant.
 		response, err := rpc.OwnMeetings.Unredacted(r.Context(), r.API, &apiv1.OfOneRequest{
 			Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 		})

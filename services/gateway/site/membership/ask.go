@@ -102,7 +102,7 @@ func (q question) submitted(form url.Values) (choice, bool) {
 	return q.find(value)
 }
 
-// Sending the same command from the same form again records nothing new.
+// sendForm records nothing new if the same form sends the same command again.
 func sendForm(r *site.Request, form url.Values, command proto.Message) (*commandv1.Receipt, error) {
 	content, err := proto.MarshalOptions{Deterministic: true}.Marshal(command)
 	if err != nil {

@@ -77,7 +77,7 @@ func membershipEndText(loc doc.Locale, ending *apiv1.MembershipEndView) string {
 	return loc.Label(ending.End) + ", " + loc.Date(ending.At)
 }
 
-// membershipEndBlocks adds the reason, which is set only if the current user may see it.
+// membershipEndBlocks shows the reason for the end, which is set only if the current user may see it.
 func membershipEndBlocks(loc doc.Locale, ending *apiv1.MembershipEndView) []doc.Block {
 	blocks := []doc.Block{doc.Notice(membershipEndText(loc, ending) + ".")}
 	if ending.Reason != "" {

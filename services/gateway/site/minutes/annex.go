@@ -223,7 +223,6 @@ func (b builder) approval() (blocks []doc.Block) {
 		blocks = append(blocks, b.Notice("page/contested-list"), doc.Bullets(contestedDecisions))
 	}
 
-	// The last note says up to which entry of the event log the minutes go.
 	return append(blocks, b.Note("page/up-to", "sequence", b.input.Session.GetSequence()))
 }
 

@@ -106,7 +106,6 @@ func approvalPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) 
 	if mayApprove(reader, view) {
 		page.AddForm(loc, reader, actionApproveMinutes, noSubject, noQuote, noInitialValue)
 	}
-	// The leader records that this session approved ("adopted") the minutes of the previous one.
 	if mayAdoptPreviousMinutes(reader, view) {
 		previous := view.PreviousMinutes
 		previousMinutesPath := sessionPath(reader.Workspace, previous) + "/minutes"

@@ -87,7 +87,6 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 
 	idWithinSession := strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
 	sectionID := "decision-" + idWithinSession
-	// The title is "Decision: " and the decision's user-written text.
 	title := append(doc.Plain(b.Say("page/decision")+": "), doc.UserText(feedv1.Wording(decision))...)
 	state := strings.TrimSpace(renderer.State() + " " + b.LaterState(decision))
 	blocks := slices.Concat(

@@ -5,8 +5,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// activities returns nil if there were none. For check-in and check-out rounds, the minutes say only that they took
-// place.
+// activities returns nil if no activity took place. For check-in and check-out rounds, the minutes say only that they
+// took place.
 func (b builder) activities() []doc.Block {
 	var lines []doc.Line
 	// In the API and the translation keys, such an activity is called a "form".

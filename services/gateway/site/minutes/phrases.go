@@ -91,7 +91,6 @@ func isSentenceStart(before string) bool {
 	return size == 0 || strings.ContainsRune(sentenceEnds, last)
 }
 
-// asSentence ends a text with a full stop, unless it ends a sentence already.
 func asSentence(text string) string {
 	if isSentenceStart(text) {
 		return text

@@ -47,7 +47,7 @@ func loadInput(r *site.Request) (input Input, err error) {
 	// Minutes are printed and passed on, so they show only the speaking times that every reader may see.
 	var unprivileged access.Reader
 	input.Session.Talk = unprivileged.SpeakingTimes(input.Session)
-	if err := site.LoadOmitted(r, input.Session); err != nil { // adds what the view of a very long session leaves out
+	if err := site.LoadOmitted(r, input.Session); err != nil {
 		return input, err
 	}
 
@@ -119,7 +119,7 @@ func loadPageInput(r *site.Request) (Input, error) {
 	return input, err
 }
 
-// With ?all, the annex follows them.
+// showMinutes appends the annex if the request has ?all.
 func showMinutes(r *site.Request) error {
 	input, err := loadPageInput(r)
 	if err != nil {

@@ -94,7 +94,8 @@ func pathLines(loc doc.Locale, writer headlinetext.Writer, steps []*apiv1.PathSt
 	return lines
 }
 
-// The caution itself stays withheld, because it says that none of those present is a service user.
+// saysNoUserAttended recognizes a caution that must stay withheld, because it says that none of those present is a
+// service user.
 func saysNoUserAttended(caution *apiv1.Caution) bool {
 	return evidence.CautionCode(caution.Code) == evidence.UsersAbsent && caution.Share.GetN() == caution.Share.GetOf()
 }

@@ -15,7 +15,7 @@ import (
 
 // The values of the form field "do" on the page behind the link in a notification email.
 const (
-	actionConfirmSubscription = "news-confirm" // the recipient confirms that they want the notification emails
+	actionConfirmSubscription = "news-confirm"
 	actionUnsubscribe         = "news-stop"
 )
 

@@ -23,7 +23,7 @@ var Routes = []site.Route{
 	{Path: "/news/{token}", Get: handleSubscriptionLink, Post: handleSubscriptionLink},
 	{Path: "/app.webmanifest", Kind: site.FileRoute, Get: serveManifest},
 	{Path: "/pages.css", Kind: site.AssetRoute, Get: func(r *site.Request) error { return r.Redirect(web.FrameStyle()) }},
-	assetRoute("pages.js", "text/javascript; charset=utf-8"),           // adds the copy buttons
+	assetRoute("pages.js", "text/javascript; charset=utf-8"),
 	assetRoute("worker.js", "text/javascript; charset=utf-8"),          // shows push messages while no page is open
 	assetRoute("notebook-worker.js", "text/javascript; charset=utf-8"), // reloads the notebook without a connection
 	assetRoute("icon.png", "image/png"),                                // for the home screen; without one, iOS uses a screenshot

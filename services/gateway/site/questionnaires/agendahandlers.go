@@ -117,8 +117,8 @@ func voteOnStatements(r *site.Request) error {
 	)
 }
 
-// If a command is rejected, it stops and shows the questionnaire's page with the error. formID and submissionID
-// identify the form and its input.
+// sendInOrder stops at the first rejected command, and shows the questionnaire's page with the error. formID and
+// submissionID identify the form and its input.
 func sendInOrder(r *site.Request, formID, submissionID, nextURL string, commands ...proto.Message) error {
 	for i, command := range commands {
 		// The command id is deterministic, so resubmitting the form repeats no command.

@@ -79,7 +79,6 @@ func showQuestions(r *site.Request) error {
 	return show(r, http.StatusOK, person.questionPage(r, person.newDraft()))
 }
 
-// resumeDraft normally shows the question whose number is in the URL.
 func (p *respondent) resumeDraft(r *site.Request, draft *draftAnswers) error {
 	if p.isOutdated(draft) {
 		return p.showOutdated(r, draft)
@@ -403,8 +402,6 @@ func (p *respondent) showUnavailable(r *site.Request, form url.Values, cause err
 	return show(r, http.StatusServiceUnavailable, p.questionPage(r, draft))
 }
 
-// showSubmitError saves the answers in cookies, and shows the current question again with the error, so that the
-// respondent can retry.
 func (p *respondent) showSubmitError(r *site.Request, draft *draftAnswers, cause error) error {
 	if _, err := p.saveDraftInCookies(r, draft); err != nil {
 		return err
@@ -414,7 +411,7 @@ func (p *respondent) showSubmitError(r *site.Request, draft *draftAnswers, cause
 	if r.IsTemporary(cause) {
 		status = http.StatusServiceUnavailable
 	}
-	draft.Problem = r.ReportRefusal(r.Refusal(cause)) // translates the error, and puts its code into a header
+	draft.Problem = r.ReportRefusal(r.Refusal(cause))
 
 	return show(r, status, p.questionPage(r, draft))
 }

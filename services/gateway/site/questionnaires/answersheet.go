@@ -31,7 +31,7 @@ func askedQuestions(view *apiv1.QuestionnaireView, answers url.Values) (indexes 
 	return indexes
 }
 
-// nextQuestion returns len(view.Questions) if there is none.
+// nextQuestion returns len(view.Questions) if no question follows.
 func nextQuestion(view *apiv1.QuestionnaireView, index int, answers url.Values) int {
 	for _, candidate := range askedQuestions(view, answers) {
 		if candidate > index {

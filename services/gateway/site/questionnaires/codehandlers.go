@@ -82,7 +82,7 @@ func printCodes(r *site.Request) error {
 // is one exception: if the URL names a question and the cookies hold a code and recent draft answers, it resumes at
 // that question.
 func askForCode(r *site.Request) error {
-	if site.RedirectChangedLink(r.Writer, r.Request) { // repairs a link that a mail program has mangled
+	if site.RedirectChangedLink(r.Writer, r.Request) {
 		return nil
 	}
 

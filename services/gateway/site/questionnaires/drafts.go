@@ -91,7 +91,7 @@ func showForm(r *site.Request, group *apiv1.InitiativeView, form url.Values) err
 	return show(r, cmp.Or(status, http.StatusOK), page)
 }
 
-// If the draft no longer exists, it returns an empty form with a note that says so.
+// If the draft no longer exists, loadDraft returns an empty form with a note that says so.
 func loadDraft(r *site.Request, id string) (url.Values, error) {
 	drafts, err := callDrafts(r, &peoplev1.QuestionnaireDraftsRequest{
 		Action: &peoplev1.QuestionnaireDraftsRequest_Read{Read: id},

@@ -182,7 +182,7 @@ func requireResponseAccess(r *site.Request) error {
 	if err := site.RequireEvaluator(r); err != nil {
 		return err
 	}
-	if !r.Caller().Evaluates(groupInPath(r)) { // Evaluates is false for a member of the group
+	if !r.Caller().Evaluates(groupInPath(r)) {
 		return access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
 	}
 

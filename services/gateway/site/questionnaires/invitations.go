@@ -52,7 +52,7 @@ func newOrganisations(r *site.Request, list []questionnaire.Listed) (organisatio
 	return organisations
 }
 
-// The call InviteOrganisations sends nothing here, because the request has no addresses.
+// loadInvitations calls InviteOrganisations without addresses, which sends nothing.
 func loadInvitations(r *site.Request, questionnaireID string) (*peoplev1.InviteOrganisationsResponse, error) {
 	request := &peoplev1.InviteOrganisationsRequest{Workspace: r.Workspace(), Questionnaire: questionnaireID}
 	return rpc.CallPeople(r.Context(), r.API, peoplecall.InviteOrganisations, request)
@@ -74,7 +74,7 @@ func invite(
 	}
 
 	invitations, err := loadInvitations(r, questionnaireID)
-	if err != nil || !invitations.Mail { // Mail is false if the server cannot send email
+	if err != nil || !invitations.Mail {
 		return err
 	}
 	// minSequence makes the query wait until newly added organisations are visible.
@@ -127,7 +127,7 @@ func replaceSentCodes(r *site.Request, questionnaireID string, codes map[string]
 
 	var addresses []*peoplev1.OrganisationAddress
 	for _, invitation := range invitations.Organisations {
-		isDeliverable := invitation.Address != "" && !invitation.Wrong // Wrong: the mail server rejected the address
+		isDeliverable := invitation.Address != "" && !invitation.Wrong
 		if code := codes[invitation.Respondent]; code != "" && isDeliverable {
 			addresses = append(addresses, &peoplev1.OrganisationAddress{
 				Respondent: invitation.Respondent, Address: invitation.Address, Code: code,

@@ -120,7 +120,7 @@ func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []ques
 	for index, question := range survey.Questions {
 		questionView := &apiv1.QuestionView{
 			Code: "q" + doc.Itoa(index+1), Kind: kindByLimeKind[question.Kind], Text: cmp.Or(question.Text, question.Code),
-			Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, // the disclosure level: show exact counts
+			Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS,
 		}
 		limeCodes := optionCodes(survey, &question)
 
@@ -198,7 +198,6 @@ func addLimeCondition(view *apiv1.QuestionView, survey *limesurvey.Survey, quest
 }
 
 func linkToPublishedSurvey(view *apiv1.QuestionView) {
-	// Copy the texts into a NewQuestion, the type that the matching below needs.
 	questionToMatch := &commandv1.NewQuestion{Text: rpc.ClearText(view.Text)}
 	for _, option := range view.Options {
 		questionToMatch.Options = append(questionToMatch.Options, &commandv1.NewOption{Title: rpc.ClearText(option.Title)})

@@ -32,7 +32,8 @@ func showList(r *site.Request) error {
 	return show(r, http.StatusOK, page)
 }
 
-// If the form's hidden command id is malformed, it changes nothing and reloads the page, which gives the form a new id.
+// If the form's hidden command id is malformed, linkFocusGroup changes nothing and reloads the page, which gives the
+// form a new id.
 func linkFocusGroup(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {

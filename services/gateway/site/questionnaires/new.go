@@ -81,7 +81,7 @@ func draftQuestions(loc doc.Locale, form url.Values) (questions []QuestionEditor
 			Options: valueAt(form, "options", i), IfQuestion: valueAt(form, "if-question", i),
 			IfOptions: valueAt(form, "if-options", i),
 		}
-		if i >= len(form["options"]) { // prefill a new question with the most common options
+		if i >= len(form["options"]) {
 			question.Options = loc.Say("page/ask-options-usual")
 		}
 		if form.Has("same") {
@@ -150,7 +150,7 @@ func (d *NewQuestionnaire) addSettings(loc doc.Locale, form url.Values, inMeetin
 	}
 }
 
-// closingTime closes at the end of the last day, in Italian time.
+// closingTime is the end of the last day, in Italian time.
 func closingTime(now time.Time, days int) *timestamppb.Timestamp {
 	year, month, day := now.In(doc.Rome).Date()
 	end := time.Date(year, month, day+days, 23, 59, 59, 0, doc.Rome)
@@ -254,7 +254,7 @@ func openingWarnings(
 	for _, view := range earlier {
 		cancelled := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
 		openedInLastMonth := view.OpenedAt.AsTime().After(now.AddDate(0, -1, 0))
-		isPublic := view.Respondents == eventv1.Respondents_RESPONDENTS_LINK // not addressed to the group
+		isPublic := view.Respondents == eventv1.Respondents_RESPONDENTS_LINK
 		if openedInLastMonth && !cancelled && !isPublic {
 			recentCount++
 		}
@@ -361,7 +361,7 @@ type KindOption struct {
 // FormSetting is one setting in the form for a new questionnaire, such as its duration, with the options to choose
 // from.
 type FormSetting struct {
-	Name, Text string // Name is the form field's name, and Text is its visible label
+	Name, Text string
 	Options    []forms.Option
 }
 

@@ -21,8 +21,8 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// A query parameter can prefill it from a saved draft, the published 2025 survey, a list of themes, or an earlier
-// questionnaire.
+// showNewForm can prefill the form from a saved draft, the published 2025 survey, a list of themes, or an earlier
+// questionnaire, as a query parameter selects.
 func showNewForm(r *site.Request) error {
 	group, err := loadGroup(r)
 	if err != nil {

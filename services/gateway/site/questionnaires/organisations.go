@@ -77,7 +77,7 @@ func splitList(text string) (rows [][]string) {
 	for line := range strings.Lines(text) {
 		reader := csv.NewReader(strings.NewReader(strings.TrimRight(line, "\r\n")))
 		reader.Comma, reader.LazyQuotes = separator, true
-		reader.FieldsPerRecord = -1 // any number of cells
+		reader.FieldsPerRecord = -1
 		cells, _ := reader.Read()
 		rows = append(rows, cells)
 	}
@@ -102,8 +102,8 @@ func asksOrganisations(view *apiv1.QuestionnaireView) bool {
 	return len(view.Recipients) > 0 && !slices.ContainsFunc(view.Recipients, isPerson)
 }
 
-// If that department was merged into another, it returns the other's id. It returns "" unless exactly one department
-// has the name.
+// findDepartmentID returns "" unless exactly one department has the name. For a department that was merged into
+// another, it returns the other's id.
 func findDepartmentID(name string, departments []*apiv1.WorkspaceView) (id string) {
 	for _, department := range departments {
 		if sameName(department.Name, name) {

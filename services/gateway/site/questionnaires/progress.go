@@ -15,14 +15,14 @@ import (
 // have not answered.
 type ResponseRates struct {
 	Areas, Regions []ProgressLine
-	Waiting        []NonRespondent // the organisations that have not answered yet
+	Waiting        []NonRespondent
 	// Open reports whether organisations can still answer.
 	Open bool
 	// ReminderNote says on which days reminders are due.
 	ReminderNote string
 	// CanAdd is true if the viewer may add organisations to the survey and correct their email addresses.
 	CanAdd      bool
-	EnteredList string // the list of organisations that the viewer pasted, shown again after an error
+	EnteredList string
 }
 
 // ProgressLine is one row of the progress table: an area, the share of its organisations that answered, and the share

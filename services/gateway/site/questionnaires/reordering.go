@@ -11,7 +11,7 @@ import (
 // question's display condition, and "same" names its equivalent in the 2025 national survey.
 var questionFields = []string{"text", "kind", "options", "if-question", "if-options", "same"}
 
-// If the lower question depends on the upper one, it changes nothing and returns an error message.
+// If the lower question depends on the upper one, swapQuestions changes nothing and returns an error message.
 func swapQuestions(loc doc.Locale, form url.Values, first int) (problem string) {
 	second := first + 1
 	firstIndex, secondIndex := first-1, second-1

@@ -25,7 +25,7 @@ import (
 // rejectedForm contains the error messages and the input of a rejected form, so that the page can show them again.
 type rejectedForm struct {
 	problems      []string
-	text          string // the entered reply or reason
+	text          string
 	organisations string
 }
 
@@ -94,7 +94,7 @@ func renderResult(r *site.Request, status int, minSequence uint64, rejected reje
 		page.addOpenActions(r, view)
 	case isClosed && facilitates(r) && group.GetInitiative().GetEndedAt() != nil:
 		page.AddFacilitatorOptions(view)
-		page.AgendaTopics = nil // an ended group can still delete a harmful text, but proposes nothing
+		page.AgendaTopics = nil
 	case isClosed && facilitates(r):
 		page.ReplyOptions = replyOptions(r.Locale())
 		page.AddFacilitatorOptions(view)

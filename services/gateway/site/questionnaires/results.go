@@ -67,7 +67,7 @@ type QuestionResult struct {
 type OptionCount struct {
 	// Text is the option's label, Count is its formatted count, and Names lists who chose it in a named questionnaire.
 	Text, Count, Names string
-	People, Total      uint32 // People chose this option, out of Total who answered the question
+	People, Total      uint32
 }
 
 func statementsToVoteOn(view *apiv1.QuestionnaireView) (options []forms.Option) {
@@ -193,7 +193,7 @@ func (r *QuestionResult) addAnswers(names respondentNames, question *apiv1.Quest
 			Names: names.join(option.ChosenBy...),
 			Count: names.Say("page/ask-people", "n", option.People, "all", question.Answered),
 		}
-		if option.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED { // for privacy, a vague bound replaces the count
+		if option.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
 			row.Count, row.Total = names.Label(option.Bound), 0
 		}
 		r.Options = append(r.Options, row)
@@ -251,7 +251,7 @@ func constituencyResults(loc doc.Locale, question *apiv1.QuestionView) (lines []
 				break
 			}
 			label := OptionText(loc, question.Kind, question.Options[i])
-			if count.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED { // for privacy, a vague bound replaces the count
+			if count.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
 				parts = append(parts, label+" ("+loc.Label(count.Bound)+")")
 			} else if count.People > 0 {
 				parts = append(parts, label+" "+doc.Itoa(count.People))
@@ -275,7 +275,7 @@ func constituencyResults(loc doc.Locale, question *apiv1.QuestionView) (lines []
 func statementStatus(loc doc.Locale, question *apiv1.QuestionView) string {
 	var counts []int
 	for _, o := range question.Options {
-		if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED || o.AlmostAll { // the exact count is suppressed
+		if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED || o.AlmostAll {
 			return ""
 		}
 		counts = append(counts, int(o.People))

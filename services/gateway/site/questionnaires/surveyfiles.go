@@ -251,8 +251,6 @@ func addRegions(table *export.Table, view *apiv1.QuestionnaireView, respondents 
 	}
 }
 
-// answerColumn returns the definition of one answer column in a data file, with its name, type and value labels. The
-// codes for "not asked" and "not answered" get labels too.
 func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) export.Column {
 	index := slices.IndexFunc(view.Questions, func(q *apiv1.QuestionView) bool { return q.Code == source.Question })
 	question := view.Questions[index]

@@ -37,7 +37,6 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 		}
 
 		var condition displayCondition
-		// A conditional question is shown if the question AskedIf was answered with one of the options in AnyOf.
 		for i, parent := range survey.Questions {
 			if question.AskedIf == "" || parent.Code != question.AskedIf {
 				continue
@@ -91,7 +90,6 @@ var lossMessageKeys = map[limesurvey.Reason]string{
 
 func nationalSurveyForm(loc doc.Locale) url.Values {
 	questions := survey2025.Questions()
-	// Default settings: the answers carry names, only listed recipients may answer, and they have 45 days.
 	form := url.Values{"title": {loc.Say("page/ask-2025")}, "names": {"yes"}, "who": {"listed"}, "days": {"45"}}
 	for _, question := range questions {
 		var options []string
@@ -120,8 +118,9 @@ func nationalSurveyForm(loc doc.Locale) url.Values {
 	return form
 }
 
-// matchNationalQuestion stores the codes from that survey in their SameAs fields. chosenCodes has at most one element:
-// the national question that the facilitator selected. Without it, the question is matched by its text.
+// matchNationalQuestion stores the national survey's codes in the SameAs fields of a question and its options.
+// chosenCodes has at most one element: the national question that the facilitator selected. Without it, the question is
+// matched by its text.
 func matchNationalQuestion(question *commandv1.NewQuestion, chosenCodes []string) {
 	published, ok := survey2025.Match(question.Text.GetClear())
 	if len(chosenCodes) > 0 {

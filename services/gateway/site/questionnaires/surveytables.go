@@ -34,10 +34,10 @@ type SurveyTable struct {
 
 // SurveyRow is the row for one answer option in a SurveyTable.
 type SurveyRow struct {
-	Text            string   // the first column
-	TenthsOfPercent int      // length of the row's bar, in tenths of a percent
-	Cells           []string // the other columns
-	people          int      // number of respondents who chose the option, for sorting
+	Text            string
+	TenthsOfPercent int // length of the row's bar, in tenths of a percent
+	Cells           []string
+	people          int // number of respondents who chose the option, for sorting
 }
 
 func addTables(loc doc.Locale, view *apiv1.QuestionnaireView, results []QuestionResult) {
@@ -199,8 +199,8 @@ func populationEstimate(
 // the roles that departments declared in the survey. The columns are the roles that the departments' decisions on this
 // server show.
 type RoleComparisonTable struct {
-	Summary     string
-	SurveyTable // the columns and rows of the cross table
+	Summary string
+	SurveyTable
 }
 
 func roleQuestion(view *apiv1.QuestionnaireView) *apiv1.QuestionView {

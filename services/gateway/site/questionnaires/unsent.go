@@ -60,7 +60,7 @@ type draftAnswers struct {
 	// Index is the position of the current question. Problem and Notes are messages to show on that question's page.
 	Index   int
 	Problem string
-	Notes   []string // informational messages, such as a greeting
+	Notes   []string
 	SavedAt time.Time
 	// Base is the fingerprint of the sent answers from which the draft began.
 	Base string `json:",omitempty"`
@@ -121,8 +121,8 @@ func (u *draftAnswers) markAnswersHidden() {
 	u.Concealed, u.Problem = slices.Sorted(maps.Keys(u.Answers)), ""
 }
 
-// The key is derived from the questionnaire and the respondent's identity, so that another respondent cannot decrypt
-// them.
+// draftCookieCipher derives its key from the questionnaire and the respondent's identity, so that another respondent
+// cannot decrypt the cookies.
 func (p *respondent) draftCookieCipher() (cipher.AEAD, error) {
 	identity := fmt.Appendf(nil, "unsent\n%s\n%s\n%s\n%s\n%x", p.workspace, p.view.Id, p.id, p.deviceID, site.HashCode(p.code))
 	key := sha256.Sum256(identity)

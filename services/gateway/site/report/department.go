@@ -63,7 +63,7 @@ type Input struct {
 	// FullAnnexes lists every decision and finding, instead of the latest ones.
 	FullAnnexes bool
 
-	questionsByID map[string]string // the question of each of the Decisions, by full decision id
+	questionsByID map[string]string
 }
 
 func departmentReport(loc doc.Locale, input Input) doc.Document {
@@ -173,7 +173,7 @@ func (r report) filterText() string {
 
 	var parts []string
 	if filter.Initiative != "" {
-		groupName := filter.Initiative // fallback if the group has no title
+		groupName := filter.Initiative
 		for _, group := range r.input.Workspace.GetInitiatives() {
 			if group.Id == filter.Initiative && group.Title != "" {
 				groupName = group.Title
@@ -266,7 +266,6 @@ func (r report) roleDetails() []doc.Block {
 		table := r.Table(
 			"page/report-role-caption", "page/role", "page/report-n", "page/report-percent", "page/report-interval",
 		)
-		// If it is unknown who took part in some decisions, an extra column gives each share's possible range.
 		hasMissingData := summary.GetMissing() > 0
 		if hasMissingData {
 			table.Columns = append(table.Columns, r.Say("page/report-possible"))

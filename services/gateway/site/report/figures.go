@@ -50,7 +50,7 @@ func (r report) influenceIndicators() []doc.Block {
 	}
 
 	couldTipVoteText := r.shareText(indicators.GetPivotal())
-	const allDecimals = -1 // for strconv.FormatFloat: use as many decimals as needed
+	const allDecimals = -1
 	// The margin is the number of service users' ballots that would have had to change for another outcome.
 	marginText := withSampleSize(indicators.GetMedianMargin(), allDecimals, indicators.GetWithMargin())
 	if indicators.GetBallotsWithheld() { // these figures would reveal how people voted

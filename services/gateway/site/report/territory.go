@@ -119,8 +119,6 @@ var territoryMedianKeys = map[string]string{
 	"none": "page/territory-median-none", "other": "page/territory-median-other",
 }
 
-// medianSentence returns the first sentence of the report, which states the median role of service users across the
-// departments.
 func (r territoryReport) medianSentence() doc.Block {
 	total := r.input.OverallRoles
 	if total.GetIncluded() == 0 {

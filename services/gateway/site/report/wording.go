@@ -28,5 +28,4 @@ func (in *Input) indexQuestions() {
 	}
 }
 
-// question returns the text of the question that a decision was about, or the decision's id if the text is unknown.
 func (r report) question(id string) string { return cmp.Or(r.input.questionsByID[id], id) }

@@ -56,7 +56,7 @@ type Env struct {
 
 // DB is the accounts database, accounts.db. It is safe for concurrent use.
 type DB struct {
-	Env // the key store, NATS connection, logger and clock
+	Env
 	// LastUses buffers the times at which personal devices were last used, until they are written.
 	LastUses *DeviceUses
 

@@ -181,7 +181,7 @@ func (db *DB) rewrapColumn(tx Conn, column EncryptedColumn) (lost int, err error
 
 func (db *DB) encodedEpoch() []byte { return binary.BigEndian.AppendUint32(nil, db.Keys.KEK.Epoch()) }
 
-// The ciphertext is unchanged.
+// rewrapValue leaves the ciphertext unchanged.
 func (db *DB) rewrapValue(owner, field string, value []byte) ([]byte, error) {
 	oldWrappedKey, ciphertext, err := splitValue(value)
 	if err != nil {

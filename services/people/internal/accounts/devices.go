@@ -78,8 +78,8 @@ func (d devices) signOutIdlePerson(ctx context.Context, device string, lastUse i
 	})
 }
 
-// An empty req.Account leaves no one signed in. It fails with account/person-unknown if the person is not registered on
-// the device.
+// switchPerson fails with account/person-unknown if the person is not registered on the device. An empty req.Account
+// leaves no one signed in.
 func (d devices) switchPerson(ctx context.Context, req *peoplev1.SwitchRequest) (*peoplev1.SwitchResponse, error) {
 	return &peoplev1.SwitchResponse{}, d.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		err := tx.Query(`SELECT 1 FROM device_person JOIN device ON device.id = device

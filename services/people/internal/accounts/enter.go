@@ -23,9 +23,9 @@ type acceptInvitationRequest struct {
 	ctx        context.Context
 	enrolments enrolments
 	tx         *accountdb.Tx
-	signUpForm *apiv1.EnterRequest // what the invited person filled in, such as their name
+	signUpForm *apiv1.EnterRequest
 	client     accountdb.Client
-	device     accountdb.Device // the client's existing device, if any
+	device     accountdb.Device
 	invitation Invitation
 	resp       *peoplev1.EnterResponse
 }

@@ -273,7 +273,7 @@ func (h invitations) list(
 	return &apiv1.ListInvitationsResponse{Invitations: validInvitations}, err
 }
 
-// Revoking it again changes nothing.
+// revoke changes nothing if the invitation is already revoked.
 func (h invitations) revoke(
 	ctx context.Context, req *apiv1.RevokeInvitationRequest,
 ) (*apiv1.ListInvitationsResponse, error) {

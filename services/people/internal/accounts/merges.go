@@ -68,7 +68,6 @@ func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (affecte
 		return nil, err
 	}
 
-	// Delete the merges that the request no longer contains.
 	affected = map[string]bool{}
 	for duplicate, original := range storedOriginalByDuplicate {
 		if req.Merged[duplicate] == original {

@@ -23,7 +23,6 @@ func (v accountView) get(ctx context.Context, req *peoplev1.MeRequest) (*peoplev
 	me := &apiv1.MeView{}
 	resp := &peoplev1.MeResponse{Me: me}
 
-	// Report whether this is a new installation without any account.
 	err := conn.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&me.Empty)
 	if err != nil {
 		return nil, err

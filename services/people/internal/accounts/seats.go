@@ -169,8 +169,8 @@ func (s enrolments) queueNameChange(tx *accountdb.Tx, member accountdb.Membershi
 	return tx.SaveMembership(member)
 }
 
-// confirmRecorded keeps a newer change that has replaced it in the meantime. The API calls a pending change "owed", and
-// a written one "paid".
+// confirmRecorded keeps a newer pending change that has replaced the recorded one in the meantime. The API calls a
+// pending change "owed", and a written one "paid".
 func (s enrolments) confirmRecorded(ctx context.Context, req *peoplev1.PaidRequest) (*peoplev1.PaidResponse, error) {
 	writtenChange := req.GetOwed()
 	return &peoplev1.PaidResponse{}, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
@@ -190,7 +190,7 @@ func (s enrolments) confirmRecorded(ctx context.Context, req *peoplev1.PaidReque
 	})
 }
 
-// The change contains a name, so it is encrypted. The caller saves member.
+// setPendingChange encrypts the change, because it contains a name. The caller saves member.
 func (s enrolments) setPendingChange(member *accountdb.Membership, pending *peoplev1.Owed) error {
 	pending.Account, pending.Participant = member.Account, member.Participant
 	pending.Workspace, pending.Initiative = member.Workspace, member.Initiative

@@ -91,7 +91,6 @@ type erasurePlan struct {
 const erasureColumns = `id, account, workspace, initiative, participant, why, due, begun, again`
 
 func readScheduledErasures(conn accountdb.Conn, where string, args ...any) ([]erasurePlan, error) {
-	// The table "leaving" has a row for each scheduled erasure.
 	query := conn.Query(`SELECT `+erasureColumns+` FROM leaving WHERE `+where+` ORDER BY id`, args...)
 	return sqlq.Values(query, func(row *sql.Rows, p *erasurePlan) error {
 		return row.Scan(&p.id, &p.account, &p.workspace, &p.initiative, &p.participant,
@@ -135,7 +134,7 @@ func (e *Eraser) insert(tx *accountdb.Tx, plan erasurePlan, reason *peoplev1.Lea
 	return tx.AnnounceAccount(plan.account)
 }
 
-// The result is empty if the person requested their own erasure, or if decryption fails.
+// decryptReason returns "" if the person requested their own erasure, or if decryption fails.
 func (e *Eraser) decryptReason(plan erasurePlan) *peoplev1.Leaving {
 	reason := &peoplev1.Leaving{}
 	if plan.encryptedReason == nil {

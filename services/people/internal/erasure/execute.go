@@ -32,7 +32,6 @@ func (e *Eraser) beginErasures(ctx context.Context, plans []erasurePlan) (*peopl
 	peopleToErase := &peoplev1.LeavingResponse{}
 	return peopleToErase, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		for _, plan := range plans {
-			// Mark the erasure as started. The table "leaving" has a row for each scheduled erasure.
 			rowExists, err := tx.Change(`UPDATE leaving SET begun = 1 WHERE id = ?`, plan.id)
 			if err != nil {
 				return err
@@ -62,7 +61,7 @@ func (e *Eraser) beginErasures(ctx context.Context, plans []erasurePlan) (*peopl
 	})
 }
 
-// If workspace is empty, it blocks the account in all workspaces and signs it out of all devices.
+// If workspace is empty, lockOut blocks the account in all workspaces and signs it out of all devices.
 func lockOut(tx *accountdb.Tx, account, workspace string) error {
 	if account == "" {
 		return nil
@@ -133,7 +132,6 @@ func (e *Eraser) complete(ctx context.Context, req *peoplev1.ForgetRequest) (*pe
 			}
 		}
 
-		// Finally, remove the erasure from the schedule (table "leaving").
 		return tx.Exec(`DELETE FROM leaving WHERE id = ?`, plan.id)
 	}
 

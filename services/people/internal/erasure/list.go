@@ -34,7 +34,7 @@ type List struct {
 
 	mu      sync.Mutex
 	lines   []string
-	entries []erasedPerson // the decoded lines
+	entries []erasedPerson
 }
 
 // erasedPerson is one line of the list of erased people. It holds the person's account id and pseudonyms.
@@ -109,7 +109,6 @@ func (l *List) load(path string) (lines []string, err error) {
 	return lines, nil
 }
 
-// completeLines returns content up to and including its last newline.
 func completeLines(content []byte) []byte { return content[:bytes.LastIndexByte(content, '\n')+1] }
 
 // appendLines removes an incomplete last line from a file and appends lines. They are on disk when it returns.

@@ -96,7 +96,7 @@ func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (plan era
 		plan = erasurePlan{account: req.Account}
 		err = tx.RequireFullRights(req.RequestingDevice(), req.Account)
 	}
-	isFromOperator := req.AtOnce // AtOnce skips the waiting period; only the server's operator can set it
+	isFromOperator := req.AtOnce // only the server's operator can set AtOnce
 	if err != nil || isFromOperator {
 		return plan, err
 	}
@@ -119,8 +119,8 @@ func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (plan era
 	return plan, nil
 }
 
-// The table "leaving" holds the scheduled erasures. It fails with account/forgetting-begun if an erasure has already
-// started.
+// cancelErasure fails with account/forgetting-begun if an erasure has already started. The table "leaving" holds the
+// scheduled erasures.
 func (e *Eraser) cancelErasure(ctx context.Context, req *peoplev1.StayRequest) (*peoplev1.StayResponse, error) {
 	errErasureBegun := decider.Refuse("account/forgetting-begun")
 	if req.Account == "" { // the caller is signed out, which happens when their erasure starts

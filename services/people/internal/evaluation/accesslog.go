@@ -137,7 +137,6 @@ func (l accessLog) listAdministratorAccesses(
 		ORDER BY at DESC, initiative, kind, about LIMIT ?`, append(args, maxListedAccesses)...)
 
 	namesByAccount := map[string]string{}
-	// Each Looked message says which administrator looked at which page.
 	accesses, err := sqlq.Messages(query, func(row *sql.Rows, access *peoplev1.Looked) error {
 		var account string
 		var encryptedName []byte // nil if the administrator's account was erased

@@ -169,8 +169,7 @@ func (c classifications) ensureSampleStarted(
 		req.Account, req.Workspace, req.Sample, c.db.Now().Unix())
 }
 
-// The decision belongs to a sample, which is a named set of decisions. It fails if the sample is full
-// (maxSampleDecisions).
+// storeClassification fails if the decision's sample is full (maxSampleDecisions).
 func (c classifications) storeClassification(tx accountdb.Conn, req *peoplev1.CodingRequest) error {
 	err := tx.Query(`SELECT count(*) FROM coded WHERE `+whereEvaluatorAndSample+` AND decision <> ?`,
 		req.Account, req.Workspace, req.Sample, req.Put.Decision).RequireBelow(maxSampleDecisions, valid.ErrMalformed)

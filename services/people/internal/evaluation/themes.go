@@ -82,7 +82,6 @@ func (c classifications) firstTwoEvaluatorsDone(ctx context.Context, req *people
 func checkTheme(assignment *peoplev1.Coded) error {
 	assignment.Reason = typed.Line(assignment.Reason)
 
-	// Reason holds the theme.
 	excessCharacters := typed.Excess(assignment.Reason, maxThemeCharacters)
 	hasValidMarker := assignment.Role == themeMarker || assignment.Role == roleOfSkippedItem
 	switch {

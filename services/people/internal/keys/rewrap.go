@@ -37,7 +37,7 @@ func (s *Store) Rewrap(ctx context.Context) (lost int, err error) {
 	return lost, s.db.Rewrite(ctx) // SQLite may have left copies of the old wrapped keys in the file
 }
 
-// The index key is the key for hashing short ids.
+// rewrapIndexKey rewraps the key for hashing short ids.
 func (s *Store) rewrapIndexKey(tx sqlq.Conn, epoch uint32) error {
 	var id, wrapped []byte
 	if err := tx.Query(`SELECT key_id, wrapped FROM index_key`).Scan(&id, &wrapped); err != nil {
@@ -52,7 +52,6 @@ func (s *Store) rewrapIndexKey(tx sqlq.Conn, epoch uint32) error {
 	return tx.Exec(`UPDATE index_key SET wrapped = ?, kek_epoch = ?`, wrapped, epoch)
 }
 
-// rewrapTextKeys returns how many keys it rewrapped and how many it could not decrypt.
 func (s *Store) rewrapTextKeys(tx sqlq.Conn, epoch uint32) (rewrapped, lost int, err error) {
 	type keyRow struct {
 		storedKey

@@ -158,7 +158,6 @@ func (s *Store) unlock(tx sqlq.Conn) error {
 			newID[:], wrapped, s.KEK.Epoch())
 	}
 
-	// epoch is the version of the KEK that wraps the index key.
 	isKEKDestroyed := epoch < s.KEK.Epoch() && !s.KEK.Has(epoch)
 	if hasIndexKey && isKEKDestroyed {
 		return decider.Refuse("people/kek-expired", "file", keysFile)

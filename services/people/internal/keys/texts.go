@@ -204,7 +204,7 @@ func (t encryptionHandler) decrypt(ctx context.Context, req *peoplev1.OpenReques
 	return resp, nil
 }
 
-// After it succeeds, no file of the store contains them.
+// destroy succeeds only when no file of the store contains the keys any more.
 func (t encryptionHandler) destroy(
 	ctx context.Context, req *peoplev1.DestroyRequest,
 ) (*peoplev1.DestroyResponse, error) {

@@ -120,7 +120,6 @@ func (c *channels) list(ctx context.Context, req *peoplev1.NewsRequest) (*apiv1.
 
 	storedChannels, err := readChannels(c.db, c.db.Read(ctx), `account = ?`, req.Account)
 	for _, channel := range storedChannels {
-		// A NewsWay describes one notification channel. Waits means that it is waiting for confirmation.
 		channelView := &apiv1.NewsWay{Id: channel.id, Waits: !channel.confirmed, Since: channel.created}
 		switch {
 		case channel.isBrowser:

@@ -46,7 +46,7 @@ func (r rejectionError) Error() string { return "people: " + r.server + " answer
 
 // failedRecipient is a recipient whose last message could not be sent.
 type failedRecipient struct {
-	isBrowser      bool // true for a browser's push subscription, false for an e-mail address
+	isBrowser      bool
 	attempts       int
 	nextAttempt    time.Time
 	rejectionCodes string // the server's status codes, if it rejected the message permanently

@@ -57,7 +57,6 @@ func (l messageBuilder) token(id string) string {
 	return base64.RawURLEncoding.EncodeToString(append(idBytes[:], mac...))
 }
 
-// parseToken returns the id in a token, and whether its MAC is correct.
 func (l messageBuilder) parseToken(token string) (id string, ok bool) {
 	const idBytes = len(uuid.UUID{})
 	raw, err := base64.RawURLEncoding.DecodeString(token)
@@ -168,7 +167,6 @@ func (l messageBuilder) surveyMessage(
 	}
 }
 
-// groupByFour splits an eight-character code into two groups of four, which are easier to read aloud.
 func groupByFour(code string) string {
 	if len(code) != 8 {
 		return code

@@ -150,7 +150,7 @@ func (n *NoticeSender) sendNotices(ctx context.Context, to channel, source *noti
 	return n.deliver(ctx, to, n.messages.newsMessage(to, sortAndDeduplicate(notices)), setSent)
 }
 
-// For a new channel, it marks all notices except reminders as sent, so that the person gets no backlog.
+// For a new channel, syncNotices marks all notices except reminders as sent, so that the person gets no backlog.
 func (n *NoticeSender) syncNotices(
 	ctx context.Context, to channel, noticesByKey map[string]notice, lastTold map[string]fact, now time.Time,
 ) (unsentKeys []string, err error) {

@@ -49,21 +49,21 @@ type notice struct {
 
 // The kinds of notices. Each value is the end of a catalogue key, after "news/".
 const (
-	noticeAgendaReady       = "agenda" // key of the text for "a meeting's agenda is ready"
-	noticeMeetingSoon       = "comes"  // key of the text for "a meeting is coming up"
+	noticeAgendaReady       = "agenda"
+	noticeMeetingSoon       = "comes"
 	noticeMeetingMoved      = "moved"
-	noticeMeetingDateSet    = "found" // key of the text for "a date was found for a meeting"
+	noticeMeetingDateSet    = "found"
 	noticeMeetingCalledOff  = "off"
-	noticeVoteEndsSoon      = "closes"  // key of the text for "a vote closes soon"
-	noticeMinutesReady      = "minutes" // key of the text for "a meeting's minutes are ready"
-	noticeProxyRecorded     = "proxy"   // key of the text for "someone else was recorded as voting for you"
-	noticeDataDeletion      = "goes"    // key of the text for "the department will delete data"
-	noticeAccountDeletion   = "leaves"  // key of the text for "your unused account will be deleted"
+	noticeVoteEndsSoon      = "closes"
+	noticeMinutesReady      = "minutes"
+	noticeProxyRecorded     = "proxy"
+	noticeDataDeletion      = "goes"
+	noticeAccountDeletion   = "leaves"
 	noticeProposalAnswered  = "answered"
 	noticeProposalDecided   = "decided"
-	noticeReplyReceived     = "replied"   // key of the text for "someone replied to your advice or proposal"
-	noticeTaskDue           = "due"       // key of the text for "your task is due soon"
-	noticeQuestionnaireOpen = "questions" // key of the text for "please answer a questionnaire"
+	noticeReplyReceived     = "replied"
+	noticeTaskDue           = "due"
+	noticeQuestionnaireOpen = "questions"
 
 	noticeMeetingElsewhere      = "place"
 	noticeMeetingMovedElsewhere = "moved-place"
@@ -75,11 +75,11 @@ const (
 	noticeProxyEnded            = "proxy-ended"
 	noticeProxyOnAgain          = "proxy-again"
 
-	noticeConfirmRequest     = "confirm"     // key of the text for "please confirm a decision for the management"
-	noticeConfirmByDate      = "confirm-by"  // key of the text for "please confirm a decision by a due date"
-	noticeConfirmDueSoon     = "confirm-due" // key of the text for "your confirmation of a decision is due soon"
-	noticeManagementAnswered = "last-word"   // key of the text for "the management confirmed or declined a decision"
-	noticeMembershipEnded    = "removed"     // key of the text for "you were removed from the group"
+	noticeConfirmRequest     = "confirm"
+	noticeConfirmByDate      = "confirm-by"
+	noticeConfirmDueSoon     = "confirm-due"
+	noticeManagementAnswered = "last-word"
+	noticeMembershipEnded    = "removed"
 )
 
 const (
@@ -271,7 +271,7 @@ func voteNotices(
 
 		for _, ballot := range ballots.GetBallots() {
 			isOwnBallot := ballot.Decision == vote.Id && ballot.Participant == participant
-			mayBeCast := ballot.Open // Open: the participant may cast this ballot now
+			mayBeCast := ballot.Open
 			hasVisibleChoice := ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil
 			if isOwnBallot && mayBeCast && !hasVisibleChoice {
 				// Do not deliver the reminder if the person has voted in secret. They then have a receipt, or have

@@ -31,7 +31,8 @@ func newNoticeSource(db *accountdb.DB, eraser *erasure.Eraser) *noticeSource {
 	}
 }
 
-// The map is keyed by each notice's key in the database. lastTold has the facts of one of the account's channels.
+// currentNotices returns the notices by their key in the database. lastTold has the facts of one of the account's
+// channels.
 func (s *noticeSource) currentNotices(
 	ctx context.Context, account string, lastTold map[string]fact,
 ) (map[string]notice, error) {

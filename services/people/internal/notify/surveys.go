@@ -34,7 +34,7 @@ const whereSurvey = `workspace = ? AND questionnaire = ?`
 // SurveyMailer e-mails the invitations and reminders of a questionnaire to outside organisations. It stores their
 // addresses and access codes, encrypted, until 30 days after the questionnaire closes.
 type SurveyMailer struct {
-	Wake Signal // wakes the background job that sends the e-mails before its next regular run
+	Wake Signal
 
 	db          *accountdb.DB
 	mail        *Mail // nil if e-mail is disabled

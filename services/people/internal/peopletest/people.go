@@ -72,7 +72,6 @@ func (s *Server) Join(secret, name string) Person {
 // JoinFirst creates the first account, named Giulia, which administers the whole installation.
 func (s *Server) JoinFirst() Person {
 	s.T.Helper()
-	// Create the invitation for the installation's first account.
 	setupInvitation := Must(s, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: Hash("first")})
 	WantEqual(s.T, "first link is needed", setupInvitation.Needed, true)
 	return s.Join("first", "Giulia")

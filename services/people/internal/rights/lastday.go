@@ -70,8 +70,8 @@ func expiredMemberships(conn accountdb.Conn, now int64) (expired []accountdb.Mem
 	return expired, err
 }
 
-// If all administrators' permissions have expired, it omits the permission that expired last, so that the workspace
-// keeps an administrator. In a tie, it omits the permission that was used most recently.
+// If all administrators' permissions have expired, grantsToRevoke omits the permission that expired last, so that the
+// workspace keeps an administrator. In a tie, it omits the permission that was used most recently.
 func grantsToRevoke(grants []expiringGrant, now int64) (expired []expiringGrant) {
 	hasExpired := func(g expiringGrant) bool { return g.expiresAt > 0 && g.expiresAt <= now }
 

@@ -150,7 +150,7 @@ func (r elevatedPermissions) renew(
 }
 
 // recordUse stores nothing unless the person has a permission in the requested scope or administers the installation.
-// The date is deleted with the permission or account.
+// The date of the last use is deleted with the permission or account.
 func (r elevatedPermissions) recordUse(
 	ctx context.Context, req *peoplev1.RightUsedRequest,
 ) (*peoplev1.RightUsedResponse, error) {
@@ -186,8 +186,6 @@ func requireAnotherAdministrator(tx *accountdb.Tx, member accountdb.Membership) 
 		member.Workspace, apiv1.Grant_GRANT_ADMINISTER, member.Account).RequireRow(errLastAdministrator)
 }
 
-// remainingGrant returns the permission that a member keeps after losing an elevated permission. A participant may
-// still take part; anyone else keeps nothing.
 func remainingGrant(member accountdb.Membership) apiv1.Grant {
 	if member.Participant != "" {
 		return apiv1.Grant_GRANT_TAKE_PART

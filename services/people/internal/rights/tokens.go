@@ -135,7 +135,7 @@ func (t apiTokens) list(ctx context.Context, req *apiv1.ListTokensRequest) (*api
 	return &apiv1.ListTokensResponse{Tokens: views}, err
 }
 
-// Revoking it again keeps the time of the first revocation.
+// withdraw keeps the time of the first revocation if a token is revoked again.
 func (t apiTokens) withdraw(ctx context.Context, req *apiv1.WithdrawTokenRequest) (*apiv1.ListTokensResponse, error) {
 	err := t.db.Write(ctx, func(tx accountdb.Conn) error {
 		return tx.Query(`UPDATE token SET withdrawn = CASE withdrawn WHEN 0 THEN ? ELSE withdrawn END

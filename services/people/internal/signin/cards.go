@@ -56,7 +56,6 @@ func requireUnusedWords(tx *accountdb.Tx, wordsHash []byte) error {
 		RequireNoRow(decider.Refuse("account/code-taken"))
 }
 
-// endCard deletes an account's card, and signs the person out of the devices that used it.
 func endCard(tx *accountdb.Tx, account string) error {
 	if err := tx.AnnounceAccount(account); err != nil {
 		return err

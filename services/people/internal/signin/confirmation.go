@@ -100,7 +100,6 @@ func (r Recovery) storeRequest(tx *accountdb.Tx, invitation accounts.Invitation,
 // ListRequests returns the pending account recovery requests of an initiative, oldest first. Each comes from a person
 // who is waiting for a facilitator to confirm who they are. The API calls such a request a "return".
 func (r Recovery) ListRequests(ctx context.Context, req *peoplev1.ReturnsRequest) (*peoplev1.ReturnsResponse, error) {
-	// The table asked_back holds the account recovery requests.
 	query := r.db.Read(ctx).Query(`SELECT device, name, created FROM asked_back
 		WHERE workspace = ? AND initiative = ? AND NOT refused AND created >= ? ORDER BY created, device`,
 		req.Workspace, req.Initiative, r.db.Ago(recoveryRequestLifetime))
@@ -132,7 +131,6 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 	facilitator, requestingDevice, isDryRun := req.By, answer.ReturnId, req.OnlyLook
 	resp := &peoplev1.ConfirmResponse{}
 	err := r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		// Read the name that the person gave in their recovery request (table asked_back).
 		var encryptedName []byte
 		err := tx.Query(`SELECT name FROM asked_back WHERE device = ? AND workspace = ? AND initiative = ? AND NOT refused`,
 			requestingDevice, answer.Workspace, answer.Initiative).
@@ -252,7 +250,6 @@ func (r Recovery) signInRequester(
 	if err != nil {
 		return nil, err
 	}
-	// The last argument is the sign-in method: "confirmed by a facilitator".
 	resp, err := signInAs(r.db, tx, device, accountdb.Client{}, account, apiv1.Returned_RETURNED_CONFIRMED)
 	if err != nil {
 		return nil, err

@@ -67,7 +67,7 @@ type logins struct {
 	provider    *Login // nil if no provider is configured
 	redirectURL string
 	client      *http.Client
-	semaphore   chan struct{} // limits concurrent requests to the provider to maxProviderCalls
+	semaphore   chan struct{}
 }
 
 // LoginEndpoints returns the handlers for single sign-on with OpenID Connect. provider is nil if none is configured.

@@ -316,7 +316,7 @@ func (p passkeys) verify(tx *accountdb.Tx, challenge answeredChallenge) (account
 	}
 
 	var credential *webauthn.Credential
-	if len(challenge.session.UserID) > 0 { // the challenge was for a signed-in person
+	if len(challenge.session.UserID) > 0 {
 		credential, err = challenge.relyingParty.ValidateLogin(owner, challenge.session, assertion)
 	} else {
 		findOwner := func(_, _ []byte) (webauthn.User, error) { return owner, nil }
@@ -338,7 +338,7 @@ func (p passkeys) verify(tx *accountdb.Tx, challenge answeredChallenge) (account
 		credentialJSON, p.db.Now().Unix(), assertion.RawID)
 }
 
-// The library's errors contain no personal data.
+// logAndRefuse can log the cause, because the passkey library's errors contain no personal data.
 func (p passkeys) logAndRefuse(err error) error {
 	p.db.Log.Warn("people: failed to verify a passkey", "error", err)
 	return errWrongPasskey

@@ -135,7 +135,6 @@ func (r Recovery) approveDevice(ctx context.Context, req *peoplev1.KnowRequest) 
 //   - NewDevices, the devices that the person has not approved yet.
 func (r Recovery) AddToView(conn accountdb.Conn, device string, view *apiv1.MeView) error {
 	recoveryRequest := &apiv1.AskedBack{}
-	// The table asked_back holds the account recovery requests.
 	hasRecoveryRequest, err := conn.Query(
 		`SELECT workspace, initiative, refused FROM asked_back WHERE device = ? AND created >= ?`,
 		device, r.db.Ago(recoveryRequestLifetime)).

@@ -57,13 +57,11 @@ func signInAs(
 
 // secretLookup finds an account by the hash of a secret.
 type secretLookup struct {
-	query      string         // selects the account; its parameter is the hash
-	errUnknown error          // returned if no account matches
-	method     apiv1.Returned // how the person returned to their account, such as by recovery words
+	query      string // selects the account; its parameter is the hash
+	errUnknown error
+	method     apiv1.Returned
 }
 
-// signIn finds the account that secretHash belongs to, and signs it in on the device that has deviceToken. If there is
-// no such device, it creates a new device.
 func (l secretLookup) signIn(
 	ctx context.Context, db *accountdb.DB, secretHash, deviceToken []byte, client accountdb.Client,
 ) (resp *peoplev1.ComeBackResponse, err error) {

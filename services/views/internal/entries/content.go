@@ -112,7 +112,7 @@ func (r *decisionSnapshot) addRoles(entry *feedv1.Entry) {
 
 	if r.roleFacts == nil { // this function runs twice per entry (see Decrypter.Build), so keep the roles
 		r.roleFacts = role.NewCase(r.vote, r.agendaItem, r.meeting, entry.OccurredAt.AsTime())
-		r.roleFacts.Hurried = true // Hurried: skip slow voting power, which entries omit for individuals
+		r.roleFacts.Hurried = true
 		r.computedRoles = role.Judge(r.roleFacts)
 	}
 	entry.RoleRules = r.roleFacts.Version()
@@ -176,7 +176,6 @@ func (r *decisionSnapshot) constituencies(participants ...string) (codes []strin
 			continue
 		}
 
-		// Look the person up in the electorate, or else in the group's member list.
 		constituencyCode := ""
 		if elector := r.vote.ElectorOf(id); elector != nil {
 			constituencyCode = elector.Constituency

@@ -21,13 +21,13 @@ type voteCounts struct {
 	publicVoterCounts map[string]int  // the numbers of voters that may be published, by constituency
 	// votersByConstituency has the number of voters in every constituency, including numbers that must stay hidden.
 	votersByConstituency map[string]int
-	employedUsers        int // service users who vote and are employed by the department
-	threshold            int // the number of people below which a count is hidden
+	employedUsers        int
+	threshold            int
 }
 
 // countPublishable withholds every count that would reveal something about fewer people than the privacy threshold.
 func countPublishable(vote *decision.State) *voteCounts {
-	thresholds := vote.SmallCells // the numbers of people below which counts are hidden
+	thresholds := vote.SmallCells
 	counts := &voteCounts{threshold: thresholds.Current(), votersByConstituency: map[string]int{}}
 	isSimpleMajority := disclosure.IsSimpleMajority(vote.Charter.GetRule())
 	exactCounts := disclosure.Vote{Voters: counts.votersByConstituency, SimpleMajority: isSimpleMajority}

@@ -25,7 +25,7 @@ import (
 type decisionSnapshot struct {
 	entryRow
 	commit     *eventv1.Commit
-	vote       *decision.State // the decision, with its voting rule and ballots
+	vote       *decision.State
 	agendaItem *item.State
 	meeting    *session.State
 	// group is the working group (initiative) that took the decision. Only its title, scope, area and stage are sure to
@@ -33,8 +33,8 @@ type decisionSnapshot struct {
 	group      *initiative.State
 	department *workspace.State
 
-	roleFacts     *role.Case       // the input for computing each group's role; nil until addRoles runs
-	computedRoles []role.Judgement // the role of each person and group, such as decisive or consultative
+	roleFacts     *role.Case // the input for computing each group's role; nil until addRoles runs
+	computedRoles []role.Judgement
 }
 
 // snapshotReader loads the aggregates for the feed entries of one request. If an aggregate did not change between two

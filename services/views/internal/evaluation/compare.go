@@ -40,8 +40,8 @@ func compareShares(_ context.Context, req *apiv1.CompareSharesRequest) (*apiv1.C
 	return resp, nil
 }
 
-// The comparison is paired if both select the same decisions, for two different stakeholder groups. Otherwise the
-// selections are treated as independent samples.
+// compareRoles makes a paired comparison if both selections have the same decisions, for two different stakeholder
+// groups. Otherwise it treats them as independent samples.
 func (q *Queries) compareRoles(
 	ctx context.Context, reader *store.Reader, req *apiv1.CompareRolesRequest,
 ) (*apiv1.CompareRolesResponse, error) {

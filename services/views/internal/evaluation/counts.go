@@ -23,8 +23,8 @@ type countQuery struct {
 	ws *store.Workspace
 	// stakeholders is the stakeholder group whose roles are counted.
 	stakeholders        string
-	initiatives         []string // ids of the initiatives that match the filter
-	filtersByInitiative bool     // the filter excludes at least one initiative
+	initiatives         []string
+	filtersByInitiative bool
 	sessionKind         int32
 	from, to            int64 // Unix milliseconds; from is inclusive, to is exclusive
 }
@@ -98,8 +98,8 @@ func passesFilter[T comparable](filter, value T) bool {
 // latestDecisionTimes says when a department's closed decisions last changed and when the last one closed, in Unix
 // milliseconds.
 type latestDecisionTimes struct {
-	lastChangedAt int64 // the time of the latest event that affects a closed decision
-	lastClosedAt  int64 // when the latest decision closed
+	lastChangedAt int64
+	lastClosedAt  int64
 }
 
 // The closing time considers only decisions with a stored role for the given stakeholders. The result is cached.
@@ -136,11 +136,11 @@ func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, 
 
 	// Select constants in place of the initiative and the month, unless the caller groups by them.
 	initiativeColumn, monthColumn := "''", "0"
-	initiativeCondition := "initiative <> ''" // selects the per-initiative subtotals
+	initiativeCondition := "initiative <> ''"
 	if groupBy.initiative {
 		initiativeColumn = "initiative"
 	} else if !c.filtersByInitiative {
-		initiativeCondition = "initiative = ''" // selects the totals over all initiatives
+		initiativeCondition = "initiative = ''"
 	}
 	if groupBy.month {
 		monthColumn = "month"

@@ -122,7 +122,7 @@ type selection struct {
 	onlyPublic bool
 	// summaries are the departments whose signed files have version 1.
 	summaries    []*region.Department
-	rulesVersion string // version of the rules that determine a group's role in a decision
+	rulesVersion string
 }
 
 // department is a workspace and its region. For a department on another server, signed is set, and the workspace has
@@ -272,8 +272,8 @@ func (s *selection) periodEnd() time.Time {
 	return s.asOf
 }
 
-// The result is cached under a key that includes t. The table "facet" has a row for each meeting, whose opened_at is 0
-// until the meeting begins.
+// hasMeetingBy caches its result under a key that includes t. The table "facet" has a row for each meeting, whose
+// opened_at is 0 until the meeting begins.
 func hasMeetingBy(ctx context.Context, ws *store.Workspace, t time.Time) (bool, error) {
 	return store.Cached(ws, fmt.Sprint("met by ", t.UnixMilli()), func() (exists bool, err error) {
 		const query = `SELECT EXISTS (SELECT 1 FROM facet WHERE opened_at BETWEEN 1 AND ?)`

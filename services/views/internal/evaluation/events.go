@@ -121,7 +121,7 @@ func (c *eventCollector) addCommit(seq uint64, commit []byte) error {
 		return err
 	}
 
-	const noAct = eventv1.ActKind_ACT_KIND_UNSPECIFIED // an act is a step such as implementing a decision
+	const noAct = eventv1.ActKind_ACT_KIND_UNSPECIFIED
 	addEvent := func(name string, occurredAt *timestamppb.Timestamp, act eventv1.ActKind) {
 		if occurredAt != nil {
 			c.events = append(c.events, &apiv1.EventView{

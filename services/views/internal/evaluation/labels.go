@@ -15,7 +15,7 @@ import (
 // subject area and stage.
 type labelledInitiative struct {
 	id           string
-	labelHistory initiative.ClassificationHistory // its scope, subject area and stage over time
+	labelHistory initiative.ClassificationHistory
 }
 
 // usesLatestClassification reports whether old decisions are filed under their initiative's latest scope, subject area

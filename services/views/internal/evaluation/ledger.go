@@ -83,7 +83,6 @@ func (q *Queries) listRoleLedger(
 		return resp, err
 	}
 
-	// Add every participant's role. Each row is a single decision here.
 	for _, row := range resp.Rows {
 		workspaceID, decisionID, _ := strings.Cut(row.Key, "/")
 		list, err := q.roles.List(ctx, reader, &apiv1.ListRolesRequest{
@@ -180,7 +179,6 @@ func (s *selection) addTerritoryRows(
 
 	var rows []unformattedRow
 	for _, key := range slices.Sorted(maps.Keys(totalsByTerritory)) {
-		// Take the median of the departments' medians. Departments with too few decisions are skipped.
 		roleSummary, skippedDepartments := evidence.OverDepartments(key, totalsByTerritory[key])
 		rows = append(rows, unformattedRow{Aggregate: roleSummary, departmentsLeftOut: skippedDepartments})
 	}
@@ -195,9 +193,9 @@ func (s *selection) addTerritoryRows(
 
 // summaryOptions says how to combine the decisions of a department.
 type summaryOptions struct {
-	level                evidence.Level // what each summary covers, such as one session or one quarter
-	minDecisions         int            // decisions needed to report a median role; 0 means the default
-	withExampleDecisions bool           // also find a decision where the group had the most say, and one with the least
+	level                evidence.Level
+	minDecisions         int // decisions needed to report a median role; 0 means the default
+	withExampleDecisions bool
 }
 
 // departmentSummaries says how often a stakeholder group had each role (such as decisive) in a department's decisions.
@@ -271,11 +269,11 @@ func (s *selection) passesRoleFilter(rowRole role.Role, isCounted bool) bool {
 // unformattedRow is a summary of roles that has not been converted to a response row yet.
 type unformattedRow struct {
 	evidence.Aggregate
-	departmentsLeftOut int // departments that were omitted because they have too few decisions
+	departmentsLeftOut int
 }
 
-// addPage converts only the rows on that page to API messages, because computing confidence intervals is expensive and
-// a year has thousands of sessions.
+// addPage converts only the rows on the requested page to API messages, because computing confidence intervals is
+// expensive and a year has thousands of sessions.
 func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []unformattedRow) {
 	rows = slices.DeleteFunc(rows, func(row unformattedRow) bool {
 		hasEnoughDecisions := !row.TooFew
@@ -318,7 +316,6 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDec
 	where.AddOrigin(s.Period.GetOrigin())
 	where.AddIf(s.Kind != 0, "f.kind = ?", int32(s.Kind))
 
-	// Join the initiative's scope and subject area (alias g) to each decision (alias d).
 	joins := tables.JoinClassification("d.initiative", "d.first_seq", s.usesLatestClassification())
 	if s.Kind != 0 {
 		joins += " LEFT JOIN facet f ON f.key = d.session"
@@ -371,7 +368,7 @@ type pastRoleKey struct {
 // pastRole is a cache entry. It says how much say a stakeholder group had in a decision, as known at a past time.
 type pastRole struct {
 	tables.GroupRole
-	hasRole       bool   // false if the group had no role at that time
+	hasRole       bool
 	computedAtSeq uint64 // the result is valid until the workspace has a later commit
 }
 

@@ -66,7 +66,6 @@ func roleSummaryRow(summary evidence.Aggregate) *apiv1.LedgerRow {
 		row.Frequent = append(row.Frequent, string(r))
 	}
 
-	// If some roles are unknown, add the range in which the median role could lie.
 	if hasMedian := !summary.TooFew; row.Missing > 0 && hasMedian {
 		lowestMedian, highestMedian := summary.Span()
 		row.Lowest, row.Highest = string(lowestMedian), string(highestMedian)

@@ -157,7 +157,7 @@ func (s *selection) initiativeFacts(
 		return nil, err
 	}
 
-	labelHistory := findInitiative(initiatives, progress.initiativeID).labelHistory // scope, area and stage over time
+	labelHistory := findInitiative(initiatives, progress.initiativeID).labelHistory
 	facts := evidence.Assemble(factsPerAggregate)
 	facts.ApplyLabels(progress.initiativeID, labelHistory)
 	s.queries.initiativeCache.Add(cacheKey, cachedInitiativeFacts{lastCommitSeq: progress.seq, facts: facts})
@@ -220,7 +220,8 @@ func (s *selection) redactForCaller(facts *evidence.Reading, wholeQuarters bool)
 	return facts.ForEvaluators(s.from, s.to, s.asOf)
 }
 
-// replayInitiative returns their states and a timeline of their events. It uses no precomputed data.
+// replayInitiative returns the states of an initiative's aggregates and a timeline of their events. It uses no
+// precomputed data.
 func replayInitiative(
 	ctx context.Context, ws *store.Workspace, id string, asOf time.Time,
 ) (*evidence.Record, *evidence.Timeline, error) {
@@ -237,7 +238,7 @@ func replayInitiative(
 	var body []byte
 	err := query.EachInto([]any{&key.Kind, &key.ID, &seq, &body}, func() error {
 		if len(aggregates) == 0 || aggregates[len(aggregates)-1].Key != key {
-			aggregates = append(aggregates, aggregate.NewReadOnly(key)) // an empty, read-only aggregate
+			aggregates = append(aggregates, aggregate.NewReadOnly(key))
 		}
 
 		current := aggregates[len(aggregates)-1]

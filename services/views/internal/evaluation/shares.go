@@ -129,7 +129,7 @@ type areaCount struct {
 	area string
 }
 
-// If any initiative has changed its area, the precomputed counts cannot be used, and it reads each decision.
+// If any initiative has changed its area, the precomputed counts cannot be used, and countsByArea reads each decision.
 func (s *selection) countsByArea(ctx context.Context, d department) (byArea []areaCount, err error) {
 	if d.signed != nil {
 		return d.signed.counts, nil

@@ -127,7 +127,7 @@ func addSignedStrength(sum, signed *apiv1.GetFiguresResponse, isAlone bool) *api
 	}
 }
 
-// A withheld number of users makes their sum a minimum.
+// sumBases returns only a minimum for the users if one of their numbers is withheld.
 func sumBases(headlines []*apiv1.Headline) *apiv1.Basis {
 	var sum evidence.Basis
 	isWithheld := false

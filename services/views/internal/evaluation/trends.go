@@ -138,7 +138,7 @@ func pooledShare(sharePerDepartment []evidence.Share) *apiv1.TrendShare {
 // trendLineData holds the data for one line of a trend chart, which covers a department or a territory.
 type trendLineData struct {
 	counts          []roleCount
-	departmentFacts []*evidence.Reading // for each department, the data from which its indicators are computed
+	departmentFacts []*evidence.Reading
 	// signedPoints are the points of the departments on other servers.
 	signedPoints []*apiv1.TrendPoint
 }
@@ -240,7 +240,6 @@ func (s *selection) trendPoints(lineData trendLineData, byQuarter bool) (points 
 	periods := evidence.Points(firstEventAt, lastEventAt, byQuarter)
 	factsByPeriod := make([][]*evidence.Reading, len(periods))
 	for _, facts := range lineData.departmentFacts {
-		// Split each department's facts by month or quarter.
 		for i, factsInPeriod := range evidence.SplitByPeriod([]*evidence.Reading{facts}, periods) {
 			factsByPeriod[i] = append(factsByPeriod[i], factsInPeriod)
 		}

@@ -63,8 +63,8 @@ func (p *groupPage) addOpenVote(ctx context.Context, id string) error {
 	return nil
 }
 
-// A ballot cast by their proxy does not count as their own. For a secret vote it returns false if the ballots service
-// does not respond, so that no one is asked to vote twice.
+// hasYetToVote does not count a proxy's ballot as the person's own. For a secret vote it returns false if the ballots
+// service does not respond, so that no one is asked to vote twice.
 func (p *groupPage) hasYetToVote(ctx context.Context, agg *aggregate.Aggregate) bool {
 	vote := agg.Decision
 	if p.participant == "" || !vote.MayVote(p.participant, p.now) {

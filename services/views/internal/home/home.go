@@ -121,8 +121,6 @@ type membership struct {
 	facilitates bool
 }
 
-// groupsOnHome returns the groups that a person's home page shows: first the groups that they have joined, and then the
-// groups that they supervise.
 func groupsOnHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeRequest) ([]membership, error) {
 	const allWorkspaces, wholeDepartment = "", ""
 	workspaces, err := reader.Workspaces(ctx, allWorkspaces, store.Freshness{})
@@ -176,5 +174,5 @@ func groupsOnHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeR
 func listGroupIDs(ctx context.Context, ws *store.Workspace) ([]string, error) {
 	statement := sqlq.On(ctx, ws.DB).Query(`SELECT key FROM aggregate WHERE kind = ?`, string(aggregate.Initiative))
 	var id string
-	return sqlq.Select(statement, &id, &id) // id is both the row buffer and its only column
+	return sqlq.Select(statement, &id, &id)
 }

@@ -51,7 +51,7 @@ func (p *groupPage) addMeeting(agg *aggregate.Aggregate) {
 		Id: agg.ID, Phase: apiv1.SessionPhase(meeting.Phase), DatesOpen: meeting.DatesOpen(),
 		StartsAt: present.Time(meeting.StartsAt), OpenedAt: present.Time(meeting.OpenedAt),
 	}
-	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) { // runs once the texts are decrypted
+	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
 		summary.Title, summary.Place = decrypt(meeting.Title), decrypt(meeting.Place)
 	})
 
@@ -61,8 +61,6 @@ func (p *groupPage) addMeeting(agg *aggregate.Aggregate) {
 	})
 }
 
-// addDatePoll adds a to-do entry if the person has not answered the poll for a meeting's date. Its deadline is the
-// first proposed date in the future.
 func (p *groupPage) addDatePoll(agg *aggregate.Aggregate) {
 	meeting := agg.Session
 	if p.participant == "" || !meeting.DatesOpen() {

@@ -137,11 +137,11 @@ func (p *groupPage) addInfluence(ctx context.Context) error {
 	return nil
 }
 
-// For an anonymous questionnaire it asks the ballots service, and returns false if that does not respond.
+// For an anonymous questionnaire hasAnswered asks the ballots service, and returns false if that does not respond.
 func (p *groupPage) hasAnswered(ctx context.Context, id string, state *questionnaire.State) bool {
 	if state.RecordsNames() { // the answers carry names, so the event log shows who answered
 		return state.HasAnswered(p.participant, p.now)
 	}
 	receipts := p.ws.Turnout(ctx, id, p.participant).GetReceipts()
-	return strings.Join(receipts, "") != "" // false if the receipt is missing or empty
+	return strings.Join(receipts, "") != ""
 }

@@ -50,7 +50,8 @@ func (r decisionLister) list(
 	})
 }
 
-// The table "ledger" stores the role of each stakeholder group (the column "who") in each decision.
+// serviceUsersRole reads the table "ledger", which stores the role of each stakeholder group (the column "who") in each
+// decision.
 func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listEntry) (role string, err error) {
 	if _, isMember := store.Member(ctx); isMember {
 		if isWithheld, err := ws.WithholdsRoles(ctx, row.ID, row.Decision); isWithheld {

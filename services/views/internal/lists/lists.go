@@ -80,7 +80,7 @@ func countRecentRoles(ctx context.Context, ws *store.Workspace, initiativeID str
 	})
 }
 
-// An unknown id leaves its title empty. It is not an error here, because the page's main query reports it.
+// getTitles leaves the title of an unknown id empty, because the page's main query reports that error.
 func getTitles(ctx context.Context, ws *store.Workspace, req *apiv1.GetTitlesRequest) (*apiv1.GroupTitles, error) {
 	var aggregates []*aggregate.Aggregate
 	for _, key := range []aggregate.Key{

@@ -71,14 +71,14 @@ type listEntry struct {
 	// at is the date by which the entry is sorted and assigned to a year.
 	at        time.Time
 	state     string
-	fileCount uint32 // the number of documents that are attached to a session
+	fileCount uint32
 }
 
 // listPage is a page of rows, with the group that they belong to.
 type listPage struct {
 	group      *aggregate.Aggregate
 	rows       []listEntry
-	pagination *apiv1.ListExtent // the page number, and the numbers of pages and entries
+	pagination *apiv1.ListExtent
 }
 
 // read returns the requested page of the list, with each entry's aggregate loaded. The result also has the years of the

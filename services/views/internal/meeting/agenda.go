@@ -59,7 +59,7 @@ type contribution struct {
 
 // agendaDecision is a decision on an agenda item. detail says how much of it the response shows.
 type agendaDecision struct {
-	countedVote voting.ViewInput // the decision with its votes already counted
+	countedVote voting.ViewInput
 	detail      voting.Detail
 }
 

@@ -87,7 +87,6 @@ func getDates(ctx context.Context, ws *store.Workspace, req *apiv1.DatesRequest)
 		resp.Session = sessionSummary(req.Session, meeting, decrypt, now)
 		resp.Dates = datesView(meeting, group, decrypt)
 		if poll := meeting.Dates; poll != nil && poll.Ended {
-			// datesView returns nil for a poll that has ended.
 			resp.Dates = &apiv1.DatesView{Link: decrypt(poll.Link)}
 		}
 	})

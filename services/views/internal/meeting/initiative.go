@@ -24,8 +24,8 @@ func initiativeSummary(id string, group *initiative.State, decrypt present.Decry
 	}
 }
 
-// Two options shorten the response. req.Recent keeps only the recent sessions, items, decisions and tasks. req.People
-// keeps only the given participants. With req.People alone, the response has nothing but those participants.
+// getInitiative keeps only the recent sessions, items, decisions and tasks if req.Recent is set, and only the given
+// participants if req.People is. With req.People alone, the response has nothing but those participants.
 func getInitiative(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetInitiativeRequest,
 ) (*apiv1.InitiativeView, error) {
@@ -169,7 +169,7 @@ func replyViews(state *item.State) (replies []*apiv1.ReceivedReply) {
 
 // wordingViews skips edits that did not change the title.
 func wordingViews(topic *item.State, decrypt present.Decrypt) (views []*apiv1.WordingView) {
-	nextTitle := decrypt(topic.Title) // the title that replaced the one being visited
+	nextTitle := decrypt(topic.Title)
 	for _, wording := range slices.Backward(topic.Wordings) {
 		if title := decrypt(wording.Title); title != nextTitle {
 			views = append(views, &apiv1.WordingView{Title: title, Until: present.Time(wording.Until)})

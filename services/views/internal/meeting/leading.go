@@ -74,8 +74,8 @@ func (r *sessionRecord) disputeTodos() (todos []*apiv1.Waiting) {
 	return todos
 }
 
-// In a recovery, a person who returns on a new device asks the facilitator to confirm their identity. It returns nil if
-// the people service fails.
+// pendingRecoveries lists the people on a new device who ask the facilitator to confirm their identity. It returns nil
+// if the people service fails.
 func pendingRecoveries(ctx context.Context, ws *store.Workspace, initiativeID string) (todos []*apiv1.Waiting) {
 	recoveriesRequest := &peoplev1.ReturnsRequest{Workspace: ws.ID, Initiative: initiativeID}
 	resp, err := bus.Call(ctx, ws.Reader.Store.Conn, peoplecall.ListRecoveries, recoveriesRequest)

@@ -55,8 +55,8 @@ func exportMinutes(
 	return &apiv1.ExportMinutesResponse{File: encoded.Bytes(), Sequence: ws.Sequence()}, err
 }
 
-// getRecorded returns, as JSON, what the event log already contains about the file's session, so that the import can
-// compare the two. The result is empty for an unknown workspace.
+// getRecorded returns, as JSON, what the event log already contains about the session of an imported file, so that the
+// import can compare the two. The result is empty for an unknown workspace.
 func getRecorded(
 	ctx context.Context, reader *store.Reader, req *apiv1.RecordedRequest,
 ) (*apiv1.RecordedResponse, error) {
@@ -127,7 +127,7 @@ func readApprovedMinutes(
 	return approved, nil
 }
 
-// A local id lacks the "<initiative>:" prefix. Aggregates that do not exist are nil in the result.
+// readMinutes takes local ids, without the "<initiative>:" prefix. Aggregates that do not exist are nil in the result.
 func readMinutes(
 	ctx context.Context, ws *store.Workspace, initiativeID, localSessionID string, localItemIDs []string,
 ) (*minutes.Record, error) {

@@ -28,8 +28,6 @@ func membersWithNamesakes(group *initiative.State, selected []string, decrypt pr
 	return views
 }
 
-// memberViews returns the views of a group's members in order of enrolment. If selected is not empty, it returns and
-// decrypts only those members.
 func memberViews(group *initiative.State, selected []string, decrypt present.Decrypt) (views []*apiv1.ParticipantView) {
 	for i, member := range group.Members {
 		id := member.Participant
@@ -53,7 +51,7 @@ func memberViews(group *initiative.State, selected []string, decrypt present.Dec
 func seatViews(meeting *session.State, group *initiative.State, decrypt present.Decrypt) []*apiv1.ParticipantView {
 	isListed := make(map[string]bool, len(meeting.Seats))
 	for _, seat := range meeting.Seats {
-		isListed[seat.Participant] = seat.MergedInto == "" // merged duplicates are not listed
+		isListed[seat.Participant] = seat.MergedInto == ""
 	}
 
 	return attendeeViews(meeting.Seats, group, numberNamesakes(group, isListed, decrypt), decrypt)
@@ -270,7 +268,7 @@ func duplicateAttendees(
 	// attendeeIndex returns a person's index in the attendance list, or -1 if they never arrived.
 	attendeeIndex := func(id string) int {
 		return slices.IndexFunc(meeting.Seats, func(seat session.Seat) bool {
-			hasArrived := seat.MovedSeq != 0 // MovedSeq is the commit of the person's last arrival or departure
+			hasArrived := seat.MovedSeq != 0
 			return seat.Participant == id && hasArrived
 		})
 	}
@@ -288,7 +286,6 @@ func duplicateAttendees(
 		}
 	}
 
-	// Sort in order of enrolment.
 	slices.SortFunc(todos, func(a, b *apiv1.Waiting) int {
 		if group.EnrolledBefore(a.Participant, b.Participant) {
 			return -1

@@ -40,7 +40,6 @@ func listProposals(
 		return nil, err
 	}
 
-	// Drop the refused items that were accepted later.
 	refused = slices.DeleteFunc(refused, func(agg *aggregate.Aggregate) bool { return agg.Item.Phase != item.Refused })
 
 	view := &apiv1.ProposalsView{Sequence: seq}

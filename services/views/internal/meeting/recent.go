@@ -72,7 +72,6 @@ func readRecentHistory(
 		return history, err
 	}
 
-	// Include all items and decisions of the selected sessions.
 	itemsAndDecisions, err := ws.Excerpt(ctx, history.sessions)
 	if err != nil {
 		return history, err

@@ -73,7 +73,6 @@ func addVotingPower(view *apiv1.VoteRule, powerPreview *role.Prospect) {
 		canPass, canBlock := isOne(stakeholders.Index.Initiate()), isOne(stakeholders.Index.Prevent())
 		decidesAlone := canPass && canBlock
 
-		// Also report any other constituency (stakeholder group) that could decide alone.
 		constituency, isConstituency := strings.CutPrefix(stakeholders.Who, "constituency:")
 		if isConstituency && constituency != "user" && decidesAlone {
 			view.DecidesAlone = constituency

@@ -12,7 +12,8 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// After their erasure it could no longer be recognised there.
+// listUncutNotes finds the notes that still contain a person's name, which could no longer be recognised there after
+// their erasure.
 func listUncutNotes(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRequest) (*apiv1.UncutNotes, error) {
 	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// A session in which they did both has two entries.
+// listOwnMeetings has two entries for a session in which the person both spoke and uploaded a document.
 func listOwnMeetings(ctx context.Context, ws *store.Workspace, req *apiv1.OfOneRequest) (*apiv1.OfOneResponse, error) {
 	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
 	if err != nil {
@@ -72,7 +72,7 @@ func sessionsSpokenIn(ctx context.Context, ws *store.Workspace, participant, ini
 		string(tables.ItemToSpeaker), from, to)
 
 	var target string
-	ids, err := sqlq.Select(statement, &target, &target) // target is the row buffer and its only column
+	ids, err := sqlq.Select(statement, &target, &target)
 	participantPrefix := tables.SpeakerSessionKey(participant, "")
 	for i := range ids {
 		ids[i] = strings.TrimPrefix(ids[i], participantPrefix)

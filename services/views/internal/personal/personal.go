@@ -60,7 +60,7 @@ func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRe
 type personalEntry struct {
 	*apiv1.OfOneEntry
 	seq     uint64
-	agg     *aggregate.Aggregate // the aggregate that the event belongs to, in its current state
+	agg     *aggregate.Aggregate
 	texts   []decider.Words
 	answers []*eventv1.NamedAnswer // the person's answers, if the event submits a questionnaire
 }
@@ -155,7 +155,6 @@ func (s stream) personalEntries(participant string, isOtherMember map[string]boo
 func answerTexts(
 	state *questionnaire.State, answers []*eventv1.NamedAnswer, decrypt present.Decrypt,
 ) (texts []*apiv1.OfOneText) {
-	// An OfOneText is one labelled text in a person's data export.
 	addText := func(field, text string) { texts = append(texts, &apiv1.OfOneText{Field: field, Text: text}) }
 	for _, answer := range answers {
 		i := slices.IndexFunc(state.Questions, func(q questionnaire.Question) bool { return q.Code == answer.Question })

@@ -22,9 +22,9 @@ import (
 // even if it is old, so that old minutes are not erased right after their import.
 
 const (
-	textData      = eventv1.PersonalData_PERSONAL_DATA_WORDS     // the texts of contributions and questionnaire answers
-	documentsData = eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS // the files attached to sessions
-	identityData  = eventv1.PersonalData_PERSONAL_DATA_PEOPLE    // the identities of members, such as their names
+	textData      = eventv1.PersonalData_PERSONAL_DATA_WORDS
+	documentsData = eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS
+	identityData  = eventv1.PersonalData_PERSONAL_DATA_PEOPLE
 	notesData     = eventv1.PersonalData_PERSONAL_DATA_NOTES
 
 	// maxListedPerKind limits a response to this many expired contributions, documents and other texts each.
@@ -39,11 +39,11 @@ const (
 // expiringData is one piece of personal data that is erased after a retention period: a contribution, a document, a
 // member's identity, the answers to a questionnaire, or another text.
 type expiringData struct {
-	kind        eventv1.PersonalData // texts, documents or identities; each has its own retention period
-	owner       aggregate.Key        // the agenda item, session, initiative or questionnaire that contains the data
-	sessionID   string               // the session in which a contribution was made; "" for other data
-	number      uint32               // the number of a contribution or a document
-	participant string               // the id of the member whose identity this is; "" for other data
+	kind        eventv1.PersonalData
+	owner       aggregate.Key
+	sessionID   string // the session in which a contribution was made; "" for other data
+	number      uint32
+	participant string // the id of the member whose identity this is; "" for other data
 	paragraphs  []string
 	// keyID is set for a text that no command of its aggregate deletes.
 	keyID []byte
@@ -218,7 +218,7 @@ func getRetention(
 	})
 }
 
-// For a rule that is not in force yet, it counts as of the rule's first day. It skips nil rules and rules without a
+// setDueCounts counts as of a rule's first day if the rule is not in force yet. It skips nil rules and rules without a
 // period.
 func setDueCounts(ctx context.Context, ws *store.Workspace, rules []*apiv1.RetentionRule, now time.Time) error {
 	rules = slices.DeleteFunc(rules, func(rule *apiv1.RetentionRule) bool { return rule.GetMonths() == 0 })

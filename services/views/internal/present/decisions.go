@@ -20,7 +20,7 @@ import (
 type Listing struct {
 	Summary   *apiv1.DecisionSummary // without texts
 	Question  decider.Words
-	Amendment decider.Words // the encrypted new wording of the question put to the vote, if it was amended
+	Amendment decider.Words
 	Titles    OptionTitles
 }
 
@@ -121,8 +121,8 @@ func DecisionSummary(id string, vote *decision.State) *apiv1.DecisionSummary {
 	return entry
 }
 
-// In a dispute, a voter claims that their ballot was recorded wrongly, and witnesses are asked whether the claim is
-// true. It returns nil if the dispute no longer accepts answers.
+// awaitedWitnesses lists who has yet to say whether a voter's ballot was recorded wrongly. It returns nil if the
+// dispute no longer accepts answers.
 func awaitedWitnesses(vote *decision.State, dispute decision.Dispute) []string {
 	if !vote.Answerable(dispute) {
 		return nil

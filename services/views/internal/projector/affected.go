@@ -103,8 +103,6 @@ func (b *batch) markAffectedByItem(
 	return nil
 }
 
-// markOutdated marks the decisions that match an SQL condition on the "decision" table, so that their rows are
-// recomputed at the end of the batch.
 func (b *batch) markOutdated(ctx context.Context, condition string, args ...any) error {
 	var rowID int64
 	query := sqlq.On(ctx, b.tx).Query(`SELECT aggregate FROM decision WHERE `+condition, args...)

@@ -70,7 +70,6 @@ func (b *batch) writeMembershipChange(
 		return err
 	}
 
-	// Invalidate the caches of the enrolment table.
 	b.constituencyCache.Remove(member{initiative: initiativeID, participant: participant})
 	delete(b.lastEnrolments, initiativeID)
 
@@ -164,7 +163,6 @@ func RecentChanges(
 
 	firstVoteAt, err := firstVote()
 	if err == nil && firstVoteAt != 0 {
-		// Came lists the newcomers. People who joined before the first vote are founding members, not newcomers.
 		changes.Came = evidence.Newcomers(enrolments, openedAt, time.Unix(0, firstVoteAt).UTC())
 	}
 

@@ -31,25 +31,25 @@ import (
 // outdatedDecision is a decision whose stored rows are outdated. It holds the inputs and results of recomputing them.
 type outdatedDecision struct {
 	// The inputs of computeRows.
-	rowID, itemRowID    int64 // the row ids of the decision and of its agenda item
+	rowID, itemRowID    int64
 	hasNoStoredRoles    bool
 	earlierRoles        bool
 	powerCache          *power.Memo
 	agg                 tables.ReplayedAggregate
-	withAttendance      *decision.State // the decision, updated with the current attendance if voting is open
+	withAttendance      *decision.State
 	agendaItem, meeting *aggregate.Aggregate
-	recentChanges       evidence.RecentChanges // to the voting rule and the membership, just before the vote
+	recentChanges       evidence.RecentChanges
 
 	once       sync.Once // computes the rows once, in a worker or in the writing goroutine
-	isComputed bool      // computeRows has finished without a panic
-	err        error     // the error of computeRows
+	isComputed bool
+	err        error
 
 	// The outputs of computeRows.
-	listing                      present.StoredListing // what lists show about the decision
-	roles                        []role.Judgement      // each party's role in the decision; empty unless it is closed
-	rulesVersion                 string                // version of the role rules
-	encodedRoles, encodedSummary []byte                // roles and the summary for reports, serialized
-	lastEventAt                  int64                 // unix ms of the latest event that can affect the roles
+	listing                      present.StoredListing
+	roles                        []role.Judgement // each party's role in the decision; empty unless it is closed
+	rulesVersion                 string
+	encodedRoles, encodedSummary []byte
+	lastEventAt                  int64 // unix ms of the latest event that can affect the roles
 }
 
 func (b *batch) writeOutdatedDecisions(ctx context.Context) error {
@@ -117,7 +117,7 @@ func (b *batch) loadOutdatedDecision(ctx context.Context, rowID int64) (*outdate
 	}
 
 	initiativeID, sessionID, _ := decision.Split(decisionAgg.ID)
-	emptyItem := aggregate.NewReadOnly(aggregate.Key{Kind: aggregate.Item}) // a read-only placeholder without state
+	emptyItem := aggregate.NewReadOnly(aggregate.Key{Kind: aggregate.Item})
 	outdated := &outdatedDecision{
 		rowID: rowID, powerCache: b.powerCache, hasNoStoredRoles: b.created[rowID] || b.decisionsWithoutRoles[rowID],
 		agg: decisionAgg, withAttendance: decisionAgg.Decision, agendaItem: emptyItem, earlierRoles: b.EarlierRoles,
@@ -165,14 +165,14 @@ func (b *batch) currentDecision(ctx context.Context, rowID int64) (tables.Replay
 	return b.currentState(ctx, rowID, key)
 }
 
-// changesBeforeVote works like RecentChanges, but skips the membership query if nobody has joined since that period
-// began.
+// changesBeforeVote works like RecentChanges, but skips the membership query if no one joined shortly before the vote
+// (evidence.Shortly) or later.
 func (b *batch) changesBeforeVote(
 	ctx context.Context, initiativeID string, vote tables.ReplayedAggregate,
 ) (evidence.RecentChanges, error) {
 	openedAt := vote.Decision.OpenedAt
 	lastEnrolmentAt, err := b.lastEnrolment(ctx, initiativeID)
-	nobodyJoinedRecently := lastEnrolmentAt < openedAt.Add(-evidence.Shortly).UnixNano() // Shortly is 48 hours
+	nobodyJoinedRecently := lastEnrolmentAt < openedAt.Add(-evidence.Shortly).UnixNano()
 	if err != nil || nobodyJoinedRecently {
 		return evidence.RecentChanges{Rule: vote.RuleHistory.Changed(openedAt)}, err
 	}
@@ -235,7 +235,6 @@ func (d *outdatedDecision) lastRelevantEvent() int64 {
 		for _, c := range agendaItem.Contributions {
 			isInLaterSession := c.Session != d.meeting.ID && c.At.After(vote.ClosedAt)
 			if !isInLaterSession {
-				// SortedAt is when the contribution's kind last changed, for example from statement to advice.
 				last = max(last, unixMilli(c.At), unixMilli(c.SortedAt))
 			}
 		}

@@ -28,8 +28,8 @@ type decisionAttributes struct {
 
 // decisionGroupRoles holds each stakeholder group's role in one decision. The zero value is a decision without roles.
 type decisionGroupRoles struct {
-	decisionAttributes                             // the initiative, the closing time and the kind of session
-	roleByGroup        map[string]tables.GroupRole // by the group's id (role.Party.Who)
+	decisionAttributes
+	roleByGroup map[string]tables.GroupRole // by the group's id (role.Party.Who)
 }
 
 func (c decisionGroupRoles) hasSameRow(group string, other decisionGroupRoles) bool {

@@ -60,10 +60,10 @@ func (b *batch) writeListEntries(ctx context.Context) error {
 
 // listEntry describes how an aggregate appears in a paginated list, such as a group's list of decisions.
 type listEntry struct {
-	date      time.Time // the date by which lists are sorted
+	date      time.Time
 	overdueAt time.Time // when the implementation of a decision becomes overdue; otherwise zero
-	state     string    // a status code, such as "open" or "closed"
-	fileCount int       // the number of visible documents of a session
+	state     string
+	fileCount int
 }
 
 var (

@@ -19,7 +19,7 @@ import (
 
 // initiativeProgress holds the latest commit of an initiative (a group), and the time of its first vote.
 type initiativeProgress struct {
-	seq         int64 // the sequence of the latest commit
+	seq         int64
 	lastEventAt int64 // when the latest event occurred, in unix ms
 	firstVoteAt int64 // when the first vote opened, in unix ns; 0 keeps the stored value
 }

@@ -78,10 +78,10 @@ func (p *Projector) View() projection.View {
 // an evicted state is replayed from its stored commits when it is needed again.
 func (p *Projector) Shrink(n int) {
 	p.aggregateCache.Resize(n)
-	p.aggregateCache.Resize(maxCachedAggregates) // lets the cache grow again
+	p.aggregateCache.Resize(maxCachedAggregates)
 }
 
-// clearCaches must be called after a transaction has failed, because they still contain that transaction's changes.
+// clearCaches must be called after a transaction has failed, because the caches still contain its changes.
 func (p *Projector) clearCaches() {
 	p.aggregateCache.Purge()
 	p.rowIDs.Purge()
@@ -96,9 +96,9 @@ func (p *Projector) clearCaches() {
 type batch struct {
 	*Projector
 	tx                *sql.Tx
-	created           map[int64]bool                // aggregates whose first commit is in the batch
-	outdatedDecisions map[int64]bool                // decisions whose rows and roles must be recomputed
-	linkChanges       map[int64]linkChange          // aggregates whose references to other aggregates may have changed
+	created           map[int64]bool
+	outdatedDecisions map[int64]bool
+	linkChanges       map[int64]linkChange
 	newEventSpans     map[summaryKey]timeSpan       // by summary for reports: the time range of its new events
 	progress          map[string]initiativeProgress // the latest commit and the first vote, by initiative id
 	outdatedEntries   map[int64]outdatedListEntry
@@ -221,7 +221,7 @@ func insertCommitsSQL(n int) string {
 	return `INSERT INTO record (aggregate, seq, body) VALUES ` + sqlq.Repeat("(?, ?, ?)", n)
 }
 
-// writeCommits must be called before an aggregate is replayed from that table.
+// writeCommits must be called before an aggregate is replayed from the stored commits.
 func (b *batch) writeCommits(ctx context.Context) error {
 	const columnsPerCommit = 3
 	values := b.pendingCommitColumns
@@ -306,7 +306,7 @@ func unixMilli(t time.Time) int64 {
 	return t.UnixMilli()
 }
 
-// writeFilterAttributes does nothing for other aggregates. The attributes go into the table "facet".
+// writeFilterAttributes writes to the table "facet". It does nothing for an aggregate that has no such attributes.
 func (b *batch) writeFilterAttributes(ctx context.Context, rowID int64, agg *aggregate.Aggregate) error {
 	var scope, area, stage, sessionKind int32
 	var openedAt int64
@@ -319,7 +319,6 @@ func (b *batch) writeFilterAttributes(ctx context.Context, rowID int64, agg *agg
 		scope, area, stage = int32(agg.Initiative.Scope), int32(agg.Initiative.Area), int32(agg.Initiative.Stage)
 	case aggregate.Session:
 		sessionKind, openedAt = int32(agg.Session.Kind), unixMilli(agg.Session.OpenedAt)
-		// Note whether service users attended, under each of the two definitions.
 		strictAttended = evidence.UsersAttended(agg.Session, evidence.Strict)
 		broadAttended = evidence.UsersAttended(agg.Session, evidence.Broad)
 

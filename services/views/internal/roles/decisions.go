@@ -45,8 +45,8 @@ type decisionRow struct {
 	closedAt, lastEventAt, overdueAt int64
 	listEntry                        present.StoredListing
 	encodedRoles                     []byte
-	heldLive                         bool                      // the vote was held in Tavolo, not imported from minutes
-	classification                   initiative.Classification // the scope, subject area and stage of the group's work
+	heldLive                         bool // the vote was held in Tavolo, not imported from minutes
+	classification                   initiative.Classification
 }
 
 // readDecisions returns the decisions that match a request, in the order in which they closed. Their roles are those
@@ -195,7 +195,7 @@ func roleFilter(req *apiv1.ListRolesRequest) func(id string) bool {
 	case role.IsGroup(req.Who):
 		return func(id string) bool { return id == req.Who }
 	case req.Who == "" && req.UsersOnly:
-		return evidence.IsUserGroup // accepts "users:strict" and "users:broad"
+		return evidence.IsUserGroup
 	}
 
 	return nil
@@ -207,8 +207,8 @@ var (
 	whoField   = tables.FieldNumber(&apiv1.Judgement{}, "who")
 )
 
-// Skipping the others saves much time in a large group. If the decision's implementation is overdue at asOf, each role
-// gets the flag not_implemented.
+// decodeRoles skips the roles that are not wanted, which saves much time in a large group. If the decision's
+// implementation is overdue at asOf, each role gets the flag not_implemented.
 func (r decisionRow) decodeRoles(isWanted func(who string) bool, asOf time.Time) (roles []*apiv1.Judgement, err error) {
 	isOverdue := r.overdueAt != 0 && r.overdueAt <= asOf.UnixMilli()
 	err = tables.EachField(r.encodedRoles, func(number protowire.Number, encoded []byte) error {

@@ -45,7 +45,7 @@ type votingPowerWorker struct {
 // decisionVersion identifies one version of a decision.
 type decisionVersion struct {
 	workspace, decision string
-	lastSeq             int64 // log sequence of the decision's last commit
+	lastSeq             int64
 }
 
 // votingPowerJob asks the background goroutine to compute the voting power in one decision.
@@ -84,7 +84,6 @@ func (w *votingPowerWorker) addPostponedPower(
 		return nil
 	}
 
-	// The cache key includes the sequence of the decision's last commit.
 	key := decisionVersion{workspace: ws.ID, decision: decisionID}
 	if history == nil {
 		history = ws.AsOf(ws.Now().UTC())
@@ -118,7 +117,7 @@ func (w *votingPowerWorker) addPostponedPower(
 			j.Power, j.Shapley = powerIndices.GetPower(), powerIndices.GetShapley()
 			j.Prevent, j.Initiate = powerIndices.GetPrevent(), powerIndices.GetInitiate()
 			j.Pivotal = cmp.Or(j.Pivotal, powerIndices.GetPivotal())
-			j.Flags = slices.Concat(j.Flags[:i], powerIndices.GetFlags(), j.Flags[i+1:]) // replaces PowerLater
+			j.Flags = slices.Concat(j.Flags[:i], powerIndices.GetFlags(), j.Flags[i+1:])
 		}
 	}
 
@@ -171,12 +170,11 @@ func (w *votingPowerWorker) run(ctx context.Context) {
 }
 
 func (w *votingPowerWorker) compute(ctx context.Context, job votingPowerJob) {
-	job.decisionFacts.AllPower = true // compute every index, however slow
+	job.decisionFacts.AllPower = true
 	job.decisionFacts.Games, job.decisionFacts.Stop = w.powerCache, ctx.Done()
 
 	powerByVoterOrGroup := map[string]*apiv1.Judgement{}
 	for _, j := range present.Judgements(role.Judge(job.decisionFacts)) {
-		// Keep only the flags that depend on the voting power.
 		powerFlags := slices.DeleteFunc(slices.Clone(j.Flags), func(flag string) bool {
 			return flag != role.PowerEstimated && flag != role.Weak
 		})

@@ -78,7 +78,7 @@ func (q *Queries) listRevisions(
 type decisionsSnapshot struct {
 	ws               *store.Workspace
 	seq              uint64 // the last log sequence that the snapshot includes
-	stakeholderGroup string // the group whose roles are compared
+	stakeholderGroup string
 	decisionsByRowID map[int64]*decisionWithRoles
 }
 

@@ -71,14 +71,12 @@ func (q *Queries) explainRole(
 	if err != nil {
 		return nil, err
 	}
-	// Identify a person by their short id and their number in the group's list of members.
 	if !personOrGroup.Group {
 		resp.Judgement.Participant, resp.Judgement.Who = personOrGroupID, shortID
 		resp.Judgement.Number = present.RollNumber(initiativeState, personOrGroupID)
 	}
 
 	evidenceCommitSeqs := slices.Clone(resp.Judgement.Evidence)
-	// If the vote used the group's default (standing) voting rule, include that rule and its commit.
 	if rule := present.AppliedStandingRule(decisionFacts.Decision, initiativeState); rule != nil {
 		evidenceCommitSeqs = append(evidenceCommitSeqs, rule.Seq)
 		err := ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
@@ -191,8 +189,8 @@ func addBallotOrigins(commits []*apiv1.Proof, vote *decision.State, personOrGrou
 	}
 }
 
-// The table has no index on the sequence alone, so it searches only four aggregates: the decision, its agenda item, its
-// session and its initiative.
+// commitSummariesAt searches only the decision, its agenda item, its session and its initiative, because the table has
+// no index on the sequence alone.
 func commitSummariesAt(
 	ctx context.Context, ws *store.Workspace, decisionID, itemID string, seqs []uint64,
 ) ([]*apiv1.Proof, error) {

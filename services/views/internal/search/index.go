@@ -33,8 +33,8 @@ func NewIndex() *Index { return &Index{tables.NewCache[groupKey, *groupIndex](ma
 
 // groupIndex is the search index of one group.
 type groupIndex struct {
-	mu          sync.Mutex         // guards the fields below
-	lastSeq     int64              // the sequence of the last indexed commit
+	mu          sync.Mutex // guards the fields below
+	lastSeq     int64
 	byAggregate map[int64][]*entry // keyed by the aggregate's row id
 	latestFirst []*entry           // replaced on update, so callers may keep the slice
 }
@@ -53,8 +53,8 @@ func (x *Index) entries(ctx context.Context, ws *store.Workspace, initiativeID s
 	return group.latestFirst, err
 }
 
-// update finds them in the table "listed", which has each aggregate's date and last commit. It skips questionnaires,
-// because they are not searchable.
+// update finds the changed aggregates in the table "listed", which has each aggregate's date and last commit. It skips
+// questionnaires, because they are not searchable.
 func (g *groupIndex) update(ctx context.Context, ws *store.Workspace, initiativeID string) error {
 	var row struct {
 		id, dateMillis, seq int64

@@ -186,7 +186,7 @@ func (s *searcher) matchingTexts(plainTexts []string) (texts []readableText) {
 	return texts
 }
 
-// If several entries match for the same object, it returns only the first.
+// firstMatches returns only the first match for each object.
 func (s *searcher) firstMatches(ctx context.Context, n int) (matches []match, err error) {
 	seen := map[[2]string]bool{}
 	for batch := range slices.Chunk(s.candidates, n) {
@@ -284,7 +284,7 @@ func (s *searcher) buildResults(ctx context.Context, matches []match) (results [
 			case kindJointDocument:
 				result.Title = decrypt(aggregates[i].JointDocument.Title)
 			default:
-				result.Title = decision.ShortenAmendment(m.matchedText) // shortens any text to one line
+				result.Title = decision.ShortenAmendment(m.matchedText)
 			}
 			results[i] = result
 		}

@@ -31,16 +31,16 @@ const (
 type Decrypter struct {
 	ws           *Workspace
 	group        *initiative.State // records who consents to having their texts shown; may be nil
-	forGroup     bool              // only members of the group read the response
-	unrestricted bool              // show texts even if they are hidden or lack their author's consent
-	maxBytes     int               // the total size beyond which further texts are truncated; 0 means no limit
+	forGroup     bool
+	unrestricted bool
+	maxBytes     int // the total size beyond which further texts are truncated; 0 means no limit
 
 	namesAsInMinutes bool
 	privacyByGroup   map[string]func(participant string) notetext.Privacy
 
-	positions      map[textKey]int         // the index of each text in encrypted and decrypted
-	encrypted      []*peoplev1.SealedWords // the encrypted texts, in the order in which they were added
-	decrypted      []string                // the plain texts so far; decrypted[i] belongs to encrypted[i]
+	positions      map[textKey]int // the index of each text in encrypted and decrypted
+	encrypted      []*peoplev1.SealedWords
+	decrypted      []string // the plain texts so far; decrypted[i] belongs to encrypted[i]
 	decryptedBytes int
 }
 
@@ -86,7 +86,7 @@ func (d *Decrypter) Unrestricted() *Decrypter {
 // Build builds a response whose texts are decrypted in bulk. It calls build twice. In the first call, the decrypt
 // function only collects the texts and returns "". In the second call, it returns the decrypted texts.
 func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) error {
-	queueForDecryption := func(text decider.Words) string { // Words is an encrypted text
+	queueForDecryption := func(text decider.Words) string {
 		d.Add(text)
 		return ""
 	}
@@ -164,7 +164,7 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 	return nil
 }
 
-// The result is at least one.
+// countFitting returns at least one.
 func countFitting(texts []*peoplev1.SealedWords) int {
 	totalBytes := 0
 	for i, text := range texts {

@@ -212,7 +212,7 @@ func (w *Workspace) GetDecision(ctx context.Context, id string) (vote, group *ag
 	return vote.WithRoom(aggregate.VoteContext(group, meeting)), group, nil
 }
 
-// If an earlier state is cached, it applies only the newer commits. It caches the result.
+// loadCached applies only the newer commits if an earlier state is cached, and caches the result.
 func (w *Workspace) loadCached(
 	ctx context.Context, rowID int64, key aggregate.Key, lastSeq int64,
 ) (*aggregate.Aggregate, error) {

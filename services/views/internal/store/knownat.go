@@ -75,12 +75,12 @@ func (c logPosition) fileName() string {
 
 // pastDatabase is a point-in-time database: the read model of one workspace as it was after an earlier commit.
 type pastDatabase struct {
-	logPosition               // the last commit that the database contains
-	built       chan struct{} // closed when database or err is set
-	database    *database     // the SQLite tables and their caches
-	err         error
-	readers     int // the number of queries that are using the database
-	lastUsed    time.Time
+	logPosition
+	built    chan struct{} // closed when database or err is set
+	database *database
+	err      error
+	readers  int
+	lastUsed time.Time
 }
 
 func (t *pastDatabase) isBuilt() bool {
@@ -313,7 +313,7 @@ func (p *pastDatabasePool) close() (errs error) {
 	return errors.Join(errs, os.RemoveAll(p.dir))
 }
 
-// If the current tables end exactly at that position, it copies them. Otherwise it replays the log.
+// buildTables copies the current tables if they end exactly at the wanted position. Otherwise it replays the log.
 func (s *Store) buildTables(ctx context.Context, position logPosition) (*database, error) {
 	db, err := s.copyTables(ctx, position)
 	if err != nil {

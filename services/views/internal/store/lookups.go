@@ -49,7 +49,7 @@ func (w *Workspace) PrivacyThreshold(ctx context.Context, initiativeID string) (
 	if err != nil || workspace == nil {
 		return 0, err
 	}
-	if len(workspace.Workspace.SmallCells) == 0 { // SmallCells is the history of thresholds; none was ever set
+	if len(workspace.Workspace.SmallCells) == 0 {
 		return 0, nil
 	}
 

@@ -21,8 +21,8 @@ const maxLag = 5 * time.Second
 
 // lag describes tables that are behind their log.
 type lag struct {
-	oldestUnappliedAt time.Time // the timestamp of the oldest commit that is not projected yet
-	noticedAt         time.Time // when the store noticed the lag
+	oldestUnappliedAt time.Time
+	noticedAt         time.Time
 }
 
 // pollProgress records for each workspace whether its tables lag behind its event log, and since when. It also logs an
@@ -31,7 +31,7 @@ func (s *Store) pollProgress() {
 	ctx, cancel := context.WithTimeout(s.ctx, maxLag) // a slower log counts as lagging
 	defer cancel()
 
-	// Lasts returns the last sequence of each log. If it fails, all workspaces count as lagging.
+	// If this fails, all workspaces count as lagging.
 	lastSeqByWorkspace, err := s.log.LastSeqs(ctx)
 	now := time.Now()
 	for id, d := range s.allDatabases() {
@@ -71,7 +71,7 @@ func (w *Workspace) Progress() *apiv1.Standing {
 	}
 
 	clockLag := w.Reader.Store.steadyClock.Behind()
-	appliedSeq, errorCode := w.database.runner.Position(w.ID) // errorCode is set if the projection has stopped
+	appliedSeq, errorCode := w.database.runner.Position(w.ID)
 	progress := &apiv1.Standing{
 		Workspace: w.ID, Sequence: appliedSeq, Unverified: errorCode, ClockBehindSeconds: int64(clockLag / time.Second),
 	}
@@ -85,7 +85,6 @@ func (w *Workspace) Progress() *apiv1.Standing {
 // Endpoints returns the endpoint of the Progress query. For each workspace, that query reports how much of the event
 // log has been applied to the tables.
 func Endpoints(s *Store) []bus.Endpoint {
-	// The API calls a workspace's progress report a Standing.
 	listProgress := func(context.Context, *apiv1.StandingRequest) (*apiv1.StandingResponse, error) {
 		resp := &apiv1.StandingResponse{}
 		for _, ws := range s.Workspaces() {

@@ -57,8 +57,8 @@ func (r *Reader) AsOf(requested *timestamppb.Timestamp) time.Time {
 
 // Freshness says how far the projection must have read the log before a query may read the tables.
 type Freshness struct {
-	AtLeast       uint64 // the log sequence that the tables must have reached
-	WaitForLogEnd bool   // wait until the whole log is projected; AtLeast is then ignored
+	AtLeast       uint64
+	WaitForLogEnd bool // wait until the whole log is projected; AtLeast is then ignored
 }
 
 // Workspace returns the workspace with the given id, once its tables have reached the log position in freshness.
@@ -194,7 +194,7 @@ func (w *Workspace) Begin(ctx context.Context) (snapshot *Workspace, seq uint64,
 
 	end = func() { _ = tx.Rollback() }
 	seq, err = tables.Position(ctx, tx, w.ID)
-	if err != nil && !errors.Is(err, sql.ErrNoRows) { // ErrNoRows: the tables have no commits yet
+	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		end()
 		return nil, 0, nil, err
 	}

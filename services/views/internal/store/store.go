@@ -66,7 +66,7 @@ type Options struct {
 	Fetcher *region.Fetcher
 	// Clock returns the current time. If it is nil, the system clock is used.
 	Clock   func() time.Time
-	Version string // the program version that the service reports on the bus
+	Version string
 	// Partitions are the ways to group regions into larger areas, such as north, centre and south. If it is nil, the
 	// built-in partitions are used.
 	Partitions territory.Partitions
@@ -90,11 +90,11 @@ type Store struct {
 
 	serving     atomic.Bool // set by Activate; until then, clients are not notified of changes
 	unannounced sync.Map    // the notifications held back until Activate: the last log sequence by NATS subject
-	standingBy  atomic.Bool // set by StandBy: this is a standby machine
+	standingBy  atomic.Bool
 
 	largeAggregates *lru.Cache[largeAggregateKey, sizedAggregate]
-	pastDatabases   *pastDatabasePool // temporary databases for queries about a past time
-	clockWarned     bool              // whether pollProgress has logged that the clock is behind
+	pastDatabases   *pastDatabasePool
+	clockWarned     bool
 
 	mu        sync.RWMutex // guards databases
 	databases map[string]*database
@@ -109,14 +109,14 @@ type database struct {
 	// The remaining fields are set only for the current tables, not for the tables of an earlier time (see AsKnownAt).
 	runner          *projection.Runner
 	projector       *projector.Projector
-	keysToDestroy   pendingKeys         // encryption keys of withdrawn texts that are not destroyed yet
-	results         resultCache         // the results of Cached
-	locationCache   resultCache         // each aggregate's row id and last sequence, by its kind and id
-	rowLists        resultCache         // the results of findRows
+	keysToDestroy   pendingKeys // encryption keys of withdrawn texts that are not destroyed yet
+	results         resultCache
+	locationCache   resultCache // each aggregate's row id and last sequence, by its kind and id
+	rowLists        resultCache
 	writingUpTo     atomic.Uint64       // the sequence of the last commit that the projector has begun to write
 	lag             atomic.Pointer[lag] // nil while the tables are current
-	logEndAtOpen    uint64              // the sequence of the log's last commit when the database was opened
-	catchUpDeadline time.Time           // until then, queries wait for the tables to reach logEndAtOpen
+	logEndAtOpen    uint64
+	catchUpDeadline time.Time // until then, queries wait for the tables to reach logEndAtOpen
 }
 
 // Open returns a store that keeps the tables of every workspace up to date with the event log. Until Activate is
@@ -450,7 +450,7 @@ func (s *Store) projectionView(d *database) projection.View {
 	return view
 }
 
-// Before Activate is called, it holds the notifications back.
+// announce holds the notifications back until Activate is called.
 func (s *Store) announce(workspaceID string, p *projector.Projector, seq uint64) {
 	for _, initiativeID := range p.ChangedInitiatives {
 		subject := announce.Changed(workspaceID, initiativeID)

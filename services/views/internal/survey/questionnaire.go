@@ -12,8 +12,8 @@ import (
 	"tavolo/services/views/internal/present"
 )
 
-// If respondent is set, the view omits all other external recipients, which saves decrypting up to a thousand names for
-// each page.
+// questionnaireView omits all other external recipients if respondent is set, which saves decrypting up to a thousand
+// names for each page.
 func questionnaireView(
 	id string, state *questionnaire.State, respondent string, decrypt present.Decrypt, now time.Time,
 ) *apiv1.QuestionnaireView {
@@ -72,7 +72,7 @@ func remindedAt(state *questionnaire.State) (times []*timestamppb.Timestamp) {
 	return times
 }
 
-// If respondent is set, it omits all other organisations. HasCode tells whether a recipient was issued an access code.
+// recipientViews omits all other organisations if respondent is set.
 func recipientViews(
 	state *questionnaire.State, respondent string, decrypt present.Decrypt, now time.Time,
 ) (views []*apiv1.RecipientView) {

@@ -182,7 +182,7 @@ func mayHaveAnswered(
 	ctx context.Context, ws *store.Workspace, agg *aggregate.Aggregate, group *initiative.State, participant string,
 ) bool {
 	state := agg.Questionnaire
-	receiptsAreLost := !state.BoxReplacedAt.IsZero() // the store ("box") of anonymous answers was replaced
+	receiptsAreLost := !state.BoxReplacedAt.IsZero()
 	if state.HasAnswered(group.CanonicalID(participant), ws.Now()) || receiptsAreLost {
 		return true
 	}

@@ -36,7 +36,7 @@ func Until(asOf time.Time) EventFilter {
 // ReplayedAggregate is the state of an aggregate after replaying its events.
 type ReplayedAggregate struct {
 	*aggregate.Aggregate
-	RuleHistory *evidence.Charters // for a decision: the versions of its voting rule ("charter")
+	RuleHistory *evidence.Charters
 }
 
 // NewReplayedAggregate returns an empty, read-only aggregate with an empty history of voting rules, ready for replaying

@@ -19,26 +19,26 @@ type Relation string
 
 // The relations. Each name reads "<aggregate>To<target>". A group is an initiative.
 const (
-	ItemToSession             Relation = "discussed" // the agenda item was discussed in the session
-	ItemToSpeaker             Relation = "spoken"    // someone spoke on the item; see SpeakerSessionKey
-	SessionToUploader         Relation = "filed"     // the participant uploaded a document to the session
-	ProposedItemToGroup       Relation = "proposed"  // the item is not yet admitted, refused or withdrawn
-	AdmittedItemToGroup       Relation = "accepted"  // the agenda item was admitted for discussion
-	ClosedSessionToItem       Relation = "dealt"     // the item was on the agenda; Link.At is the closing time
-	RefusedItemToGroup        Relation = "refused"   // Link.At is the time of the item's last refusal
-	SessionToLeader           Relation = "led"       // the participant leads the session
-	BreakoutToPlenary         Relation = "part"      // the working group's session is part of the plenary
-	ClosedSessionToGroup      Relation = "held"      // only for plenary sessions; Link.At is the opening time
-	UnclosedSessionToGroup    Relation = "unclosed"  // the session is prepared, open or called off
-	SessionToLaterSession     Relation = "approved"  // the later session approved the minutes
-	DisputedDecisionToGroup   Relation = "contested" // someone disputes how the decision was recorded
+	ItemToSession             Relation = "discussed"
+	ItemToSpeaker             Relation = "spoken" // someone spoke on the item; see SpeakerSessionKey
+	SessionToUploader         Relation = "filed"
+	ProposedItemToGroup       Relation = "proposed" // the item is not yet admitted, refused or withdrawn
+	AdmittedItemToGroup       Relation = "accepted"
+	ClosedSessionToItem       Relation = "dealt"   // the item was on the agenda; Link.At is the closing time
+	RefusedItemToGroup        Relation = "refused" // Link.At is the time of the item's last refusal
+	SessionToLeader           Relation = "led"
+	BreakoutToPlenary         Relation = "part"
+	ClosedSessionToGroup      Relation = "held"     // only for plenary sessions; Link.At is the opening time
+	UnclosedSessionToGroup    Relation = "unclosed" // the session is prepared, open or called off
+	SessionToLaterSession     Relation = "approved" // the later session approved the minutes
+	DisputedDecisionToGroup   Relation = "contested"
 	AgreementToSession        Relation = "agreed"    // the agreement was held in Tavolo in the session
 	UncountedAgreementToGroup Relation = "uncounted" // members can still confirm or deny the agreement
-	QuestionnaireToItem       Relation = "about"     // the questionnaire is about the agenda item
-	QuestionnaireToSession    Relation = "asks"      // the session's participants answer the questionnaire
-	OpenQuestionnaireToGroup  Relation = "open"      // the questionnaire still accepts answers
-	DocumentToItem            Relation = "tabled"    // a passage is discussed under the agenda item
-	ItemToProposer            Relation = "raised"    // the participant proposed the item
+	QuestionnaireToItem       Relation = "about"
+	QuestionnaireToSession    Relation = "asks" // the session's participants answer the questionnaire
+	OpenQuestionnaireToGroup  Relation = "open"
+	DocumentToItem            Relation = "tabled" // a passage is discussed under the agenda item
+	ItemToProposer            Relation = "raised"
 )
 
 // Link is a reference from an aggregate to a target, as stored in the "link" table.

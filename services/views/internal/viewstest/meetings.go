@@ -16,10 +16,10 @@ import (
 
 // Shorthands for values that most tests use.
 const (
-	FirstDecisionID = "csm:s1:d1" // decision d1 of session s1 in the test group csm
+	FirstDecisionID = "csm:s1:d1"
 	Yes             = eventv1.Choice_CHOICE_FOR
 	No              = eventv1.Choice_CHOICE_AGAINST
-	BindingVote     = eventv1.Standing_STANDING_BINDING_VOTE // a Standing is a person's voting right
+	BindingVote     = eventv1.Standing_STANDING_BINDING_VOTE
 )
 
 // Meeting returns a test server with a session in progress. Its attendees are two service users (u2 has left), a

@@ -80,7 +80,7 @@ func pickOne[T any](t *rapid.T, label string, values ...T) T {
 	return rapid.SampledFrom(values).Draw(t, label)
 }
 
-// If occurredAt is zero, they occur at the fixed test time importTime.
+// tryCommands uses the fixed test time importTime if occurredAt is zero.
 func (s randomSession) tryCommands(occurredAt time.Time, bodies ...proto.Message) {
 	for _, body := range bodies {
 		command := decidertest.Command(body)
@@ -89,8 +89,8 @@ func (s randomSession) tryCommands(occurredAt time.Time, bodies ...proto.Message
 	}
 }
 
-// The import cannot overwrite a decision that exists already. If sendCorrection is set, it therefore also sends the
-// decision as a correction.
+// importMinutes also sends the decision as a correction if sendCorrection is set, because an import cannot overwrite an
+// existing decision.
 func (s randomSession) importMinutes(file *minutes.File, sendCorrection bool) {
 	ws, speaker := s.workspace, pickOne(s.t, "speaker", randomPeople...).ID
 	turnCommands := []proto.Message{

@@ -14,7 +14,7 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// While voting is open it clears the choice, so that early ballots do not influence later voters.
+// While voting is open visibleBallot clears the choice, so that early ballots do not influence later voters.
 func visibleBallot(vote *decision.State, ballot decision.Ballot) decision.Ballot {
 	if vote.Phase == decision.Open {
 		ballot.Choice, ballot.Selection = eventv1.Choice_CHOICE_UNSPECIFIED, nil
@@ -46,7 +46,7 @@ func ballotViews(
 	return ballots, advice
 }
 
-// For a secret vote, it reveals only whether a ballot was cast, and only while voting is open.
+// For a secret vote, getOwnBallots reveals only whether a ballot was cast, and only while voting is open.
 func getOwnBallots(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetOwnBallotsRequest,
 ) (*apiv1.GetOwnBallotsResponse, error) {
@@ -112,8 +112,8 @@ func representedElectors(vote *decision.State, participant string) (electors []*
 	return electors
 }
 
-// The caller must be that elector or hold their proxy. If the caller has only an advisory vote, it returns their
-// advisory ballot. It returns nil for any other elector without a vote.
+// ownOrProxyBallot requires that the caller is the elector or holds their proxy. For a caller with only an advisory
+// vote, it returns the advisory ballot. It returns nil for any other elector without a vote.
 func ownOrProxyBallot(vote *decision.State, elector *eventv1.Elector, caller string, now time.Time) *apiv1.OwnBallot {
 	id := elector.Participant
 	isCaller := id == caller
@@ -148,7 +148,7 @@ func ownOrProxyBallot(vote *decision.State, elector *eventv1.Elector, caller str
 	return view
 }
 
-// A receipt shows only that a ballot exists, never the choice. It returns false if the request failed.
+// addReceipts returns false if the request failed. A receipt shows only that a ballot exists, never the choice.
 func addReceipts(ctx context.Context, ws *store.Workspace, decisionID string, ballots []*apiv1.OwnBallot) bool {
 	var participants []string
 	for _, ballot := range ballots {

@@ -37,7 +37,7 @@ type ViewInput struct {
 	*aggregate.Aggregate
 	group       *initiative.State
 	documents   []*aggregate.Aggregate // includes every joint document that is discussed under the agenda item
-	countResult *apiv1.CountView       // which quorums and majorities the vote reached; nil if it was not counted
+	countResult *apiv1.CountView       // nil if the vote was not counted
 	// released has the sides of all voters. It is nil if the reader gets no figures by side.
 	released *decision.State
 	now      time.Time
@@ -266,7 +266,6 @@ func mayPublishConstituencyTotals(vote *decision.State) bool {
 	return role.NewCase(vote, nil, nil, vote.ClosedAt).Publishable()
 }
 
-// clampToUint32 converts n to uint32, capping it at the maximum. Real numbers of people or votes are far below that.
 func clampToUint32(n int) uint32 { return uint32(min(n, math.MaxUint32)) }
 
 // The hash of the seed is public from the start. The seed itself is shown only after the draw.

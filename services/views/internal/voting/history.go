@@ -12,8 +12,6 @@ import (
 	"tavolo/services/views/internal/present"
 )
 
-// addHistory adds to view what happened around the vote: amendments, disputes, corrections, evaluators' inquiries,
-// printed voting codes, and follow-up acts such as the implementation (docs/rules/ownership.md).
 func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.Decrypt) {
 	for _, a := range vote.Amendments {
 		view.Amendments = append(view.Amendments, &apiv1.AmendmentView{
@@ -135,7 +133,6 @@ func correctionViews(vote *decision.State, decrypt present.Decrypt) (views []*ap
 		view.QuestionBefore, view.QuestionAfter = ifChanged(decrypt(before.Question), decrypt(after.Question))
 		view.OutcomeBefore, view.OutcomeAfter = ifChanged(before.Outcome, after.Outcome)
 		view.RatificationBefore, view.RatificationAfter = ifChanged(ratification(before), ratification(after))
-		// PrecommittedBy is the decision-maker who promised in advance to accept the result.
 		view.PrecommittedBefore, view.PrecommittedAfter = ifChanged(before.Charter.GetPrecommittedBy(),
 			after.Charter.GetPrecommittedBy())
 

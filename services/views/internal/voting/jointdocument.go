@@ -95,7 +95,7 @@ func readDiscussions(
 		}
 	}
 
-	allItemIDs := slices.Collect(maps.Keys(document.isWithdrawnByItem)) // the map has a key for every item
+	allItemIDs := slices.Collect(maps.Keys(document.isWithdrawnByItem))
 	itemDecisions, itemErr := ws.DecisionsOn(ctx, allItemIDs...)
 	publishedDecisions, publishedErr := ws.FindAll(ctx, aggregate.Decision, publishedDecisionIDs...)
 	for _, vote := range slices.Concat(itemDecisions, publishedDecisions) {
@@ -237,7 +237,7 @@ func (d *discussedDocument) markChanges(
 	return marked
 }
 
-// There are several revisions only after conflicting edits. The decision with the id decisionID determines the
+// passageView has several revisions only after conflicting edits. The decision with the id decisionID determines the
 // passage's status.
 func (d *discussedDocument) passageView(
 	numbers []uint32, decisionID string, decrypt present.Decrypt,

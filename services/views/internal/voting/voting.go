@@ -103,7 +103,7 @@ func getLot(ctx context.Context, ws *store.Workspace, req *apiv1.LotRequest) (*a
 // consultation is a questionnaire or focus group that was held in preparation for a decision (docs/rules/asking.md).
 type consultation struct {
 	*eventv1.ConsultedSource
-	title decider.Words // the encrypted title of the questionnaire or focus group
+	title decider.Words
 	// sessionID is the session of the focus group. For a consultation known only from imported minutes, it is the
 	// session of those minutes.
 	sessionID string
