@@ -19,8 +19,7 @@ type Logger struct {
 
 // write logs a Watermill message with only those fields that cannot contain personal data.
 func (l Logger) write(level slog.Level, text string, fields watermill.LogFields, attrs ...slog.Attr) {
-	safeFields := []string{"handler_name", "topic", "message_uuid", "count"}
-	for _, name := range safeFields {
+	for _, name := range []string{"handler_name", "topic", "message_uuid", "count"} {
 		if value, ok := fields[name]; ok {
 			attrs = append(attrs, slog.Any(name, value))
 		}

@@ -159,8 +159,7 @@ func (t timer) currentDeadline(state *decision.State) (deadline time.Time, appli
 		summary := state.Summary()
 		deadline, err := decision.DueEnd(summary.Until)
 		awaitsImplementation := summary.WaitsFor == decision.NextStepImplementation
-		isLatestDueDate := t.DueDateSeq == state.DueSeq()
-		return deadline, err == nil && awaitsImplementation && isLatestDueDate
+		return deadline, err == nil && awaitsImplementation && t.DueDateSeq == state.DueSeq()
 	case t.ProposedSeq > 0:
 		for _, dispute := range state.Disputes {
 			if dispute.By == t.ContestedBy && dispute.ProposedSeq == t.ProposedSeq {

@@ -62,8 +62,7 @@ func (c *Clerk) erasePerson(ctx context.Context, erasure *peoplev1.Leaving) erro
 		return nil
 	}
 
-	erasedForInactivity := erasure.Unused
-	if erasedForInactivity && len(erasure.Seats) > 0 { // count one person in the retention report
+	if erasure.Unused && len(erasure.Seats) > 0 { // count one person in the retention report
 		err := c.recordRetention(ctx, erasure.Seats[0].Workspace, eventv1.PersonalData_PERSONAL_DATA_PEOPLE, 1)
 		if err != nil {
 			return err

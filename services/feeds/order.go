@@ -174,8 +174,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 			entry := published.Entry
 			outcome := int64(entry.Outcome)
 			// A later entry about a decision inherits the first entry's outcome, so that outcome filters select both.
-			isFollowUp := entry.About != entry.Id
-			if isFollowUp {
+			if entry.About != entry.Id {
 				const firstOutcome = `SELECT outcome FROM entry WHERE workspace = ? AND seq = ?`
 				if _, err := tx.Query(firstOutcome, entry.Workspace, firstEntrySequence(entry)).Find(&outcome); err != nil {
 					return err

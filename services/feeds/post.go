@@ -243,8 +243,7 @@ func parseRetryAfter(header string, now time.Time) time.Duration {
 // up to half, so that retries spread out.
 func backoff(failures int) time.Duration {
 	const maxDoublings = 20 // prevents an overflow
-	doublings := min(failures-1, maxDoublings)
-	wait := min(maxRetryDelay, firstRetryDelay<<doublings)
+	wait := min(maxRetryDelay, firstRetryDelay<<min(failures-1, maxDoublings))
 	return wait/2 + rand.N(wait/2)
 }
 

@@ -334,8 +334,7 @@ func (g *Gateway) newHandler() (http.Handler, error) {
 		mux.Handle("GET "+alias.Path, g.edge.Limited(g.guard.Authenticated(handler)))
 	}
 
-	storesDocuments := g.options.Documents != nil
-	g.site.Register(mux.Handle, PageRoutes(storesDocuments))
+	g.site.Register(mux.Handle, PageRoutes(g.options.Documents != nil))
 	g.registerFileRoutes(mux)
 	g.files.FeedRoutes(mux.Handle)
 

@@ -71,8 +71,7 @@ func (g *Gateway) Health(ctx context.Context) upkeep.State {
 	}
 
 	for _, workspace := range progress.GetStandings() {
-		clockLag := time.Duration(workspace.ClockBehindSeconds) * time.Second
-		report.ClockBehind = max(report.ClockBehind, clockLag)
+		report.ClockBehind = max(report.ClockBehind, time.Duration(workspace.ClockBehindSeconds)*time.Second)
 		if workspace.CurrentUntil != nil {
 			viewLag := report.At.Sub(workspace.CurrentUntil.AsTime())
 			report.ViewsBehind = max(report.ViewsBehind, viewLag, time.Second) // never 0, which would mean up to date

@@ -142,8 +142,7 @@ func (c *forgetCmd) findParticipant(ctx context.Context, id string) (pseudonym s
 	}
 
 	for _, member := range initiative.Participants {
-		matchesShortID := member.Ref != "" && member.Ref == id
-		if pseudonym := member.Participant; pseudonym == id || matchesShortID {
+		if pseudonym := member.Participant; pseudonym == id || (member.Ref != "" && member.Ref == id) {
 			return pseudonym, member.Forgotten, nil
 		}
 	}

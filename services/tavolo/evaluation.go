@@ -100,8 +100,7 @@ func (c *reportCmd) gather(ctx context.Context, client apiclient.Client) (report
 		return report, err
 	}
 
-	departmentID := report.Departments.Rows[0].Key
-	request := &apiv1.GetFiguresRequest{Workspace: departmentID, Period: c.reportFilter()}
+	request := &apiv1.GetFiguresRequest{Workspace: report.Departments.Rows[0].Key, Period: c.reportFilter()}
 	request.Period.AsOf = report.Departments.AsOf // both queries must describe the same moment
 	report.Figures, err = client.GetFigures(ctx, request)
 	return report, err

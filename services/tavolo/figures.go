@@ -86,8 +86,7 @@ func (c *figuresReadCmd) Run(t *terminal.Terminal) error {
 	}
 
 	for _, department := range statistics.Departments {
-		isHostedHere := localfile.Exists(filepath.Join(c.Data, "views", department.ID+".db"))
-		if isHostedHere {
+		if localfile.Exists(filepath.Join(c.Data, "views", department.ID+".db")) {
 			_ = t.Say("cli/figures-own-department", "workspace", department.ID)
 		} else {
 			_ = t.Say("cli/figures-received", "workspace", department.ID, "time", terminal.Minute(statistics.AsOf))

@@ -197,8 +197,7 @@ func (c *recoverAccountCmd) Run(ctx context.Context, t *terminal.Terminal) error
 	}
 
 	participants := slices.DeleteFunc(list.Grants, func(member *apiv1.GrantLine) bool {
-		isParticipant := member.Participant != ""
-		return !isParticipant || !sameName(member.Name, c.Name)
+		return member.Participant == "" || !sameName(member.Name, c.Name)
 	})
 	recoveryRequests := slices.DeleteFunc(list.Returning, func(recovery *apiv1.Returning) bool {
 		return !sameName(recovery.Name, c.Name)

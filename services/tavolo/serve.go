@@ -190,8 +190,7 @@ func (c *serveCmd) saveSettings(
 		SMTP: c.SMTP, SMTPFrom: c.SMTPFrom, SMTPLoginFile: c.SMTPLogin, SendsAlerts: c.AlertTo != "",
 		UnknownVariables: unknownVariables,
 	}
-	previous := monitor.ReadSettings(c.Data)
-	settings, hostChanged := settings.WithURLHistory(previous, time.Now())
+	settings, hostChanged := settings.WithURLHistory(monitor.ReadSettings(c.Data), time.Now())
 
 	if hostChanged {
 		warning := upkeep.URLChange{FormerURL: settings.FormerURL, At: settings.HostChangedAt}.Warning()

@@ -143,8 +143,7 @@ func describeMachine(servers []bus.ClusterServer, index int, publicURL *url.URL)
 	}
 	config.Gateway = config.Gateways[index]
 	config.Standby = net.JoinHostPort(servers[index].Host, standbyPort)
-	peer := servers[1-index]
-	config.PeerStandby = net.JoinHostPort(peer.Host, standbyPort)
+	config.PeerStandby = net.JoinHostPort(servers[1-index].Host, standbyPort)
 
 	return config
 }

@@ -101,8 +101,7 @@ func isWebOrigin(u *url.URL) bool {
 
 // BrowserOrigin returns the origin of a URL as a browser sends it: without the default port.
 func BrowserOrigin(u *url.URL) string {
-	hasDefaultPort := (u.Scheme == "https" && u.Port() == "443") || (u.Scheme == "http" && u.Port() == "80")
-	if hasDefaultPort {
+	if (u.Scheme == "https" && u.Port() == "443") || (u.Scheme == "http" && u.Port() == "80") {
 		return u.Scheme + "://" + strings.TrimSuffix(u.Host, ":"+u.Port())
 	}
 	return u.Scheme + "://" + u.Host

@@ -91,8 +91,7 @@ func (c Caller) highestGrant() (highest apiv1.Grant) {
 	for _, m := range c.Memberships {
 		highest = max(highest, m.Grant)
 	}
-	serverWideGrant := c.GrantIn(InitiativeRef{})
-	return max(highest, serverWideGrant)
+	return max(highest, c.GrantIn(InitiativeRef{}))
 }
 
 // ParticipantIn returns the caller's participant id in an initiative, or "" if the caller is not a participant there.

@@ -264,8 +264,7 @@ func removeSensitiveMeasures(strength *apiv1.Strength, aboutPerson bool) {
 func RestrictRoles(reader *Reader, req *apiv1.ListRolesRequest) {
 	req.ForResearch = req.ForResearch || reader.IsReadOnly || reader.IsEvaluator
 
-	filtersByPerson := req.Who != "" && !role.IsGroup(req.Who)
-	if filtersByPerson && !reader.Facilitates {
+	if req.Who != "" && !role.IsGroup(req.Who) && !reader.Facilitates {
 		// Leave the filtering to RedactRoles, which does it after redacting. If the query filtered, the mere presence
 		// of a result could reveal something about the person.
 		reader.personFilter, req.Who = req.Who, ""

@@ -13,8 +13,7 @@ import (
 // underlying rows.
 func RestrictHeadlines(reader *Reader, req *apiv1.ListHeadlinesRequest) {
 	req.Period = reader.restrictStatisticsFilter(req.Period)
-	usesAPIToken := reader.caller.APITokenID != ""
-	if reader.isPlainMember() || usesAPIToken {
+	if reader.isPlainMember() || reader.caller.APITokenID != "" {
 		req.WithRows = false
 	}
 }

@@ -146,8 +146,7 @@ func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *com
 	cmd.CanLead = nil
 	for _, member := range members.Grants {
 		isLeader := member.Participant != "" && member.Participant == view.GetLead().GetParticipant()
-		isFacilitator := member.Grant >= apiv1.Grant_GRANT_FACILITATE
-		if !isFacilitator && !isLeader {
+		if member.Grant < apiv1.Grant_GRANT_FACILITATE && !isLeader {
 			continue
 		}
 

@@ -12,6 +12,5 @@ type Reader struct {
 // maySeePrivateData reports whether the reader may see a participant's private data, such as their consents and
 // stakeholder group. Only facilitators and the participant themselves may.
 func (r Reader) maySeePrivateData(participant string) bool {
-	isSelf := r.participant != "" && participant == r.participant
-	return r.Facilitates || isSelf
+	return r.Facilitates || (r.participant != "" && participant == r.participant)
 }

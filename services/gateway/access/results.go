@@ -60,8 +60,7 @@ func revealsHiddenCount(question *apiv1.QuestionView, questions []*apiv1.Questio
 	parentCode, triggeringOptions := question.AskedIf, question.AnyOf
 	parentIndex := slices.IndexFunc(questions, func(q *apiv1.QuestionView) bool { return q.Code == parentCode })
 	isFollowUp := parentCode != "" && parentIndex >= 0
-	hasResult := question.Disclosure() != displayNoResult
-	if !isFollowUp || !hasResult {
+	if !isFollowUp || question.Disclosure() == displayNoResult {
 		return false
 	}
 

@@ -207,8 +207,7 @@ func (g *Guard) RequireAttendance(ctx context.Context, req *Request) error {
 
 	callerID := req.Participant()
 	for _, attendee := range view.Seats {
-		isCaller := callerID != "" && attendee.Participant == callerID
-		if isCaller && !attendee.Absent {
+		if callerID != "" && attendee.Participant == callerID && !attendee.Absent {
 			return nil
 		}
 	}
@@ -276,8 +275,7 @@ func (g *Guard) RequireProposer(ctx context.Context, req *Request, cmd *commandv
 
 	callerID := req.Participant()
 	for _, item := range group.Items {
-		isProposedByCaller := callerID != "" && item.ProposedBy == callerID
-		if item.Id == cmd.Item && isProposedByCaller {
+		if item.Id == cmd.Item && callerID != "" && item.ProposedBy == callerID {
 			return nil
 		}
 	}

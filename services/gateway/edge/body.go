@@ -109,7 +109,6 @@ func acceptedType(contentType string) bool {
 		return false
 	}
 	charset := strings.ToLower(params["charset"])
-	isUTF8 := charset == "" || charset == "utf-8"
-	isUTF8JSON := mediaType == "application/json" && isUTF8
+	isUTF8JSON := mediaType == "application/json" && (charset == "" || charset == "utf-8")
 	return isUTF8JSON || mediaType == "application/proto"
 }

@@ -269,7 +269,6 @@ func (fl *Files) parseMultiDepartmentRequest(r *http.Request) (*apiv1.ListRoleLe
 		return nil, badParameter("departments")
 	}
 
-	hasTerritory := parameters.Has("place")
-	req, _, err := fl.parseDepartmentSelection(r, hasTerritory)
+	req, _, err := fl.parseDepartmentSelection(r, parameters.Has("place"))
 	return req, err
 }

@@ -57,8 +57,7 @@ type Files struct {
 // New returns a Files, which serves the gateway's downloads and feeds. It subscribes to the announcements of new feed
 // entries, until StopListening is called.
 func New(config Config) (*Files, error) {
-	maxTrackedTokens := config.Edge.Limits.Addresses
-	state, err := newFeedState(config.Conn, maxTrackedTokens)
+	state, err := newFeedState(config.Conn, config.Edge.Limits.Addresses)
 	return &Files{
 		Config: config, feedState: state,
 		publicCache: publicCache{maxBytes: maxPublicCacheBytes}, filteredCache: publicCache{maxBytes: maxFilteredCacheBytes},

@@ -40,8 +40,7 @@ func (fl *Files) OwnData(asHTML bool) reply.Handler {
 			return decider.Refuse("account/signed-out")
 		}
 		// On a shared device, another user may have signed in since the download link was rendered.
-		linkAccount := r.URL.Query().Get(access.FieldPerson)
-		if err := reqCtx.CheckPageAccount(linkAccount); err != nil {
+		if err := reqCtx.CheckPageAccount(r.URL.Query().Get(access.FieldPerson)); err != nil {
 			return err
 		}
 

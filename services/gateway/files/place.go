@@ -219,8 +219,7 @@ func parentRegion(code string) string {
 func findArea(areas []*apiv1.MacroAreaView, region string) string {
 	parent := parentRegion(region)
 	for _, area := range areas {
-		containsParent := parent != "" && slices.Contains(area.Regions, parent)
-		if slices.Contains(area.Regions, region) || containsParent {
+		if slices.Contains(area.Regions, region) || (parent != "" && slices.Contains(area.Regions, parent)) {
 			return area.Code
 		}
 	}

@@ -128,8 +128,7 @@ func (c *publicCache) put(key publicContentKey, content []byte) {
 		return
 	}
 
-	isNewMinute := c.unixMinute != key.unixMinute
-	if c.contentByKey == nil || isNewMinute || c.totalBytes+size > c.maxBytes {
+	if c.contentByKey == nil || c.unixMinute != key.unixMinute || c.totalBytes+size > c.maxBytes {
 		c.contentByKey, c.unixMinute, c.totalBytes = map[publicContentKey][]byte{}, key.unixMinute, 0
 	}
 

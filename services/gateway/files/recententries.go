@@ -23,8 +23,7 @@ func recentEntries(
 	r *http.Request, before uint64, fetchPage func(before uint64) (*feedv1.PullResponse, error),
 ) (*feedv1.PullResponse, error) {
 	page, err := fetchPage(before)
-	wantsSinglePage := before > 0 || r.URL.Query().Has("limit")
-	if err != nil || wantsSinglePage {
+	if err != nil || before > 0 || r.URL.Query().Has("limit") {
 		return page, err
 	}
 
@@ -32,8 +31,7 @@ func recentEntries(
 	isRecent := func(e *feedv1.NumberedEntry) bool { return e.Entry.RecordedAt.AsTime().After(since) }
 	lastBatch := page.Entries
 	for page.More && len(page.Entries) < maxRecentEntries && slices.ContainsFunc(lastBatch, isRecent) {
-		oldestNumber := lastBatch[len(lastBatch)-1].N
-		next, err := fetchPage(oldestNumber)
+		next, err := fetchPage(lastBatch[len(lastBatch)-1].N)
 		if err != nil {
 			return nil, err
 		}

@@ -207,8 +207,7 @@ func (api *API) leaveSessions(ctx context.Context, membership *apiv1.Membership)
 			Workspace: membership.Workspace, Session: session, Participant: membership.Participant,
 		}}
 		err := api.sendBatch(ctx, membership.Workspace, cmd)
-		wasNotAttending := decider.CodeOf(err) == "session/not-in-the-room"
-		if err != nil && !wasNotAttending {
+		if err != nil && decider.CodeOf(err) != "session/not-in-the-room" {
 			return err
 		}
 	}

@@ -51,8 +51,7 @@ func (api *API) guardBallotDispute(ctx context.Context, req *access.Request, cmd
 // therefore needs a proven identity (see hasUnprovenIdentity), unless the command says that another participant raised
 // the dispute.
 func (api *API) guardOwnSettlement(ctx context.Context, req *access.Request, cmd *commandv1.SettleDispute) error {
-	raisedBySomeoneElse := cmd.ContestedBy != "" && cmd.ContestedBy != req.Participant()
-	if raisedBySomeoneElse {
+	if cmd.ContestedBy != "" && cmd.ContestedBy != req.Participant() {
 		return nil
 	}
 	return requireProvenIdentity(api, ctx, req, cmd)

@@ -20,8 +20,7 @@ func (api *API) splitPassage(ctx context.Context, _ *access.Request, cmd *comman
 	cmd.Pieces = nil
 	text := typed.Text(cmd.Text.GetClear())
 	isTooLong := typed.Excess(text, jointdocument.MaxPassageLength) > 0 // a later step rejects such a text
-	isNewPassage := cmd.Passage == 0
-	if isNewPassage || text == "" || isTooLong {
+	if cmd.Passage == 0 || text == "" || isTooLong {
 		return nil
 	}
 

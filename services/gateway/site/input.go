@@ -111,8 +111,7 @@ func (r *Request) ReadUpload(limit int64, timeout time.Duration) (form url.Value
 			return nil, nil, decider.Refuse("gateway/unreadable", "encoding", "form")
 		}
 
-		isTextField := part.FileName() == "" && part.FormName() != "file"
-		if isTextField {
+		if part.FileName() == "" && part.FormName() != "file" {
 			input.Add(part.FormName(), string(content))
 		} else if len(content) > 0 {
 			file = content

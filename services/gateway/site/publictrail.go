@@ -15,8 +15,7 @@ import (
 func (r *Request) publicTrail() doc.Trail {
 	isListPage := r.URL.Path == "/public" || r.URL.Path == "/feeds" || strings.HasPrefix(r.URL.Path, "/summaries")
 	isDepartmentPage := strings.HasPrefix(r.URL.Path, "/public/")
-	isDecisionPage := r.PathValue("decision") != ""
-	if !isListPage && !isDepartmentPage && !isDecisionPage {
+	if !isListPage && !isDepartmentPage && r.PathValue("decision") == "" {
 		return doc.Trail{}
 	}
 

@@ -134,8 +134,7 @@ func LoadViewer(r *Request) (forms.Viewer, error) {
 	ledSessions, err := rpc.LedSessions.Unredacted(r.Context(), r.API, &apiv1.LeadsRequest{
 		Workspace: group.Workspace, Initiative: group.Initiative, Participant: viewer.Me,
 	})
-	sessionID := idParts[0] + ":" + idParts[1]
-	viewer.Leads = err == nil && slices.Contains(ledSessions.Sessions, sessionID)
+	viewer.Leads = err == nil && slices.Contains(ledSessions.Sessions, idParts[0]+":"+idParts[1])
 
 	return viewer, err
 }

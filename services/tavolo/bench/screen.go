@@ -94,8 +94,7 @@ func (s *wsClient) readUntil(sequence uint64) (size int, err error) {
 
 		// Test for net.Error, because the WebSocket library does not wrap os.ErrDeadlineExceeded.
 		netErr, isNetErr := errors.AsType[net.Error](err)
-		timedOut := isNetErr && netErr.Timeout()
-		if timedOut && size > 0 {
+		if isNetErr && netErr.Timeout() && size > 0 {
 			return size, nil
 		}
 		if err != nil {

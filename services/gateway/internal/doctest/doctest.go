@@ -130,8 +130,7 @@ func Locales() (locales []doc.Locale) {
 func WantUniqueIDs(t testing.TB, page string) {
 	t.Helper()
 	seenIDs := map[string]bool{}
-	fragments := strings.Split(page, ` id="`)
-	for _, fragment := range fragments[1:] {
+	for _, fragment := range strings.Split(page, ` id="`)[1:] {
 		id, _, _ := strings.Cut(fragment, `"`)
 		if seenIDs[id] {
 			t.Errorf("HTML id %q occurs more than once in the page", id)

@@ -121,8 +121,7 @@ func showEvaluators(r *site.Request) (err error) {
 	if !caller.Authenticated() {
 		return decider.Refuse("account/signed-out")
 	}
-	facilitatesDepartment := caller.Facilitates(access.InitiativeRef{Workspace: r.Workspace()})
-	if !facilitatesDepartment && len(ownGroups(r)) == 0 {
+	if !caller.Facilitates(access.InitiativeRef{Workspace: r.Workspace()}) && len(ownGroups(r)) == 0 {
 		return access.NotPermitted(apiv1connect.AccountServiceListGrantsProcedure)
 	}
 

@@ -112,8 +112,7 @@ func otherPeriodLinks(loc doc.Locale, workspaceID string, rule *apiv1.RetentionR
 // the reader may not set retention rules.
 func (in DataInput) KindsWithoutRule() (codes []string) {
 	for _, rule := range in.Retention.GetRules() {
-		isUnset := rule.Months == 0 && rule.Basis == ""
-		if in.CanChange && isUnset {
+		if in.CanChange && rule.Months == 0 && rule.Basis == "" {
 			codes = append(codes, dataKindSlug(rule.Data))
 		}
 	}

@@ -81,8 +81,7 @@ func changeRights(r *site.Request) error {
 func applyRightsForm(r *site.Request, form forms.Submission) (result RightsInput, err error) {
 	ctx, workspace := r.Context(), r.Workspace()
 	expiry, hasExpiry := form.EndOfDay()
-	needsExpiry := form.Act == actionRenewAccess || form.Act == actionInvitePerson
-	if needsExpiry && !hasExpiry {
+	if (form.Act == actionRenewAccess || form.Act == actionInvitePerson) && !hasExpiry {
 		return result, decider.Refuse("account/last-day")
 	}
 

@@ -242,8 +242,7 @@ func handleThemesForm(r *site.Request) error {
 		assignment = &peoplev1.Coded{Decision: task.Texts[textIndex].ID, Role: "theme", Reason: theme}
 	}
 
-	finish := action == "finish"
-	if err := task.syncAssignments(r, assignment, finish); err != nil {
+	if err := task.syncAssignments(r, assignment, action == "finish"); err != nil {
 		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
 			if err := task.loadAssignments(r); err != nil {
 				return err

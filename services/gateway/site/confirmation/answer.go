@@ -82,8 +82,7 @@ func buildAnswerPage(loc doc.Locale, req confirmationRequest, form answerForm) a
 		page.After = linkBlock(loc, "page/confirm-history", doc.DecisionAddress(req.workspace, req.decision.Id))
 	}
 
-	isAnswered := req.decision.Confirmation.GetAnsweredAt() != nil
-	if !isAnswered && !req.awaitsAnswer() {
+	if req.decision.Confirmation.GetAnsweredAt() == nil && !req.awaitsAnswer() {
 		page.Blocks = append(page.Blocks, loc.Notice("page/confirm-not-awaited", "state", loc.DecisionState(req.decision)))
 		return page
 	}

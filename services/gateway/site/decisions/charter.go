@@ -166,8 +166,7 @@ func (b Builder) tieRuleText(rule *eventv1.Rule) string {
 
 	tieBreak := cmp.Or(rule.Tie, eventv1.Tie_TIE_STATUS_QUO)
 	text := b.Label(tieBreak)
-	hasNamedChair := tieBreak == eventv1.Tie_TIE_CHAIR && rule.Chair != ""
-	if hasNamedChair && !b.Anonymous {
+	if tieBreak == eventv1.Tie_TIE_CHAIR && rule.Chair != "" && !b.Anonymous {
 		text += " (" + b.Name(rule.Chair) + ")"
 	}
 

@@ -267,8 +267,7 @@ func (b Builder) technicalIDs(input Input) doc.Block {
 	var groupRoleLines []doc.Line
 	for _, judgement := range rolesInDisplayOrder(b.Roles) {
 		if judgement.Participant == "" {
-			ruleID := "R" + doc.Itoa(judgement.Rule)
-			codes := []string{judgement.Who, judgement.Role, ruleID, judgement.Reason}
+			codes := []string{judgement.Who, judgement.Role, "R" + doc.Itoa(judgement.Rule), judgement.Reason}
 			groupRoleLines = append(groupRoleLines, doc.Plain(strings.Join(codes, " · ")))
 		}
 	}

@@ -41,8 +41,7 @@ func (b Builder) endedDisputeNotes() (notes []doc.Block) {
 	for _, dispute := range b.Decision.Disputes {
 		line := b.attributedQuote("page/was-contested", dispute.By, dispute.Text)
 		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK {
-			settlement := b.Quote(dispute.SettledBy, dispute.How)
-			line = line.Add(" "+b.Say("page/was-settled")+" ", settlement...)
+			line = line.Add(" "+b.Say("page/was-settled")+" ", b.Quote(dispute.SettledBy, dispute.How)...)
 		}
 		if ending := b.Label(dispute.End); ending != "" {
 			line = line.Add(" (" + ending + ")")

@@ -83,8 +83,7 @@ func (b Builder) mayShowAttendance(present uint32, groupSize *int) bool {
 	if groupSize == nil {
 		return false
 	}
-	absent := *groupSize - int(present)
-	return !b.isTooSmallToPublish(int(present)) && !b.isTooSmallToPublish(absent)
+	return !b.isTooSmallToPublish(int(present)) && !b.isTooSmallToPublish(*groupSize-int(present))
 }
 
 // combinedHeadCount adds up the voters of several stakeholder groups, given as codes joined by "+", such as

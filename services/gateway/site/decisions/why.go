@@ -35,8 +35,7 @@ func showRoleExplanations(r *site.Request) error {
 	} else {
 		for _, assignedRole := range rolesInDisplayOrder(input.Roles) {
 			isServiceUsers := assignedRole.Who == evidence.Strict
-			isReader := assignedRole.Participant != "" && assignedRole.Participant == input.Me
-			if isServiceUsers || isReader {
+			if isServiceUsers || (assignedRole.Participant != "" && assignedRole.Participant == input.Me) {
 				roleHolderIDs = append(roleHolderIDs, roleHolderID(assignedRole))
 			}
 		}

@@ -61,8 +61,7 @@ func (l Locale) CalendarIcon(instant *timestamppb.Timestamp) *CalendarIcon {
 		return nil
 	}
 	localTime := instant.AsTime().In(Rome)
-	shortMonth := l.monthName(localTime.Month())[:3]
-	return &CalendarIcon{Day: strconv.Itoa(localTime.Day()), Month: shortMonth}
+	return &CalendarIcon{Day: strconv.Itoa(localTime.Day()), Month: l.monthName(localTime.Month())[:3]}
 }
 
 // ShortDate formats an instant's date in the Italian time zone, as in "5 mar 2026". It returns "" for nil.

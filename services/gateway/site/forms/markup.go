@@ -160,8 +160,7 @@ func (c *control) isText() bool {
 		return false
 	}
 	nonTextTypes := []string{"hidden", "radio", "checkbox", "file", "password", "submit"}
-	isTextInput := c.tag() == "input" && !slices.Contains(nonTextTypes, c.attr("type"))
-	return isTextInput || c.tag() == "textarea"
+	return (c.tag() == "input" && !slices.Contains(nonTextTypes, c.attr("type"))) || c.tag() == "textarea"
 }
 
 func (c *control) text() string {

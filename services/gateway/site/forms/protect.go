@@ -103,8 +103,7 @@ func (f *markupForm) handlesLanguageSwitch() bool { return f.attr("id") == unsen
 
 func (f *markupForm) reactsToEnter() bool {
 	return slices.ContainsFunc(f.controls, func(c *control) bool {
-		isVisibleInput := c.tag() == "input" && !c.isHidden()
-		return isVisibleInput || c.tag() == "select"
+		return (c.tag() == "input" && !c.isHidden()) || c.tag() == "select"
 	})
 }
 

@@ -135,8 +135,7 @@ func (b *pageBuilder) addWorkingGroupLinks() {
 	for _, session := range b.group.GetSessions() {
 		isPlannedOrOpen := session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED ||
 			session.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN
-		isPlenary := session.GetPartOf() == "" // a working group is part of another session
-		if isPlannedOrOpen && isPlenary {
+		if isPlannedOrOpen && session.GetPartOf() == "" { // a working group is part of another session
 			lines = append(lines, doc.Line{{
 				Text: session.Title, Href: "/w/" + b.viewer.Workspace + "/s/" + session.Id + "/groups",
 			}})

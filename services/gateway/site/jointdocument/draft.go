@@ -179,8 +179,7 @@ func draftPage(
 
 	canPublish := len(document.Passages) > 0
 	for i, passage := range document.Passages {
-		hasConflictingTexts := len(passage.Texts) != 1 // concurrent edits leave several texts
-		if passage.Disputed || hasConflictingTexts {
+		if passage.Disputed || len(passage.Texts) != 1 { // concurrent edits leave several texts
 			canPublish = false
 		}
 		editLink := doc.Piece{
@@ -400,8 +399,7 @@ func passagePage(
 		seenRevisions = viewer.RejectedInput.Subject
 	}
 
-	lastText := passage.Texts[len(passage.Texts)-1].Text
-	builder.addForm(actionEditPassage, seenRevisions, lastText)
+	builder.addForm(actionEditPassage, seenRevisions, passage.Texts[len(passage.Texts)-1].Text)
 
 	objectionIndex := slices.IndexFunc(passage.Items, func(item *apiv1.PassageItem) bool {
 		return item.By == viewer.Me && isOpenObjection(passage, item)

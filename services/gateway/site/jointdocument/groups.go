@@ -46,8 +46,7 @@ func workingGroupsPage(
 		blocks := []doc.Block{builder.Paragraph(
 			"page/groups-people", "n", len(group.Participants), "who", builder.Names(group.Participants),
 		)}
-		isViewersGroup := builder.viewerIsParticipant() && slices.Contains(group.Participants, viewer.Me)
-		if isViewersGroup {
+		if builder.viewerIsParticipant() && slices.Contains(group.Participants, viewer.Me) {
 			blocks = slices.Insert(blocks, 0, builder.boldParagraph("page/groups-yours"))
 		} else {
 			joinableGroups.Options = append(joinableGroups.Options, forms.Option{Value: group.Session.Id, Text: group.Session.Title})

@@ -79,8 +79,7 @@ func addDocumentForms(page *forms.Page, loc doc.Locale, reader forms.Viewer, doc
 	}
 
 	isMine := reader.Me != "" && document.By == reader.Me
-	isFacilitatorUpload := reader.Facilitates && document.By == "" // By is "" if a non-member uploaded it
-	if isMine || isFacilitatorUpload {
+	if isMine || (reader.Facilitates && document.By == "") { // By is "" if a non-member uploaded it
 		addForm(actionWithdrawDocument, document.Title)
 	}
 	if reader.AdministersData && document.By != reader.Me {

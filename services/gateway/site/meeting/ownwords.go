@@ -99,8 +99,7 @@ func showOwnContributions(r *site.Request) error {
 // The events of a session must be adjacent.
 func contributionsBySession(workspace string, response *apiv1.OfOneResponse) (meetings []ownContributions) {
 	for _, entry := range slices.Backward(response.Entries) {
-		isNewSession := len(meetings) == 0 || meetings[len(meetings)-1].Session != entry.Id
-		if isNewSession {
+		if len(meetings) == 0 || meetings[len(meetings)-1].Session != entry.Id {
 			meetings = append(meetings, ownContributions{Workspace: workspace, Session: entry.Id, Title: entry.Title})
 		}
 

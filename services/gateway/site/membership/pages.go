@@ -133,8 +133,7 @@ func memberPage(
 		page.Blocks = membershipEndBlocks(loc, person.MembershipEnd)
 		endedByAdministrator := person.MembershipEnd.End == eventv1.MembershipEnd_MEMBERSHIP_END_ACCESS_WITHDRAWN
 		// A facilitator cannot undo an administrator's decision.
-		mayReadmit := reader.AdministersData || (reader.Facilitates && !endedByAdministrator)
-		if mayReadmit {
+		if reader.AdministersData || (reader.Facilitates && !endedByAdministrator) {
 			addForm(actionResumeMembership)
 		}
 	case person.Participant == reader.Me && leaving.isLastFacilitator:

@@ -49,8 +49,7 @@ func previousMinutesLine(loc doc.Locale, view *apiv1.SessionView) doc.Line {
 	}
 
 	title := loc.Plain("page/previous-minutes", "day", loc.Date(previous.OpenedAt))
-	approvedInMeeting := previous.Approval.GetApprovedIn() != ""
-	if approvedInMeeting { // say "approved" even if the minutes were disputed later
+	if previous.Approval.GetApprovedIn() != "" { // say "approved" even if the minutes were disputed later
 		return title.Add(" – " + loc.Say("page/minutes-approved-on", "day", loc.Date(previous.Approval.ApprovedAt)))
 	}
 	if hasEnded := view.GetSession().GetClosedAt() != nil; hasEnded {

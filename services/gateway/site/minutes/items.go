@@ -85,8 +85,7 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	renderer := decisions.Builder{People: b.People, Decision: decision}
 	renderer.Roles = b.roles(decision)
 
-	idWithinSession := strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
-	sectionID := "decision-" + idWithinSession
+	sectionID := "decision-" + strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
 	title := append(doc.Plain(b.Say("page/decision")+": "), doc.UserText(feedv1.Wording(decision))...)
 	state := strings.TrimSpace(renderer.State() + " " + b.LaterState(decision))
 	blocks := slices.Concat(

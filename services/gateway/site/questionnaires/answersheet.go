@@ -91,8 +91,7 @@ func validateAnswers(
 		}
 
 		answer := parseAnswer(loc, &questions[i], values)
-		hasText := answer.Words != ""
-		if !questions[i].Accepts(answer.Options, hasText, answer.Number) {
+		if !questions[i].Accepts(answer.Options, answer.Words != "", answer.Number) {
 			return nil, &answerProblem{index: i, message: invalidAnswerMessage(loc, questions[i].Kind, values)}
 		}
 

@@ -39,8 +39,7 @@ func removeRespondents(view *apiv1.QuestionnaireView) {
 func loadGroupForResult(r *site.Request, view *apiv1.QuestionnaireView) (*apiv1.InitiativeView, error) {
 	request := groupRequest(r, view.Item)
 	if countNamedRespondents(view) == 0 {
-		callerID := r.Caller().ParticipantIn(groupInPath(r))
-		request.People = []string{callerID}
+		request.People = []string{r.Caller().ParticipantIn(groupInPath(r))}
 		request.WithoutNamesakes = true // looking for people with the same name would decrypt all names
 	}
 	return rpc.GetInitiative.Call(r.Context(), r.API, request)

@@ -254,8 +254,7 @@ func openingWarnings(
 	for _, view := range earlier {
 		cancelled := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
 		openedInLastMonth := view.OpenedAt.AsTime().After(now.AddDate(0, -1, 0))
-		isPublic := view.Respondents == eventv1.Respondents_RESPONDENTS_LINK
-		if openedInLastMonth && !cancelled && !isPublic {
+		if openedInLastMonth && !cancelled && view.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
 			recentCount++
 		}
 	}

@@ -59,8 +59,7 @@ func parseQuestions(loc doc.Locale, form url.Values) (questions []*commandv1.New
 	finalNumbers := map[uint32]uint32{} // maps a question's number in the form to its number after blank ones are dropped
 	for i, text := range form["text"] {
 		text = typed.Text(text)
-		lacksFields := i >= len(form["kind"]) || i >= len(form["options"])
-		if strings.TrimSpace(text) == "" || lacksFields {
+		if strings.TrimSpace(text) == "" || i >= len(form["kind"]) || i >= len(form["options"]) {
 			continue
 		}
 

@@ -102,8 +102,7 @@ func resultPage(loc doc.Locale, view *apiv1.QuestionnaireView, people []*apiv1.P
 	isOrganisationSurvey := asksOrganisations(view)
 
 	showsLiveResults := isNamed && !isOrganisationSurvey
-	hasNoResultsYet := isOpen && !showsLiveResults
-	if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || hasNoResultsYet {
+	if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || (isOpen && !showsLiveResults) {
 		for _, question := range view.Questions {
 			page.Notes = append(page.Notes, correctionNotes(loc, question)...)
 		}

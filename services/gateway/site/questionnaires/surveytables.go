@@ -171,8 +171,7 @@ func populationEstimate(
 	areaCodes = append(areaCodes, "") // without a region
 	strata := make([]questionnaire.Stratum, len(areaCodes))
 	for _, recipient := range view.Recipients {
-		areaIndex := slices.Index(areaCodes, questionnaire.AreaCode(recipient.Region))
-		stratum := &strata[areaIndex]
+		stratum := &strata[slices.Index(areaCodes, questionnaire.AreaCode(recipient.Region))]
 		stratum.Asked++
 		chosen := choices[recipient.Respondent]
 		if len(chosen) > 0 {

@@ -107,8 +107,7 @@ func (db *DB) Decrypt(owner, field string, value []byte) (string, error) {
 		return "", err
 	}
 
-	associatedData := vault.Place{Commit: owner, Field: field}
-	return vault.Open(key, associatedData, ciphertext)
+	return vault.Open(key, vault.Place{Commit: owner, Field: field}, ciphertext)
 }
 
 // DecryptName decrypts the name of an account. On failure it logs an error and returns an empty name, so that the

@@ -82,8 +82,7 @@ func hashCode(db *accountdb.DB, code []byte) []byte {
 
 // CheckValid refuses an invitation that is expired, used up or revoked (account/invitation-ended).
 func (i Invitation) CheckValid(now time.Time) error {
-	isUsedUp := i.maxUses > 0 && i.uses >= i.maxUses
-	if i.revoked || now.Unix() >= i.expires || isUsedUp {
+	if i.revoked || now.Unix() >= i.expires || (i.maxUses > 0 && i.uses >= i.maxUses) {
 		return decider.Refuse("account/invitation-ended")
 	}
 	return nil

@@ -96,8 +96,7 @@ func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (plan era
 		plan = erasurePlan{account: req.Account}
 		err = tx.RequireFullRights(req.RequestingDevice(), req.Account)
 	}
-	isFromOperator := req.AtOnce // only the server's operator can set AtOnce
-	if err != nil || isFromOperator {
+	if err != nil || req.AtOnce { // only the server's operator can set AtOnce
 		return plan, err
 	}
 

@@ -168,8 +168,7 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 
 		var duplicateIDs []string
 		for _, other := range storedChannels {
-			isSameBrowser := isBrowser && sameBrowser(other.address, address)
-			if other.address == address || isSameBrowser {
+			if other.address == address || (isBrowser && sameBrowser(other.address, address)) {
 				duplicateIDs = append(duplicateIDs, other.id)
 			}
 		}

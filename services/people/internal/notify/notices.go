@@ -200,8 +200,7 @@ func proposalNotices(initiative *apiv1.InitiativeView, participant string, now t
 		}
 	}
 
-	isObsolete := func(n notice) bool { return !now.Before(n.obsoleteAt) }
-	return slices.DeleteFunc(notices, isObsolete)
+	return slices.DeleteFunc(notices, func(n notice) bool { return !now.Before(n.obsoleteAt) })
 }
 
 func lastReply(item *apiv1.ItemView, participant string) (last time.Time) {
@@ -259,8 +258,7 @@ func voteNotices(
 			continue
 		}
 
-		lastColon := max(0, strings.LastIndex(vote.Id, ":"))
-		session := vote.Id[:lastColon] // a vote's id is "<session id>:<suffix>"
+		session := vote.Id[:max(0, strings.LastIndex(vote.Id, ":"))] // a vote's id is "<session id>:<suffix>"
 		ballots, err := ownBallots(session)
 		if err != nil {
 			return nil, err

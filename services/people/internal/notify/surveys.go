@@ -215,8 +215,7 @@ func (s *SurveyMailer) sendSurvey(ctx context.Context, organisations []organisat
 	survey := resp.Questionnaires[0]
 	isOpen := survey.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 	isCancelled := survey.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
-	retentionEnded := !isOpen && now.After(survey.ClosesAt.AsTime().Add(addressRetention))
-	if isCancelled || retentionEnded {
+	if isCancelled || (!isOpen && now.After(survey.ClosesAt.AsTime().Add(addressRetention))) {
 		return s.db.Exec(ctx, `DELETE FROM organisation WHERE `+whereSurvey, req.Workspace, req.Questionnaire)
 	}
 	if !isOpen || s.mail == nil {

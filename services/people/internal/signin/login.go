@@ -259,8 +259,7 @@ func (l logins) checkAuthTime(token *oidc.IDToken, begunAt time.Time) error {
 	if err := token.Claims(&claims); err != nil || claims.AuthTime == 0 {
 		return l.failUnavailable(errors.New("the OpenID provider's ID token has no auth_time claim"))
 	}
-	signedInAt := time.Unix(int64(claims.AuthTime), 0)
-	if signedInAt.Before(begunAt.Add(-clockTolerance)) {
+	if time.Unix(int64(claims.AuthTime), 0).Before(begunAt.Add(-clockTolerance)) {
 		return decider.Refuse("account/login-expired")
 	}
 

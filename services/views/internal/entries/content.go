@@ -84,8 +84,7 @@ func (r *decisionSnapshot) addResult(entry *feedv1.Entry, decrypt present.Decryp
 
 func (r *decisionSnapshot) addFollowUps(entry *feedv1.Entry) {
 	for _, followUp := range r.vote.Acts {
-		recordedAfterClose := followUp.Late
-		isPostponedVote := followUp.Kind == eventv1.ActKind_ACT_KIND_DEFERRED && !recordedAfterClose
+		isPostponedVote := followUp.Kind == eventv1.ActKind_ACT_KIND_DEFERRED && !followUp.Late
 		isPublishedKind := projector.ActEntryKind(followUp.ActRecorded) != feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
 		if isPostponedVote || !isPublishedKind {
 			continue

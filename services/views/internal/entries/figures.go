@@ -46,8 +46,7 @@ func countPublishable(vote *decision.State) *voteCounts {
 	}
 
 	counts.publicVoterCounts = publishable.Sizes
-	nothingToPublish := publishable.Voters == nil && len(publishable.Sizes) == 0 && publishable.Tally == nil
-	if nothingToPublish {
+	if publishable.Voters == nil && len(publishable.Sizes) == 0 && publishable.Tally == nil {
 		return counts
 	}
 
@@ -122,8 +121,7 @@ func (c *voteCounts) publishablePower(party *role.Party, power *big.Rat) string 
 
 	// The group "users:strict" is all service users minus the department's employees. Its voting power would therefore
 	// reveal the number of employees, which must stay hidden if it is small.
-	hasFewEmployedUsers := c.employedUsers > 0 && c.employedUsers < c.threshold
-	if role.IsStrictUsers(party.Who) && hasFewEmployedUsers {
+	if role.IsStrictUsers(party.Who) && c.employedUsers > 0 && c.employedUsers < c.threshold {
 		return ""
 	}
 

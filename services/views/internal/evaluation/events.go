@@ -63,8 +63,7 @@ func listEvents(
 		t := event.OccurredAt.AsTime()
 		isTooEarly := from != nil && t.Before(from.AsTime())
 		isTooLate := t.After(asOf) || (to != nil && !t.Before(to.AsTime()))
-		isOnEarlierPage := event.Sequence <= req.After
-		return isTooEarly || isTooLate || isOnEarlierPage
+		return isTooEarly || isTooLate || event.Sequence <= req.After
 	})
 	slices.SortStableFunc(events, func(a, b *apiv1.EventView) int { return cmp.Compare(a.Sequence, b.Sequence) })
 

@@ -241,8 +241,7 @@ func replayInitiative(
 			aggregates = append(aggregates, aggregate.NewReadOnly(key))
 		}
 
-		current := aggregates[len(aggregates)-1]
-		commit, err := tables.Apply(current, seq, body, tables.Until(asOf))
+		commit, err := tables.Apply(aggregates[len(aggregates)-1], seq, body, tables.Until(asOf))
 		if err != nil {
 			return err
 		}

@@ -96,8 +96,7 @@ func (p *groupPage) lastMeeting() (last *aggregate.Aggregate) {
 
 func (p *groupPage) owesApproval(meeting *session.State) bool {
 	hasApproved := slices.ContainsFunc(meeting.Approvals, func(approval session.Approval) bool {
-		isOfCurrentVersion := approval.Seq > meeting.MinutesSeq
-		return isOfCurrentVersion && p.isMe(approval.Participant)
+		return approval.Seq > meeting.MinutesSeq && p.isMe(approval.Participant)
 	})
 	return !meeting.MinutesApproved() && p.attended(meeting) && !hasApproved
 }

@@ -230,8 +230,7 @@ func listContributions(
 		}
 
 		bytesLeft -= len(c.Words.Sealed.GetCiphertext()) + bytesPerContribution
-		reachedMaxCount := req.Most > 0 && len(page) >= int(req.Most)
-		isFull := bytesLeft < 0 || reachedMaxCount
+		isFull := bytesLeft < 0 || (req.Most > 0 && len(page) >= int(req.Most))
 		if isFull && len(page) > 0 { // a page has at least one contribution, however large
 			resp.Next = c.Number
 			break

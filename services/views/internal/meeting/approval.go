@@ -56,8 +56,7 @@ func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Works
 	}
 
 	for _, earlier := range earlierMeetings {
-		approvedInThisSession := earlier.Session.Adoption.BySession == r.meeting.ID
-		if !earlier.Session.MinutesApproved() || approvedInThisSession {
+		if !earlier.Session.MinutesApproved() || earlier.Session.Adoption.BySession == r.meeting.ID {
 			r.previousSession = earlier
 		}
 		err = cmp.Or(err, r.loadPreviousAgreements(ctx, ws, earlier))

@@ -63,8 +63,7 @@ func dateAnswerViews(
 			view.Alike = append(view.Alike, poll.Answers[j].Answer)
 		}
 		for _, date := range answer.Can {
-			stillOffered := slices.ContainsFunc(poll.Days, func(day session.Day) bool { return day.StartsAt.Equal(date) })
-			if stillOffered {
+			if slices.ContainsFunc(poll.Days, func(day session.Day) bool { return day.StartsAt.Equal(date) }) {
 				view.Can = append(view.Can, timestamppb.New(date))
 			}
 		}

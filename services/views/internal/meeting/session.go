@@ -137,8 +137,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 		view.Waiting = todos
 		for _, todo := range todos {
 			if todo.Kind == apiv1.WaitingKind_WAITING_KIND_PROPOSAL {
-				proposedItem := findByID(record.proposals, todo.Item)
-				todo.Name = decrypt(proposedItem.Item.Title)
+				todo.Name = decrypt(findByID(record.proposals, todo.Item).Item.Title)
 			}
 		}
 		if view.SeatsOmitted {

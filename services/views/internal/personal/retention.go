@@ -56,8 +56,7 @@ type expiringData struct {
 // Recently recorded data first gets a grace period, which is as long as the notice period workspace.RetentionWarning.
 func (d expiringData) isOverdue(months uint32, now time.Time) bool {
 	isOlderThanPeriod := d.periodStart.Before(now.AddDate(0, -int(months), 0))
-	gracePeriodIsOver := d.recordedAt.Before(now.Add(-workspace.RetentionWarning))
-	return isOlderThanPeriod && gracePeriodIsOver
+	return isOlderThanPeriod && d.recordedAt.Before(now.Add(-workspace.RetentionWarning))
 }
 
 func listPersonalData(ctx context.Context, ws *store.Workspace) (data []expiringData, err error) {

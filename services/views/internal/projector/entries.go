@@ -194,8 +194,7 @@ func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID, commitSeq
 	}
 	isPublished := publicationSeq > 0
 	// The decision is no longer closed if it was deleted or reopened. It then must not appear for the first time.
-	staysUnpublished := firstPublishedSeq == 0 && !isClosed
-	if isPublished || waits || staysUnpublished {
+	if isPublished || waits || (firstPublishedSeq == 0 && !isClosed) {
 		return nil
 	}
 

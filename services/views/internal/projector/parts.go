@@ -61,8 +61,7 @@ func (b *batch) changedSpan(key summaryKey) timeSpan {
 func (b *batch) trackChangedSummaries(id summaryKey, seq uint64, commit *eventv1.Commit) {
 	progress := b.progress[id.initiative]
 	progress.seq = int64(seq)
-	commitSpan := emptySpan.including(commit)
-	progress.lastEventAt = max(progress.lastEventAt, commitSpan.last)
+	progress.lastEventAt = max(progress.lastEventAt, emptySpan.including(commit).last)
 	b.progress[id.initiative] = progress
 
 	const wholeAggregate = ""
@@ -108,8 +107,7 @@ func (b *batch) trackFirstVote(ctx context.Context, initiativeID string, commit 
 		if err != nil {
 			return err
 		}
-		hasEarlierVote := firstVoteAt != 0 && firstVoteAt <= openedAt.UnixNano()
-		if hasEarlierVote {
+		if firstVoteAt != 0 && firstVoteAt <= openedAt.UnixNano() {
 			continue
 		}
 

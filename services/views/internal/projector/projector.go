@@ -244,8 +244,7 @@ func (b *batch) writeCommits(ctx context.Context) error {
 func (b *batch) loadOrCreate(
 	ctx context.Context, key aggregate.Key, recorded eventlog.Recorded,
 ) (int64, tables.ReplayedAggregate, error) {
-	isFirstCommit := recorded.Commit.GetVersion() == 1
-	if !isFirstCommit || b.rowIDs.Contains(key) { // look it up only if it may already be stored
+	if recorded.Commit.GetVersion() != 1 || b.rowIDs.Contains(key) { // look it up only if it may already be stored
 		if rowID, agg, err := b.load(ctx, key); !errors.Is(err, sql.ErrNoRows) {
 			return rowID, agg, err
 		}

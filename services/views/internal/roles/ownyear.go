@@ -153,8 +153,7 @@ func ownProposal(proposed, decided *aggregate.Aggregate, now time.Time, decrypt 
 			proposal.State = decision.WayElsewhere
 		}
 		proposal.At = cmp.Or(present.Time(vote.ClosedAt), present.Time(vote.OpenedAt))
-		isRefusal := status == decision.StatusRefused || status == decision.StatusNotDone
-		if isRefusal && len(vote.Acts) > 0 {
+		if (status == decision.StatusRefused || status == decision.StatusNotDone) && len(vote.Acts) > 0 {
 			proposal.Reason = decrypt(vote.Acts[len(vote.Acts)-1].Words)
 		}
 	case state.Phase == item.Refused:

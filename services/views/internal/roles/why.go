@@ -109,8 +109,7 @@ func resolvePersonOrGroup(
 	}
 
 	for i, member := range workingGroup.Members {
-		matchesShortID := name != "" && name == shortIDs[i]
-		if name == member.Participant || matchesShortID {
+		if name == member.Participant || (name != "" && name == shortIDs[i]) {
 			return member.Participant, shortIDs[i], nil
 		}
 	}

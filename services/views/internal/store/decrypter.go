@@ -140,8 +140,7 @@ func (d *Decrypter) Add(texts ...decider.Words) {
 func (d *Decrypter) Fetch(ctx context.Context) error {
 	for len(d.decrypted) < len(d.encrypted) {
 		pending := d.encrypted[len(d.decrypted):]
-		batch := pending[:countFitting(pending)]
-		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: batch}
+		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: pending[:countFitting(pending)]}
 
 		resp, err := bus.Call(ctx, d.ws.Reader.Store.Conn, peoplecall.Open, req)
 		if err != nil {
@@ -169,8 +168,7 @@ func countFitting(texts []*peoplev1.SealedWords) int {
 	totalBytes := 0
 	for i, text := range texts {
 		totalBytes += proto.Size(text)
-		exceedsLimit := i == maxRequestTexts || totalBytes > maxRequestBytes
-		if exceedsLimit && i > 0 {
+		if (i == maxRequestTexts || totalBytes > maxRequestBytes) && i > 0 {
 			return i
 		}
 	}

@@ -36,8 +36,7 @@ func (s *Store) pollProgress() {
 	now := time.Now()
 	for id, d := range s.allDatabases() {
 		appliedSeq, errorCode := d.runner.Position(id)
-		isUpToDate := err == nil && errorCode == "" && appliedSeq >= lastSeqByWorkspace[id]
-		if isUpToDate {
+		if err == nil && errorCode == "" && appliedSeq >= lastSeqByWorkspace[id] {
 			d.lag.Store(nil)
 		} else if d.lag.Load() == nil {
 			d.lag.Store(&lag{oldestUnappliedAt: s.recordingTime(ctx, id, appliedSeq+1, now), noticedAt: now})

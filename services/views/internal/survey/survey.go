@@ -112,8 +112,7 @@ func addParticipantStatus(
 func markAnsweredOrganisations(
 	ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, state *questionnaire.State,
 ) {
-	isAnonymous := !state.RecordsNames()
-	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || !isAnonymous {
+	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || state.RecordsNames() {
 		return
 	}
 
@@ -151,8 +150,7 @@ func listQuestionnairesToAnswer(
 	for _, agg := range withoutDuplicateAnswers(aggregates, group.Initiative) {
 		state := agg.Questionnaire
 		isOpen := state.Phase == questionnaire.Open && !state.HasEnded(ws.Now())
-		isForAnyoneWithLink := state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK
-		if !isOpen || isForAnyoneWithLink {
+		if !isOpen || state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
 			continue
 		}
 

@@ -185,8 +185,7 @@ func Turnout(vote *decision.State) *apiv1.TurnoutView {
 		if voted && ballot.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED {
 			turnout.Entered++
 		}
-		canVoteNow := elector.Present || elector.Proxy != nil
-		if canVoteNow && !voted {
+		if (elector.Present || elector.Proxy != nil) && !voted {
 			turnout.Awaited++
 		}
 		if elector.Proxy != nil {
