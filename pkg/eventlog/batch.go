@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/nats-io/nuid"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -82,8 +83,8 @@ func (l *Log) AppendAll(ctx context.Context, workspace string, commits []Pending
 func seqInBatch(i, batchSize int, lastSeq uint64) uint64 { return lastSeq - uint64(batchSize-1-i) }
 
 // AppendEach appends consecutive commits of one aggregate, and returns the sequences of those that were stored. It
-// sends them one by one or as an atomic batch, whichever has been faster on this disk. It stops at the first failure,
-// and the commit that failed may still have been stored.
+// sends them one by one or as an atomic batch, whichever is faster. It stops at the first failure, and the commit that
+// failed may still have been stored.
 //
 // The errors are those of Append.
 func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pending) (storedSeqs []uint64, err error) {
@@ -93,8 +94,9 @@ func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pendin
 
 	writer := l.writer(workspace)
 	count := len(commits)
-	batchIsFaster := count > 1 && count >= writer.latencies.breakEvenBatchSize()
-	if batchIsFaster && count <= maxBatchCommits {
+	// A cluster stages a batch in memory, so it needs no more syncs than one message.
+	batchIsFaster := bus.InCluster(l.nc) || count >= writer.latencies.breakEvenBatchSize()
+	if batchIsFaster && count > 1 && count <= maxBatchCommits {
 		lastSeq, err := l.AppendAll(ctx, workspace, commits)
 		if err != nil {
 			return nil, err

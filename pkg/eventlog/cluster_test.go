@@ -205,6 +205,13 @@ func TestLog_ClusterSurvivesServerFailure(t *testing.T) {
 		}
 	}
 
+	if _, err := log.AppendEach(t.Context(), "latest", newBatch(newCommit("b", 1), newCommit("b", 2))); err != nil {
+		t.Errorf("AppendEach = %v, want success", err)
+	}
+	if !log.HasSentBatch("latest") {
+		t.Error("AppendEach sent two commits one by one, want one batch")
+	}
+
 	// Two ledgers compete for one aggregate while other goroutines write their own, and one server fails in
 	// between.
 	other := newLog(t, cluster.dial(t, bus.Ledger), eventlog.Replicated(3))

@@ -26,3 +26,7 @@ func ShortenTimeouts(t testing.TB, ack, retry time.Duration) {
 
 // SetTimeouts sets the same waits for the rest of the process.
 func SetTimeouts(ack, retry time.Duration) { ackTimeout, retryTimeout = ack, retry }
+
+func (l *Log) HasSentBatch(workspace string) bool {
+	return l.writer(workspace).latencies.batchLatency() > 0
+}
