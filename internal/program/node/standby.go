@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -193,10 +194,10 @@ func (s Standby) awaitLeadership(
 		return nil, err
 	}
 
-	futureLeadership, err := prepareLeadership(ctx, o)
-	if err != nil {
-		return nil, err
-	}
+	// After a power cut, the preparation waits for an election of each log. The old lease expires meanwhile.
+	prepare := sync.OnceValues(func() (*leadership, error) { return prepareLeadership(ctx, o) })
+	go func() { _, _ = prepare() }()
+	var futureLeadership *leadership
 
 	follower := standby.NewFollower(o.Dir, machineID, s.Listen, tlsConfig, o.Logger)
 	defer follower.Stop()
@@ -207,7 +208,11 @@ func (s Standby) awaitLeadership(
 	}
 
 	// Acquire, below, calls becomeStandby once, as soon as it knows whether the other machine is the leader.
-	becomeStandby := func(peerIsLeader bool) error {
+	becomeStandby := func(peerIsLeader bool) (err error) {
+		if futureLeadership, err = prepare(); err != nil {
+			return err
+		}
+
 		// If the folder is new to the pair but has a key database (KeysPart), it holds another installation's accounts.
 		hasOwnAccounts := isNewMachine && localfile.Exists(o.path(datadir.KeysPart))
 		if peerIsLeader && hasOwnAccounts && !s.TakeOver { // the leader's copy would overwrite these accounts
@@ -236,11 +241,12 @@ func (s Standby) awaitLeadership(
 		Conn: nc, Root: o.Dir, ID: machineID, Replicas: o.replicas(), TakeOver: s.TakeOver, Logger: o.Logger,
 		Begin: becomeStandby, Prepare: follower.Stop, Resume: startFollower, Silent: follower.Silent,
 	}
-	if futureLeadership.lease, err = candidate.Acquire(ctx); err != nil {
+	lease, err := candidate.Acquire(ctx)
+	if err != nil {
 		return nil, err
 	}
 
-	futureLeadership.leader = standby.NewLeader(futureLeadership.lease, o.Dir, s.Peer, tlsConfig, o.Logger)
+	futureLeadership.lease, futureLeadership.leader = lease, standby.NewLeader(lease, o.Dir, s.Peer, tlsConfig, o.Logger)
 	return futureLeadership, nil
 }
 
