@@ -158,8 +158,11 @@ func (m *runningMeeting) goOn() {
 	m.mustSend(m.operator, &apiv1.ForgetPersonRequest{
 		Workspace: DSM, Initiative: Orari, Participant: leaver.participant, Reason: "Chiesto per iscritto", AtOnce: true,
 	}, &apiv1.ForgetPersonResponse{})
-	Until(m.t, "the record shows the erasure", func() bool {
-		return FindParticipant(m.group(), leaver.participant).Forgotten
+	// The record shows an erasure a moment before the list of erased people has it. The account goes last.
+	Until(m.t, "the erasure is complete", func() bool {
+		me := &apiv1.MeView{}
+		m.mustSend(leaver.phone, &apiv1.GetMeRequest{}, me)
+		return me.Name == "" && FindParticipant(m.group(), leaver.participant).Forgotten
 	})
 	m.erased[leaver.name] = true
 }
