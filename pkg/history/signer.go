@@ -232,9 +232,8 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 	return s.signAndStore(toSign)
 }
 
-// signAndStore signs the checkpoints in toSign (by workspace) that are newer than the stored ones. Despite their type,
-// they need no signature yet. It writes them to disk before it publishes them in s.last, so that a client never holds a
-// checkpoint that the server has forgotten.
+// signAndStore signs the checkpoints that are newer than the stored ones. It writes them to disk before it publishes
+// them, so that a client never holds a checkpoint that the server has forgotten.
 func (s *Signer) signAndStore(toSign map[string]Signed) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
