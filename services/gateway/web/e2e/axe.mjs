@@ -37,12 +37,19 @@ async function runAxe(rules) {
   return [found.violations.map((v) => [v.id, v.nodes.map((n) => n.html)]), found.passes.length];
 }
 
+// Playwright's own evaluation would compile axe anew for each page. Sent directly, the browser finds it in its cache.
+async function loadAxe(page) {
+  const session = await page.context().newCDPSession(page);
+  await session.send("Runtime.evaluate", { expression: `${script}; 0` });
+  await session.detach();
+}
+
 // accessible asserts that axe finds nothing on a page as it is now. It checks Italian pages only: colours, structure
 // and labels are the same in each language, and test/words.test.ts checks that every label has its words.
 export async function accessible(page, what, rules = everyRule) {
   const [language, loaded] = await page.evaluate(() => [document.documentElement.lang, "axe" in window]);
   if (language !== "it") return;
-  if (!loaded) await page.evaluate(`${script}; 0`);
+  if (!loaded) await loadAxe(page);
   const [violations, passes] = await page.evaluate(runAxe, rules);
   assert.deepEqual(violations, [], `axe: ${what}`);
   assert.ok(rules !== everyRule || passes > 10, `axe tried ${passes} rules`);

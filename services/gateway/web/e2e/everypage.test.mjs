@@ -1,15 +1,15 @@
 // Visits every page of the routing table and of the client once (routes.txt), and checks the standard of all screens:
 // one heading that names it, at most one filled button, no id or code, and a layout that holds from 320 to 1920 px.
 //
-// Axe, readability and the other two languages take five times as long. They run for the pages marked `whole`, and for
-// all pages with EVERY_CHECK=1.
+// Axe and readability run for the pages marked `whole`, and a member's first page of each route is read in all three
+// languages. With EVERY_CHECK=1, every page gets all of that, which takes three times as long.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { decision as closedVote, item, session as running } from "./room.mjs";
-import { accessible, inspectInEachLanguage, listen, settled, tidy, turn, unknown } from "./screens.mjs";
+import { accessible, inspect, inspectInEachLanguage, listen, settled, tidy, turn, unknown } from "./screens.mjs";
 import { enterAs, initiative, open, signIn, startBrowser, workspace } from "./tavolo.mjs";
 
 const routes = readFileSync(new URL("routes.txt", import.meta.url), "utf8")
@@ -354,8 +354,11 @@ test("Every page meets the standard of all screens", async (t) => {
 
         if (visit.unfolds) await unfold(page);
         await visit.next?.(page);
-        if (visit.whole || process.env.EVERY_CHECK) {
-          await inspectInEachLanguage(page, (text) => t.diagnostic(`${name}: ${text}`));
+        const report = (text) => t.diagnostic(`${name}: ${text}`);
+        if (process.env.EVERY_CHECK || (visit.whole && visit.reader === "member" && i === 0)) {
+          await inspectInEachLanguage(page, report);
+        } else if (visit.whole) {
+          await inspect(page, "it", report);
         }
         assert.deepEqual(complaints.flat(), []);
       });

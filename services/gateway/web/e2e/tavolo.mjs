@@ -14,6 +14,10 @@ import { nowhere } from "./typed.mjs";
 const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
 // One process for all pages of a context: a process of its own for each page doubles what it costs to open one.
 const flags = ["--renderer-process-limit=1", "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
+// These save a fifth of the processor time: fewer helper processes, and no new frame for each page that is loaded.
+// The list of features replaces Playwright's, so it repeats those on which Playwright relies.
+const unusedFeatures = "RenderDocument,ProactivelySwapBrowsingInstance,BackForwardCache,SpareRendererForSitePerProcess,PaintHolding,AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,HttpsUpgrades,HttpsFirstBalancedModeAutoEnable,MediaRouter,ThirdPartyStoragePartitioning,OptimizationHints,NetworkTimeServiceQuerying,PreconnectToSearch,AimEnabled";
+flags.push(`--disable-features=${unusedFeatures}`, "--disable-site-isolation-trials", "--in-process-gpu", "--enable-features=NetworkServiceInProcess2");
 
 export const workspace = "dsm-esempio", initiative = "csm-orari";
 
