@@ -41,8 +41,9 @@ func Main(m *testing.M) {
 func PrepareProcess() {
 	_ = os.Setenv("TAVOLO_LANG", "en") // fails only for an invalid name
 	_ = os.Setenv(WithoutDemoYear, "true")
-	// This process holds many servers. With the GOGC of `task go-tests`, which suits its children, it grows to 3 GB.
-	debug.SetGCPercent(100)
+	// Rare garbage collections save processor time. This process holds many servers, and would grow to 3 GB without a limit.
+	debug.SetGCPercent(400)
+	debug.SetMemoryLimit(1500 << 20)
 }
 
 // ProgramPath returns the path of tavolo, built from the present source. All test packages share one build.

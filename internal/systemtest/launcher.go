@@ -76,7 +76,7 @@ func (l *Launcher) MustRun(name string, args ...string) {
 func (l *Launcher) Command(data string, args ...string) *exec.Cmd {
 	cmd := exec.Command(l.Program, append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0"}, args...)...)
 	cmd.Env = []string{
-		WithoutDemoYear + "=true",
+		WithoutDemoYear + "=true", "GOGC=" + os.Getenv("GOGC"),
 		"TAVOLO_LANG=en", "PATH=" + os.Getenv("PATH"), InMemoryVariable + "=" + os.Getenv(InMemoryVariable),
 	}
 	cmd.Dir = "/"

@@ -23,6 +23,16 @@ var (
 	generated = regexp.MustCompile(`CODEBOOK\.(it|en)\.md$`)
 )
 
+// linesWith spares a slow pattern the lines that it cannot match.
+func linesWith(text []byte, part string) (lines []byte) {
+	for line := range bytes.Lines(text) {
+		if bytes.Contains(line, []byte(part)) {
+			lines = append(lines, line...)
+		}
+	}
+	return lines
+}
+
 // missingCitations returns the citations in a file that do not exist: documents (relative to the root, the file or docs, or a
 // page of the rule book by name), invariants and, in the role rules and the documents, role rules.
 func missingCitations(path string, text []byte, invariants, cases []byte) (missing []string) {
@@ -32,7 +42,7 @@ func missingCitations(path string, text []byte, invariants, cases []byte) (missi
 		prose = bytes.Join(comment.FindAll(text, -1), []byte("\n"))
 	}
 
-	for _, name := range document.FindAllString(string(prose), -1) {
+	for _, name := range document.FindAllString(string(linesWith(prose, ".md")), -1) {
 		places := []string{filepath.Join("../..", name), filepath.Join(filepath.Dir(path), name), filepath.Join("../../docs", name), filepath.Join("../../docs/rules", name)}
 		if name == "DESIGN.md" || generated.MatchString(name) { // each package may have its own
 			continue
@@ -42,7 +52,7 @@ func missingCitations(path string, text []byte, invariants, cases []byte) (missi
 		}
 	}
 
-	for _, id := range invariant.FindAll(text, -1) {
+	for _, id := range invariant.FindAll(linesWith(text, "INV-"), -1) {
 		if !bytes.Contains(invariants, append(slices.Clone(id), ' ')) {
 			missing = append(missing, string(id))
 		}

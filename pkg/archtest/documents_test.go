@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"unicode"
 )
 
 var (
@@ -24,7 +25,6 @@ var (
 	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
 	// quotedTask matches a call of a task of Taskfile.yml, and has its name.
 	quotedTask = regexp.MustCompile("(?:`|tools\\.mod )task ([a-z][a-z-]*)")
-	word       = regexp.MustCompile(`\w+`)
 )
 
 // foreignNames are names that documents mention and the code does not contain.
@@ -34,12 +34,16 @@ func manual(t *testing.T) []string {
 	return slices.DeleteFunc(projectFiles(t, ".md"), func(path string) bool { return path == "CHANGELOG.md" })
 }
 
+func separatesNames(r rune) bool {
+	return r > unicode.MaxASCII || r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
+}
+
 func TestDocumentsNameExistingIdentifiers(t *testing.T) {
 	t.Parallel()
 
 	inCode := map[string]bool{}
 	for _, path := range projectFiles(t, ".go", ".c", ".proto", ".ts", ".tsx", ".mjs", ".json", ".yml", ".service") {
-		for _, name := range word.FindAllString(comment.ReplaceAllString(readFile(t, path), ""), -1) {
+		for name := range strings.FieldsFuncSeq(comment.ReplaceAllString(readFile(t, path), ""), separatesNames) {
 			inCode[name] = true
 		}
 	}

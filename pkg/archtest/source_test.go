@@ -66,7 +66,7 @@ func isTest(path string) bool {
 	return strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, "internal/systemtest/")
 }
 
-var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
+var testFunction = regexp.MustCompile(`\nfunc (Test\w+)\(`)
 
 func testNames(t *testing.T) map[string]bool {
 	names := map[string]bool{}

@@ -29,33 +29,39 @@ func testsWireFormat(file string) bool {
 		strings.HasPrefix(file, "pkg/bus/") && isTest(file) || strings.HasPrefix(file, "pkg/archtest/")
 }
 
-// callNames returns a pattern for the subjects between services and the methods of the API, from their declarations.
-func callNames() *regexp.Regexp {
-	names := []string{`^(cmd|changed|left)\.`}
-
+// callMatcher returns a test for the subjects between services and the methods of the API, from their declarations.
+func callMatcher() func(literal string) bool {
+	isSubject := map[string]bool{}
 	for _, service := range []*call.Service{query.Service, peoplecall.Service, feedcall.Service, ballotcall.Service} {
-		names = append(names, `^`+service.Prefix+`\.\*?$`)
+		isSubject[service.Prefix+"."], isSubject[service.Prefix+".*"] = true, true
 		for _, method := range service.Methods() {
-			names = append(names, `^`+regexp.QuoteMeta(method.Subject)+`$`)
+			isSubject[method.Subject] = true
 		}
 	}
 
+	var services []string
 	protoregistry.GlobalFiles.RangeFilesByPackage("tavolo.api.v1", func(file protoreflect.FileDescriptor) bool {
 		for i := range file.Services().Len() {
-			names = append(names, `\b`+string(file.Services().Get(i).Name())+`[./]([A-Z]|$)`)
+			services = append(services, string(file.Services().Get(i).Name()))
 		}
 		return true
 	})
 
-	return regexp.MustCompile(strings.Join(names, "|"))
+	subjectOfWorkspace := regexp.MustCompile(`^(cmd|changed|left)\.`)
+	method := regexp.MustCompile(`\b(` + strings.Join(services, "|") + `)[./]([A-Z]|$)`)
+
+	return func(literal string) bool {
+		namesService := slices.ContainsFunc(services, func(service string) bool { return strings.Contains(literal, service) })
+		return isSubject[literal] || subjectOfWorkspace.MatchString(literal) || namesService && method.MatchString(literal)
+	}
 }
 
 func TestCallsAreNotNamedByLiterals(t *testing.T) {
 	t.Parallel()
 
-	names := callNames()
+	namesCall := callMatcher()
 	for _, planted := range []string{"query.why", "people.", "cmd.dsm", "RoleService.Why", "/tavolo.api.v1.RoleService/Why"} {
-		if !names.MatchString(planted) {
+		if !namesCall(planted) {
 			t.Errorf("the pattern misses %q, want a match", planted)
 		}
 	}
@@ -64,7 +70,7 @@ func TestCallsAreNotNamedByLiterals(t *testing.T) {
 	for _, file := range slices.DeleteFunc(projectFiles(t, ".go"), testsWireFormat) {
 		ast.Inspect(parseFile(t, files, file), func(node ast.Node) bool {
 			literal, ok := node.(*ast.BasicLit)
-			if ok && literal.Kind == token.STRING && names.MatchString(literal.Value[1:len(literal.Value)-1]) {
+			if ok && literal.Kind == token.STRING && namesCall(literal.Value[1:len(literal.Value)-1]) {
 				t.Errorf("%s: %.70s names a call, want its declaration", files.Position(literal.Pos()), literal.Value)
 			}
 			return true

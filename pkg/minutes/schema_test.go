@@ -21,6 +21,8 @@ import (
 type schema struct {
 	t    testing.TB
 	root map[string]any
+	// patterns has the regular expressions that were compiled so far.
+	patterns map[string]*regexp.Regexp
 }
 
 func parseSchema(t testing.TB, text []byte) schema {
@@ -29,7 +31,14 @@ func parseSchema(t testing.TB, text []byte) schema {
 	if err := json.Unmarshal(text, &root); err != nil {
 		t.Fatal(err)
 	}
-	return schema{t, root}
+	return schema{t, root, map[string]*regexp.Regexp{}}
+}
+
+func (s schema) matches(pattern, text string) bool {
+	if s.patterns[pattern] == nil {
+		s.patterns[pattern] = regexp.MustCompile(pattern)
+	}
+	return s.patterns[pattern].MatchString(text)
 }
 
 func (s schema) resolve(ref string) map[string]any {
@@ -73,7 +82,7 @@ func (s schema) violations(rule map[string]any, v any, path string) (violations 
 				violate("is none of %v", arg)
 			}
 		case "pattern":
-			if isText && !regexp.MustCompile(arg.(string)).MatchString(text) {
+			if isText && !s.matches(arg.(string), text) {
 				violate("does not match %v", arg)
 			}
 		case "minLength":

@@ -15,6 +15,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"pgregory.net/rapid"
 
+	"tavolo/internal/everycheck"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/minutes"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -239,7 +241,7 @@ func TestWrite_RoundTrips(t *testing.T) {
 	t.Parallel()
 
 	s := parseSchema(t, minutes.Schema)
-	rapid.Check(t, func(t *rapid.T) {
+	decidertest.Few(t, everycheck.Choose(40, 100), func(t *rapid.T) {
 		f := anyFile.Draw(t, "file")
 		asJSON, err := json.Marshal(f)
 		if err != nil {

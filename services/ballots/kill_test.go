@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"syscall"
 	"testing"
 
+	"tavolo/internal/everycheck"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -30,6 +32,8 @@ type killPlan struct {
 	// step of the run, which must have at least minSteps.
 	steps    []string
 	minSteps int
+	// repeats numbers the steps that repeat an earlier one for a further person. They are tried only with EVERY_CHECK.
+	repeats []int
 }
 
 // killAtSteps runs the calling test in child processes, and checks the folder after each kill.
@@ -40,6 +44,10 @@ func killAtSteps(t *testing.T, plan killPlan) {
 	}
 
 	for i := 0; plan.steps == nil || i < len(plan.steps); i++ {
+		if slices.Contains(plan.repeats, i+1) && !everycheck.Enabled() {
+			continue
+		}
+
 		dir, step := t.TempDir(), strconv.Itoa(i+1)
 		if plan.steps != nil {
 			step = plan.steps[i]
@@ -94,7 +102,8 @@ func (s *testServer) runVote(t *testing.T) {
 
 func TestVoteSurvivesAKillAtEveryStep(t *testing.T) {
 	t.Parallel()
-	killAtSteps(t, killPlan{run: (*testServer).runVote, minSteps: 11, check: func(s *testServer, t *testing.T) {
+	repeats := []int{4, 5, 6}
+	killAtSteps(t, killPlan{run: (*testServer).runVote, minSteps: 11, repeats: repeats, check: func(s *testServer, t *testing.T) {
 		if s.replayVote(t).Phase == decision.Closed { // before any request: the start alone must destroy the key
 			wantEqual(t, "the key of the closed vote is gone after the start", s.keyIsGone(vote), true)
 		}

@@ -165,15 +165,15 @@ func TestQuestionnaire_ClosesAtItsClosingTime(t *testing.T) {
 
 func TestQuestionnaireSurvivesAKillAtEveryStep(t *testing.T) {
 	t.Parallel()
-	testQuestionnaireKills(t, totalsOnly, 12)
+	testQuestionnaireKills(t, totalsOnly, 12, []int{4, 5, 6, 7})
 }
 
 func TestWholeAnswersSurviveAKillAtEveryStep(t *testing.T) {
 	t.Parallel()
-	testQuestionnaireKills(t, wholeAnswers, 19)
+	testQuestionnaireKills(t, wholeAnswers, 19, []int{5, 6, 7, 8, 9, 10, 11, 12})
 }
 
-func testQuestionnaireKills(t *testing.T, anonymity eventv1.Anonymity, minSteps int) {
+func testQuestionnaireKills(t *testing.T, anonymity eventv1.Anonymity, minSteps int, repeats []int) {
 	// run asks the group and closes, with the same command ids every time.
 	run := func(s *testServer, t *testing.T) {
 		noError(t, errors.Join(s.openMeeting(), s.sendAll(scaleCommand(anonymity, askGroup))))
@@ -186,7 +186,7 @@ func testQuestionnaireKills(t *testing.T, anonymity eventv1.Anonymity, minSteps 
 		must(s.send("the-close-of-the-questionnaire", facilitator, closeQuestionnaire))(t)
 	}
 
-	killAtSteps(t, killPlan{run: run, minSteps: minSteps, check: func(s *testServer, t *testing.T) {
+	killAtSteps(t, killPlan{run: run, minSteps: minSteps, repeats: repeats, check: func(s *testServer, t *testing.T) {
 		if form, _ := s.replayQuestionnaire(t); form.Phase == questionnaire.Closed {
 			wantEqual(t, "the key of the closed questionnaire is gone after the start", s.keyIsGone(questionnaireID), true)
 		}

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/everycheck"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/faults"
 )
@@ -39,8 +40,9 @@ type trial struct {
 // faultKind makes trials from a recorded life.
 type faultKind struct {
 	name string
-	// usualTrials is the number of trials in the usual tests, more the number per life in `task faults`.
-	usualTrials, trialsPerLife int
+	// fixedTrials is the number of trials with EVERY_CHECK, of which the usual tests make a third. trialsPerLife is the
+	// number in `task faults`.
+	fixedTrials, trialsPerLife int
 	trials                     func(l *laboratory, seed uint64, n int) ([]trial, error)
 }
 
@@ -258,7 +260,7 @@ func TestAcknowledgedWritesSurviveDiskFaults(t *testing.T) {
 		t.Run(strings.ReplaceAll(kind.name, " ", "-"), func(t *testing.T) {
 			began, r := time.Now(), trialResults{kind: kind.name}
 			for seed := *faultsSeed; ; seed += uint64(len(faultKinds)) {
-				n := kind.usualTrials
+				n := everycheck.Choose((kind.fixedTrials+2)/3, kind.fixedTrials)
 				if *faultsDuration > 0 {
 					n = kind.trialsPerLife
 				}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"tavolo/internal/everycheck"
 	"tavolo/internal/program/node"
 	"tavolo/internal/program/terminal"
 	. "tavolo/internal/systemtest"
@@ -38,7 +39,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 
 	// After so many responses some ballots are certainly unsent, because at most ConcurrentBallots are in flight.
 	const last = people - bench.ConcurrentBallots - 16
-	kills := []int64{1, 10, 25, 40, 55, last}
+	kills := everycheck.Choose([]int64{1, last}, []int64{1, 10, 25, 40, 55, last})
 	if n, err := strconv.Atoi(os.Getenv("TAVOLO_KILL_ROUNDS")); err == nil { // more kills, spread over the vote
 		kills = nil
 		for i := range n {

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/everycheck"
 	"tavolo/internal/program/node"
 	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -88,7 +89,7 @@ func testExportedRows(g *askingGroup) {
 		KindNumber: {{"3"}, {"1.000"}, {"2.5"}, nil}, KindText: {{"Sì,\n\"forse\""}, {" "}, {strings.Repeat("a", 2001)}},
 	}
 
-	for seed := range uint64(8) {
+	for seed := range everycheck.Choose[uint64](3, 8) {
 		random, id := rand.New(rand.NewPCG(seed, 0)), fmt.Sprint("casa:caso", seed)
 		var questions []*commandv1.NewQuestion
 		parents := []uint32{0}

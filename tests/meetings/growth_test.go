@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"tavolo/internal/everycheck"
 	"tavolo/internal/program/benchhost"
 	. "tavolo/internal/systemtest"
 	"tavolo/pkg/sample"
@@ -21,7 +22,7 @@ import (
 // so no screen may search a whole table either.
 func TestScreensReadNoMoreRowsAsHistoryGrows(t *testing.T) {
 	t.Parallel()
-	const shortYears, longYears = 3, 6
+	shortYears, longYears := 3, everycheck.Choose(4, 6)
 
 	short, long := countReadsOfScreens(t, shortYears), countReadsOfScreens(t, longYears)
 	if long["home of a participant"].rows == 0 {
@@ -30,7 +31,7 @@ func TestScreensReadNoMoreRowsAsHistoryGrows(t *testing.T) {
 
 	// Lists of rare things, such as questionnaires and refused items, are not yet a page long. One row for each further
 	// meeting is three times as many.
-	const tolerance = 4 * (longYears - shortYears)
+	tolerance := int64(4 * (longYears - shortYears))
 	for name, read := range long {
 		if read.rows > short[name].rows+tolerance {
 			t.Errorf("%s reads %d rows after %d years, want about %d as after %d",

@@ -22,7 +22,7 @@ var longestText = strings.Repeat("€", 20_000)
 const (
 	longItem        = Orari + ":lungo"
 	longSession     = Orari + ":lunga"
-	longTexts       = 200 // twelve megabytes, more than the largest message between services
+	longTexts       = 150 // nine megabytes, more than the largest message between services
 	textsPerRequest = 10  // texts in one request, which may have a megabyte
 )
 

@@ -15,6 +15,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/everycheck"
 	"tavolo/internal/notetext"
 	. "tavolo/internal/systemtest"
 	"tavolo/pkg/minutes"
@@ -28,8 +29,8 @@ import (
 // record has. The test leaves out what a minutes file cannot express: people who come or go during a vote,
 // contributions after a decision, and contested minutes.
 
-// meetings is how many are held in the usual tests. meetingsMore is how many if TAVOLO_MEETINGS selects others.
-const meetings, meetingsMore = 60, 200
+// How many meetings are held in the usual tests, with EVERY_CHECK, and if TAVOLO_MEETINGS selects others.
+const meetingsUsual, meetingsEvery, meetingsMore = 25, 60, 200
 
 // randomMeeting is a random meeting in an initiative of its own, so that meetings do not affect each other.
 type randomMeeting struct {
@@ -351,7 +352,7 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	server := StartTestServer(t, filepath.Join(t.TempDir(), "data"))
 	// The meetings are the same in every run, so that a different result has its cause in the code. TAVOLO_MEETINGS
 	// is a seed for other meetings.
-	seed, meetings := uint64(1), meetings
+	seed, meetings := uint64(1), everycheck.Choose(meetingsUsual, meetingsEvery)
 
 	if other, err := strconv.ParseUint(os.Getenv("TAVOLO_MEETINGS"), 10, 64); err == nil {
 		seed, meetings = other, meetingsMore
@@ -400,8 +401,8 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	compareRoles(t, audited, recorded, contested)
 
 	for _, what := range []string{"closed", "contested", "struck", "only posed", "never opened", "left open", "without a vote"} {
-		if outcomes[what] < meetings/40 {
-			t.Errorf("%d decisions were %s, want at least %d", outcomes[what], what, meetings/40)
+		if least := max(1, meetings/40); outcomes[what] < least {
+			t.Errorf("%d decisions were %s, want at least %d", outcomes[what], what, least)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/dynamicpb"
 
+	"tavolo/internal/everycheck"
 	"tavolo/internal/program/node"
 	. "tavolo/internal/systemtest"
 	"tavolo/pkg/catalogue"
@@ -55,6 +56,11 @@ var summaryEndings = [][]string{
 	{"in_progress", "explain"}, {"no_decision", "defer"}, {"struck", "strike"},
 	{"done", "agreed", "late", "do"}, {"awaiting_management", "agreed", "ratified"}, {"refused", "agreed", "ratified", "refuse"},
 }
+
+// usualSteps select the lives that the usual run also reads through every query and page.
+var usualSteps = []string{"correct", "opposed", "strike", "agreed"}
+
+func isUsualStep(step string) bool { return slices.Contains(usualSteps, step) }
 
 func (l *decisionLife) send(commands ...proto.Message) {
 	l.operator.Server.T.Helper()
@@ -331,9 +337,15 @@ func TestEveryPlaceShowsTheSummaryOfADecision(t *testing.T) {
 		}
 	}
 
-	for _, life := range lives {
+	readAmended := false
+	for n, life := range lives {
 		life.checkFeed(t, server, entries) // also waits for the views
 		life.checkFiles(t)
+		if !everycheck.Enabled() && !slices.ContainsFunc(summaryEndings[n], isUsualStep) {
+			continue
+		}
+
+		readAmended = readAmended || life.wording != life.question && life.state != "struck"
 		queries, pages := life.checkQueries(t), life.checkPages(t)
 		if life.state == "struck" && pages > 1 {
 			t.Errorf("%d pages mention a struck decision, want at most its own", pages)
@@ -341,5 +353,8 @@ func TestEveryPlaceShowsTheSummaryOfADecision(t *testing.T) {
 		if life.state != "struck" && (queries < 4 || pages < 5) {
 			t.Errorf("%s: %d answers and %d pages mention the decision, want at least 4 and 5", life.state, queries, pages)
 		}
+	}
+	if !readAmended {
+		t.Error("no decision on the pages was amended, want one whose wording differs from its question")
 	}
 }

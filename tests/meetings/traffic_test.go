@@ -4,6 +4,7 @@ import (
 	"io"
 	"testing"
 
+	"tavolo/internal/everycheck"
 	"tavolo/internal/program/benchhost"
 	. "tavolo/internal/systemtest"
 	"tavolo/services/tavolo/bench"
@@ -24,7 +25,11 @@ func TestGestureSendsUnderOneKilobytePerPhone(t *testing.T) {
 		}
 	})
 
-	for i, g := range bench.MeetingSizes {
+	// A list of these people, or of their contributions, would already exceed the limit.
+	medium := bench.MeetingSizes[len(bench.MeetingSizes)-1]
+	medium.Name, medium.People, medium.Contributions = "60 people, 200 contributions", 60, 200
+
+	for i, g := range everycheck.Choose([]bench.MeetingSize{medium}, bench.MeetingSizes) {
 		costs, err := bench.MeasureActions(t.Context(), server, i, g)
 		if err != nil {
 			t.Fatalf("measure %s: %v", g.Name, err)

@@ -263,16 +263,12 @@ var (
 	obstacles = regexp.MustCompile(`"(secretO|o)bstacle": ?"[^"]*"`)
 )
 
-// differ reports whether two texts differ in more than their random parts. If so, it has replaced these.
+// differ reports whether two texts differ in more than their random parts. It replaces these up to the difference.
 func (x *exchange) differ(texts *[2]string) bool {
-	if texts[0] == texts[1] {
-		return false
-	}
-
-	for i, text := range texts {
-		text = obstacles.ReplaceAllString(drawnSecrets.ReplaceAllString(x.pseudonyms.Replace(text), "LINK"), "")
-		texts[i] = randomParts.ReplaceAllString(text, "RANDOM")
-	}
+	texts[0], texts[1] = withoutRandomParts(texts[0], texts[1], func(piece string) string {
+		piece = drawnSecrets.ReplaceAllString(x.pseudonyms.Replace(piece), "LINK")
+		return maskShortParts(obstacles.ReplaceAllString(piece, ""))
+	})
 
 	return texts[0] != texts[1]
 }

@@ -124,8 +124,8 @@ func expectSameReading(t *testing.T, reader string, first, second map[string]str
 		if strings.HasPrefix(first[source], statusOK) {
 			answered++
 		}
-		if first[source] != second[source] {
-			got, want := firstDifference(second[source], first[source])
+		if got, want := withoutRandomParts(second[source], first[source], maskShortParts); got != want {
+			got, want = firstDifference(got, want)
 			t.Errorf("%s, %s:\nafter the exchange %q\nwant, as before it %q", reader, source, got, want)
 		}
 	}

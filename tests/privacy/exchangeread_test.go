@@ -76,14 +76,13 @@ func (srv *exchangeServer) readAll(reader string) map[string]string {
 
 	pseudonyms := numberPeople(srv.group.people)
 	for source, text := range sources {
-		text = pseudonyms.Replace(text)
-		sources[source] = randomParts.ReplaceAllString(strings.ReplaceAll(text, srv.Node.Gateway.Addr(), "HOST"), "RANDOM")
+		sources[source] = strings.ReplaceAll(pseudonyms.Replace(text), srv.Node.Gateway.Addr(), "HOST")
 	}
 
 	return sources
 }
 
-// numberPeople replaces pseudonyms with numbers. Otherwise randomParts would make all people alike.
+// numberPeople replaces pseudonyms with numbers. Otherwise shortRandomParts would make all people alike.
 func numberPeople(people []string) *strings.Replacer {
 	var pairs []string
 	for i, person := range people {
@@ -91,13 +90,6 @@ func numberPeople(people []string) *strings.Replacer {
 	}
 	return strings.NewReplacer(pairs...)
 }
-
-// randomParts matches what differs between any two servers: ids of commands, receipts, hashes and keys, instants
-// from the system clock and their digests in forms, and what libraries write in the order of a map.
-var randomParts = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|([0-9a-f]{4} ){3}[0-9a-f]{4}|` +
-	`\b[0-9a-f]{16,}\b|[A-Za-z0-9+/]{10,}=+|\d\d:\d\d(:\d\d(\.\d+)?Z)?|\b[A-Z2-7]{26}\b|` +
-	`(?s:tavolo/riunione-0.{0,400}?— tavolo.{0,60}?[\w+/&#;]{60,}=*)|` +
-	`data:image/svg&#43;xml;base64,[^"]*|when:[0-9a-f]{8}|<numFmt .*?</numFmt>|protobuf\.Struct", ?"value": ?"[^"]*"`)
 
 // requestsFor returns requests of a type: for the department and for each narrower subject that it can name, with each
 // party, and with each switch and each level on its own.

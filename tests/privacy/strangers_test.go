@@ -67,8 +67,8 @@ func TestIncompleteRequestsRevealNothingOfOtherDepartments(t *testing.T) {
 		Workspace: DSM, Decision: exampleIDs["decision"],
 	})
 	for request, got := range readAll() {
-		if got != before[request] {
-			got, want := firstDifference(got, before[request])
+		if got, want := withoutRandomParts(got, before[request], maskShortParts); got != want {
+			got, want = firstDifference(got, want)
 			t.Errorf("%s:\nwith the other department %q\nwant, as without it %q", request, got, want)
 		}
 	}
@@ -95,7 +95,7 @@ func TestIncompleteRequestsRevealNothingOfOtherDepartments(t *testing.T) {
 func (srv *probedMeeting) post(caller *Browser, method *rpc.Method, body string) (status int, text string) {
 	srv.T.Helper()
 	response, data := MustSend(srv.T, caller.Client, http.MethodPost, srv.URL+method.Procedure, body, "Origin", srv.URL)
-	return response.StatusCode, randomParts.ReplaceAllString(string(data), "RANDOM")
+	return response.StatusCode, string(data)
 }
 
 // incompleteRequests returns the empty request of a method, the one with all ids, and that one without each field.

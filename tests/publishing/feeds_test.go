@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"tavolo/internal/call/query"
+	"tavolo/internal/everycheck"
 	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -32,13 +33,14 @@ import (
 // Tests that follow the feeds of a whole server as associations do: over every channel, with readers that die, and
 // with a server that restarts and rebuilds its views.
 
-// A reader that dies and returns a thousand times, while new decisions arrive, misses no entry and stores none twice.
+// A reader that dies and returns hundreds of times, while new decisions arrive, misses no entry and stores none twice.
 // Most lives end at a random moment, often before the first entry. Every twentieth life ends when a new entry is
 // stored, so that the test proves as much on a slow machine as on a fast one.
 func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 	t.Parallel()
 
-	const lives, votes = 1000, 100
+	lives := everycheck.Choose(300, 1000)
+	votes := lives / 10
 	server := StartWithRoom(t)
 	server.Publish(true)
 	var tokens []string // a token allows few requests a second, and this reader sends many
@@ -117,12 +119,13 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 	}
 }
 
-// Fifty readers of each kind get the same entries in the same order. A client that reads nothing delays no other
+// Many readers of each kind get the same entries in the same order. A client that reads nothing delays no other
 // reader.
-func TestFiftyFeedReadersOfEachKind(t *testing.T) {
+func TestFeedReadersOfEachKindGetSameEntries(t *testing.T) {
 	t.Parallel()
 
-	const readers, votes = 50, 12
+	readers := everycheck.Choose(8, 50)
+	const votes = 12
 	const total = votes + 4
 	server := StartWithRoom(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*TestTimeout)

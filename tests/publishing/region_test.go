@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/everycheck"
 	"tavolo/internal/italy"
 	"tavolo/internal/paths"
 	"tavolo/internal/program/importer"
@@ -173,7 +174,8 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 		sendByAddress(t, startRegionServer(t, groups, ids[3:]), capital),
 	)
 
-	for _, days := range [][2]string{{"2024-01-01", "2024-12-31"}, {"2025-01-01", "2025-12-31"}, {"", ""}} {
+	periods := [][2]string{{"2024-01-01", "2024-12-31"}, {"", ""}, {"2025-01-01", "2025-12-31"}}
+	for _, days := range everycheck.Choose(periods[:2], periods) {
 		query := "?place=nation&lang=en&from=" + days[0] + "&to=" + days[1]
 		for _, who := range []string{"users:strict", "users:broad"} {
 			period := periodOfDays(days[0], days[1], who)

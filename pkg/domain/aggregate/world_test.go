@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
+	"tavolo/internal/everycheck"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
@@ -403,7 +404,7 @@ func TestRandomCommandsStayWithinTheLifeCycle(t *testing.T) {
 		positions[i] = i
 	}
 
-	rapid.Check(t, func(t *rapid.T) {
+	decidertest.Few(t, everycheck.Choose(40, 100), func(t *rapid.T) {
 		ledger := newTestLedger()
 		for _, body := range tour[:rapid.SampledFrom(positions).Draw(t, "beginning")] {
 			ledger.check(t, proto.CloneOf(decidertest.Command(body)))

@@ -13,6 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"tavolo/internal/everycheck"
 	"tavolo/pkg/domain/options"
 )
 
@@ -119,7 +120,7 @@ func TestPowerOf_EqualsCountingEveryProfile(t *testing.T) {
 
 	for _, method := range []options.Method{options.One, options.Approval} {
 		for n := 1; n <= 3; n++ {
-			for others := 1; others <= 4; others++ {
+			for others := 1; others <= everycheck.Choose(3, 4); others++ {
 				for side := 1; side <= 2; side++ {
 					for _, support := range []options.Fraction{{}, {Num: 1, Of: 2}, {Num: 2, Of: 3}} {
 						rule := options.Rule{Method: method, Options: n, MinSupport: support}

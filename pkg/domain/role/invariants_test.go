@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
+	"tavolo/internal/everycheck"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
@@ -53,7 +54,7 @@ func sameName(name string) string { return name }
 func TestRoleDependsOnlyOnEventsAndRules(t *testing.T) {
 	t.Parallel()
 
-	decidertest.Draws(t, 3, func(t *rapid.T) {
+	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
 		ledger := record(t, drawMinutes(t))
 		c := ledger.caseAt(recordedAt)
 		first := judgeByParty(c)
@@ -77,7 +78,7 @@ func TestLaterEventsDoNotChangePastRoles(t *testing.T) {
 	t.Parallel()
 
 	changedLater := 0
-	decidertest.Draws(t, 3, func(t *rapid.T) {
+	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
 		ledger := record(t, drawMinutes(t))
 		instant := sessionEnd.AddDate(0, 0, rapid.SampledFrom([]int{0, 5, 15, 30}).Draw(t, "then"))
 		before := judgeByParty(ledger.caseAt(instant))
@@ -113,7 +114,7 @@ func TestLaterEventsDoNotChangePastRoles(t *testing.T) {
 func TestVotersOfAConstituencyAreInterchangeable(t *testing.T) {
 	t.Parallel()
 
-	decidertest.Draws(t, 3, func(t *rapid.T) {
+	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
 		f := drawMinutes(t)
 		before := judgeByParty(caseOf(t, f))
 
@@ -203,7 +204,7 @@ func TestFlippedBallotsWithSameOutcomeKeepRoles(t *testing.T) {
 	t.Parallel()
 
 	compared := 0
-	decidertest.Draws(t, 3, func(t *rapid.T) {
+	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
 		f := drawMinutes(t)
 		original, flipped := caseOf(t, f), caseOf(t, flipBallots(t, f))
 		if original.Decision.Outcome != flipped.Decision.Outcome {
@@ -224,7 +225,7 @@ func TestRoleIsIndependentOfBallotDirection(t *testing.T) {
 	t.Parallel()
 
 	changedOutcomes := 0
-	decidertest.Draws(t, 3, func(t *rapid.T) {
+	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
 		f := drawMinutes(t)
 		original, flipped := caseOf(t, f), caseOf(t, flipBallots(t, f))
 		if original.Decision.Outcome != flipped.Decision.Outcome {
@@ -245,7 +246,7 @@ func TestDecisiveGroupHasAMemberWithUsedVote(t *testing.T) {
 	t.Parallel()
 
 	decisive := 0
-	decidertest.Draws(t, 3, func(t *rapid.T) {
+	decidertest.Draws(t, everycheck.Choose(1, 3), func(t *rapid.T) {
 		f := drawMinutes(t)
 		c := caseOf(t, f)
 		d := f.Items[0].Decisions[0]
@@ -280,7 +281,7 @@ func TestPartyWithoutPowerIsNotPivotal(t *testing.T) {
 	t.Parallel()
 
 	covered := map[string]int{}
-	decidertest.Draws(t, 5, func(t *rapid.T) {
+	decidertest.Draws(t, everycheck.Choose(1, 5), func(t *rapid.T) {
 		f := drawMinutes(t)
 		t.Log(formatMinutes(f))
 
@@ -334,7 +335,7 @@ func TestRemovingVoterWithoutPowerKeepsOtherRoles(t *testing.T) {
 	t.Parallel()
 
 	removals := 0
-	decidertest.Draws(t, 5, func(t *rapid.T) {
+	decidertest.Draws(t, everycheck.Choose(1, 5), func(t *rapid.T) {
 		f := drawMinutes(t)
 		t.Log(formatMinutes(f))
 		c := caseOf(t, f)

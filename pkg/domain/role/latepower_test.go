@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/everycheck"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
@@ -77,6 +78,10 @@ func TestExpensivePowerFollowsLater(t *testing.T) {
 		if !slices.Equal(j.Flags, limited[i].Flags) {
 			t.Errorf("%s: flags %v after the figures were cached, want %v", j.Who, j.Flags, limited[i].Flags)
 		}
+		if !role.IsGroup(j.Who) && i%everycheck.Choose(5, 1) != 0 {
+			continue
+		}
+
 		alone, _ := role.JudgeOf(rankedVote(41, 4), j.Who)
 		if !slices.Equal(j.Flags, alone.Flags) {
 			t.Errorf("%s: flags %v when judged alone, want %v", j.Who, alone.Flags, j.Flags)
