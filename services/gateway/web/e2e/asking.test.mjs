@@ -6,10 +6,13 @@ import { plainReader } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const phone = { javaScriptEnabled: false, viewport: { width: 360, height: 740 } };
-let tavolo, browser, readable;
+let tavolo, browser, readable, facilitator, page; // the page is the facilitator's
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   readable = plainReader(browser);
+  facilitator = await browser.newContext(phone);
+  await signIn(facilitator, tavolo, { name: "Giulia" });
+  page = await facilitator.newPage();
 });
 after(async () => {
   await browser?.close();
@@ -31,11 +34,7 @@ async function press(page, name) {
 }
 
 test("People outside the group answer, and read the result and the reply", async () => {
-  const facilitator = await device(phone);
-  await signIn(facilitator, tavolo, { name: "Giulia" });
-  const list = `${tavolo.base}/w/${workspace}/i/${initiative}/questions`,
-    page = await facilitator.newPage();
-  await page.goto(`${list}?lang=it`);
+  await page.goto(`${tavolo.base}/w/${workspace}/i/${initiative}/questions?lang=it`);
   await page.getByRole("link", { name: "Nuovo questionario" }).click();
   await readable(facilitator, page.url(), "new");
   await page.getByLabel("Titolo", { exact: false }).fill("Il sabato");
@@ -54,8 +53,7 @@ test("People outside the group answer, and read the result and the reply", async
   await readable(facilitator, result, "open");
 
   // Six people answer on five phones: two of them share one. One changes the answer, and one skips the text.
-  const own = await (await device({ ...phone, locale: "it" })).newPage(),
-    shared = await (await device({ ...phone, locale: "it" })).newPage();
+  const own = await (await device({ ...phone, locale: "it" })).newPage();
   const answer = async (p, option, text) => {
     await p.getByLabel(option).check();
     await press(p, "Avanti");
@@ -66,14 +64,12 @@ test("People outside the group answer, and read the result and the reply", async
   await readable(own.context(), tavolo.base + link, "question");
   await own.goto(tavolo.base + link);
   await answer(own, "Di mattina");
-  for (const [n, option] of ["Di mattina", "pomeriggio", "pomeriggio"].entries())
+  for (const [n, option] of ["Di mattina", "pomeriggio", "pomeriggio", "pomeriggio"].entries())
     await answerQuestions(await device(), tavolo.base + link, [option, `Un pulmino ${n + 1}`]);
-  await shared.goto(tavolo.base + link);
-  await answer(shared, "pomeriggio", "Un pulmino 4");
-  await press(shared, "Risponde un'altra persona");
-  await answer(shared, "Di mattina", "Il caffè");
   await press(own, "Cambia le risposte");
   await answer(own, "pomeriggio");
+  await press(own, "Risponde un'altra persona");
+  await answer(own, "Di mattina", "Il caffè");
 
   await page.goto(result);
   assert.doesNotMatch(
@@ -121,11 +117,8 @@ test("People outside the group answer, and read the result and the reply", async
 
 // The facilitator types only the question. A participant finds it on the first screen.
 test("Asking a group takes one tap, and answering takes three", async () => {
-  const facilitator = await device(phone),
-    member = await device({ viewport: phone.viewport, locale: "it" });
-  await signIn(facilitator, tavolo, { name: "Nora" });
+  const member = await device({ viewport: phone.viewport, locale: "it" });
   await signIn(member, tavolo, { name: "Pia", grant: "GRANT_TAKE_PART" });
-  const page = await facilitator.newPage();
   await page.goto(`${tavolo.base}/w/${workspace}/i/${initiative}/questions/new?lang=it`);
   await page.getByLabel("Che cosa chiedete?").fill("Apriamo anche la sera?");
   await press(page, "Apri il questionario");
@@ -138,9 +131,6 @@ test("Asking a group takes one tap, and answering takes three", async () => {
 
 // The organiser prints a sheet for each person. One of them answers on a phone without JavaScript, in easy Italian.
 test("A person with a code on paper answers three questions, on one page each", async () => {
-  const facilitator = await device(phone);
-  await signIn(facilitator, tavolo, { name: "Marta" });
-  const page = await facilitator.newPage();
   await page.goto(`${tavolo.base}/w/${workspace}/i/${initiative}/questions/new?lang=it`);
   await page.getByLabel("Che cosa chiedete?").fill("Quante volte vieni?");
   await page.getByLabel("Come si risponde?").selectOption({ label: "Si scrive un numero" });
@@ -198,11 +188,11 @@ test("Participants say how much service users counted", async () => {
     session = `${initiative}:influence`,
     decision = `${session}:d1`;
   await signIn(admin, tavolo, { name: "Rita", grant: "GRANT_ADMINISTER", whole: true });
-  const page = await admin.newPage();
-  await page.goto(`${tavolo.base}/w/${workspace}/influence?lang=it`);
-  await press(page, "Comincia a chiedere");
-  await page.getByText("Le persone rispondono adesso.", { exact: false }).waitFor();
-  await readable(admin, page.url().split("?")[0], "influence");
+  const desk = await admin.newPage();
+  await desk.goto(`${tavolo.base}/w/${workspace}/influence?lang=it`);
+  await press(desk, "Comincia a chiedere");
+  await desk.getByText("Le persone rispondono adesso.", { exact: false }).waitFor();
+  await readable(admin, desk.url().split("?")[0], "influence");
 
   const member = await device(phone),
     { memberships } = await signIn(member, tavolo, { name: "Ugo", grant: "GRANT_TAKE_PART" }),
@@ -232,7 +222,7 @@ test("Participants say how much service users counted", async () => {
   assert.equal(await meeting.getByRole("link", { name: "Perché?" }).count(), 1);
 });
 
-// Two people find themes in what a focus group said: one on a phone without JavaScript, one at a computer with the
+// Two people find themes in what a focus group said: both without JavaScript, and one of them with the
 // keyboard only. They discuss the difference, record one list, and the group is asked about it.
 test("Two people find themes, and the group rates them", async () => {
   const session = `${initiative}:focus`,
@@ -245,12 +235,8 @@ test("Two people find themes, and the group rates them", async () => {
   });
   await call("SessionService/OpenSession", { session });
   await call("ItemService/ProposeItem", { item, title: { clear: "Come si sta al centro" } });
-  const coders = [
-    await device(phone),
-    await device({ javaScriptEnabled: false, viewport: { width: 1280, height: 800 } }),
-  ];
+  const coders = [await device(phone), facilitator];
   const { memberships } = await signIn(coders[0], tavolo, { name: "Ada", grant: "GRANT_TAKE_PART" });
-  await signIn(coders[1], tavolo, { name: "Bruno" });
   const { participant } = memberships.find((m) => m.initiative === initiative);
   await call("SessionService/SeatParticipants", { session, seats: [{ participant }] });
   await call("SessionService/SetAgenda", { session, items: [item] });
@@ -267,7 +253,7 @@ test("Two people find themes, and the group rates them", async () => {
   });
   await call("SessionService/CloseSession", { session });
 
-  const [phonePage, desk] = await Promise.all(coders.map((c) => c.newPage()));
+  const [phonePage, desk] = [await coders[0].newPage(), page];
   await phonePage.goto(`${tavolo.base}/w/${workspace}/i/${initiative}/questions?lang=it`);
   await phonePage.getByRole("link", { name: "Il gruppo del martedì" }).click();
   const address = phonePage.url().split("?")[0];
@@ -284,7 +270,7 @@ test("Two people find themes, and the group rates them", async () => {
   await phonePage.getByText("Adesso tocca a un'altra persona", { exact: false }).waitFor();
 
   await desk.goto(`${address}?lang=it`);
-  assert.doesNotMatch(await desk.locator("main").innerText(), /Solitudine|Trasporti/, "Bruno reads the themes of Ada");
+  assert.doesNotMatch(await desk.locator("main").innerText(), /Solitudine|Trasporti/, "Giulia reads the themes of Ada");
   for (const theme of ["Isolamento", "Trasporti", "Trasporti", "Isolamento"]) {
     await desk.locator("#new").focus();
     await desk.keyboard.type(theme);
@@ -393,16 +379,11 @@ test("A team of eight rates statements and decides what stays", async () => {
   await early.close();
   await answerQuestions(carla.context, first, [yes, no, yes]);
 
-  const shared = await tablet.newPage();
-  await shared.goto(first);
-  await rate(shared, [yes, yes, yes]);
+  await answerQuestions(tablet, first, [yes, yes, yes]);
   await enter("Gina", "psw", { tablet });
   const hans = await enter("Hans", "professional");
   await seated(7);
-  await shared.goto(tavolo.base + at);
-  await shared.getByRole("link", { name: "Rispondi: Tre frasi" }).click();
-  await rate(shared, [fair, no, yes]);
-  await shared.getByRole("link", { name: "Torna all'incontro" }).waitFor();
+  await answerQuestions(tablet, first, [fair, no, yes]);
   for (const { context } of [hans, marta]) await answerQuestions(context, first, [yes, yes, fair]);
 
   const close = async () => {
@@ -430,6 +411,7 @@ test("A team of eight rates statements and decides what stays", async () => {
   assert.doesNotMatch(await earlier.innerText(), /Per niente/);
   if (process.env.SHOTS) await beside.screenshot({ path: `${process.env.SHOTS}/second-round.png`, fullPage: true });
   await rate(beside, [yes, no, yes]);
+  await beside.getByRole("link", { name: "Torna all'incontro" }).waitFor();
   for (const context of [bruno.context, carla.context, tablet, hans.context])
     await answerQuestions(context, second, [yes, fair, yes]);
   assert.match(await close(), /Hanno risposto in 5 su 7\./);

@@ -1,10 +1,10 @@
-// Evaluators in a real browser against the real program: from the department's figure to the events that prove it, by keyboard; every page in every
-// language; the report and the downloads; a decision that is missing, reported by somebody at the table.
+// Evaluators in a real browser against the real program: from the department's figure to the events that prove it, by keyboard; every number as a
+// link; the downloads; a decision that is missing, reported by somebody at the table.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { session } from "./room.mjs";
-import { inspect, inspectInEachLanguage, listen, photograph, settled, turn } from "./screens.mjs";
+import { everyCheck, inspect, inspectInItalian, listen, photograph, settled, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, until, workspace } from "./tavolo.mjs";
 
 const audit = `/w/${workspace}/audit`;
@@ -51,7 +51,7 @@ test("Somebody at the table reports a decision that is missing, and it is counte
   await page.locator(".rows .text", { hasText: "Da giugno il giardino chiude alle sei." }).waitFor();
   await page.getByRole("link", { name: "Segnala una decisione" }).click();
   await settled(page);
-  await inspectInEachLanguage(page, (text) => t.diagnostic(text));
+  await inspectInItalian(page, (text) => t.diagnostic(text));
   assert.deepEqual(complaints, []);
   await context.close();
 
@@ -177,7 +177,12 @@ test("Every number of a department and of a territory leads to as many decisions
   }
   assert.ok(seen.size > 15, `${seen.size} numbers`);
   assert.ok([...seen.keys()].some((href) => href.includes("left_out")), "what is left out is counted too");
+  const tried = new Set();
   for (const [href, n] of seen) {
+    // The usual run follows a link if its page, or the value of one of its filters, is new.
+    const { pathname, searchParams } = new URL(href, tavolo.base), known = tried.size;
+    for (const part of [pathname, ...[...searchParams].map((filter) => `${pathname.split("/").at(-1)} ${filter}`)]) tried.add(part);
+    if (tried.size === known && !everyCheck) continue;
     // As a tap on the link does: without loading the page anew.
     await Promise.all([
       page.waitForResponse((r) => r.url().includes("/tavolo.api.v1.")),

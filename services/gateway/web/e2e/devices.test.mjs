@@ -2,7 +2,7 @@
 // as true as on any other, and what is typed on them is meant as it is on any other.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { turn } from "./screens.mjs";
+import { everyCheck, turn } from "./screens.mjs";
 import { startProxy } from "./silent.mjs";
 import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
@@ -72,13 +72,14 @@ async function meet() {
 // What a screen says, without the marks of a translator, the clocks and what differs by who looks.
 const says = (page) => page.evaluate(() => document.getElementById("app").innerText.replace(/[\u2039\u203a]/g, "").replace(/\d+:\d\d/g, "0:00").replace(/\s+/g, " "));
 
-// Three translated pages, one for each way of translating, and one that is not translated follow the same meeting.
+// Translated pages, one for each way of translating, and one that is not translated follow the same meeting. "font" puts the element of "beside" in the
+// place where "text" puts its text.
 test("A page that the browser translates follows the meeting", async (t) => {
   const context = await browser.newContext({ viewport: { width: 360, height: 740 } }); // it keeps the chosen language
   t.after(() => context.close());
   await context.addCookies(await ada.context.cookies());
   const complaints = [], phones = {}, control = await open(context, tavolo.base, path, "it", ["more", "said", "decisions", "self"]);
-  for (const way of ["font", "beside", "text"]) {
+  for (const way of everyCheck ? ["font", "beside", "text"] : ["beside", "text"]) {
     const phone = phones[way] = await context.newPage();
     phone.on("pageerror", (e) => complaints.push(e.message));
     if (way !== "beside") await phone.addInitScript({ content: fromTheStart(way) });
@@ -130,11 +131,12 @@ test("A page that the browser translates follows the meeting", async (t) => {
   assert.deepEqual(complaints, []);
 });
 
-test("A phone on a Wi-Fi that falls silent shows the meeting again within seconds", async () => {
+test("A phone on a Wi-Fi that falls silent shows the meeting again within seconds", async (t) => {
   const proxy = await startProxy(tavolo.port), of = { item, session, participant: ada.who };
   try {
     await meet();
     const phone = await open(ada.context, proxy.base, path, "it", folds); // live.test.ts counts the seconds, with a mock clock
+    t.after(() => phone.close());
     const wake = () => phone.evaluate(() => document.dispatchEvent(new Event("visibilitychange", { bubbles: true })));
     const says = async (text) => {
       await call("ItemService/GiveFloor", of);
@@ -146,14 +148,14 @@ test("A phone on a Wi-Fi that falls silent shows the meeting again within second
     await says("Detto mentre il telefono dormiva.");
     await wake();
     await phone.getByText("Detto mentre il telefono dormiva.").first().waitFor();
-    // The next handshake is not answered either.
+    if (!everyCheck) return;
+    // The next handshake is not answered either, which takes ten seconds more. live.test.ts has the same with a mock clock.
     proxy.silence({ later: true });
     await wake();
     await until("a handshake that nobody answers", () => proxy.unanswered > 0);
     proxy.hear();
     await says("Detto durante la stretta di mano.");
     await phone.getByText("Detto durante la stretta di mano.").first().waitFor();
-    await phone.close();
   } finally {
     proxy.end();
   }
@@ -179,7 +181,9 @@ async function elsewhere({ context }, timezoneId, minutes) {
 
 const rome = (at) => new Intl.DateTimeFormat("sv-SE", { timeZone: "Europe/Rome", dateStyle: "short", timeStyle: "short" }).format(at).replace(" ", "T");
 
-for (const [where, minutes] of [["Asia/Tokyo", 12], ["America/New_York", -12]]) test(`A device set to ${where} whose clock is wrong by ${minutes} minutes`, async () => {
+const wrongDevices = [["Asia/Tokyo", 12], ...everyCheck ? [["America/New_York", -12]] : []];
+
+for (const [where, minutes] of wrongDevices) test(`A device set to ${where} whose clock is wrong by ${minutes} minutes`, async () => {
   const decision = `${session}:d-clock${minutes}`;
   await meet();
   const [wrong, right] = [await elsewhere(lead, where, minutes), ada];

@@ -1,6 +1,6 @@
 // What the pages of evaluators do while they load, and with unusual figures. everypage.test.mjs visits each of them.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, afterEach, before, test } from "node:test";
 import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { photograph, turn } from "./screens.mjs";
 import { becomes, open, startBrowser, workspace } from "./tavolo.mjs";
@@ -9,18 +9,19 @@ const audit = `/w/${workspace}/audit`;
 
 let tavolo;
 let browser;
+let page;
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startEvaluated(), startBrowser()]);
+  page = await open(await evaluatorIn(browser, tavolo), tavolo.base, "/", "it");
 });
+afterEach(() => page.unrouteAll({ behavior: "ignoreErrors" }));
 after(async () => {
   await browser?.close();
   await tavolo?.end();
 });
 
 test("Large numbers stay on one line", async () => {
-  const context = await evaluatorIn(browser, tavolo);
-  const page = await open(context, tavolo.base, "/", "it");
   await page.route("**/tavolo.api.v1.EvidenceService/ListRoleLedger", async (route) => {
     const response = await route.fetch(),
       json = await response.json();
@@ -37,12 +38,10 @@ test("Large numbers stay on one line", async () => {
     lines.filter(([, n]) => n > 1),
     [],
   );
-  await context.close();
 });
 
 test("Figures of an earlier filter are pale until the new ones arrive", async () => {
-  const context = await evaluatorIn(browser, tavolo);
-  const page = await open(context, tavolo.base, audit, "it");
+  await turn(page, audit);
   let respond;
   const responded = new Promise((resolve) => {
     respond = resolve;
@@ -57,12 +56,10 @@ test("Figures of an earlier filter are pale until the new ones arrive", async ()
   await photograph(page, "outdated");
   respond();
   await becomes(look, "false 1");
-  await context.close();
 });
 
 test("A download of many departments shows how far it is", async () => {
-  const context = await evaluatorIn(browser, tavolo);
-  const page = await open(context, tavolo.base, "/territory", "it");
+  await turn(page, "/territory");
   let finish;
   const finished = new Promise((resolve) => {
     finish = resolve;
@@ -80,12 +77,9 @@ test("A download of many departments shows how far it is", async () => {
   finish();
   assert.match((await download).suggestedFilename(), /^tavolo-departments.*\.xlsx$/);
   await page.locator("progress").waitFor({ state: "detached" });
-  await context.close();
 });
 
 test("A region without departments says so", async () => {
-  const context = await evaluatorIn(browser, tavolo);
-  const page = await open(context, tavolo.base, "/territory/region/20/ledger", "en");
-  await page.getByText("You do not have access to any department here.").waitFor();
-  await context.close();
+  await turn(page, "/territory/region/20/ledger");
+  await page.getByText("Qui non c'è nessun dipartimento che puoi leggere.").waitFor();
 });

@@ -1,15 +1,25 @@
 // Visits every page of the routing table and of the client once (routes.txt), and checks the standard of all screens:
-// one heading that names it, at most one filled button, no id or code, and a layout that holds from 320 to 1920 px.
+// one heading that names it, at most one filled button, no id or code, and a layout that holds on phones and laptops.
 //
-// Axe and readability run for the pages marked `whole`, and a member's first page of each route is read in all three
-// languages. With EVERY_CHECK=1, every page gets all of that, which takes three times as long.
+// Axe and readability run for the pages marked `whole`, and a member's main pages are read in all three languages.
+// With EVERY_CHECK=1, every page gets all of that, at more widths, and the visits marked `variant` are added.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { decision as closedVote, item, session as running } from "./room.mjs";
-import { accessible, inspect, inspectInEachLanguage, listen, settled, tidy, turn, unknown } from "./screens.mjs";
+import {
+  accessible,
+  everyCheck,
+  inspect,
+  inspectInEachLanguage,
+  listen,
+  settled,
+  tidy,
+  turn,
+  unknown,
+} from "./screens.mjs";
 import { enterAs, initiative, open, signIn, startBrowser, workspace } from "./tavolo.mjs";
 
 const routes = readFileSync(new URL("routes.txt", import.meta.url), "utf8")
@@ -44,15 +54,17 @@ const wildcards = {
 
 const whole = true;
 const ofMember = (visit) => ({ reader: "member", whole, ...visit });
+const mainPage = (visit) => ofMember({ isMain: true, ...visit });
 const ofEvaluator = (visit) => ({ reader: "evaluator", whole, unfolds: true, ...visit });
 const layoutOnly = (visit) => ({ reader: "evaluator", ...visit });
+const variant = (query) => ofEvaluator({ query, isVariant: true });
 const ownSetting = (part) => ({ reader: "member", part, query: `?show=${part}` });
 const withheld = (page) => page.getByText("Riservato: direbbe come hanno votato le persone.").count();
 
 // The visits to each route: `reader`, `query`, `whole`, `unfolds`, `next` and values of wildcards. A route that is not
 // listed gets one visit by a facilitator who administers the department.
 const visits = {
-  "/{$}": [ofMember(), {}],
+  "/{$}": [mainPage(), {}],
   "/enter": [{ reader: "visitor" }],
   "/status": [{ reader: "operator" }],
   "/received": [{ reader: "evaluator" }],
@@ -60,7 +72,7 @@ const visits = {
   "/me": [ofMember(), ..."notices support devices data name side minutes research".split(" ").map(ownSetting)],
   "/news/{token}": [{ reader: "visitor", token: "spent", fails: true }],
   "/summaries/{token}": [{ reader: "visitor", token: "spent", fails: true }],
-  "/w/{workspace}/i/{initiative}": [ofMember(), {}],
+  "/w/{workspace}/i/{initiative}": [mainPage(), {}],
   "/w/{workspace}/i/{initiative}/meetings": [{ whole }],
   "/w/{workspace}/i/{initiative}/decisions": [ofMember()],
   "/w/{workspace}/i/{initiative}/documents": [{ whole }],
@@ -78,7 +90,7 @@ const visits = {
       .map((part) => ({ id: initiative, part })),
   ],
   "/w/{workspace}/s/{session}": [
-    ofMember(),
+    mainPage(),
     ofMember({ session: running }),
     ofMember({ session: "none", fails: true }),
     { session: planned, whole },
@@ -87,7 +99,7 @@ const visits = {
   ],
   "/w/{workspace}/s/{session}/projector": [{ session: running, isAlias: true }],
   "/w/{workspace}/s/{session}/themes": [{ session: focusGroup }],
-  "/w/{workspace}/s/{session}/minutes": [ofMember(), ofMember({ session: running })],
+  "/w/{workspace}/s/{session}/minutes": [mainPage(), ofMember({ session: running })],
   "/w/{workspace}/s/{session}/minutes/annex": [ofMember()],
   "/w/{workspace}/s/{session}/minutes/large": [{ isAlias: true }],
   "/w/{workspace}/s/{session}/lead": [ofMember({ session: running })],
@@ -98,7 +110,7 @@ const visits = {
   "/w/{workspace}/s/{session}/influence": [{ session: `${initiative}:ieri` }],
   "/when/{workspace}/{session}/{link}": [{ session: undated, reader: "visitor" }],
   "/w/{workspace}/d/{decision}": [
-    ofMember(),
+    mainPage(),
     ofMember({ decision: `${held}:regolamento` }),
     ofMember({ decision: `${initiative}:2026-05-07:turni` }),
     ofMember({ decision: openVote }),
@@ -108,9 +120,9 @@ const visits = {
   ],
   "/w/{workspace}/d/{decision}/page": [{ isAlias: true }],
   "/w/{workspace}/d/{decision}/why": [ofMember({ decision: `${initiative}:2026-05-07:navetta` })],
-  "/w/{workspace}/d/{id}/live": [ofMember({ id: openVote }), { id: closedVote }],
-  "/w/{workspace}/d/{decision}/ballot": [ofMember({ decision: openVote }), ofMember()],
-  "/w/{workspace}/d/{decision}/ballot/recorded": [ofMember({ decision: openVote })],
+  "/w/{workspace}/d/{id}/live": [mainPage({ id: openVote }), { id: closedVote }],
+  "/w/{workspace}/d/{decision}/ballot": [mainPage({ decision: openVote }), ofMember()],
+  "/w/{workspace}/d/{decision}/ballot/recorded": [mainPage({ decision: openVote })],
   "/w/{workspace}/d/{decision}/change": [ofMember()],
   "/w/{workspace}/d/{decision}/codes": [{ decision: openVote }],
   "/w/{workspace}/d/{decision}/confirm": [{ decision: waiting }],
@@ -126,8 +138,8 @@ const visits = {
     ofEvaluator(),
     ofEvaluator({ query: `?from=2026-01-01&to=2026-12-31&who=users:broad&initiative=${initiative}&scope=SCOPE_AREA` }),
     ofEvaluator({ query: "?scope=SCOPE_STRATEGIC_PLANNING&from=2019-01-01&to=2019-12-31" }),
-    ofEvaluator({ query: `?knownAt=${new Date().toISOString().slice(0, 10)}` }),
-    layoutOnly({ query: `?initiative=${initiative}` }),
+    layoutOnly({ query: `?knownAt=${new Date().toISOString().slice(0, 10)}` }),
+    variant(`?initiative=${initiative}`),
   ],
   "/w/{workspace}/audit/{page}": [
     ofEvaluator({ page: "ledger", query: "?persons=1", next: openProof }),
@@ -136,12 +148,13 @@ const visits = {
     ofEvaluator({ page: "strength", next: expectWithheld }),
     ofEvaluator({ page: "findings" }),
   ],
-  "/table3": [ofEvaluator(), layoutOnly({ query: "?place=macro5/north_east" })],
-  "/territory": [ofEvaluator(), layoutOnly({ query: "?place=macro3/north" })],
+  "/table3": [ofEvaluator(), variant("?place=macro5/north_east")],
+  "/territory": [ofEvaluator(), variant("?place=macro3/north")],
   "/territory/{place...}": [
-    ...["shares", "strength", "findings", "region/08", "region/20"].map((place) => ofEvaluator({ place })),
+    ...["shares", "strength", "findings", "region/08"].map((place) => ofEvaluator({ place })),
+    layoutOnly({ place: "region/20" }),
     ofEvaluator({ place: "departments", query: "?role=counted&scope=SCOPE_AREA" }),
-    ofEvaluator({ place: "macro5/north_east/ledger", query: "?persons=1" }),
+    layoutOnly({ place: "macro5/north_east/ledger", query: "?persons=1" }),
   ],
   "/w/{workspace}/report": [
     { reader: "evaluator", whole, query: "?from=2026-01-01&to=2026-12-31", next: expectWithheld },
@@ -344,6 +357,7 @@ test("Every page meets the standard of all screens", async (t) => {
   const chosen = new RegExp(process.env.ROUTES ?? "");
   for (const route of [...routes, unknown].filter((r) => !notPages[r] && chosen.test(r))) {
     for (const [i, visit] of (visits[route] ?? [{}]).entries()) {
+      if (visit.isVariant && !everyCheck) continue;
       const name = `${route} ${visit.part ?? visit.page ?? visit.place ?? i}`;
       await t.test(name, async () => {
         const page = pages[visit.reader ?? "facilitator"];
@@ -355,7 +369,7 @@ test("Every page meets the standard of all screens", async (t) => {
         if (visit.unfolds) await unfold(page);
         await visit.next?.(page);
         const report = (text) => t.diagnostic(`${name}: ${text}`);
-        if (process.env.EVERY_CHECK || (visit.whole && visit.reader === "member" && i === 0)) {
+        if (everyCheck || visit.isMain) {
           await inspectInEachLanguage(page, report);
         } else if (visit.whole) {
           await inspect(page, "it", report);

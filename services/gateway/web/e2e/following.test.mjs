@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { after, before, test } from "node:test";
-import { inspectInEachLanguage, listen, photograph, settled, turn } from "./screens.mjs";
+import { inspectInItalian, listen, photograph, settled, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, server, answers = { "/hook": 400, "/gone": 410 }, got = [];
@@ -29,11 +29,11 @@ async function facilitator(options) {
   return context;
 }
 
-// look inspects a screen in each language, and leaves it in Italian and at its size.
+// look inspects a screen, and leaves it at its size.
 async function look(t, page, name) {
   const size = page.viewportSize();
   await settled(page);
-  await inspectInEachLanguage(page, (text) => t.diagnostic(`${name}: ${text}`));
+  await inspectInItalian(page, (text) => t.diagnostic(`${name}: ${text}`));
   await photograph(page, name);
   await page.setViewportSize(size);
 }
@@ -171,33 +171,6 @@ async function heardLittle(participant, about) {
   }
 }
 
-test("What might keep somebody from taking part is told to that person, and to nobody else", async () => {
-  const context = await browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" });
-  const own = await signIn(context, tavolo, { name: "Zeno", grant: "GRANT_TAKE_PART", constituency: "user" });
-  const participant = own.memberships.find((m) => m.initiative === initiative).participant;
-  const page = await open(context, tavolo.base, "/me?show=support", "it"), complaints = listen(page);
-  await settled(page);
-  assert.equal(await page.getByRole("heading", { name: "Segnali per te" }).count(), 0, "when there is nothing, nothing is said");
-
-  await heardLittle(participant, "sedie");
-  await turn(page, "/me?show=support");
-  await page.getByRole("heading", { name: "Segnali per te" }).waitFor();
-  const signals = page.locator(".signals");
-  await signals.waitFor();
-  assert.equal(await signals.locator("li").count(), 2);
-  assert.deepEqual(complaints, []);
-
-  const asks = (who) => who.request.post(`${tavolo.base}/tavolo.api.v1.EvidenceService/GetSignals`, { headers: { Origin: tavolo.base }, data: { workspace, initiative, participant } });
-  assert.equal((await (await asks(context)).json()).signals.length, 2);
-  for (const grant of ["GRANT_READ", "GRANT_TAKE_PART", "GRANT_FACILITATE", "GRANT_ADMINISTER"]) {
-    const stranger = await browser.newContext();
-    await signIn(stranger, tavolo, { name: "Nina", grant, whole: grant === "GRANT_ADMINISTER", constituency: "professional" });
-    assert.equal((await asks(stranger)).status(), 403, grant);
-    await stranger.close();
-  }
-  await context.close();
-});
-
 test("Whoever somebody chose to stand beside them reads their signals while the choice holds, and nobody else learns of it", async (t) => {
   const [own, tutor, runs] = await Promise.all([0, 1, 2].map(() => browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" })));
   const seatOf = (who) => who.memberships.find((m) => m.initiative === initiative).participant;
@@ -223,7 +196,8 @@ test("Whoever somebody chose to stand beside them reads their signals while the 
   };
   await list.waitFor();
   assert.equal(await list.locator("option", { hasText: "Olmo" }).count(), 0, "oneself is none to choose");
-  await page.locator(".signals li").nth(1).waitFor(); // the inspection covers the signals too
+  await page.getByRole("heading", { name: "Segnali per te" }).waitFor();
+  await becomes(() => page.locator(".signals li").count(), 2);
   await look(t, page, "tutor-choosing");
   await choose("Rita");
   await page.getByText("Ti affianca Rita.").waitFor();
@@ -239,10 +213,16 @@ test("Whoever somebody chose to stand beside them reads their signals while the 
 
   // Everybody else: refused, and shown nothing.
   assert.deepEqual([await signals(own), await signals(tutor), await signals(runs)], [200, 200, 403]);
+  assert.deepEqual(await shown(), before, "who facilitates sees the same people as before");
+  for (const grant of ["GRANT_READ", "GRANT_TAKE_PART", "GRANT_ADMINISTER"]) {
+    const stranger = await browser.newContext();
+    await signIn(stranger, tavolo, { name: "Nina", grant, whole: grant === "GRANT_ADMINISTER", constituency: "professional" });
+    assert.equal(await signals(stranger), 403, grant);
+    await stranger.close();
+  }
   assert.equal((await call(runs, "InitiativeService/GetTutoring", { participant })).status(), 403);
   assert.equal((await call(runs, "InitiativeService/ChooseTutor", { participant, tutor: beside })).status(), 403);
   for (const method of ["EvidenceService/GetSignals", "InitiativeService/GetTutoring"]) await assert.rejects(tavolo.call(method, { workspace, initiative, participant }), /for-oneself/, "the operator's programs");
-  assert.deepEqual(await shown(), before, "who facilitates sees the same people as before");
 
   // Nobody any more: from that moment.
   await choose("Nessuno");

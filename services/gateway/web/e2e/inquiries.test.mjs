@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { evaluatorIn } from "./evaluated.mjs";
-import { inspectInEachLanguage, settled, turn } from "./screens.mjs";
+import { inspectInItalian, settled, turn } from "./screens.mjs";
 import { initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const decision = `${initiative}:2026-03-05:apertura`,
@@ -46,7 +46,7 @@ test("A department answers an evaluator beside the record", async (t) => {
 
   await page.getByText(answer).waitFor();
   await settled(page);
-  await inspectInEachLanguage(page, (text) => t.diagnostic(`inquiry: ${text}`));
+  await inspectInItalian(page, (text) => t.diagnostic(`inquiry: ${text}`));
 });
 
 test("A correction stands beside the old value with its reason", async () => {

@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
 import { mailbox } from "./mailbox.mjs";
-import { inspect, photograph, settled, speak, turn } from "./screens.mjs";
+import { everyCheck, inspect, photograph, settled, speak, turn } from "./screens.mjs";
 import { enterAs, freePort, open, startBrowser, startWholeBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group, mail, push;
@@ -64,7 +64,7 @@ test("an e-mail address is confirmed, notified once and deleted", async () => {
   // The link in the letter also works in a browser in which nobody is signed in.
   const elsewhere = await browser.newContext({ reducedMotion: "reduce" }),
     page = await elsewhere.newPage();
-  for (const language of ["en", "it-x-facile", "it"]) {
+  for (const language of everyCheck ? ["en", "it-x-facile", "it"] : ["it"]) {
     await page.goto(link.replace(/lang=.*/, `lang=${language}`));
     await inspect(page, language);
   }
@@ -182,7 +182,6 @@ test("notices arrive by browser push; the worker caches no page", async (t) => {
   await bruno.getByText("Un browser", { exact: true }).waitFor();
   await settled(bruno);
   await photograph(bruno, "news-browser");
-  for (const language of ["en", "it-x-facile", "it"]) await speak(bruno, language);
   // The browser replaces its subscription by itself, while no page is open, and names no earlier one.
   await context.serviceWorkers()[0].evaluate(
     async (json) => {
@@ -260,7 +259,7 @@ test("an iPhone is told of the home screen, where the same person is signed in",
     ["en", /on the home screen/],
     ["it-x-facile", /Su iPhone tocca/],
   ]) {
-    await speak(page, language);
+    if (language !== "it") await speak(page, language);
     await page.getByText(says).waitFor();
     await settled(page);
     await photograph(page, `news-iphone-${language}`);

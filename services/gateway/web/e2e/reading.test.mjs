@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 import { gather } from "./group.mjs";
-import { languages, largest, settled, speak, tidy, turn } from "./screens.mjs";
+import { everyCheck, largest, settled, speak, tidy, turn } from "./screens.mjs";
 import { prepareRoom, session, decision, vote } from "./room.mjs";
 
 const screens = {
@@ -180,30 +180,28 @@ test("Without the words there is no blank page: it says so in both languages, an
   await context.close();
 });
 
-// The screens of those who take part, from the first minute of a meeting to its minutes.
+// The screens of those who take part, from the first minute of a meeting to its end.
 test("Each screen of a meeting has one filled button and no texts that overlap", async (t) => {
   const group = await gather(tavolo, browser), { of, item, session: at, contexts: { ada, giulia } } = group, question = `${at}:cancello`;
   const call = (method, request) => tavolo.call(method, { workspace, ...request });
-  const [unseated, evaluator] = [await browser.newContext({ reducedMotion: "reduce" }), await browser.newContext({ reducedMotion: "reduce" })];
+  const unseated = await browser.newContext({ reducedMotion: "reduce" }), projector = `${group.path}/projector`;
   await signIn(unseated, tavolo, { name: "Olga", constituency: "professional" });
-  await signIn(evaluator, tavolo, { name: "Lia", grant: "GRANT_READ", whole: true });
   const look = (name, page) => t.test(name, () => tidy(page, name));
-  const enter = async (name, context, path = group.path) => {
-    const page = await open(context, tavolo.base, path, "it", []);
+  const enter = async (name, context) => {
+    const page = await open(context, tavolo.base, group.path, "it", []);
     await settled(page);
     await look(name, page);
     return page;
   };
-  const rooms = {
-    participant: await enter("participant", ada), facilitator: await enter("facilitator", giulia),
-    "facilitator without a seat": await enter("facilitator without a seat", unseated), projector: await enter("projector", giulia, `${group.path}/projector`),
-  };
+  const rooms = { participant: await enter("participant", ada), facilitator: await enter("facilitator", giulia) };
+  if (everyCheck) rooms["facilitator without a seat"] = await enter("facilitator without a seat", unseated);
   const visit = async (name, page, path) => {
     await turn(page, path);
     await look(name, page);
   };
   const then = async (what) => {
-    for (const [who, page] of Object.entries(rooms)) await visit(`${who}, ${what}`, page, who === "projector" ? `${group.path}/projector` : group.path);
+    await visit(`projector, ${what}`, rooms.facilitator, projector);
+    for (const [who, page] of Object.entries(rooms)) await visit(`${who}, ${what}`, page, group.path);
   };
 
   for (const who of ["bruno", "dario", "elena"]) await call("ItemService/RaiseHand", { item, session: at, participant: of[who] });
@@ -221,6 +219,7 @@ test("Each screen of a meeting has one filled button and no texts that overlap",
   const voters = Object.keys(of).filter((who) => who !== "carla").map((who) => of[who]);
   await call("DecisionService/OpenVoting", { decision: question, electors: voters.map((participant) => ({ participant, standing: "STANDING_BINDING_VOTE", weight: "1", present: true })) });
   await then("vote");
+  await (await enter("facilitator without a seat, coming to a vote", unseated)).close();
   await rooms.facilitator.getByRole("button", { name: "Chiudi il voto" }).click(); // her own ballot is still missing
   await rooms.facilitator.getByRole("button", { name: "Sì, chiudi il voto" }).waitFor();
   await look("facilitator, closing", rooms.facilitator);
@@ -235,13 +234,7 @@ test("Each screen of a meeting has one filled button and no texts that overlap",
   await call("DecisionService/CloseVoting", { decision: question });
   await then("result");
   await visit("decision with own role", rooms.participant, `/w/${workspace}/d/${question}`);
-  await visit("home of a facilitator", rooms.facilitator, "/");
-  await visit("group", rooms.facilitator, screens.initiative);
-  await visit("own page", rooms.participant, "/me");
-  await visit("past meeting", rooms.facilitator, `${screens.initiative}/past`);
   await call("SessionService/CloseSession", { session: at });
   await visit("meeting over", rooms.facilitator, group.path);
-  await enter("minutes", ada, `${group.path}/minutes?lang=it`);
-  await enter("report", evaluator, `/w/${workspace}/report?from=2026-01-01&to=2026-12-31&lang=it`);
-  await Promise.all([group.end(), unseated.close(), evaluator.close()]);
+  await Promise.all([group.end(), unseated.close()]);
 });

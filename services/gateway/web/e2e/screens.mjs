@@ -8,6 +8,10 @@ import { holds, read } from "./tavolo.mjs";
 
 export { accessible };
 export const languages = ["it", "en", "it-x-facile"];
+
+// EVERY_CHECK=1 adds the languages, widths and variants that reach no other code than those of the usual run.
+export const everyCheck = Boolean(process.env.EVERY_CHECK);
+
 const least = { it: 60, "it-x-facile": 80 };
 
 // settled waits until a screen shows all that it asks for.
@@ -17,8 +21,11 @@ export async function settled(page) {
   await page.waitForLoadState("networkidle", { timeout: 10_000 }).catch((error) => {
     if (error.name !== "TimeoutError") throw error;
   });
-  await holds(page, () => document.querySelector("h1")?.checkVisibility() && !document.querySelector(".loading, .live-state.joining, main[aria-busy=true]"));
+  await holds(page, isLoaded);
 }
+
+const isLoaded = () => document.querySelector("h1")?.checkVisibility() && !document.querySelector(".loading, .live-state.joining, main[aria-busy=true]");
+const isOfServer = () => document.body.matches(".page");
 
 export const unknown = "/somewhere"; // an address that leads nowhere
 
@@ -28,9 +35,10 @@ const clientScreen = /^\/(|me|enter|somewhere|table3|following|territory.*|w\/[^
 // turn shows another screen on an open page, as a link does. Within the client that costs a fifth of opening a page.
 export async function turn(page, path) {
   const target = new URL(path, page.url());
-  if (!clientScreen.test(target.pathname) || (await page.evaluate(() => document.body.matches(".page")))) {
+  if (!clientScreen.test(target.pathname) || (await page.evaluate(isOfServer))) {
     await page.goto(target.href);
-    return settled(page);
+    const isComplete = !clientScreen.test(target.pathname) && (await page.evaluate(isOfServer));
+    return isComplete ? holds(page, isLoaded) : settled(page);
   }
 
   const away = new URL(page.url()).pathname === unknown;
@@ -54,7 +62,7 @@ export function listen(page) {
   return complaints;
 }
 
-// plainReader returns a function that tries a page without JavaScript in each language, on a phone, as the person who is signed in to a context. axe needs
+// plainReader returns a function that tries a page without JavaScript on a phone, as the person who is signed in to a context. axe needs
 // scripts, so this happens in a browser context of its own. All calls share its tab, because a new one takes a second.
 export function plainReader(browser) {
   let tab;
@@ -62,7 +70,7 @@ export function plainReader(browser) {
     tab ??= await browser.newContext({ viewport: { width: 360, height: 740 } }).then((c) => c.newPage());
     await tab.context().clearCookies();
     await tab.context().addCookies(await context.cookies());
-    for (const language of ["it-x-facile", "en", "it"]) {
+    for (const language of everyCheck ? ["it-x-facile", "en", "it"] : ["it"]) {
       await tab.goto(`${address}${address.includes("?") ? "&" : "?"}lang=${language}`);
       const over = await tab.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
       assert.equal(over, 0, `${what} scrolls sideways (${language})`);
@@ -72,27 +80,42 @@ export function plainReader(browser) {
   };
 }
 
-// shown describes which elements of a page can be seen, and their colours.
-const shown = () =>
-  [...document.body.querySelectorAll("*")]
-    .filter((e) => e.checkVisibility())
-    .map((e) => { const { color, backgroundColor } = getComputedStyle(e); return `${e.localName} ${color} ${backgroundColor}`; })
-    .join();
+// shown describes which elements of a page can be seen, and their colours: those of its own content, and those of the frame around it.
+const shown = () => {
+  const parts = { content: "", frame: "" };
+  for (const e of document.body.querySelectorAll("*")) {
+    if (!e.checkVisibility()) continue;
+    const { color, backgroundColor } = getComputedStyle(e);
+    parts[e.closest("main") && !e.closest(".crumbs") ? "content" : "frame"] += `${e.localName} ${e.getAttribute("class")} ${color} ${backgroundColor},`;
+  }
+  return parts;
+};
+
+async function resize(page, width) {
+  const now = page.viewportSize();
+  if (now?.width !== width || now.height !== 900) await page.setViewportSize({ width, height: 900 });
+}
 
 async function fits(page, width) {
-  await page.setViewportSize({ width, height: 900 });
+  await resize(page, width);
   const over = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
   assert.equal(over, 0, `scrolls sideways at ${width} px`);
 }
 
-// fitsAndIsAccessible tries every rule on a wide screen. On a phone it tries them again if other elements show there; if not, only sizes can differ.
+const framesTriedOnPhones = new Set();
+
+// fitsAndIsAccessible tries every rule on a wide screen. On a phone it tries them again if other content shows there, or a frame that is new; if not, only
+// sizes can differ.
 async function fitsAndIsAccessible(page) {
-  await fits(page, 640); // a wide screen at 200 %
+  if (everyCheck) await fits(page, 640); // a wide screen at 200 %
   await fits(page, 1280);
   await accessible(page, "at 1280 px");
   const wide = await page.evaluate(shown);
   await fits(page, 320);
-  await accessible(page, "at 320 px", await page.evaluate(shown) === wide ? ["target-size"] : everyRule);
+  const { content, frame } = await page.evaluate(shown);
+  const isTried = content === wide.content && (frame === wide.frame || (!everyCheck && framesTriedOnPhones.has(frame)));
+  await accessible(page, "at 320 px", isTried ? ["target-size"] : everyRule);
+  if (!isTried) framesTriedOnPhones.add(frame);
 }
 
 // speak shows a page in another language, as its menu does. In a meeting the buttons are folded away: there the page is loaded again.
@@ -118,6 +141,9 @@ export async function inspectInEachLanguage(page, diagnostic = () => {}) {
   }
   await speak(page, "it");
 }
+
+// inspectInItalian is for screens that are not a participant's main ones. Only EVERY_CHECK adds their other languages.
+export const inspectInItalian = (page, diagnostic) => everyCheck ? inspectInEachLanguage(page, diagnostic) : inspect(page, "it", diagnostic);
 
 // overlaps finds texts on a page that cover each other, as pairs. Lines may touch: the boxes of letters are higher than the lines they stand in. What is pinned to the window covers on purpose.
 export const overlaps = () => {
@@ -177,11 +203,11 @@ const disguised = () => {
 };
 
 // tidy makes sure that a screen has at most one filled button, no links that look like buttons and no texts that cover each other, from a phone to a wide
-// screen.
+// screen. The style sheets give 640 px the rules of 360, and 1920 px those of 1280.
 export async function tidy(page, name) {
   await photograph(page, name.replaceAll(/\W+/g, "-"));
   assert.deepEqual(await page.evaluate(disguised), [], "links that look like buttons, or buttons like links");
-  await page.setViewportSize({ width: 360, height: 900 });
+  await resize(page, 360);
   const wide = await page.evaluate(() => {
     const { style, clientWidth } = document.documentElement;
     style.fontSize = "200%";
@@ -190,8 +216,8 @@ export async function tidy(page, name) {
     return over;
   });
   assert.equal(wide, 0, "scrolls sideways on a phone with text at 200 %");
-  for (const width of [360, 640, 1280, 1920]) {
-    await page.setViewportSize({ width, height: 900 });
+  for (const width of everyCheck ? [360, 640, 1280, 1920] : [360, 1280]) {
+    await resize(page, width);
     const buttons = await page.evaluate(filled);
     assert.ok(buttons.length <= 1, `filled buttons at ${width} px: ${buttons.join(", ")}`);
     assert.deepEqual(await page.evaluate(overlaps), [], `texts that overlap at ${width} px`);

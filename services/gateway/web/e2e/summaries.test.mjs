@@ -9,7 +9,7 @@ import { mailbox } from "./mailbox.mjs";
 import { accessible, photograph } from "./screens.mjs";
 import { initiative, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
-let tavolo, browser, mail;
+let tavolo, browser, mail, visitor;
 const letters = [];
 
 before(async () => {
@@ -20,6 +20,7 @@ before(async () => {
   await until("the feed", async () =>
     (await (await fetch(`${tavolo.base}/public/feed.json`)).text()).includes("navetta"),
   );
+  visitor = await (await phone()).newPage();
 });
 after(async () => {
   await browser?.close();
@@ -30,35 +31,34 @@ after(async () => {
 const phone = () => browser.newContext({ viewport: { width: 360, height: 740 }, locale: "en" });
 
 test("a visitor gets the summary of a filtered list, and ends it", async () => {
-  const page = await (await phone()).newPage();
-  await page.goto(`${tavolo.base}/public`);
-  await page.getByLabel("Search for a word").fill("navetta");
-  await page.getByRole("button", { name: "Search" }).click();
-  await page.getByText("For this list: “navetta”.").waitFor();
-  await accessible(page, "the list");
-  await photograph(page, "public-filtered");
+  await visitor.goto(`${tavolo.base}/public`);
+  await visitor.getByLabel("Search for a word").fill("navetta");
+  await visitor.getByRole("button", { name: "Search" }).click();
+  await visitor.getByText("For this list: “navetta”.").waitFor();
+  await accessible(visitor, "the list");
+  await photograph(visitor, "public-filtered");
 
-  await page.getByRole("link", { name: "Get a summary by email" }).click();
-  await page.getByLabel("Your email address").fill("volontaria@associazione.example.it");
-  await accessible(page, "the form");
-  await photograph(page, "summary-form");
-  await page.getByRole("button", { name: "Send me the link to confirm" }).click();
-  await page.getByRole("heading", { name: "Now check your email" }).waitFor();
+  await visitor.getByRole("link", { name: "Get a summary by email" }).click();
+  await visitor.getByLabel("Your email address").fill("volontaria@associazione.example.it");
+  await accessible(visitor, "the form");
+  await photograph(visitor, "summary-form");
+  await visitor.getByRole("button", { name: "Send me the link to confirm" }).click();
+  await visitor.getByRole("heading", { name: "Now check your email" }).waitFor();
 
   const linkIn = (letter) => /http\S+\/summaries\/\S+/.exec(letter.text.split("\r\n\r\n").slice(1).join("\n"))[0];
-  await page.goto(linkIn(await until("the request to confirm", () => letters[0])));
-  await page.getByRole("button", { name: "Yes, send me the summaries" }).click();
+  await visitor.goto(linkIn(await until("the request to confirm", () => letters[0])));
+  await visitor.getByRole("button", { name: "Yes, send me the summaries" }).click();
 
   const summary = await until("the first summary", () => letters[1]);
   assert.match(summary.text, /navetta[\s\S]*Role of service users: Consultative/);
   assert.doesNotMatch(summary.text, /sala comune/);
   assert.match(summary.raw, /List-Unsubscribe-Post: List-Unsubscribe=One-Click/);
 
-  await page.goto(linkIn(summary));
-  await page.getByRole("button", { name: "Stop the summaries" }).click();
-  await page.getByText("You get no more summaries of this list.").waitFor();
-  await page.goto(linkIn(summary));
-  await page.getByText("This link has ended.").waitFor();
+  await visitor.goto(linkIn(summary));
+  await visitor.getByRole("button", { name: "Stop the summaries" }).click();
+  await visitor.getByText("You get no more summaries of this list.").waitFor();
+  await visitor.goto(linkIn(summary));
+  await visitor.getByText("This link has ended.").waitFor();
 });
 
 test("a department publishes a contact", async () => {
@@ -70,7 +70,6 @@ test("a department publishes a contact", async () => {
   await page.getByRole("button", { name: "Save" }).click();
   await page.getByText("This contact is on the page of public decisions.").waitFor();
 
-  const visitor = await (await phone()).newPage();
   await visitor.goto(`${tavolo.base}/public/${workspace}`);
   await visitor.getByText("Front office <urp@dsm.example.it>").waitFor();
   await photograph(visitor, "public-department");
@@ -89,10 +88,9 @@ test("the examples of /docs work", async () => {
   const table = await run(process.execPath, "--input-type=module", "--eval", figures, "example", "dsm-lago", "2026");
   assert.match(table, /day-centre.*decisive/);
 
-  const page = await (await phone()).newPage();
-  await page.goto(`${tavolo.base}/docs`);
-  await accessible(page, "the first page");
-  await photograph(page, "docs");
-  await page.getByRole("link", { name: "Feeds", exact: true }).click();
-  await page.getByRole("heading", { name: "PublicAtom" }).waitFor();
+  await visitor.goto(`${tavolo.base}/docs`);
+  await accessible(visitor, "the first page");
+  await photograph(visitor, "docs");
+  await visitor.getByRole("link", { name: "Feeds", exact: true }).click();
+  await visitor.getByRole("heading", { name: "PublicAtom" }).waitFor();
 });

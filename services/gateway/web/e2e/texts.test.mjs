@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { sendForm } from "./forms.mjs";
 import { plainReader } from "./screens.mjs";
-import { initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { initiative, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const phone = { javaScriptEnabled: false, viewport: { width: 360, height: 740 }, locale: "it" };
 const people = {};
@@ -47,13 +47,8 @@ const passage = (page, n) => page.locator("section", { has: page.getByRole("head
 const readable = (name, address, what) => read(people[name].context, address, what);
 
 test("A small group writes house rules, votes on one, and three associations endorse them", async () => {
-  const screen = await browser.newContext({
-    storageState: await people.Giulia.context.storageState(),
-    viewport: phone.viewport,
-  });
-  const start = await open(screen, tavolo.base, `${group}/documents`, "it", []);
+  const start = await go("Giulia", `${group}/documents`);
   const list = await start.getByRole("link", { name: "Nuovo documento comune" }).getAttribute("href");
-  await screen.close();
   const giulia = await go("Giulia", list);
   await giulia.getByLabel("Titolo").fill("Regole della <b>casa</b>");
   await press(giulia, "Comincia");

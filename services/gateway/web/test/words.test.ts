@@ -119,6 +119,8 @@ test("Built files have every word under its short key", async () => {
 
 interface Node { type: string; value?: unknown; name?: { name?: string }; [field: string]: unknown }
 
+const JsxParser = Parser.extend(acornJsx());
+
 // visible finds the literal words of a component: text between tags, strings put there, and what is read aloud.
 function visible(code: string): string[] {
   const js = transformSync(code, { loader: "tsx", jsx: "preserve" }).code;
@@ -141,7 +143,7 @@ function visible(code: string): string[] {
       }
     }
   };
-  walk(Parser.extend(acornJsx()).parse(js, { ecmaVersion: "latest", sourceType: "module" }) as unknown as Node, false);
+  walk(JsxParser.parse(js, { ecmaVersion: "latest", sourceType: "module" }) as unknown as Node, false);
   return found;
 }
 
