@@ -271,14 +271,17 @@ async function addSubjects(giulia, lia, liasBrowser) {
   const answers = [{ question: "q1", by: lia, text: text("Una panchina.") }];
   const submitted = { workspace, questionnaire: closedQuestions, respondent: lia, answers };
   await tavolo.callAs(liasBrowser, "QuestionnaireService/SubmitAnswers", submitted);
-  await call("QuestionnaireService/CloseQuestionnaire", { questionnaire: closedQuestions });
-  const { questionnaires } = await call("QuestionnaireService/ListQuestionnaires", { initiative });
+  const closed = await call("QuestionnaireService/CloseQuestionnaire", { questionnaire: closedQuestions });
+  const asked = { initiative, atLeastSequence: closed.sequence };
+  const { questionnaires } = await call("QuestionnaireService/ListQuestionnaires", asked);
   links[linkQuestions] = questionnaires.find((q) => q.id === linkQuestions).link;
 
   const { jointdocument } = wildcards;
   await call("JointDocumentService/CreateJointDocument", { jointdocument, title: text("Regole della casa") });
-  await call("JointDocumentService/WritePassage", { jointdocument, by: lia, text: text("Si lava ciò che si usa.") });
-  const { documents } = await call("JointDocumentService/ListJointDocuments", { initiative, jointdocument });
+  const passage = { jointdocument, by: lia, text: text("Si lava ciò che si usa.") };
+  const { sequence } = await call("JointDocumentService/WritePassage", passage);
+  const written = { initiative, jointdocument, atLeastSequence: sequence };
+  const { documents } = await call("JointDocumentService/ListJointDocuments", written);
   await call("JointDocumentService/PublishVersion", { jointdocument, change: documents[0].change });
 }
 
