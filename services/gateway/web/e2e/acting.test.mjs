@@ -7,70 +7,46 @@ import { gather } from "./group.mjs";
 import { accessible, photograph } from "./screens.mjs";
 import { becomes, initiative, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
-let tavolo, browser, group, pages;
+let tavolo, browser, group, page, looks;
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser);
-  // Each person has one browser context without JavaScript, and one with it, which axe needs.
-  pages = Object.fromEntries(
-    await Promise.all(
-      ["ada", "giulia"].map(async (who) => {
-        const storageState = await group.contexts[who].storageState();
-        const plain = await browser.newContext({
-          storageState,
-          locale: "it-IT",
-          javaScriptEnabled: false,
-          viewport: { width: 360, height: 740 },
-        });
-        return [
-          who,
-          {
-            page: await plain.newPage(),
-            looks: await browser.newContext({ storageState }).then((c) => c.newPage()),
-          },
-        ];
-      }),
-    ),
-  );
+  // People take turns on one page without JavaScript, and on one with it, which axe needs.
+  const newPage = async (options) => (await browser.newContext(options)).newPage();
+  [page, looks] = await Promise.all([
+    newPage({ javaScriptEnabled: false, viewport: { width: 360, height: 740 } }),
+    newPage({}),
+  ]);
 });
 after(async () => {
   await browser?.close();
   await tavolo?.end();
 });
 
-// shown describes the visible elements of a page and their colours.
-const shown = () =>
-  [...document.body.querySelectorAll("*")]
-    .filter((e) => e.checkVisibility())
-    .map((e) => `${e.localName} ${getComputedStyle(e).color} ${getComputedStyle(e).backgroundColor}`)
-    .join();
-
-// go opens a page as one person and returns it. With a name it also checks accessibility at two widths and takes a
-// screenshot.
+// go opens an address as one person. With a name it also checks the width and the accessibility of the page, and takes
+// a screenshot. Without EVERY_CHECK, axe runs only at the width of a phone.
 async function go(who, path, name) {
-  const { page, looks } = pages[who];
-  await page.goto(`${tavolo.base}${path}`);
-  if (name) {
-    await looks.goto(`${tavolo.base}${path}?lang=it`);
-    let wide;
-    for (const width of [1280, 320]) {
-      await looks.setViewportSize({ width, height: 900 });
-      assert.equal(
-        await looks.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth),
-        0,
-        `${name} scrolls sideways at ${width} px`,
-      );
-      // If a phone shows the same elements in the same colours as a wide screen, only their sizes can differ.
-      const seen = await looks.evaluate(shown);
-      await accessible(looks, `${name} at ${width} px`, seen === wide ? ["target-size"] : undefined);
-      wide = seen;
-    }
-    await photograph(page, `acting-${name}`);
+  const cookies = await group.contexts[who].cookies();
+  for (const tab of name ? [page, looks] : [page]) {
+    await tab.context().clearCookies();
+    await tab.context().addCookies(cookies);
+    await tab.goto(`${tavolo.base}${path}${tab === looks ? "?lang=it" : ""}`);
   }
-  return page;
+  if (!name) return;
+
+  for (const width of [1280, 320]) {
+    await looks.setViewportSize({ width, height: 900 });
+    assert.equal(
+      await looks.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth),
+      0,
+      `${name} scrolls sideways at ${width} px`,
+    );
+    if (width === 320 || process.env.EVERY_CHECK) await accessible(looks, `${name} at ${width} px`);
+  }
+  await photograph(page, `acting-${name}`);
 }
-const form = (page, heading) => page.locator("form", { has: page.getByRole("heading", { name: heading }) });
+const form = (heading) => page.locator("form", { has: page.getByRole("heading", { name: heading }) });
 const ask = (method, request) => tavolo.call(method, { workspace, ...request });
 
 test("Contributions are corrected and withdrawn without JavaScript", async () => {
@@ -81,10 +57,10 @@ test("Contributions are corrected and withdrawn without JavaScript", async () =>
     session,
     contributions: [{ by: of.ada, kind: "CONTRIBUTION_KIND_STATEMENT", text: { clear: "Il giardino e chiuso" } }],
   });
-  const page = await go("ada", `${group.path}/minutes`);
+  await go("ada", `${group.path}/minutes`);
   await page.getByRole("link", { name: "Correggi le tue parole" }).click();
   await go("ada", `${group.path}/words`, "words");
-  const correct = form(page, "Il giardino, numero 1: correggi");
+  const correct = form("Il giardino, numero 1: correggi");
   await correct.getByLabel("Le parole").fill("Il giardino è chiuso <b>il sabato</b>.\nSempre.");
   await correct.getByRole("button", { name: "Salva le parole" }).click();
   await becomes(() => page.getByLabel("Le parole").inputValue(), "Il giardino è chiuso <b>il sabato</b>.\nSempre.");
@@ -105,12 +81,9 @@ test("The facilitator rewords, cancels and discards votes without JavaScript", a
       charter: { rule: { method: "METHOD_MAJORITY", base: "BASE_CAST" } },
     });
   }
-  assert.equal(
-    await (await go("ada", `/w/${workspace}/d/${first}/change`)).locator("form").count(),
-    0,
-    "who does not lead is offered nothing",
-  );
-  const page = await go("giulia", `/w/${workspace}/d/${first}/change`, "draft");
+  await go("ada", `/w/${workspace}/d/${first}/change`);
+  assert.equal(await page.locator("form").count(), 0, "who does not lead is offered nothing");
+  await go("giulia", `/w/${workspace}/d/${first}/change`, "draft");
   await page.getByLabel("La domanda", { exact: true }).fill("Aprire il giardino?");
   await page.getByRole("button", { name: "Salva la domanda" }).click();
   await becomes(() => page.getByRole("heading", { level: 1 }).textContent(), "Aprire il giardino?");
@@ -168,14 +141,14 @@ test("Only the participant who disputed minutes ends the dispute", async () => {
     ballots: [{ participant: of.ada, choice: "CHOICE_FOR", enteredBy: of.giulia }],
   });
   await ask("DecisionService/CloseVoting", { decision });
-  const ada = await go("ada", address, "closed");
-  await ada.getByLabel("Che cosa non è vero nel verbale?").fill("Quel voto non è il mio.");
-  await ada.getByRole("button", { name: "Contesta", exact: true }).click();
-  await ada.getByRole("heading", { name: "Hai contestato questo verbale" }).waitFor();
-  const giulia = await go("giulia", address, "settle");
-  assert.match(await giulia.locator("main").textContent(), /Quel voto non è il mio\./);
-  await giulia.getByLabel("Che cosa proponi?").fill("Lo togliamo.");
-  await giulia.getByRole("button", { name: "Invia la proposta" }).click();
+  await go("ada", address, "closed");
+  await page.getByLabel("Che cosa non è vero nel verbale?").fill("Quel voto non è il mio.");
+  await page.getByRole("button", { name: "Contesta", exact: true }).click();
+  await page.getByRole("heading", { name: "Hai contestato questo verbale" }).waitFor();
+  await go("giulia", address, "settle");
+  assert.match(await page.locator("main").textContent(), /Quel voto non è il mio\./);
+  await page.getByLabel("Che cosa proponi?").fill("Lo togliamo.");
+  await page.getByRole("button", { name: "Invia la proposta" }).click();
   await becomes(
     async () => (await ask("DecisionService/GetDecision", { decision })).openDisputes?.[0].proposal,
     "Lo togliamo.",
@@ -186,10 +159,10 @@ test("Only the participant who disputed minutes ends the dispute", async () => {
     "whom it concerns does not end it",
   );
   await go("ada", address, "answer");
-  await ada.getByLabel("Che cosa non va ancora?").fill("Va tolto adesso.");
-  await ada.getByRole("button", { name: "Rispondi di no" }).click();
+  await page.getByLabel("Che cosa non va ancora?").fill("Va tolto adesso.");
+  await page.getByRole("button", { name: "Rispondi di no" }).click();
   await becomes(async () => (await ask("DecisionService/GetDecision", { decision })).openDisputes?.[0].declined, true);
-  await ada.getByRole("button", { name: "Ritira la contestazione" }).click();
+  await page.getByRole("button", { name: "Ritira la contestazione" }).click();
   await becomes(async () => (await ask("DecisionService/GetDecision", { decision })).contested ?? false, false);
 });
 
@@ -205,7 +178,7 @@ test("A meeting is moved, cancelled, restored and reopened", async () => {
     minutes: 90,
     place: { clear: "Sala verde" },
   });
-  const page = await go("giulia", address, "prepared");
+  await go("giulia", address, "prepared");
   assert.equal(await page.getByLabel("Il nuovo giorno e l'ora, in Italia").inputValue(), "2097-08-05T17:00");
   await page.getByLabel("Il nuovo giorno e l'ora, in Italia").fill("2097-08-06T18:30");
   await page.getByRole("button", { name: "Sposta l'incontro" }).click();

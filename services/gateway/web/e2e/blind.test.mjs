@@ -1,7 +1,9 @@
 // A blind vote in real browsers: the papers that the client blinds are signed by the server, and no ballot names its
 // voter.
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { buildSync } from "esbuild";
 import { beginVote } from "./console.mjs";
 import { accessible, photograph, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
@@ -27,6 +29,29 @@ async function arrive(name, more = {}) {
   const who = me.memberships[0].participant;
   await tavolo.call("SessionService/SeatParticipants", { workspace, session, seats: [{ participant: who }] });
   return { context, who, account: me.account };
+}
+
+// loadSigning returns the client's arithmetic of papers, for the people whose screens the test does not look at.
+function loadSigning() {
+  const entryPoints = [join(import.meta.dirname, "../src/blind/signing.ts")],
+    [bundle] = buildSync({ entryPoints, bundle: true, format: "esm", platform: "node", write: false }).outputFiles;
+  return import(`data:text/javascript;base64,${Buffer.from(bundle.contents).toString("base64")}`);
+}
+
+async function takePaper({ context, who }, decision, { blind, unblind }) {
+  const ask = (method, request) => tavolo.callAs(context, method, { workspace, decision, ...request });
+  const paper = await blind(await ask("DecisionService/GetBallotPapers"));
+  const { blindSignature } = await ask("DecisionService/TakeBallotPaper", { participant: who, blinded: paper.blinded });
+  return { serial: paper.serial, signature: await unblind(paper, blindSignature) };
+}
+
+async function castPaper(paper, decision, choice) {
+  const response = await fetch(`${tavolo.base}/v1/ballot-box`, {
+    method: "POST",
+    headers: { Origin: tavolo.base, "Content-Type": "application/json" },
+    body: JSON.stringify({ workspace, decision, choice, paper, id: crypto.randomUUID() }),
+  });
+  assert.ok(response.ok, await response.text());
 }
 
 async function look(page, name) {
@@ -69,8 +94,7 @@ test("People vote with blindly signed papers, and check them", async () => {
   const gina = await arrive("Gina", { grant: "GRANT_FACILITATE" }),
     voters = [];
   for (const name of ["Nora", "Pia", "Rita", "Sara", "Tea"]) voters.push(await arrive(name));
-  const [nora, pia, rita] = voters,
-    tablet = await arrive("Vera", { shared: true }),
+  const [nora, pia, rita, ...others] = voters,
     lead = await open(gina.context, tavolo.base, path, "it", []);
 
   await beginVote(lead);
@@ -87,14 +111,15 @@ test("People vote with blindly signed papers, and check them", async () => {
     person.page = await open(person.context, tavolo.base, path, "it", []);
     await openSheet(person.page);
   };
-  for (const voter of voters.filter((v) => v !== pia)) {
-    await enter(voter);
-    await button(voter.page, "Prendi la scheda").waitFor();
-    if (voter === nora) await look(nora.page, "blind-take");
-    await button(voter.page, "Prendi la scheda").click();
-    await shows(voter.page, "Hai la scheda");
-  }
+  await enter(nora);
+  await button(nora.page, "Prendi la scheda").waitFor();
+  await look(nora.page, "blind-take");
+  await button(nora.page, "Prendi la scheda").click();
+  await shows(nora.page, "Hai la scheda");
   await look(nora.page, "blind-wait");
+  const signing = await loadSigning(),
+    papers = [];
+  for (const voter of [rita, ...others]) papers.push(await takePaper(voter, decision, signing));
   await lead.getByText("Schede prese: 4").waitFor();
   await lead.getByText(/Ancora senza scheda: .*Pia/).waitFor();
   await lead.getByRole("button", { name: "Apri l'urna" }).click();
@@ -117,17 +142,22 @@ test("People vote with blindly signed papers, and check them", async () => {
   await enter(pia);
   await shows(pia.page, "Hai la scheda");
 
-  // Rita's second browser has her cookie, but not her paper.
-  const second = await browser.newContext({ viewport: { width: 360, height: 740 } });
-  await second.addCookies(await rita.context.cookies());
-  const laptop = await open(second, tavolo.base, path, "it", []);
-  await openSheet(laptop);
-  await shows(laptop, "presa su un altro dispositivo");
-  await look(laptop, "blind-elsewhere");
-  await second.close();
+  // Rita's phone has her cookie, but not her paper.
+  await enter(rita);
+  await shows(rita.page, "presa su un altro dispositivo");
+  await look(rita.page, "blind-elsewhere");
 
-  await enter(tablet);
-  await shows(tablet.page, "non può tenere una scheda");
+  // Vera comes in late on that device, and says that it is shared.
+  const { secret } = await tavolo.call("AccountService/Invite", { ...of, initiative, grant: "GRANT_TAKE_PART" });
+  await rita.page.close();
+  await rita.context.clearCookies();
+  const tablet = await open(rita.context, tavolo.base, `/enter#${secret}`, "it", []);
+  await tablet.getByLabel("Il tuo nome qui").fill("Vera");
+  await tablet.getByLabel("Questo dispositivo lo usano più persone").check();
+  await tablet.getByRole("button", { name: "Entra", exact: true }).click();
+  await tablet.locator(".dock .one").getByText("Sono qui").click();
+  await openSheet(tablet);
+  await shows(tablet, "non può tenere una scheda");
 
   await lead.getByRole("button", { name: "Apri l'urna" }).click();
   await button(pia.page, "Metti nell'urna").waitFor();
@@ -158,14 +188,12 @@ test("People vote with blindly signed papers, and check them", async () => {
   assert.doesNotMatch(await pia.page.evaluate(() => JSON.stringify({ ...localStorage })), /CHOICE_|inverse|blinded/);
   await pia.page.close();
 
-  for (const [i, { page }] of voters.filter((v) => v !== pia).entries()) {
-    await vote(page, i < 2 ? "A favore" : "Contro");
-    if (page !== nora.page) await page.close();
-  }
-  await shows(tablet.page, "chi controlla il server potrebbe guardare");
-  await vote(tablet.page, "A favore");
+  await vote(nora.page, "A favore");
+  for (const [i, paper] of papers.entries()) await castPaper(paper, decision, i < 1 ? "CHOICE_FOR" : "CHOICE_AGAINST");
+  await shows(tablet, "chi controlla il server potrebbe guardare");
+  await vote(tablet, "A favore");
   await becomes(async () => (await read()).box.ballots, 6);
-  await tablet.page.close();
+  await tablet.close();
 
   await tavolo.call("DecisionService/CloseVoting", { workspace, decision });
   const { tally, box } = await tavolo.call("DecisionService/GetDecision", { workspace, decision });

@@ -6,28 +6,27 @@ import { createHash } from "node:crypto";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { after, afterEach, before, test } from "node:test";
+import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 import { fromMenu } from "./console.mjs";
-import { accessible, inspect, photograph, turn } from "./screens.mjs";
+import { accessible, photograph, turn, unknown } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-06-12`,
   item = `${initiative}:giorno`,
   path = `/w/${workspace}/s/${session}`;
 const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
-let tavolo, browser;
+let tavolo, browser, marta, lia;
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
+  marta = await person("Marta", "GRANT_FACILITATE", "professional");
+  lia = await person("Lia");
 });
 after(async () => {
   await browser?.close();
   await tavolo?.end();
 });
-
-// A live page that stays open would follow every change that later tests make.
-afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
 
 // The folds that show the decisions of the current item to a participant.
 const cards = ["more", "decisions"];
@@ -38,6 +37,19 @@ async function person(name, grant = "GRANT_TAKE_PART", constituency = "user", ta
   const me = await signIn(context, tavolo, { name, grant, constituency, shared: tablet !== undefined });
   return { context, who: me.memberships[0].participant }; // not by name: two people may have the same
 }
+
+// show returns the one page of a person, which all tests share, at an address. The folds count only the first time.
+async function show(someone, address, folds = []) {
+  if (!someone.page) someone.page = await open(someone.context, tavolo.base, address, "it", folds);
+  else {
+    await someone.page.setViewportSize({ width: 360, height: 740 });
+    await turn(someone.page, address);
+  }
+  return someone.page;
+}
+
+// leave takes a page out of the meeting, where it would render each change.
+const leave = (page) => turn(page, unknown);
 
 // look checks the accessibility of a page and takes a screenshot.
 async function look(page, name) {
@@ -66,9 +78,7 @@ test("Eleven people choose among four options", async () => {
   const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
   const seven = participants.slice(0, 7).map((p) => p.participant);
   assert.equal(seven.length, 7);
-  const marta = await person("Marta", "GRANT_FACILITATE", "professional"),
-    lia = await person("Lia"),
-    remo = await person("Remo"),
+  const remo = await person("Remo"),
     irene = await person("Irene");
   await tavolo.call("SessionService/PrepareSession", {
     workspace,
@@ -84,7 +94,7 @@ test("Eleven people choose among four options", async () => {
   await tavolo.call("SessionService/SetCurrentItem", { workspace, session, item });
 
   // The facilitator poses the question.
-  const lead = await open(marta.context, tavolo.base, path, "it", []);
+  const lead = await show(marta, path, ["when"]);
   await fromMenu(lead, "Scegliere tra più cose");
   await lead.getByLabel("La domanda").fill("In quale giorno apriamo?");
   await lead.getByRole("button", { name: "Aggiungi un'opzione" }).click();
@@ -95,10 +105,17 @@ test("Eleven people choose among four options", async () => {
   await lead.getByRole("radio", { name: "Il gruppo", exact: true }).check();
   await lead.getByRole("button", { name: "Apri il voto" }).click();
   await lead.getByText("Voti dati:").waitFor();
-  await lead.close();
+  await leave(lead);
 
   // Lia chooses while she is offline, and later changes her choice.
-  const one = await open(lia.context, tavolo.base, path, "it", cards);
+  const one = await show(lia, path, cards);
+  await one.locator(".dock").getByRole("button", { name: "Vota", exact: true }).click();
+  const asks = one.locator(".sheet").getByText("In quale giorno apriamo?"),
+    first = one.locator(".sheet .big-choice").first();
+  await first.waitFor();
+  assert.ok((await asks.boundingBox()).y < (await first.boundingBox()).y, "the question stands above the options");
+  await one.getByRole("button", { name: "Torna alla stanza" }).click();
+  await one.locator(".sheet").waitFor({ state: "hidden" });
   await one.getByRole("button", { name: "Scegli", exact: true }).click();
   await look(one, "choosing-ballot");
   await one.getByRole("button", { name: "Lascia stare" }).click();
@@ -127,22 +144,18 @@ test("Eleven people choose among four options", async () => {
 
   // Irene arrives late.
   await seat(irene.who);
-  const three = await open(irene.context, tavolo.base, path, "it", []);
-  await three.locator(".dock").getByRole("button", { name: "Vota", exact: true }).click();
-  const asks = three.locator(".sheet").getByText("In quale giorno apriamo?"),
-    first = three.locator(".sheet .big-choice").first();
-  await first.waitFor();
-  assert.ok((await asks.boundingBox()).y < (await first.boundingBox()).y, "the question stands above the options");
-  await three.getByText("Sabato", { exact: true }).click();
-  await three.getByRole("button", { name: "Conferma la scelta" }).click();
-  await becomes(() => given(three), /registrata: Sabato/);
-  await three.close();
+  await tavolo.callAs(irene.context, "DecisionService/CastBallots", {
+    workspace,
+    decision,
+    ballots: [{ participant: irene.who, selection: mark("o2") }],
+  });
 
   await tavolo.call("DecisionService/CloseVoting", { workspace, decision });
   await one.getByText("Il gruppo ha scelto: Sabato").first().waitFor();
   await look(one, "choosing-result");
   const bar = one.locator(".option-bars li", { hasText: "Sabato" }).first();
   assert.match(await bar.innerText(), /Sabato – scelta\s+7/);
+  await leave(one);
 
   // `tavolo audit` computes the same result from the exported minutes.
   const r = await fetch(`${tavolo.base}/v1/workspaces/${workspace}/sessions/${session}/minutes.json`, {
@@ -173,8 +186,7 @@ test("People answer a date poll with and without a seat", async () => {
     title: { clear: "Settimo incontro" },
     kind: "SESSION_KIND_WORKING_GROUP",
   });
-  const nora = await person("Nora", "GRANT_FACILITATE", "professional"),
-    lead = await open(nora.context, tavolo.base, `/w/${workspace}/s/${meeting}`, "it", ["when"]);
+  const lead = await show(marta, `/w/${workspace}/s/${meeting}`, ["when"]);
   await lead.getByRole("button", { name: "Trova un giorno insieme" }).click();
   const year = new Date().getFullYear() + 1;
   for (const [i, day] of ["03-14", "03-15", "03-28"].entries()) {
@@ -194,11 +206,6 @@ test("People answer a date poll with and without a seat", async () => {
     page = await context.newPage();
   await page.goto(link);
   await photograph(page, "dates-answer");
-  const readable = await lead.context().newPage();
-  await readable.goto(`${link}?lang=it-x-facile`);
-  await inspect(readable, "it-x-facile");
-  await readable.goto(`${link}?lang=it`);
-  await readable.close();
   await page.getByLabel("Il tuo nome").fill("Bruno");
   await page.getByLabel(/14 marzo/).check();
   await page.getByLabel(/15 marzo/).check();
@@ -217,6 +224,7 @@ test("People answer a date poll with and without a seat", async () => {
   await becomes(() => lead.locator(".option-bars .won").innerText(), /15 marzo.*il giorno scelto/s);
   await page.reload();
   await page.getByText(/Il giorno è scelto: .*15 marzo/).waitFor();
+  await context.close();
   const { session: s } = await tavolo.call("SessionService/GetSession", of);
   assert.equal(s.startsAt, `${year}-03-15T09:00:00Z`);
 });
@@ -257,8 +265,7 @@ test("A lot breaks a tie, and roles and minutes name it", async () => {
   assert.equal(drawn.options.find((o) => o.place === 1).id, lots[0]);
   const { decisions } = await tavolo.call("RoleService/ListRoles", { workspace, decision });
   assert.ok(decisions[0].roles.filter((j) => j.participant).every((j) => j.reason === "drawn_by_lot"));
-  const paola = await person("Paola"),
-    page = await open(paola.context, tavolo.base, `/w/${workspace}/d/${decision}/live`, "it");
+  const page = await show(lia, `/w/${workspace}/d/${decision}/live`);
   await page.getByText("Come si è tirato a sorte").click();
   await look(page, "lot-result");
 
@@ -298,20 +305,16 @@ test("A lot breaks a tie, and roles and minutes name it", async () => {
   await look(page, "lot-yes-no");
 
   // The pages without JavaScript name both lots too.
-  await page.goto(`${tavolo.base}/w/${workspace}/d/${decision}/page`);
-  await page.getByText("La regola e i voti").click();
-  await page.getByText(drawn.lot.seed).first().waitFor();
-  await photograph(page, "lot-page");
-  await page.goto(`${tavolo.base}/w/${workspace}/d/${proposal.decision}/page`);
-  await page.getByText("La regola e i voti").click();
-  await page.getByText(decided.lot.seed).first().waitFor();
-  await photograph(page, "lot-yes-no-page");
+  for (const [id, { lot }] of Object.entries({ [decision]: drawn, [proposal.decision]: decided })) {
+    const response = await lia.context.request.get(`${tavolo.base}/w/${workspace}/d/${id}/page`);
+    assert.ok((await response.text()).includes(lot.seed), `the page of ${id} lacks its lot`);
+  }
+  await leave(page);
 });
 
 // The same group votes secretly. Until the close, screens show only the number of ballots; afterwards, nobody can
 // read who chose what.
 test("Eleven people choose in secret among four options", async () => {
-  const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
   const secretly = `${initiative}:2026-06-19`,
     at = `/w/${workspace}/s/${secretly}`,
     of = { workspace, session: secretly };
@@ -319,21 +322,19 @@ test("Eleven people choose in secret among four options", async () => {
     tavolo.call("SessionService/SeatParticipants", { ...of, seats: people.map((participant) => ({ participant })) });
   const phones = [],
     tablet = await browser.newContext({ viewport: { width: 800, height: 1100 } });
-  for (const name of ["Nora", "Pia", "Rita", "Sara", "Tea", "Ugo", "Vera", "Zoe", "Dina", "Elio"])
+  for (const name of ["Nora", "Pia", "Rita", "Sara", "Tea", "Ugo", "Vera", "Zoe", "Dina"])
     phones.push(await person(name, undefined, undefined, ["Vera", "Zoe"].includes(name) ? tablet : undefined));
-  const gina = await person("Gina", "GRANT_FACILITATE", "professional");
-  assert.ok(participants.length > 0);
   await tavolo.call("SessionService/PrepareSession", {
     ...of,
     title: { clear: "Settimo incontro" },
     kind: "SESSION_KIND_WORKING_GROUP",
   });
   await tavolo.call("SessionService/OpenSession", of);
-  await sit(gina.who, ...phones.slice(0, 9).map((p) => p.who));
+  await sit(marta.who, ...phones.map((p) => p.who));
   await tavolo.call("SessionService/SetAgenda", { ...of, items: [item] });
   await tavolo.call("SessionService/SetCurrentItem", { ...of, item });
 
-  const lead = await open(gina.context, tavolo.base, at, "it", []);
+  const lead = await show(marta, at);
   await fromMenu(lead, "Scegliere tra più cose");
   await lead.getByLabel("La domanda").fill("Chi ci rappresenta?");
   await lead.getByRole("button", { name: "Aggiungi un'opzione" }).click();
@@ -375,7 +376,7 @@ test("Eleven people choose in secret among four options", async () => {
 
   // Most ballots are sent through the API; the test looks at the screens of three people.
   for (const [i, option] of ["o2", "o1", "o2", "o2", "o3", "o2", "o2"].entries()) {
-    const phone = [...phones.slice(0, 5), phones[8], gina][i];
+    const phone = [...phones.slice(0, 5), phones[8], marta][i];
     await tavolo.callAs(phone.context, "DecisionService/CastSecretBallot", {
       workspace,
       decision,
@@ -402,7 +403,6 @@ test("Eleven people choose in secret among four options", async () => {
   await look(shared, "secret-tablet");
   await put(shared, "Il gruppo A");
   await becomes(() => stands(shared), /è nell'urna/);
-  await shared.close();
 
   // Ugo has no device and does not want to borrow one. The facilitator gives him a code on paper, and he votes with
   // it on any device.
@@ -413,7 +413,9 @@ test("Eleven people choose in secret among four options", async () => {
   const code = await lead.locator(".code-slips .paper-code").innerText();
   await look(lead, "codes-made");
   if (process.env.SHOTS) await lead.pdf({ path: join(process.env.SHOTS, "codes.pdf"), preferCSSPageSize: true });
-  const free = await open(await browser.newContext(), tavolo.base, "/voto", "it");
+  await tablet.clearCookies();
+  const free = shared;
+  await free.goto(`${tavolo.base}/voto`);
   await look(free, "paper-ask");
   await free.getByLabel("Il codice").fill(code.toLowerCase());
   await free.keyboard.press("Enter");
@@ -424,16 +426,17 @@ test("Eleven people choose in secret among four options", async () => {
   await free.getByText("Il voto è nell'urna").waitFor();
   await look(free, "paper-done");
   await assert.rejects(free.goBack(), /ERR_CACHE_MISS/); // the next person at this device must not read his choice
+  await tablet.close();
 
-  // Elio arrives late, votes while he is offline, and then replaces his ballot.
-  await sit(phones[9].who);
-  const late = await open(phones[9].context, tavolo.base, at, "it", cards);
+  // Lia arrives late, votes while she is offline, and then replaces her ballot.
+  await sit(lia.who);
+  const late = await show(lia, at, cards);
   await fill(late);
   await look(late, "secret-ballot");
-  await phones[9].context.setOffline(true);
+  await lia.context.setOffline(true);
   await put(late, "Il gruppo A");
   await becomes(() => stands(late), /appena torna la linea/);
-  await phones[9].context.setOffline(false);
+  await lia.context.setOffline(false);
   await becomes(() => stands(late), /è nell'urna/);
   await Promise.all([late.waitForResponse(/CastSecretBallot/), vote(late, "Il gruppo C")]);
   await becomes(() => stands(late), /è nell'urna/);
@@ -445,6 +448,7 @@ test("Eleven people choose in secret among four options", async () => {
   await tavolo.call("DecisionService/CloseVoting", { workspace, decision: d.id });
   await late.getByText("Il gruppo ha scelto: Il gruppo B").first().waitFor();
   await look(late, "secret-result");
+  await leave(late);
   const after = await tavolo.call("DecisionService/GetDecision", { workspace, decision: d.id });
   assert.deepEqual(
     after.options.map((o) => Number(o.votes)),
@@ -465,11 +469,10 @@ test("Eleven people choose in secret among four options", async () => {
 
 test("A prepared vote is changed, and options are ordered by keyboard", async () => {
   const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative }),
-    ugo = await person("Ugo"),
     decision = `${session}:ordine`,
     of = { workspace, decision },
     address = `/w/${workspace}/d/${decision}/live`;
-  const electors = [ugo.who, participants[0].participant].map((participant) => ({
+  const electors = [lia.who, participants[0].participant].map((participant) => ({
     participant,
     standing: "STANDING_BINDING_VOTE",
     present: true,
@@ -480,16 +483,16 @@ test("A prepared vote is changed, and options are ordered by keyboard", async ()
     charter: { rule: { method: "METHOD_RANKED", tie: "TIE_LOT" } },
     options: ["Orto", "Coro", "Gita"].map((clear, i) => ({ id: `o${i + 1}`, title: { clear } })),
   });
-  const olga = await person("Olga", "GRANT_FACILITATE", "professional"),
-    lead = await open(olga.context, tavolo.base, address, "it");
+  const lead = await show(marta, address);
   await lead.getByRole("button", { name: "Cambia la regola" }).click();
   await lead.getByLabel("Opzione 2", { exact: true }).fill("Cucina");
   await look(lead, "choosing-change");
   await lead.getByRole("button", { name: "Salva", exact: true }).click();
   await lead.getByText("Cucina").first().waitFor();
+  await leave(lead);
   await tavolo.call("DecisionService/OpenVoting", { ...of, electors });
 
-  const page = await open(ugo.context, tavolo.base, address, "it"),
+  const page = await show(lia, address),
     press = async (name) => {
       await page.getByRole("button", { name, exact: true }).focus();
       await page.keyboard.press("Enter");

@@ -1,9 +1,9 @@
 // One meeting from its preparation to the start page afterwards. It measures what the screens promise: the height of the steps that open a vote, and the taps from the start page to each thing that waits.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { beginVote, endMeeting, finishVote, fromMenu, turnTo, voteStepHeight } from "./console.mjs";
+import { beginVote, finishVote, fromMenu, turnTo, voteStepHeight } from "./console.mjs";
 import { gather } from "./group.mjs";
-import { inspect, photograph, tidy } from "./screens.mjs";
+import { inspect, photograph, tidy, turn, unknown } from "./screens.mjs";
 import { initiative, read, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const phone = { width: 360, height: 740 };
@@ -38,6 +38,7 @@ test("A member who cannot come writes on an item, and preparing is one short pag
   await press(carla, "Invia le tue parole");
   await carla.getByRole("region", { name: "Che cosa hai scritto" }).getByText(written).waitFor();
   await photograph(carla, "beforehand");
+  await carla.close();
 
   await lead.getByText("1 testo scritto prima").waitFor();
   await lead.getByRole("button", { name: "Invita altre persone" }).waitFor();
@@ -134,8 +135,7 @@ test("The start page lists what waits, each one tap away, and follows the meetin
     const ballots = [{ participant: group.of[who], choice: "CHOICE_FOR" }];
     await as(who, "DecisionService/CastBallots", { decision, ballots });
   }
-  await press(lead, "Chiudi il voto");
-  await press(lead, "Sì, chiudi il voto");
+  await as("giulia", "DecisionService/CloseVoting", { decision });
   await lead.getByText("Ruolo di chi usa i servizi:").waitFor();
 
   // Carla did not come. Her words gave her a voice.
@@ -151,7 +151,8 @@ test("The start page lists what waits, each one tap away, and follows the meetin
   await fromMenu(lead, "Annulla il voto");
   await press(lead, "Sì, annulla il voto");
   await lead.getByText("Voto annullato").first().waitFor();
-  await endMeeting(lead);
+  await turn(lead, unknown); // a page in the room renders each change
+  await as("giulia", "SessionService/CloseSession", { session: group.session });
 
   await franco.getByRole("link", { name: /^Approva il verbale/ }).waitFor();
   assert.deepEqual(await acts(), ["Ricorda il tuo impegno", "Conferma o rifiuta", "Approva il verbale"]);
@@ -170,6 +171,7 @@ test("The start page lists what waits, each one tap away, and follows the meetin
     await franco.goBack();
     await read(franco);
   }
+  await franco.close();
 });
 
 test("What was written beforehand follows its item to another meeting", async () => {
@@ -185,7 +187,7 @@ test("What was written beforehand follows its item to another meeting", async ()
 
   await call("SessionService/OpenSession", { session: held });
   await call("SessionService/SetCurrentItem", { session: held, item });
-  await lead.goto(`${tavolo.base}/w/${workspace}/s/${held}`);
+  await turn(lead, `/w/${workspace}/s/${held}`);
   await lead.locator(".console-written", { hasText: "Ada" }).getByText(text.clear).waitFor();
 });
 

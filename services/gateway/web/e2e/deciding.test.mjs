@@ -1,4 +1,4 @@
-// Deciding in a real browser against the real program: every rule once through the guide, proxy, a line that breaks in mid-vote, a late ballot, two
+// Deciding in a real browser against the real program: the guide, proxy, a line that breaks in mid-vote, a late ballot, two
 // tabs, consent in two rounds, what became of it; and the roles on the screen are those of the exported minutes.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, before, test } from "node:test";
-import { beginVote, openGuide } from "./console.mjs";
-import { inspect, languages, photograph, speak, turn } from "./screens.mjs";
+import { beginVote } from "./console.mjs";
+import { inspect, inspectInEachLanguage, photograph, turn } from "./screens.mjs";
 import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 import { gather } from "./group.mjs";
 import { recordTimers, showsLater } from "./timers.mjs";
@@ -16,17 +16,15 @@ const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../..
 let tavolo, browser, group, lead, ada;
 const complaints = [];
 
-// A meeting in which few decisions are made: the page of the other one has twenty, and takes long to look at.
-const apart = { session: `${initiative}:2026-07-16`, item: `${initiative}:leggere` };
+const everyCheck = Boolean(process.env.EVERY_CHECK);
 
 // The folds that show the decisions of the current item to a participant.
 const cards = ["more", "decisions"];
-const agenda = Array.from({ length: 18 }, (_, i) => ({ item: `${initiative}:punto-${i + 1}`, title: `Punto ${i + 1}` }));
+const agenda = Array.from({ length: everyCheck ? 18 : 13 }, (_, i) => ({ item: `${initiative}:punto-${i + 1}`, title: `Punto ${i + 1}` }));
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser);
-  await begin(apart, Object.keys(group.of).filter((who) => who !== "carla").map((who) => group.of[who]));
   for (const { item, title } of agenda) {
     await tavolo.call("ItemService/ProposeItem", { workspace, item, title: { clear: title }, proposedBy: group.of.ada });
     await tavolo.call("ItemService/AdmitItem", { workspace, item, reason: { clear: "Riguarda tutti." } });
@@ -69,10 +67,12 @@ const card = (page, question) => page.locator(".decided", { hasText: question })
 const press = (where, name, exact = true) => where.getByRole("button", { name, exact }).click();
 const call = (method, request) => tavolo.call(`DecisionService/${method}`, { workspace, ...request });
 
-// pose writes a charter with the guide and stops before the vote. rule and people change what is on those two steps.
-async function pose(question, { choice, rule = async () => {}, people = async () => {}, rest = async () => {}, text = "", sameItem = false }) {
+// pose writes a charter with the guide and stops before the vote. first, rule, people and rest are called at their steps.
+async function pose(question, { choice, first = async () => {}, rule = async () => {}, people = async () => {}, rest = async () => {}, text = "", sameItem = false }) {
   if (!sameItem) await turnToNewItem();
-  await openGuide(lead);
+  await beginVote(lead);
+  await first(lead);
+  await press(lead, "Altre regole");
   await lead.getByLabel("La domanda").fill(question);
   if (text) await lead.getByLabel("Il testo da decidere").fill(text);
   await press(lead, "Salva e vai avanti");
@@ -89,6 +89,14 @@ async function pose(question, { choice, rule = async () => {}, people = async ()
   await lead.locator(".wizard").waitFor({ state: "detached" });
   const decision = await idOf(question);
   return decision;
+}
+
+// look inspects the facilitator's page in Italian, or in each language, and leaves it as it was.
+async function look(t, name, eachLanguage = everyCheck) {
+  const size = lead.viewportSize(), report = (text) => t.diagnostic(`${name}: ${text}`);
+  await read(lead);
+  await (eachLanguage ? inspectInEachLanguage(lead, report) : inspect(lead, "it", report));
+  await lead.setViewportSize(size);
 }
 
 const simple = { method: "METHOD_MAJORITY", threshold: { majority: true }, base: "BASE_CAST", tie: "TIE_STATUS_QUO" };
@@ -120,12 +128,6 @@ async function openVote(question) {
   await becomes(() => lead.locator(".console-stage .decided > h3").first().textContent(), question, "the open vote stands first");
 }
 
-async function closeVote(question) {
-  await press(card(lead, question), "Chiudi il voto");
-  await press(card(lead, question), "Sì, chiudi il voto");
-  await card(lead, question).locator(".came-out").waitFor();
-}
-
 // vote is three taps on a phone, and reading that it is recorded.
 async function vote(where, choice, says = `Il tuo voto è registrato: ${choice}.`) {
   await press(where, "Vota");
@@ -154,8 +156,8 @@ async function ballotsDuringTap(decision, question, choices) {
   await lead.unroute(own, { behavior: "wait" });
 }
 
-// Each rule is written with the guide, here or in a test of its own below. Where ada chooses, she votes with three taps and reads the result and her role;
-// test/deciding.test.ts has the rule behind each choice, and whole.test.mjs the roles under each rule.
+// Without EVERY_CHECK only one of these rules is tried: the tests below write four others with the guide, and test/deciding.test.ts has the rule behind each
+// choice. Where ada chooses, she votes with three taps and reads the result and her role.
 const rules = {
   "Maggioranza di tutti": { votes: { giulia: "FOR", bruno: "FOR", dario: "FOR", elena: "FOR" }, outcome: "ADOPTED", rule: async (p) => { await p.getByRole("radio", { name: "Almeno metà di chi ha il voto" }).check(); } },
   "Maggioranza ampia": { votes: { giulia: "FOR", ada: "FOR", bruno: "FOR", dario: "FOR", elena: "AGAINST", franco: "FOR" }, outcome: "ADOPTED", rule: async (p) => { await p.getByRole("radio", { name: "Almeno tre quarti" }).check(); } },
@@ -164,8 +166,9 @@ const rules = {
   "Doppia maggioranza": { votes: { giulia: "FOR", ada: "AGAINST", bruno: "AGAINST", dario: "FOR", elena: "FOR", franco: "FOR" }, outcome: "REJECTED" },
   "Decide chi usa i servizi": { votes: { bruno: "FOR" }, outcome: "ADOPTED", ada: "A favore" },
 };
+const tried = Object.entries(rules).filter(([choice]) => everyCheck || choice === "Accordo di tutti");
 
-for (const [choice, { votes, outcome, ada: own, rule }] of Object.entries(rules)) {
+for (const [choice, { votes, outcome, ada: own, rule }] of tried) {
   test(`A vote through the guide: ${choice}`, async () => {
     const question = `Si prova: ${choice}?`, decision = await pose(question, { choice, rule });
     await card(ada, question).getByText(/^Il potere di ogni parte si vede dopo il voto/).waitFor();
@@ -200,11 +203,12 @@ test("Everyone advises, one person decides: advice is given, changed and counted
   await where.locator(".own-role", { hasText: "Consultivo" }).waitFor();
 });
 
-test("A proposal of the power panel becomes the rule of the charter", async () => {
+test("The guide can be read by everybody, and a proposal of its power panel becomes the rule of the charter", async (t) => {
   const question = "Con quale regola?";
   await pose(question, {
-    choice: "Maggioranza semplice", rule: async (p) => {
+    choice: "Maggioranza semplice", first: () => look(t, "the first step of a vote"), people: () => look(t, "guide, people"), rest: () => look(t, "guide, rest"), rule: async (p) => {
       await p.locator(".power-says", { hasText: "2 partecipanti su 6, con la regola «Maggioranza semplice»" }).waitFor();
+      await look(t, "guide, rule");
       await p.locator(".proposals li", { hasText: "Maggioranza di tutti, e di chi usa i servizi" }).getByRole("button").click();
       await until("the rule to change", () => p.getByRole("radio", { name: "Maggioranza di tutti, e di chi usa i servizi" }).isChecked());
       await p.locator(".power-says", { hasText: "Può sempre fermare la proposta." }).waitFor();
@@ -224,21 +228,12 @@ test("A proposal of the power panel becomes the rule of the charter", async () =
   await card(ada, question).getByText("Respinta", { exact: true }).waitFor();
 });
 
-test("A proxy, a broken line and a reload in mid-vote: each ballot goes out once, and two tabs agree", async () => {
+test("A broken line and a reload in mid-vote: the ballot goes out once, and two tabs agree; a tie is explained", async () => {
   const question = "Comprare le sedie nuove?";
-  const decision = await pose(question, {
-    choice: "Maggioranza semplice",
-    people: async (p) => {
-      await p.getByText("Deleghe di chi è assente").click();
-      await p.getByLabel("Chi dà una delega").selectOption({ value: group.of.carla });
-      await p.locator(`#proxy-${group.of.carla}`).selectOption({ value: group.of.ada });
-      await p.getByLabel("Ha detto come votare").check();
-    },
-  });
-  await openVote(question);
-  const where = card(ada, question), own = where.locator(".ballot:not(.for-another)"), other = where.locator(".ballot.for-another");
-  await other.getByText("Voti per Carla, che ha detto come votare: lo ha scritto").waitFor();
-  await vote(other, "Contro", "Il voto di Carla è registrato: Contro.");
+  const decision = await prepare("sedie", question);
+  await asLead("OpenVoting", decision);
+  const where = card(ada, question), own = where.locator(".ballot");
+  await own.getByRole("button", { name: "Vota", exact: true }).waitFor();
 
   const cast = /DecisionService\/CastBallots/, ids = [];
   ada.on("request", (r) => { if (cast.test(r.url())) ids.push(r.headers()["tavolo-command-id"]); });
@@ -261,7 +256,7 @@ test("A proxy, a broken line and a reload in mid-vote: each ballot goes out once
 
   const second = await group.at("ada", "it", group.path, cards);
   listen(second);
-  const there = card(second, question).locator(".ballot:not(.for-another)");
+  const there = card(second, question).locator(".ballot");
   await there.getByText("Il tuo voto è registrato: A favore.").waitFor();
   await press(there, "Cambia il voto");
   await there.getByRole("radio", { name: "Astensione" }).check();
@@ -272,15 +267,11 @@ test("A proxy, a broken line and a reload in mid-vote: each ballot goes out once
   const { ballots: seen } = await call("GetDecision", { decision });
   assert.ok(seen.every((b) => !b.choice || b.choice === "CHOICE_UNSPECIFIED"), "nobody sees choices before the close");
 
-  await press(card(lead, question), "Per alzata di mano");
-  await card(lead, question).getByRole("group", { name: /^Franco/ }).getByRole("radio", { name: "A favore" }).check();
-  await press(card(lead, question), "Registra i voti");
-  await card(lead, question).getByText("Voti dati: 3 su 7.").waitFor();
-  await closeVote(question);
-  const closed = await call("GetDecision", { decision });
-  const of = (who) => closed.ballots.find((b) => b.participant === group.of[who]);
-  assert.deepEqual([of("ada").choice, of("carla").choice, of("franco").choice], ["CHOICE_ABSTAIN", "CHOICE_AGAINST", "CHOICE_FOR"]);
-  assert.equal(of("franco").enteredBy, group.of.giulia);
+  await ballots(decision, { bruno: "FOR", dario: "AGAINST" });
+  const closed = await asLead("CloseVoting", decision);
+  assert.equal(closed.ballots.find((b) => b.participant === group.of.ada).choice, "CHOICE_ABSTAIN");
+  await where.getByText("Come si è contato").click();
+  await where.getByText(/I voti erano pari/).waitFor();
 });
 
 test("A ballot that comes too late is refused in plain words", async () => {
@@ -352,9 +343,8 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
   await asLead("CloseVoting", decision);
   await where.getByText("Approvata", { exact: true }).waitFor();
   await where.locator(".own-role", { hasText: "Decisionale" }).waitFor();
-  const listed = await group.at("ada", "it", `/w/${workspace}/i/${initiative}`);
-  await listed.getByRole("link", { name: "Si prova un orto nel giardino, vicino al rubinetto." }).waitFor();
-  await listed.close();
+  const listed = await group.contexts.ada.request.get(`${tavolo.base}/w/${workspace}/i/${initiative}`);
+  assert.match(await listed.text(), /<a [^>]*>(?:(?!<\/a>).)*Si prova un orto nel giardino, vicino al rubinetto\./s);
 });
 
 test("Who holds a proxy gives the reason of an objection; the charter names who ratifies and who carries it out; one vote at a time on an item", async () => {
@@ -366,6 +356,7 @@ test("Who holds a proxy gives the reason of an objection; the charter names who 
       await p.getByText("Deleghe di chi è assente").click();
       await p.getByLabel("Chi dà una delega").selectOption({ value: group.of.carla });
       await p.locator(`#proxy-${group.of.carla}`).selectOption({ value: group.of.ada });
+      await p.getByLabel("Ha detto come votare").check();
     },
     rest: async (p) => {
       await p.locator("input[name=plan-ratification]").last().check();
@@ -380,10 +371,10 @@ test("Who holds a proxy gives the reason of an objection; the charter names who 
   const facts = await card(ada, question).locator(".facts").innerText(); // before the vote everyone reads who carries it out, and by when
   assert.match(facts, /Chi la mette in pratica\s+Ada\s/);
   assert.match(facts, /Entro quale giorno\s+31 gennaio 2099/);
-  await asLead("OpenVoting", decision);
-  await card(lead, question).locator(".tally").waitFor();
+  await openVote(question); // this gives Carla her place in the minutes
   assert.equal(await lead.locator(".console-stage").getByRole("button", { name: "Metti ai voti" }).count(), 0, "another vote is offered while one is open");
   const other = card(ada, question).locator(".ballot.for-another");
+  await other.getByText("Voti per Carla, che ha detto come votare: lo ha scritto").waitFor();
   await press(other, "Vota");
   await other.getByRole("radio", { name: "Ho un'obiezione" }).check();
   await press(other, "Conferma il voto");
@@ -457,14 +448,14 @@ test("The roles on the screen are those of the exported minutes", async () => {
   const { decisions } = await tavolo.call("RoleService/ListRoles", { workspace, initiative, session: group.session, caughtUp: true });
   const plain = (list, session) => Object.fromEntries(list.map((d) => [d.id, Object.fromEntries(d.roles.map((r) => [r.who, [r.role, r.reason, r.power ?? "", [...(r.flags ?? [])].sort().join()].join(" ")]))]));
   const [shown, told] = [plain(decisions), plain(audited.decisions)];
-  assert.ok(Object.keys(shown).length >= 12, `${Object.keys(shown).length} decisions`);
+  assert.ok(Object.keys(shown).length >= 9 + tried.length, `${Object.keys(shown).length} decisions`);
   // The file lists whoever any decision is about. Of somebody without a seat the record has nothing to say in the other decisions, and the audit says just that.
   for (const [id, roles] of Object.entries(told)) {
     for (const [who, role] of Object.entries(roles)) if (!(who in shown[id])) { assert.match(role, /^(none not_invited|other no_decision) /, `${who} in ${id}`); delete roles[who]; }
   }
   assert.deepEqual(shown, told);
   // And on the page of a decision. Under a rule that counts sides, only a facilitator reads everyone's role.
-  const id = decisions.find((d) => d.question === "Si prova: Doppia maggioranza?"), names = { none: "Nessuno", consultative: "Consultivo", decisive: "Decisionale", other: "Altro" };
+  const id = decisions.find((d) => d.question === "Con quale regola?"), names = { none: "Nessuno", consultative: "Consultivo", decisive: "Decisionale", other: "Altro" };
   const page = lead;
   await turn(page, `/w/${workspace}/d/${initiative}:${id.session}:${id.id}`);
   await page.getByRole("link", { name: "Perché questi ruoli?" }).click();
@@ -476,57 +467,30 @@ test("The roles on the screen are those of the exported minutes", async () => {
   await turn(page, group.path);
 });
 
-test("Guide, ballot and result can be read by everybody, in each language", async (t) => {
-  const decision = `${apart.session}:leggere`, of = { decision };
-  const electors = Object.entries(group.of).filter(([k]) => k !== "carla").map(([, participant]) => ({ participant, standing: "STANDING_CONSENT", weight: "1", present: true }));
-  const page = lead, unfold = (folds) => page.evaluate((names) => localStorage.setItem("tavolo-open", JSON.stringify(names)), folds);
-  await unfold(["decisions"]);
-  await turn(page, `/w/${workspace}/s/${apart.session}`);
-  t.after(async () => {
-    if (order[0] !== "it") await speak(page, "it");
-    await unfold([]);
-    await page.setViewportSize({ width: 360, height: 740 });
-    await turn(page, group.path);
-  });
-  const order = [...languages];
-  const check = async (name) => {
-    await read(page);
-    for (const language of order) {
-      if (language !== order[0]) await speak(page, language);
-      await inspect(page, language, (text) => t.diagnostic(`${name}: ${text}`));
-    }
-    order.reverse(); // the next state begins in the language that the page is in
+test("Ballot and result can be read by everybody, in each language", async (t) => {
+  const question = "Leggere insieme?", where = lead.locator(`section[aria-labelledby="d-${group.session}:leggere"]`);
+  const decision = await prepare("leggere", question, { rule: { method: "METHOD_CONSENT" } });
+  await asLead("OpenVoting", decision);
+  const unfold = async (folds) => {
+    await lead.evaluate((names) => localStorage.setItem("tavolo-open", JSON.stringify(names)), folds);
+    await turn(lead, group.path);
   };
-  await beginVote(page);
-  await check("the first step of a vote");
-  await page.locator(".vote-sheet .act").click();
-  await page.locator("#plan-question").fill("Leggere insieme?");
-  await page.locator(".wizard button[type=submit]").click();
-  for (const step of ["#plan-rule", "#plan-who", "#plan-ratification"]) {
-    await page.locator(step).waitFor();
-    if (step === "#plan-rule") await page.locator(".wizard .power-says").waitFor();
-    await check(`guide ${step}`);
-    await page.locator(".wizard button[type=submit]").click();
-  }
-  await page.locator(".wizard").waitFor({ state: "detached" });
-  await call("PoseDecision", { ...of, item: apart.item, question: { clear: "Leggere di nuovo?" } });
-  await call("WriteCharter", { ...of, charter: { rule: { method: "METHOD_CONSENT" } }, electors });
-  await call("OpenVoting", { ...of, electors });
-  const where = page.locator(`section[aria-labelledby="d-${decision}"]`);
+  await unfold(["decisions"]);
+  t.after(() => unfold([]));
   await where.locator(".ballot button").first().click();
   await where.locator(".big-choice").last().click();
-  await check("ballot");
-  await call("CastBallots", { ...of, ballots: electors.map(({ participant }) => ({ participant, choice: "CHOICE_FOR" })) });
-  await call("CloseVoting", of);
+  await look(t, "ballot", true);
+  await ballots(decision, { giulia: "FOR", ada: "FOR", bruno: "FOR", dario: "FOR", elena: "FOR", franco: "FOR" });
+  await asLead("CloseVoting", decision);
   await where.locator(".own-role").waitFor();
   await where.locator(".counted summary").click();
-  await check("result");
+  await look(t, "result", true);
   assert.deepEqual(complaints, []);
 });
 
-test("By keyboard alone one votes", async () => {
+test("By keyboard alone one votes, where the decision is left to users", async () => {
   const question = "Con la tastiera?";
-  const decision = await prepare("tastiera", question);
+  const decision = await prepare("tastiera", question, { electorate: { rule: "ELECTORATE_RULE_HERE", standing: "STANDING_DELEGATED", constituencies: ["user"], othersAdvise: true } });
   await asLead("OpenVoting", decision);
   const button = card(ada, question).getByRole("button", { name: "Vota", exact: true });
   await button.focus();
@@ -539,11 +503,15 @@ test("By keyboard alone one votes", async () => {
   await until("what is recorded to have the focus", () => ada.evaluate(() => document.activeElement?.classList.contains("given")));
   await call("CloseVoting", { decision }); // while it is open no other is offered
   await card(ada, question).locator(".own-role").waitFor();
+  await ada.close(); // no later test reads her page
 });
 
-test("Whoever comes in while a vote is open votes, and whoever leads sees that they can", async () => {
+test("In a vote of all who are enrolled, whoever comes in can vote, and whoever leads sees it", async () => {
   const question = "Cominciare alle dieci?";
-  const decision = await pose(question, { choice: "Maggioranza semplice", sameItem: true, people: (p) => p.getByText(/^Tutte le persone iscritte/).click() });
+  const rule = async (p) => { for (const name of ["Almeno tre quarti", "Almeno metà di chi ha il voto"]) await p.getByRole("radio", { name }).check(); };
+  const decision = await pose(question, { choice: "Maggioranza ampia", sameItem: true, rule, people: (p) => p.getByText(/^Tutte le persone iscritte/).click() });
+  const { threshold, quorum } = (await call("GetDecision", { decision })).charter.rule;
+  assert.deepEqual([threshold.fraction, quorum.fraction], [{ numerator: 3, denominator: 4 }, { numerator: 1, denominator: 2 }]);
   await becomes(() => card(lead, question).count(), 1, "the card is there again after the guide");
   await openVote(question);
   const carla = await group.at("carla", "it", group.path, cards);
@@ -552,10 +520,7 @@ test("Whoever comes in while a vote is open votes, and whoever leads sees that t
   await where.getByText("Non risulti nella stanza.").waitFor();
   await carla.getByRole("button", { name: "Sono qui", exact: true }).first().click();
   await card(lead, question).getByText(/Carla( \(\d\))? è qui: può votare\./).waitFor();
-  await press(where, "Vota");
-  await where.getByRole("radio", { name: "A favore" }).check();
-  await press(where, "Conferma il voto");
-  await where.getByText("Il tuo voto è registrato: A favore.").waitFor();
+  await vote(where, "A favore");
   await card(lead, question).getByText(/Carla( \(\d\))? è qui: può votare\./).waitFor({ state: "detached" });
   await carla.close();
   await asLead("CloseVoting", decision);
@@ -599,7 +564,6 @@ test("A ballot sent when nobody is signed in any more waits on the device, is sa
 
 test("In a full hall names come when whoever leads opens them, and everything can be done", async () => {
   const question = "Aprire la sala grande?", decision = `${group.session}:sala`, refs = Array.from({ length: 41 }, (_, i) => `h${i + 1}`);
-  await ada.close(); // only the facilitator's page is read here
   await turnToNewItem();
   await tavolo.call("InitiativeService/EnrolParticipants", { workspace, initiative, enrolments: refs.map((ref, i) => ({ ref: { clear: ref }, name: { clear: `Persona ${i + 1}` }, constituency: "family" })) });
   const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });

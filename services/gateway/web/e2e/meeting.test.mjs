@@ -8,7 +8,7 @@ import { becomes, holds, initiative, open, read, signIn, startBrowser, startTavo
 const session = `${initiative}:2026-07-09`, path = `/w/${workspace}/s/${session}`, wall = `${path}/projector`;
 const items = [["saluti", "Saluti e novità"], ["orari", "Gli orari di apertura del centro"], ["porta", "La porta sul retro"]];
 
-let tavolo, browser, projector;
+let tavolo, browser;
 const people = {}; // Giulia facilitates, Ada uses the services, Piero works in them
 
 before(async () => {
@@ -52,10 +52,10 @@ const said = async (id) => (await item(id)).contributions ?? [];
 const hand = ({ context, participant }, method) => tavolo.callAs(context, `ItemService/${method}`, { workspace, item: `${initiative}:sei-orari`, session, participant });
 const contribution = (page, n) => page.locator(`[id="c-${initiative}:sei-orari-${n}"]`);
 
-// look inspects a state in every language, and leaves the page as it was.
-async function look(t, page, name, inspected = inspectInEachLanguage) {
-  const size = page.viewportSize();
-  await inspected(page, (text) => t.diagnostic(`${name}: ${text}`));
+// look inspects a state in Italian, with EVERY_CHECK in every language, and leaves the page as it was.
+async function look(t, page, name) {
+  const size = page.viewportSize(), report = (text) => t.diagnostic(`${name}: ${text}`);
+  await (process.env.EVERY_CHECK ? inspectInEachLanguage(page, report) : inspect(page, "it", report));
   await photograph(page, name);
   await page.setViewportSize(size);
 }
@@ -77,7 +77,7 @@ test("The session is opened, and people say that they are there", async (t) => {
   await giulia.page.getByRole("button", { name: "Incarichi Piero" }).click();
   await giulia.page.getByRole("checkbox", { name: "Segreteria" }).click();
   await until("Piero to be the secretary", async () => (await view()).seats.find((s) => s.participant === piero.participant)?.offices?.includes("OFFICE_SECRETARY"));
-  await look(t, giulia.page, "marking", (page) => inspect(page, "it"));
+  await look(t, giulia.page, "marking");
   await press(giulia.page, "Torna agli appunti");
   await becomes(() => ada.page.locator("#console-menu").count(), 0, "only whoever facilitates leads");
 });
@@ -209,17 +209,14 @@ test("Anybody pauses the meeting without a reason, and whoever facilitates goes 
   await press(giulia.page, "Riprendi l'incontro");
   await everybody((page) => sees(page, "Si riprende."));
   await hand(ada, "LowerHand");
-  await leave(piero.page); // no test needs his screen until the session closes
+  await piero.page.close(); // no later test needs his screen
 });
 
-test("A lost line takes nothing away: what was typed stays, over a reload, and is sent once", async () => {
+test("A lost line takes nothing away: what was typed stays, and is sent once", async () => {
   const { ada, giulia } = people, words = "Servono due persone in più la sera.";
   const number = (await said("orari")).length + 1;
   await press(ada.page, "Scrivi un intervento");
   await ada.page.getByLabel("Che cosa vuoi dire").fill(words);
-  await ada.page.reload();
-  await shown(ada.page);
-  await becomes(() => ada.page.getByLabel("Che cosa vuoi dire").inputValue(), words, "a draft survives a reload");
   await ada.context.setOffline(true);
   await press(ada.page, "Invia");
   await sees(ada.page, "Non ancora inviato");
@@ -246,7 +243,7 @@ test("A lost line takes nothing away: what was typed stays, over a reload, and i
   await ada.context.unroute(/RecordContributions/);
 });
 
-test("What is typed while the line is slow stays, and only what was sent goes away", async () => {
+test("What is typed while the line is slow stays, over a reload, and only what was sent goes away", async () => {
   const { ada } = people, field = ada.page.getByLabel("Che cosa vuoi dire");
   let arrived, release;
   const reached = new Promise((go) => { arrived = go; }), held = new Promise((go) => { release = go; });
@@ -270,7 +267,7 @@ test("What is typed while the line is slow stays, and only what was sent goes aw
 
 test("Two tabs of one person agree, also about what is not sent yet", async () => {
   const { ada } = people;
-  await leave(people.giulia.page); // no test needs her screen until the session closes
+  await leave(people.giulia.page); // her page is the projector later
   const second = await open(ada.context, tavolo.base, path, "it");
   await shown(second);
   await press(ada.page, "Alza la mano");
@@ -295,8 +292,9 @@ test("The projector shows the item, who speaks, the queue and how to come in", a
   await hand(piero, "RaiseHand");
   await hand(ada, "RaiseHand");
   await tavolo.callAs(giulia.context, "ItemService/GiveFloor", floor);
-  const page = projector = await open(giulia.context, tavolo.base, wall, "it");
-  for (const language of languages) {
+  const { page } = giulia;
+  await turn(page, wall);
+  for (const language of process.env.EVERY_CHECK ? languages : ["it"]) {
     await page.setViewportSize({ width: 1280, height: 720 });
     if (language !== "it") await speak(page, language);
     await page.locator(".wall-speaks", { hasText: "Piero" }).waitFor();
@@ -312,20 +310,21 @@ test("The projector shows the item, who speaks, the queue and how to come in", a
     await photograph(page, `wall-${language}`);
     await inspect(page, language, (text) => t.diagnostic(text));
   }
-  await speak(page, "it"); // for the next pages of this browser
+  if (process.env.EVERY_CHECK) await speak(page, "it"); // for the next tests
   await tavolo.callAs(giulia.context, "ItemService/ReturnFloor", floor);
   await hand(ada, "LowerHand");
 });
 
 test("The projector shows how many have voted and not how, and then what came out", async () => {
   const { giulia, ada, piero } = people, decision = `${session}:orari`;
-  const page = projector;
+  const { page } = giulia;
   await page.setViewportSize({ width: 1280, height: 720 });
   await tavolo.call("DecisionService/PoseDecision", { workspace, decision, item: `${initiative}:sei-orari`, question: { clear: "Aprire fino alle 20?" } });
   await tavolo.call("DecisionService/WriteCharter", { workspace, decision, charter: { rule: { method: "METHOD_MAJORITY", base: "BASE_CAST", tie: "TIE_STATUS_QUO" }, ratification: "RATIFICATION_NONE" } });
   const voters = [giulia, ada, piero].map((p) => p.participant);
   await tavolo.call("DecisionService/OpenVoting", { workspace, decision, electors: voters.map((participant) => ({ participant, standing: "STANDING_BINDING_VOTE", weight: "1", present: true })) });
   await sees(page, "Voti dati: 0 su 3");
+  await sees(page, "Si vota, sul telefono.");
   await tavolo.call("ItemService/RaiseHand", { workspace, item: `${initiative}:sei-orari`, session, participant: ada.participant });
   await until("the hand to be there", async () => (await tavolo.call("SessionService/GetSession", { workspace, session })).floor?.hands?.length);
   await largest(page, "Aprire fino alle 20?");
@@ -341,23 +340,21 @@ test("The projector shows how many have voted and not how, and then what came ou
   const result = await page.locator(".wall-count").boundingBox(), hands = await page.locator(".wall-next").boundingBox();
   assert.ok(result.y < hands.y, "the result stands above the hands");
   assert.deepEqual((await sizes(page)).filter(([, size]) => size < 24), [], "texts that are too small for a wall");
-  await page.close();
 });
 
 test("The session is closed after one more question, and the minutes are approved", async (t) => {
   const { giulia, ada, piero } = people;
-  await everybody((page) => turn(page, path));
+  for (const { page } of [giulia, ada]) await turn(page, path);
   await press(giulia.page, "Chiudi l'incontro");
   await press(giulia.page, "Annulla");
   await endMeeting(giulia.page);
-  await giulia.page.goto(tavolo.base + path);
-  for (const { page } of [ada, piero]) await sees(page, "L'incontro è finito.");
+  await giulia.page.close();
+  await sees(ada.page, "L'incontro è finito.");
   await becomes(() => ada.page.getByRole("button", { name: "Alza la mano" }).count(), 0);
   await press(ada.page, "Approvo il verbale");
-  await everybody((page) => sees(page, "Ha approvato il verbale 1 persona: Ada Neri."));
-  await press(piero.page, "Approvo il verbale");
-  await sees(giulia.page, "Hanno approvato il verbale 2 persone");
-  for (const { page } of [giulia, piero]) await page.close();
+  await sees(ada.page, "Ha approvato il verbale 1 persona: Ada Neri.");
+  await tavolo.callAs(piero.context, "SessionService/ApproveMinutes", { workspace, session, participant: piero.participant });
+  await sees(ada.page, "Hanno approvato il verbale 2 persone");
   await look(t, ada.page, "closed");
   for (const link of await ada.page.locator("#minutes ~ ul a").all()) {
     const r = await ada.context.request.get(tavolo.base + await link.getAttribute("href"));

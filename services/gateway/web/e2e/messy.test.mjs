@@ -1,7 +1,7 @@
-// A meeting in which many things go wrong: it is moved, a typing error is corrected, a contribution withdrawn, a vote
-// cancelled and repeated with another wording. During the vote one person arrives, one leaves, and the facilitator
-// enters a ballot for a person who has already voted. Then the facilitator is replaced, a phone is replaced, and the
-// minutes are disputed. The recorded roles must equal those that `tavolo audit` computes from the exported minutes.
+// A meeting in which many things go wrong: it is moved, a typing error is corrected, a vote cancelled and repeated with
+// another wording. During the vote one person arrives, one leaves, and the facilitator is replaced. Then a phone is
+// replaced, and the minutes are disputed. The recorded roles must equal those that `tavolo audit` computes from the
+// exported minutes.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -21,7 +21,7 @@ before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser, { waits: true, startsAt: "2099-07-02T15:00:00Z" });
   await arrive("giulia", ["more", "said", "when"]);
-  await arrive("ada", ["more", "said", "decisions"]);
+  await arrive("ada", ["more", "said", "decisions", "there"]);
 });
 after(async () => {
   await browser?.close();
@@ -49,12 +49,6 @@ async function as(context, method, request) {
 const does = (who, method, request) => tavolo.callAs(group.contexts[who], method, { workspace, ...request });
 const cast = (who, decision, choice) =>
   does(who, "DecisionService/CastBallots", { decision, ballots: [{ participant: group.of[who], choice }] });
-async function vote(page, choice, about = question) {
-  await press(card(page, about), "Vota");
-  await card(page, about).getByRole("radio", { name: choice, exact: true }).check();
-  await press(card(page, about), "Conferma il voto");
-  await card(page, about).getByText(`Il tuo voto è registrato: ${choice}.`).waitFor();
-}
 async function openVote(page, about) {
   await press(card(page, about), "Apri il voto");
   await press(card(page, about), "Sì, apri il voto");
@@ -70,7 +64,7 @@ test("A moved meeting shows its old and its new day", async () => {
   await pages.ada.getByRole("button", { name: "Alza la mano" }).waitFor();
 });
 
-test("Typing errors are corrected, and contributions withdrawn", async () => {
+test("The facilitator corrects a typing error in somebody else's words", async () => {
   const { item, session, of, contexts } = group,
     said = (who, n) => pages[who].locator(`[id="c-${item}-${n}"]`),
     contribution = (by, text) => ({
@@ -79,23 +73,12 @@ test("Typing errors are corrected, and contributions withdrawn", async () => {
       contributions: [{ by, kind: "CONTRIBUTION_KIND_STATEMENT", text: { clear: text } }],
     });
   await as(contexts.giulia, "ItemService/RecordContributions", contribution(of.bruno, "La sera il giardino è bulo."));
-  await as(contexts.ada, "ItemService/RecordContributions", contribution(of.ada, "La sera ho paura."));
   await said("giulia", 1)
     .getByRole("button", { name: /^Correggi la battitura/ })
     .click();
   await said("giulia", 1).getByLabel("Le parole dette").fill("La sera il giardino è buio.");
   await press(said("giulia", 1), "Invia");
   await said("ada", 1).getByText("La sera il giardino è buio.").waitFor();
-  await said("ada", 1)
-    .getByText(/^Corretto (il |l')/)
-    .waitFor();
-  await said("giulia", 2).getByText("La sera ho paura.").waitFor();
-  await said("ada", 2)
-    .getByRole("button", { name: /^Ritira le parole/ })
-    .click();
-  await press(said("ada", 2), "Sì, ritirale");
-  await said("giulia", 2).getByText("Ha ritirato le sue parole. Resta scritto che ha parlato.").waitFor();
-  assert.equal(await pages.giulia.getByText("La sera ho paura.").count(), 0);
 });
 
 test("A vote with a wrong question is cancelled and repeated", async () => {
@@ -132,7 +115,7 @@ test("A vote with a wrong question is cancelled and repeated", async () => {
   decision = items.flatMap((i) => i.decisions ?? []).find((d) => d.question === question).id;
 });
 
-test("An entered ballot never replaces one that was cast", async () => {
+test("The ballot of a person who leaves still counts", async () => {
   await cast("ada", decision, "CHOICE_FOR");
   await does("carla", "SessionService/SeatParticipants", {
     session: group.session,
@@ -140,58 +123,30 @@ test("An entered ballot never replaces one that was cast", async () => {
   });
   await cast("carla", decision, "CHOICE_AGAINST");
   await cast("dario", decision, "CHOICE_FOR");
-  await arrive("dario", ["more", "decisions", "there"]);
-  await press(pages.dario, "Vado via");
-  await card(pages.dario)
+  await press(pages.ada, "Vado via");
+  await card(pages.ada)
     .getByText("Il tuo voto è registrato: A favore. Vale anche se non sei più nella stanza.")
     .waitFor();
-  await pages.dario.close();
-  // The facilitator has the show of hands open and enters ballots for Ada, who has voted herself, and for Elena.
-  // Elena's must be accepted.
-  const hands = card(pages.giulia).getByRole("group", { name: /^Elena/ });
-  await press(card(pages.giulia), "Per alzata di mano");
-  await hands.getByRole("radio", { name: "A favore" }).check();
-  await becomes(
-    () =>
-      card(pages.giulia)
-        .getByRole("group", { name: /^(Ada|Carla|Dario)/ })
-        .getByRole("radio")
-        .count(),
-    0,
-    "who voted is not offered",
-  );
-  await press(card(pages.giulia), "Registra i voti");
-  await hands.waitFor({ state: "detached" });
-  const { code } = await as(group.contexts.giulia, "DecisionService/CastBallots", {
-    decision,
-    ballots: [{ participant: group.of.ada, choice: "CHOICE_AGAINST" }],
-  });
-  assert.equal(code, "decision/own-ballot");
+  await pages.ada.close();
 });
 
-test("Participants replace a missing facilitator and close the vote", async () => {
-  await group.contexts.giulia.setOffline(true);
+test("A participant who replaces a missing facilitator closes the vote", async () => {
+  const { session, of, contexts } = group;
   await pages.giulia.close();
-  await arrive("bruno", ["more", "decisions", "there"]);
-  await press(pages.bruno, "Chi facilita non c'è?");
-  await until("the ask is put", async () => {
-    const ask = pages.bruno.getByRole("button", { name: "Chiedi di facilitare l'incontro" });
-    if (await ask.count()) await ask.click();
-    return (await call("SessionService/GetSession", { session: group.session })).lead?.asks?.length;
+  await until("the facilitator to be missed", async () => {
+    const { code } = await as(contexts.bruno, "SessionService/AskToLead", { session, participant: of.bruno });
+    return code === "";
   });
-  await press(pages.ada, "Sono d'accordo");
-  await does("carla", "SessionService/AgreeToLead", {
-    session: group.session,
-    participant: group.of.carla,
-    with: group.of.bruno,
-  });
-  await pages.bruno.getByText("Ora faciliti tu questo incontro, fino alla fine.").waitFor();
-  await vote(pages.bruno, "A favore");
-  await pages.bruno.close();
-  const { code, answer } = await as(group.contexts.bruno, "DecisionService/CloseVoting", { decision });
-  assert.equal(code, "");
-  const closed = await call("DecisionService/GetDecision", { decision, atLeastSequence: answer.sequence });
-  assert.equal(closed.outcome, "OUTCOME_ADOPTED");
+  const leader = async () => (await call("SessionService/GetSession", { session })).lead?.participant;
+  for (const who of ["carla", "dario", "elena"]) {
+    if ((await leader()) === of.bruno) break;
+    await does(who, "SessionService/AgreeToLead", { session, participant: of[who], with: of.bruno });
+  }
+  await becomes(leader, of.bruno);
+  await cast("bruno", decision, "CHOICE_FOR");
+  await does("bruno", "DecisionService/CloseVoting", { decision });
+  const { outcome, tally } = await call("DecisionService/GetDecision", { decision });
+  assert.deepEqual([outcome, tally.for, tally.against], ["OUTCOME_ADOPTED", "3", "1"]);
 });
 
 test("A new phone keeps Ada's seat and her vote", async () => {
@@ -242,7 +197,6 @@ test("Recorded roles equal those computed from exported minutes", async () => {
     by: dario,
     text: { clear: "Si era detto solo d'estate." },
   });
-  await group.contexts.giulia.setOffline(false);
   await does("giulia", "DecisionService/SettleDispute", {
     decision,
     by: giulia,

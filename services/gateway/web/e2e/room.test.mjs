@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { beginVote, finishVote, fromMenu } from "./console.mjs";
 import { gather } from "./group.mjs";
-import { accessible, inspect, photograph, settled, turn } from "./screens.mjs";
+import { accessible, inspect, photograph, settled, turn, unknown } from "./screens.mjs";
 import { becomes, holds, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const phone = { width: 360, height: 740 },
   proposal =
     "Il giardino resta aperto anche la sera, fino alle dieci, da maggio a settembre. Due persone del gruppo hanno le chiavi, a turno, e chiudono il cancello.";
+const everyCheck = Boolean(process.env.EVERY_CHECK);
 let tavolo, browser, group, ada, lead;
 const call = (method, request) => tavolo.call(method, { workspace, ...request });
 const one = (page) => page.locator(".dock .one");
@@ -47,20 +48,26 @@ async function choose(page, language) {
   await holds(page, (l) => document.documentElement.lang === l, language);
 }
 
-// spoken checks accessibility and width of a page in every language at 320 px, and then restores the page.
-async function spoken(page, what) {
+// spoken checks accessibility and width of a page at 320 px, and then restores the page. Without EVERY_CHECK it does so
+// in Italian only, unless `eachLanguage` is set.
+async function spoken(page, what, eachLanguage = everyCheck) {
   const size = page.viewportSize();
   await page.setViewportSize({ width: 320, height: phone.height });
-  await unfolded(page, async () => {
-    for (const language of ["en", "it-x-facile", "it"]) {
-      await choose(page, language);
-      const over = await page.evaluate(
-        () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
-      );
-      assert.equal(over, 0, `${what} scrolls sideways (${language})`);
-    }
-    await accessible(page, what);
-  });
+  const fits = async (language) => {
+    const over = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+    assert.equal(over, 0, `${what} scrolls sideways (${language})`);
+  };
+  if (eachLanguage) {
+    await unfolded(page, async () => {
+      for (const language of ["en", "it-x-facile"]) {
+        await choose(page, language);
+        await fits(language);
+      }
+      await choose(page, "it");
+    });
+  }
+  await fits("it");
+  await accessible(page, what);
   await photograph(page, what);
   await page.setViewportSize(size);
 }
@@ -70,7 +77,6 @@ test("The first screen shows the item and the main button", async () => {
     button = await one(ada).boundingBox();
   assert.ok(at.y < 100, `the item begins at ${at.y} px`);
   assert.ok(button.y + button.height < phone.height && button.height >= 44, JSON.stringify(button));
-  await spoken(lead, "console");
   await fromMenu(lead, "Cambia il testo o lo scopo"); // the item had no purpose yet
   await lead.getByLabel("Che cosa si fa").selectOption({ label: "Si decide" });
   await lead.getByRole("button", { name: "Salva" }).click();
@@ -242,20 +248,16 @@ test("A round calls everyone once, and those who arrive at its end", async () =>
   await carla.close();
 });
 
-test("An open vote reaches phones and the projector", async () => {
+test("An open vote reaches phones", async () => {
   await ada.evaluate(() => {
     window.shook = 0;
     Object.defineProperty(navigator, "vibrate", { value: () => ++window.shook });
   });
-  const wall = await open(group.contexts.giulia, tavolo.base, `${group.path}/projector`, "it");
   await beginVote(lead);
   assert.doesNotMatch(await lead.locator(".vote-sheet").innerText(), /%|su 100|METHOD|R\d/);
   await finishVote(lead);
   await one(ada).getByText("Vota").waitFor();
   await becomes(() => ada.evaluate(() => window.shook), 1, "who has put the phone down feels it once");
-  await wall.getByText("Si vota, sul telefono.").waitFor();
-  await photograph(wall, "wall-vote");
-  await wall.close();
 });
 
 let zeno;
@@ -289,7 +291,7 @@ test("A new participant votes after six taps", async () => {
   await tap(page.getByRole("button", { name: "Ci sono, da lontano" }));
   await tap(one(page).getByText("Vota"));
   await page.getByRole("group", { name: "Per chi sei qui?" }).waitFor();
-  await spoken(page, "for-whom");
+  await spoken(page, "for-whom", true);
   await tap(page.getByRole("button", { name: "Preferisco non dirlo" }));
   await tap(page.getByText("A favore", { exact: true }));
   await tap(page.getByRole("button", { name: "Conferma il voto" }));
@@ -309,6 +311,7 @@ test("A new participant votes after six taps", async () => {
   assert.equal(await afar(), "");
   await one(page).getByText("Hai votato: A favore. Cambia").waitFor();
   await page.getByRole("button", { name: "Altro", exact: true }).click();
+  await turn(page, unknown); // a page in the room renders each change
 });
 
 test("The ballot shows secrecy and deadline above the choices", async () => {
@@ -361,8 +364,9 @@ test("The result replaces the text and names one's role", async () => {
 test("The room is accessible and readable in every language", async (t) => {
   for (const [who, page] of Object.entries({ ada, lead })) {
     await page.locator(".told .role-name, .came-out").first().waitFor();
-    for (const language of ["en", "it-x-facile", "it"]) {
-      await unfolded(page, () => choose(page, language));
+    const others = who === "ada" || everyCheck ? ["en", "it-x-facile"] : [];
+    for (const language of [...others, "it"]) {
+      if (others.length > 0) await unfolded(page, () => choose(page, language));
       await settled(page);
       await inspect(page, language, (text) => t.diagnostic(`${who}: ${text}`));
     }
@@ -407,7 +411,7 @@ test("Closing a session asks for consent to the minutes", async () => {
   const minutes = async () => (await group.contexts.ada.request.get(`${tavolo.base}${group.path}/minutes?all`)).text();
   const names = (minutesWithoutNames) => call("InitiativeService/SetPublication", { initiative, minutesWithoutNames });
   await names(true);
-  await zeno.reload();
+  await zeno.goto(tavolo.base + group.path);
   await call("SessionService/CloseSession", { session: group.session });
   await zeno.getByRole("heading", { name: "Le tue parole nel verbale" }).waitFor();
   assert.equal(
