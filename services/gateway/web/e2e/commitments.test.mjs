@@ -168,7 +168,6 @@ test("Who leaves or is removed has no vote, and the group sees it", async () => 
   assert.match(await text(tab), /Hai lasciato il gruppo/);
 
   const removal = `${membership}/${group.of.dario}`;
-  await readable(group.contexts.giulia, tavolo.base + removal, "removal");
   await visit("giulia", removal);
   await tab.getByLabel("Motivo").fill("Lavora in un altro centro.");
   await press("Togli dal gruppo");

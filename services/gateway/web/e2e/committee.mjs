@@ -1,4 +1,5 @@
 // A committee of nine that talks until it agrees. Marta facilitates; the others are listed by name, without a device.
+import { everyCheck } from "./screens.mjs";
 import { enterAs, open, workspace } from "./tavolo.mjs";
 
 export const phone = { width: 360, height: 740 };
@@ -100,3 +101,10 @@ export const hasCopy = (page, text = "") =>
     const kept = await Promise.all(assets.map(({ name }) => caches.match(name, { ignoreVary: true })));
     return worker?.active?.state === "activated" && kept.every(Boolean) && (await copy?.text())?.includes(wanted);
   }, text);
+
+// withoutOfflineCopy takes service workers from a context, as plain HTTP does. Its notebooks then save the work of
+// starting a worker, and of storing the page at each change.
+export async function withoutOfflineCopy(context) {
+  if (!everyCheck) await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
+  return context;
+}

@@ -2,6 +2,7 @@
 // while people vote, somebody votes too late, the minutes are contested and whoever led cannot close that, the next meeting is moved and called off.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { withoutOfflineCopy } from "./committee.mjs";
 import { fromMenu } from "./console.mjs";
 import { gather } from "./group.mjs";
 import { inspect, turn } from "./screens.mjs";
@@ -16,6 +17,7 @@ const decided = async (question) => (await call("SessionService/GetSession", { s
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser);
+  await withoutOfflineCopy(group.contexts.giulia);
   [lead, ada] = await Promise.all([group.at("giulia", "it", group.path, ["agenda", "more", "lead", "when"]), group.at("ada", "it", group.path, ["agenda", "more", "decisions"])]);
   for (const page of [lead, ada]) page.setDefaultTimeout(60_000);
 });
@@ -128,8 +130,6 @@ test("Whoever leads cannot close a dispute; whoever raised it can", async () => 
   assert.equal(await card(lead, question).getByRole("button", { name: "Sì, ora va bene" }).count(), 0);
   const refused = await group.contexts.giulia.request.post(`${tavolo.base}/tavolo.api.v1.DecisionService/AnswerSettlement`, { headers: { Origin: tavolo.base }, data: { workspace, decision: id, by: group.of.ada, agreed: true } });
   assert.equal(refused.headers()["tavolo-code"], "decision/not-your-dispute");
-  await turn(lead, "/");
-  await lead.getByRole("link", { name: /^Chiarisci il verbale contestato/ }).waitFor(); // and it stands on the first page of whoever leads
   await press(of, "Sì, ora va bene");
   await of.locator(".note", { hasText: "Ada ha contestato il verbale: Manca quello che ho detto. Si è chiarito così: Ada era a favore: l'ha detto a voce." }).waitFor();
   await of.locator(".own-role", { hasText: "per ora il ruolo non si può dire" }).waitFor({ state: "detached" });

@@ -2,8 +2,9 @@
 // minutes, and deleted when its owner takes it back.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { withoutOfflineCopy } from "./committee.mjs";
 import { gather } from "./group.mjs";
-import { inspect, photograph, settled } from "./screens.mjs";
+import { everyCheck, inspect, languages, photograph, settled } from "./screens.mjs";
 import { becomes, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group;
@@ -11,6 +12,7 @@ let tavolo, browser, group;
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser);
+  await withoutOfflineCopy(group.contexts.giulia);
 });
 after(async () => {
   await browser?.close();
@@ -100,7 +102,7 @@ test("a photo is added, shown to the group and deleted", async () => {
     "the minutes show it",
   );
   await photograph(minutes, "document-minutes");
-  for (const language of ["it", "en", "it-x-facile"]) {
+  for (const language of everyCheck ? languages : ["it"]) {
     await minutes.goto(`${tavolo.base}${group.path}/documents?lang=${language}`);
     await inspect(minutes, language);
     if (language === "it") await photograph(minutes, "document-page");

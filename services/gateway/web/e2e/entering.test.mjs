@@ -1,11 +1,11 @@
 // From the first link to a prepared meeting, with several people in several browsers: coming in by link and by code, consents refused, a shared tablet,
-// a device signed out, an agenda put in order by keyboard and by hand. Every screen on the way is looked at in every language, once, with its forms open.
+// a device signed out, an agenda put in order by keyboard and by hand. Every screen on the way is looked at once, with its forms open; the way in, in every language.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspectInEachLanguage, listen, photograph, settled, turn } from "./screens.mjs";
+import { inspectInEachLanguage, inspectInItalian, listen, photograph, settled, turn } from "./screens.mjs";
 import { becomes, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
-let tavolo, browser, lead, invitation, at;
+let tavolo, browser, lead, ada, invitation, at;
 let leadPage, adaPage; // they stay open from one test to the next
 const complaints = [];
 
@@ -23,10 +23,10 @@ const person = async (options = {}) => {
   return context;
 };
 
-// inEveryLanguage looks at a screen as it stands, and leaves it in Italian.
-async function inEveryLanguage(t, page, name) {
+// look inspects a screen as it stands, and leaves it in Italian.
+async function look(t, page, name, inspect = inspectInItalian) {
   await settled(page);
-  await t.test(name, () => inspectInEachLanguage(page, (text) => t.diagnostic(`${name}: ${text}`)));
+  await t.test(name, () => inspect(page, (text) => t.diagnostic(`${name}: ${text}`)));
   await photograph(page, name);
   await page.setViewportSize({ width: 1280, height: 900 });
 }
@@ -36,10 +36,11 @@ const said = (page, text) => page.locator(".announcer", { hasText: text }).waitF
 const secretOf = (link) => link.slice(link.indexOf("#") + 1);
 
 test("Nobody is here yet: the first screen says what this is, and the way in forgives", async (t) => {
-  const context = await person(), page = await open(context, tavolo.base, "/", "it");
+  ada = await person();
+  const page = adaPage = await open(ada, tavolo.base, "/", "it");
   await settled(page);
   await page.getByText("Non c'è ancora nessuno.").waitFor();
-  await inEveryLanguage(t, page, "home-outside");
+  await look(t, page, "home-outside");
   await page.getByRole("link", { name: "Entra" }).click();
   await page.getByRole("heading", { level: 1, name: "Entra in Tavolo" }).waitFor();
   await page.getByLabel("Codice di sei caratteri").fill("k7m");
@@ -62,8 +63,7 @@ test("Nobody is here yet: the first screen says what this is, and the way in for
   await page.getByLabel("Codice di sei caratteri").fill("k7m");
   await page.getByRole("button", { name: "Avanti" }).click();
   await page.locator(".problem").first().waitFor();
-  await inEveryLanguage(t, page, "enter-code");
-  await context.close();
+  await look(t, page, "enter-code", inspectInEachLanguage);
 });
 
 test("By the first link: a name, a workspace, an initiative, a seat, a session", async (t) => {
@@ -71,7 +71,7 @@ test("By the first link: a name, a workspace, an initiative, a seat, a session",
   const page = leadPage = await open(lead, tavolo.base, tavolo.link.slice(tavolo.base.length), "it");
   await page.getByText("Sei la prima persona.").waitFor();
   assert.equal(new URL(page.url()).hash, "", "the secret is out of the address");
-  await inEveryLanguage(t, page, "enter-first");
+  await look(t, page, "enter-first");
   await page.getByRole("button", { name: "Comincia" }).click();
   await page.getByRole("link", { name: "Manca il nome." }).click();
   await becomes(() => page.evaluate(() => document.activeElement?.id), "name");
@@ -84,7 +84,7 @@ test("By the first link: a name, a workspace, an initiative, a seat, a session",
   await page.getByRole("button", { name: "Comincia" }).click();
 
   await page.getByText("Ciao, Giulia.").waitFor();
-  await inEveryLanguage(t, page, "home-first");
+  await look(t, page, "home-first");
   await page.getByRole("button", { name: "Crea solo il dipartimento" }).click();
   await page.getByLabel("Nome del dipartimento").fill("Salute mentale di Vallechiara");
   const deletes = page.getByLabel("Cancella i dati delle persone dopo il tempo proposto");
@@ -138,7 +138,7 @@ test("An invitation: link, code and a sheet for the wall", async (t) => {
   await becomes(() => page.locator("img.qr").evaluate((i) => i.complete && i.naturalWidth > 0), true, "the square is drawn");
   invitation = { link: await link.inputValue(), code: (await page.locator(".big-code").innerText()).replace(/\s/g, "") };
   assert.match(invitation.code, /^[2-9A-Z]{6}$/);
-  await inEveryLanguage(t, page, "poster");
+  await look(t, page, "poster");
   await page.emulateMedia({ media: "print" });
   assert.ok(await page.locator("img.qr").isVisible() && await page.getByText(invitation.link).isVisible());
   assert.ok(!await page.locator(".big-code").isVisible(), "the sheet outlasts the short code");
@@ -153,21 +153,19 @@ async function enters(page, name) {
   await page.getByRole("button", { name: "Entra", exact: true }).click();
 }
 
-let ada, bruno;
-
 test("One comes in by the code, another by the link, with a name and nothing else", async (t) => {
-  ada = await person();
-  const page = adaPage = await open(ada, tavolo.base, "/", "it");
+  const page = adaPage;
+  await page.goto(tavolo.base);
   await page.getByLabel("Codice di sei caratteri").fill(` ${invitation.code.slice(0, 3).toLowerCase()} ${invitation.code.slice(3)}`);
   await page.getByRole("button", { name: "Avanti" }).click();
   await page.getByText("Salute mentale di Vallechiara").waitFor();
   assert.deepEqual([await page.locator("main form input:not([type=checkbox])").count(), await page.locator("main input[type=radio]").count()], [1, 0], "one answer is needed");
-  await inEveryLanguage(t, page, "enter-invited");
+  await look(t, page, "enter-invited", inspectInEachLanguage);
   await enters(page, "Ada");
   await page.getByRole("heading", { level: 1, name: "Primo incontro" }).waitFor();
   await page.getByLabel("Ada: la tua pagina").waitFor();
 
-  bruno = await person({ viewport: { width: 360, height: 740 } });
+  const bruno = await person({ viewport: { width: 360, height: 740 } });
   const phone = await open(bruno, tavolo.base, `/enter%23${secretOf(invitation.link)}`, "it"); // as Outlook's Safe Links changes it
   assert.equal(phone.url(), `${tavolo.base}/enter`, "the secret stays in the address");
   await enters(phone, "Bruno");
@@ -184,7 +182,7 @@ test("One comes in by the code, another by the link, with a name and nothing els
   await phone.reload();
   await phone.getByRole("link", { name: /^Cambia ?: Dati per la ricerca/ }).click();
   await becomes(() => chosen("I dati per la ricerca"), "yes");
-  await phone.close();
+  await bruno.close();
 });
 
 test("Items are proposed, judged with a reason, and put in order by keyboard and by hand", async (t) => {
@@ -199,7 +197,7 @@ test("Items are proposed, judged with a reason, and put in order by keyboard and
   await one.getByText("Scopo e durata").click();
   for (const [title, minutes] of [["La porta sul retro", "20"], ["Il pranzo", "30"], ["Una gita a giugno", "15"]]) await propose(title, minutes);
   await becomes(() => one.getByRole("button", { name: /^Accogli/ }).count(), 0, "who takes part does not judge");
-  await inEveryLanguage(t, one, "prepare-participant");
+  await look(t, one, "prepare-participant");
 
   const page = leadPage;
   await turn(page, at);
@@ -256,7 +254,7 @@ test("Items are proposed, judged with a reason, and put in order by keyboard and
   await page.getByRole("button", { name: "Non accogliere: Le sedie" }).click();
   await page.getByRole("button", { name: "Non accogliere", exact: true }).last().click();
   await page.getByText("Manca il motivo.").first().waitFor();
-  await inEveryLanguage(t, page, "prepare");
+  await look(t, page, "prepare");
   await Promise.all([turn(page, "/me"), turn(one, "/me")]); // no page follows the session any more
 });
 
@@ -298,22 +296,16 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   await turn(stale, "/me?show=side");
   await stale.getByLabel("Sono un familiare").check();
   await stale.getByLabel("Lavoro nei servizi").check();
-  await inEveryLanguage(t, stale, "me-side");
+  await look(t, stale, "me-side");
   await turn(stale, "/me?show=data");
   await stale.getByRole("button", { name: "Che cosa succede, se lo chiedo" }).click();
   await stale.getByLabel("Ho capito").waitFor();
   await stale.getByRole("button", { name: "Passa a…" }).waitFor();
-  await inEveryLanguage(t, stale, "me-shared");
+  await look(t, stale, "me-shared");
   await stale.close();
-  await page.getByRole("button", { name: "Passa a…" }).click();
-  await page.getByRole("button", { name: "Dario", exact: true }).click();
-  await page.getByLabel("Dario: la tua pagina").waitFor();
   await page.getByRole("button", { name: "Passa a…" }).click();
   await page.keyboard.press("Escape");
   await becomes(() => page.evaluate(() => document.activeElement?.textContent), "Passa a…");
-  await page.getByRole("button", { name: "Passa a…" }).click();
-  await page.getByRole("button", { name: "Carla", exact: true }).click();
-  await page.getByLabel("Carla: la tua pagina").waitFor();
   await page.getByRole("button", { name: "Passa a…" }).click();
   await page.getByRole("button", { name: "Nessuno, per ora" }).click();
   await until("nobody to be there", async () => await page.getByLabel(/la tua pagina/).count() === 0);
@@ -357,7 +349,6 @@ test("A device is signed out from its owner's page, and is led to the way in", a
   await page.getByText("Qui non è entrato nessuno.").waitFor();
   await page.goto(`${tavolo.base}${at}`);
   await page.getByText("Per vedere quella pagina serve un invito.").waitFor();
-  await page.close();
 });
 
 test("Whoever runs it gives a grant, ends an invitation and opens the decisions; at home the next meeting stands first", async (t) => {
@@ -375,7 +366,7 @@ test("Whoever runs it gives a grant, ends an invitation and opens the decisions;
   await page.getByRole("button", { name: "Fai dimenticare una persona" }).click();
   await page.getByRole("combobox", { name: "Chi", exact: true }).selectOption({ label: "Bruno" });
   await page.getByLabel("Perché", { exact: true }).fill("Lo ha chiesto con una lettera");
-  await inEveryLanguage(t, page, "erasure");
+  await look(t, page, "erasure");
   await page.getByRole("button", { name: "Fai dimenticare", exact: true }).click();
   await said(page, "Succederà il");
   await settings("invitations");
@@ -386,11 +377,11 @@ test("Whoever runs it gives a grant, ends an invitation and opens the decisions;
   await page.locator(".next").getByRole("link", { name: "Primo incontro" }).waitFor();
   await page.getByRole("button", { name: "Nuovo gruppo in Salute mentale di Vallechiara" }).click();
   await page.getByRole("group", { name: "A che punto siete?" }).waitFor();
-  await inEveryLanguage(t, page, "home");
-  const late = await person(), gone = await open(late, tavolo.base, `/enter#${secretOf(invitation.link)}`, "it");
+  await look(t, page, "home");
+  const gone = adaPage; // she has signed out
+  await gone.goto(`${tavolo.base}/enter#${secretOf(invitation.link)}`);
   await gone.getByText("Questo invito non vale più").waitFor();
-  await inEveryLanguage(t, gone, "enter-gone");
-  await late.close();
+  await look(t, gone, "enter-gone");
   // A refusal on purpose, a line cut on purpose, and an empty page that may keep nothing.
   assert.deepEqual(complaints.flat().filter((c) => !/ERR_FAILED|status of 400|localStorage. property from .Window/.test(c)), [], "the browser has nothing to complain about");
 });

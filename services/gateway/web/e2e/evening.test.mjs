@@ -1,9 +1,9 @@
 // An evening of talk and agreement on one laptop: eight of nine people, two items, two agreements and one task.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { foundCommittee, hasCopy, laptop, phone } from "./committee.mjs";
+import { foundCommittee, hasCopy, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { activeItem, notesOf } from "./console.mjs";
-import { inspect, inspectInEachLanguage, photograph, tidy } from "./screens.mjs";
+import { everyCheck, inspect, inspectInEachLanguage, photograph, tidy } from "./screens.mjs";
 import { startBrowser, startTavolo, until } from "./tavolo.mjs";
 import { watch } from "./typed.mjs";
 
@@ -41,18 +41,22 @@ const byFinger = (control) => control.click();
 async function byKeyboard(control) {
   const { keyboard } = control.page();
   const direction = (target) => {
+    if (!target.isConnected) return "gone";
     if (target === document.activeElement) return "";
     return target.compareDocumentPosition(document.activeElement) & Node.DOCUMENT_POSITION_FOLLOWING
       ? "Shift+Tab"
       : "Tab";
   };
+  // Finding a control by its role costs more than a key, so it is found again only if the page replaced it.
+  let element = await control.elementHandle();
   for (let keys = 0; ; keys++) {
-    const key = await control.evaluate(direction);
+    const key = await element.evaluate(direction);
     if (!key) break;
     assert.ok(keys < 40, `Tab does not reach ${control}`);
-    await keyboard.press(key);
+    if (key === "gone") element = await control.elementHandle();
+    else await keyboard.press(key);
   }
-  if (await control.evaluate((e) => e.matches("button"))) await keyboard.press("Enter");
+  if (await element.evaluate((e) => e.matches("button"))) await keyboard.press("Enter");
 }
 
 // noteIfNotebookGoes runs in the page. The closed meeting must not show between the notebook and the minutes.
@@ -64,10 +68,11 @@ function noteIfNotebookGoes() {
 }
 
 // holdEvening does everything from opening the meeting to its minutes. `pause` runs between the steps, by their names.
-async function holdEvening(t, name, { size, use = byFinger, pause = {} }) {
+async function holdEvening(t, name, { size, use = byFinger, pause = {}, offline = false }) {
   const committee = await foundCommittee(tavolo, browser, name);
   const meeting = await committee.prepare([trip]);
   await watch(committee.marta.context);
+  if (!offline) await withoutOfflineCopy(committee.marta.context);
   const page = await meeting.show(committee.marta, size);
   const sheet = page.getByRole("dialog");
 
@@ -77,7 +82,8 @@ async function holdEvening(t, name, { size, use = byFinger, pause = {} }) {
     await use(control);
   };
   const reached = async (step) => {
-    await pause[step]?.(page);
+    if (!pause[step]) return;
+    await pause[step](page);
     await page.setViewportSize(size);
   };
   const type = async (lines) => {
@@ -171,7 +177,7 @@ test("On a laptop the evening takes at most 15 taps, and prints on one page", as
       await page.getByText("Ruolo di chi usa i servizi: Decisionale").waitFor();
       await looksAt("typing")(page);
     },
-    agreed: (page) => inspectInEachLanguage(page),
+    agreed: everyCheck && inspectInEachLanguage,
   };
   const { page } = await holdEvening(t, "laptop", { size: laptop, pause });
 
@@ -223,7 +229,7 @@ test("Without a connection the evening survives a reload, and keeps its true tim
       await page.goto(`${meeting}/minutes`);
     },
   };
-  const { page, meeting } = await holdEvening(t, "offline", { size: laptop, pause });
+  const { page, meeting } = await holdEvening(t, "offline", { size: laptop, pause, offline: true });
 
   const { session, items, tasks } = await meeting.view();
   for (const at of [items[0].decisions[0].closedAt, tasks[0].takenAt, session.closedAt]) {

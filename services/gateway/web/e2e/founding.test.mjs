@@ -1,9 +1,10 @@
 // A group from its first link to its end, on an empty installation.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { withoutOfflineCopy } from "./committee.mjs";
 import { beginElection } from "./console.mjs";
 import { endGroup, found, handOver } from "./founding.mjs";
-import { inspect, listen, settled, tidy } from "./screens.mjs";
+import { inspect, listen, settled, tidy, turn } from "./screens.mjs";
 import { becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
 const names = ["Ada", "Bruno", "Enzo", "Franca", "Giorgio", "Hanna", "Irene", "Mino"];
@@ -11,10 +12,7 @@ const press = (name, where = page) => where.getByRole("button", { name, exact: t
 const call = (method, request) => tavolo.call(method, { workspace: ids.workspace, ...request });
 const group = () => call("InitiativeService/GetInitiative", { initiative: ids.initiative });
 const meeting = () => call("SessionService/GetSession", { session: ids.session });
-const visit = async (path, where = page) => {
-  await where.goto(tavolo.base + path);
-  await settled(where);
-};
+const visit = (path, where = page) => turn(where, path);
 
 let tavolo;
 let browser;
@@ -27,7 +25,7 @@ let liaId;
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo({ demo: false }), startBrowser()]);
   const context = await browser.newContext({ permissions: ["clipboard-read", "clipboard-write"] });
-  page = await open(context, tavolo.link, "", "it", []);
+  page = await open(await withoutOfflineCopy(context), tavolo.link, "", "it", []);
   complaints = listen(page);
 });
 after(async () => {
@@ -74,7 +72,7 @@ test("Preparing saves by itself, and its next step is the invitation", async () 
   }
   await becomes(async () => (await meeting()).session.place, "Giardino");
   await page.getByText("Senza telefono: Ada, Bruno").waitFor();
-  await look("prepare");
+  await tidy(page, "founding-prepare");
 
   await page.locator(".btn-primary", { hasText: "Copia l'invito" }).click();
   await page.getByLabel("Il testo dell'invito").waitFor();
@@ -100,7 +98,6 @@ test("Each setting opens one question and returns to the list", async () => {
   await press("Salva");
   await page.getByText("Devono esserci almeno 2 persone.").waitFor();
   await page.locator(".place", { hasText: "Comitato del Centro diurno" }).waitFor();
-  await look("settings");
   assert.equal((await group()).standingRules.length, 2, "the earlier rule stays for earlier decisions");
 });
 
@@ -216,10 +213,13 @@ test("An ended group is read-only and asks nothing, until it is reopened", async
   assert.deepEqual([...waiting, ...meetings, ...news], []);
 
   const decision = `/w/${ids.workspace}/d/${ids.decision}`;
+  // The screens of the client come first, so that it is loaded once.
   const pages = [
-    ...["", "/approval", "/attendance", "/influence"].map((page) => ids.path + page),
-    ...["", "/live", "/change", "/request"].map((page) => decision + page),
+    ids.path,
+    `${decision}/live`,
     ...["/meetings/new", "/past", "/people/new", "/questions/new", "/tasks/new"].map((page) => ids.group + page),
+    ...["/approval", "/attendance", "/influence"].map((page) => ids.path + page),
+    ...["", "/change", "/request"].map((page) => decision + page),
   ];
   for (const path of pages) {
     await visit(path, lia);

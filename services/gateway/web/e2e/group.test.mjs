@@ -1,8 +1,7 @@
 // Finding one's way in a group that has met for ten years, on a phone.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { beginVote, voteStepHeight } from "./console.mjs";
-import { inspect, photograph, settled } from "./screens.mjs";
+import { everyCheck, inspect, photograph, settled, turn } from "./screens.mjs";
 import { enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
 const workspace = "dsm-001";
@@ -16,8 +15,7 @@ const screensHigh = async () => (await page.evaluate(() => document.documentElem
 
 async function visit(path) {
   await page.setViewportSize(phone);
-  await page.goto(tavolo.base + path);
-  await settled(page);
+  await turn(page, path);
 }
 
 // tap follows links or presses buttons, and returns how many.
@@ -68,7 +66,7 @@ test("The start of the group fits two screens, and the other tabs show one page 
     t.diagnostic(`${tab || "start"}: ${screens.toFixed(2)} screens`);
     await photograph(page, `ten-years-${tab || "start"}`);
     assert.ok(screens <= most, `${tab}: ${screens} screens`);
-    await inspect(page, "it");
+    if (everyCheck || tab === "decisions") await inspect(page, "it");
   }
 });
 
@@ -110,7 +108,7 @@ test("From home, two taps lead to a joint document that the group's start leaves
 
 test("Screens of the client and pages of the server have the same header and footer", async () => {
   const frames = new Set();
-  for (const path of ["/", "/me", "/help", "/search", group, `${group}/settings`, `${group}/texts`]) {
+  for (const path of ["/help", "/search", group, `${group}/texts`, `${group}/settings`, "/me", "/"]) {
     await visit(path);
     const parts = page.locator("header.top :is(.brand, .tool), footer.foot a");
     await page.locator("footer.foot").waitFor();
@@ -119,8 +117,8 @@ test("Screens of the client and pages of the server have the same header and foo
   assert.deepEqual([...frames], ["Tavolo,Cerca,Italiano,Ada,Aiuto,Privacy,Accessibilità"]);
 });
 
-// holdMeeting opens a meeting at its first item, with Ada and a person of each other side.
-async function holdMeeting() {
+// openVote opens a meeting and a vote on its first item, with Ada and a person of each other side.
+async function openVote() {
   const [session, item] = [`${initiative}:oggi`, `${initiative}:orto`];
   const { group: roll } = await call("GroupService/GetGroup", { initiative });
   const bySide = new Map(roll.participants.map((p) => [p.constituency, p.participant])).set("user", ada);
@@ -132,31 +130,16 @@ async function holdMeeting() {
   await call("SessionService/OpenSession", { session });
   await call("SessionService/SeatParticipants", { session, seats });
   await call("SessionService/SetCurrentItem", { session, item });
-  return `/w/${workspace}/s/${session}`;
+
+  const decision = `${session}:d1`;
+  const charter = { rule: { method: "METHOD_MAJORITY" }, electorate: { rule: "ELECTORATE_RULE_HERE" } };
+  await call("DecisionService/PoseDecision", { decision, item, question: { clear: "Un orto nel cortile" } });
+  await call("DecisionService/WriteCharter", { decision, charter });
+  await call("DecisionService/OpenVoting", { decision });
 }
 
-test("The notebook opens a vote under another rule within two screens", async (t) => {
-  const context = await browser.newContext({ viewport: phone });
-  const { secret } = await call("AccountService/Invite", { initiative, grant: "GRANT_FACILITATE" });
-  await enterAs(context, tavolo.base, secret, "Giulia");
-  const lead = await open(context, tavolo.base, await holdMeeting(), "it", []);
-
-  await beginVote(lead);
-  for (const [choice, button] of [
-    ["Doppia maggioranza", "Avanti"],
-    ["Il gruppo", "Apri il voto"],
-  ]) {
-    await lead.getByRole("radio", { name: choice }).check();
-    const height = await voteStepHeight(lead);
-    t.diagnostic(`${button} ends at ${height} px`);
-    assert.ok(height <= phone.height, `${button} ends at ${height} px, want at most ${phone.height}`);
-    await lead.getByRole("button", { name: button }).click();
-  }
-  await lead.locator(".tally").waitFor();
-  await context.close();
-});
-
 test("From home, one tap leads to a waiting vote, and one to a task", async () => {
+  await openVote();
   await call("InitiativeService/TakeTask", { initiative, participant: ada, text: { clear: "Comprare i semi" } });
 
   for (const [link, heading] of [

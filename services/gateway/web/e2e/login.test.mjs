@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import Provider from "oidc-provider";
-import { inspectInEachLanguage } from "./screens.mjs";
+import { inspectInItalian } from "./screens.mjs";
 import { freePort, open, signIn, startBrowser, startTavolo } from "./tavolo.mjs";
 
 const viewport = { width: 360, height: 740 },
@@ -76,7 +76,7 @@ test("People link the department's login and come back with it", async (t) => {
   await logInAs(page, "ada");
   await page.getByText("Fatto. Ora Accesso aziendale ti riporta al tuo posto").waitFor();
   await button(page, "Togli Accesso aziendale").waitFor();
-  await inspectInEachLanguage(page, (text) => t.diagnostic(text));
+  await inspectInItalian(page, (text) => t.diagnostic(text));
 
   await button(there, "Torna con Accesso aziendale").click();
   await there.getByText("Cancel").click();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
-import { inspect, languages, photograph } from "./screens.mjs";
+import { everyCheck, inspect, languages, photograph } from "./screens.mjs";
 import { becomes, initiative, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:febbraio`;
@@ -176,7 +176,7 @@ test("One tap on the group's page prints for those without a phone, large and ea
     await photograph(page, name);
   }
 
-  for (const language of languages) {
+  for (const language of everyCheck ? languages : ["it"]) {
     await page.goto(address(next, `/invitation?lang=${language}`));
     await inspect(page, language);
   }

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { foundCommittee, hasCopy, laptop, phone } from "./committee.mjs";
-import { activeItem, agree, endMeeting, fromMenu, notesOf, openVote, turnTo } from "./console.mjs";
-import { inspect, photograph, tidy } from "./screens.mjs";
+import { activeItem, agree, fromMenu, notesOf, openVote, turnTo } from "./console.mjs";
+import { inspect, photograph, tidy, turn } from "./screens.mjs";
 import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const titles = ["Gita di primavera", "La macchina del caffè", "Navetta del sabato", "Turni in cucina"];
@@ -31,7 +31,10 @@ const itemView = async (title) => (await meeting.view()).items.find((item) => it
 async function append(page, title, text) {
   await notesOf(page, title).click();
   await page.keyboard.press("Control+End");
-  await page.keyboard.type(text);
+  for (const [n, line] of text.split("\n").entries()) {
+    if (n > 0) await page.keyboard.press("Enter");
+    if (line) await page.keyboard.insertText(line);
+  }
 }
 
 test("Typing in a later item moves the phones, and correcting an earlier one does not", async () => {
@@ -67,8 +70,10 @@ test("A hand and a signal appear without moving the text or the caret", async ()
     await lead.getByRole("button", { name: "Dai la parola a Olga" }).waitFor();
     await becomes(position, before, `the notes moved at ${size.width} px`);
 
-    await inspect(lead, "it");
-    await tidy(lead, "notebook-signals");
+    if (size === phone) {
+      await inspect(lead, "it");
+      await tidy(lead, "notebook-signals");
+    }
     await press(lead, "Spiegato");
     await press(olgaPage, "Abbassa la mano");
     await lead.locator(".console-side button").first().waitFor({ state: "detached" });
@@ -224,11 +229,11 @@ test("A member says in the room that it was not so, and changes nothing yet", as
   await press(card, "Non è andata così");
   await card.getByText("Hai risposto: non è andata così.").waitFor();
 
-  const home = await meeting.show(olga, phone, "/");
-  await home.getByText("Hai risposto: non è andata così.").waitFor();
-  await inspect(home, "it");
-  await photograph(home, "member-home");
-  await home.close();
+  await turn(olgaPage, "/");
+  await olgaPage.getByText("Hai risposto: non è andata così.").waitFor();
+  await inspect(olgaPage, "it");
+  await photograph(olgaPage, "member-home");
+  await turn(olgaPage, meeting.path);
   assert.equal((await itemView(coffee)).decisions[0].answers, undefined, "totals before the minutes come up");
 });
 
@@ -245,6 +250,7 @@ test("Someone else decided: the sheet asks whether the group was heard", async (
   await press(sheet(), "Scrivi la decisione");
   await activeItem(lead).getByText("Ruolo di chi usa i servizi: Nessuno").waitFor();
   await olgaPage.getByText("Decisa fuori").first().waitFor();
+  await olgaPage.close();
 
   await press(lead, "Cambia: La navetta non si fa.");
   await press(sheet(), "Togli dal verbale");
@@ -349,7 +355,8 @@ test("A denied agreement comes back when its minutes come up", async () => {
 
   await press(row, "Mettilo tra i punti di oggi");
   await notesOf(lead, "Compriamo una macchina nuova.").waitFor();
-  await endMeeting(lead);
+  await lead.close();
+  await call("SessionService/CloseSession", { session: next.session });
 });
 
 test("On a shared tablet the next person gets neither the copy nor the unsent words", async () => {

@@ -2,6 +2,7 @@
 // down for somebody is theirs to confirm or to change, and whoever holds a proxy sees after a reload what they cast with it.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { withoutOfflineCopy } from "./committee.mjs";
 import { becomes, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 import { gather } from "./group.mjs";
 import { photograph, turn } from "./screens.mjs";
@@ -15,6 +16,7 @@ const agenda = Array.from({ length: 8 }, (_, i) => `${initiative}:punto-${i + 1}
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser, { away: ["carla", "elena"] });
+  await withoutOfflineCopy(group.contexts.giulia);
   for (const item of agenda) {
     await tavolo.call("ItemService/ProposeItem", { workspace, item, title: { clear: "Un altro punto" }, proposedBy: group.of.ada });
     await tavolo.call("ItemService/AdmitItem", { workspace, item, reason: { clear: "Riguarda tutti." } });
@@ -168,8 +170,8 @@ test("Whoever holds a proxy sees after a reload what they cast with it, until th
   // She can also end the proxy without voting, and then the ballot that was cast for her is out.
   const again = "Invitare anche i parenti?", other = await asked("parenti", again, [{ participant: group.of.ada, standing: "STANDING_BINDING_VOTE", weight: "1", present: true }, elena]);
   const second = card(ada, again).locator(".ballot.for-another");
-  await vote(second, "Contro");
-  await second.getByText("Il voto di Elena è registrato: Contro.").waitFor();
+  await tavolo.callAs(group.contexts.ada, "DecisionService/CastBallots", { workspace, decision: other, ballots: [{ participant: group.of.elena, choice: "CHOICE_AGAINST" }] });
+  await second.waitFor();
   await photograph(herself, "proxy-given");
   await press(card(herself, again), "Togli la delega");
   await becomes(() => second.count(), 0, "nobody carries her vote any more");

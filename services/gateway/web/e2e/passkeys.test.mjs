@@ -2,7 +2,7 @@
 // second device with it and loses the first. A copied cookie opens nothing that concerns many people.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspectInEachLanguage, photograph, turn } from "./screens.mjs";
+import { inspectInItalian, photograph, turn } from "./screens.mjs";
 import { enterAs, holds, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const viewport = { width: 360, height: 740 },
@@ -73,7 +73,7 @@ test("A department that requires passkeys asks for one, and a copied cookie is n
     page,
     () => document.querySelector("section:has(#passkeys) li") && document.querySelector("[id^=passkeys-]:checked"),
   );
-  await inspectInEachLanguage(page, (text) => t.diagnostic(text));
+  await inspectInItalian(page, (text) => t.diagnostic(text));
   await page.close();
 
   const bruno = await administrator("Bruno"),

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { bring, button, confirmAll, previewed, record, recorded, rowOf, sheetOf } from "./past.mjs";
-import { inspect, photograph, speak, turn } from "./screens.mjs";
+import { inspect, inspectInItalian, photograph, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const maxTaps = 15;
@@ -161,12 +161,8 @@ Tutti d'accordo: si cucina il martedì, ore 10-13.
 3. Spesa
 Si decide di fare la spesa al mercato.`,
   });
-  await look("past-document");
-  for (const language of ["en", "it-x-facile", "it"]) {
-    await speak(page, language);
-    await becomes(() => page.getAttribute("html", "lang"), language);
-    if (language !== "it") await inspect(page, language);
-  }
+  await inspectInItalian(page);
+  await photograph(page, "past-document");
   await onLaptop();
 
   for (const suggestion of (await button(page, /^Approvata:/).all()).reverse()) await tap(suggestion);

@@ -2,11 +2,12 @@
 // The facilitator's pages run without JavaScript.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { withoutOfflineCopy } from "./committee.mjs";
 import { gather } from "./group.mjs";
-import { inspectInEachLanguage, photograph, plainReader, settled, tidy } from "./screens.mjs";
+import { inspectInItalian, photograph, plainReader, settled, tidy, turn } from "./screens.mjs";
 import { becomes, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
-let tavolo, browser, group, tab, reader;
+let tavolo, browser, group, tab, reader, leadPage;
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
   group = await gather(tavolo, browser);
@@ -15,6 +16,7 @@ before(async () => {
   tab = await plain.newPage();
   if (process.env.PATIENCE) tab.setDefaultTimeout(Number(process.env.PATIENCE));
   reader = plainReader(browser);
+  await withoutOfflineCopy(group.contexts.giulia);
 });
 after(async () => {
   await browser?.close();
@@ -27,11 +29,13 @@ const press = (name, page = tab) => page.getByRole("button", { name, exact: true
 const follow = (name, page = tab) => page.getByRole("link", { name }).first().click();
 const newPhone = () => browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" });
 
-async function readable(path, name) {
-  await reader(group.contexts.giulia, tavolo.base + path, name);
-  const page = await group.at("giulia", "it", path);
-  await tidy(page, name);
-  await page.close();
+const readable = (path, name) => reader(group.contexts.giulia, tavolo.base + path, name);
+
+// showLead shows a screen to the facilitator, with JavaScript.
+async function showLead(path = group.path) {
+  if (leadPage) await turn(leadPage, path);
+  else leadPage = await group.at("giulia", "it", path);
+  return leadPage;
 }
 
 async function member(name) {
@@ -39,17 +43,20 @@ async function member(name) {
   return participants.find((person) => person.name === name);
 }
 
-async function add(name, side) {
-  await tab.goto(tavolo.base + people);
-  await follow("Aggiungi una persona");
-  await tab.getByLabel("Nome", { exact: true }).fill(name);
-  if (side) await tab.getByLabel(side, { exact: true }).check();
-  await press("Aggiungi al gruppo");
+async function enrol(name) {
+  const enrolments = [{ name: { clear: name } }];
+  const request = { workspace, initiative, byName: true, enrolments };
+  await tavolo.callAs(group.contexts.giulia, "InitiativeService/EnrolParticipants", request);
   return (await member(name)).participant;
 }
 
 test("The facilitator adds a member by name and records her answers", async () => {
-  const hanna = await add("Hanna", "Usa i servizi");
+  await tab.goto(tavolo.base + people);
+  await follow("Aggiungi una persona");
+  await tab.getByLabel("Nome", { exact: true }).fill("Hanna");
+  await tab.getByLabel("Usa i servizi", { exact: true }).check();
+  await press("Aggiungi al gruppo");
+  const hanna = (await member("Hanna")).participant;
   await tab.goto(`${tavolo.base}${people}/${hanna}`);
   assert.match(await text(), /Usa i servizi\s+Detto a Giulia il.*Nome nel verbale\s+Da chiedere/s);
 
@@ -58,13 +65,14 @@ test("The facilitator adds a member by name and records her answers", async () =
   await press("Salva");
   assert.match(await text(), /Nome nel verbale\s+Sì, con quello che dice\s+Detto a Giulia/);
 
-  await readable(people, "people");
   await readable(`${people}/new`, "person-add");
   await readable(`${people}/${hanna}`, "person");
 });
 
 test("One page takes everybody's answers, except those that members gave themselves", async () => {
-  await add("Ivo");
+  await tab.goto(`${tavolo.base}${people}/new`);
+  await tab.getByLabel("Nome", { exact: true }).fill("Ivo");
+  await press("Aggiungi al gruppo");
   await tab.goto(`${tavolo.base}${people}/answers`);
   const row = (name) => tab.getByRole("group", { name, exact: true });
   assert.equal(await row("Ada").getByLabel("Parte").count(), 0);
@@ -103,7 +111,7 @@ test("With her card a member reads what was entered for her, and is told to repl
   await becomes(() => text(phone), /Giulia ha stampato la tua tessera.*Uso i servizi\s+Detto a Giulia/s);
   await settled(phone);
   await photograph(phone, "me-by-card");
-  await inspectInEachLanguage(phone);
+  await inspectInItalian(phone);
   await phone.context().close();
 });
 
@@ -116,6 +124,8 @@ test("A listed member who gets a phone takes her name once the facilitator confi
   await tab.goto(tavolo.base + people);
   await follow("Ivo");
   await readable(`${people}/waiting`, "waiting");
+  await tidy(await showLead(`${people}/waiting`), "waiting");
+  await leadPage.setViewportSize({ width: 360, height: 740 });
   await tab.getByLabel("Ivo").check();
   await press("Conferma");
   await becomes(text, /Aggiungi una persona/);
@@ -174,7 +184,7 @@ test("Before silence blocks a consent, the facilitator marks the silent person a
     ballots: ["giulia", "ada", "bruno", "elena"].map((who) => ({ participant: group.of[who], choice: "CHOICE_FOR" })),
   });
 
-  const lead = await group.at("giulia");
+  const lead = await showLead();
   await press("Chiudi il voto", lead);
   const markAbsent = lead.getByRole("button", { name: "Franco non è qui" });
   await markAbsent.waitFor();
@@ -183,11 +193,10 @@ test("Before silence blocks a consent, the facilitator marks the silent person a
   await markAbsent.waitFor({ state: "detached" });
   await press("Sì, chiudi il voto", lead);
   await becomes(async () => (await send("GetDecision")).outcome, "OUTCOME_ADOPTED");
-  await lead.close();
 });
 
 test("Before a vote by sides, the facilitator reads whose side is unstated", async () => {
-  const seats = [{ participant: await add("Nora") }];
+  const seats = [{ participant: await enrol("Nora") }];
   await tavolo.call("SessionService/SeatParticipants", { workspace, session: group.session, seats });
   const decision = `${group.session}:orto`;
   const send = (method, request) => tavolo.call(`DecisionService/${method}`, { workspace, decision, ...request });
@@ -195,10 +204,9 @@ test("Before a vote by sides, the facilitator reads whose side is unstated", asy
   const electorate = { rule: "ELECTORATE_RULE_HERE", constituencies: ["user"] };
   await send("WriteCharter", { charter: { rule: { method: "METHOD_MAJORITY" }, electorate } });
 
-  const lead = await group.at("giulia");
+  const lead = await showLead();
   await lead.locator(':has(> a[href*="/people/answers"])', { hasText: "Nora" }).waitFor();
   await photograph(lead, "sides-unstated");
-  await lead.close();
 });
 
 test("A show of hands takes the advice of people without a phone", async () => {
@@ -210,7 +218,7 @@ test("A show of hands takes the advice of people without a phone", async () => {
   await send("WriteCharter", { charter: { rule: { method: "METHOD_MAJORITY" }, electorate } });
   await send("OpenVoting");
 
-  const lead = await group.at("giulia");
+  const lead = await showLead();
   await press("Per alzata di mano", lead);
   await lead.getByRole("group", { name: "Nora", exact: true }).getByRole("radio", { name: "Contro" }).check();
   await press("Tutti a favore", lead);

@@ -5,7 +5,7 @@ import { createServer, request } from "node:http";
 import { connect } from "node:net";
 import { after, before, test } from "node:test";
 import { becomes, initiative, read, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
-import { photograph } from "./screens.mjs";
+import { everyCheck, photograph } from "./screens.mjs";
 import { item, prepareRoom, session } from "./room.mjs";
 
 const path = `/w/${workspace}/s/${session}`, file = /([\w-]+-[A-Z0-9]{8})\.js/g;
@@ -131,7 +131,7 @@ test("On the way to another screen an old page becomes today's; a proxy that goe
   await heard;
   await read(page);
   const before = seen.loads;
-  for (const _ of [1, 2, 3]) {
+  for (const _ of everyCheck ? [1, 2, 3] : [1, 2]) {
     await page.locator(`a[href="${path}"]`).first().click();
     await until("the one new load that each version gets", () => seen.loads > before);
     await page.getByRole("heading", { level: 1, name: "Quinto incontro" }).waitFor();

@@ -1,7 +1,7 @@
 // Rights in a department: an administrator invites an evaluator until a last day, and withdraws rights while pages are open.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspect, languages, photograph } from "./screens.mjs";
+import { everyCheck, inspect, languages, photograph } from "./screens.mjs";
 import { enterAs, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const viewport = { width: 360, height: 740 };
@@ -41,7 +41,7 @@ test("A withdrawn right ends the open pages of an evaluator", async (t) => {
   await decision.locator(".live-state.live").waitFor();
 
   const page = await ada.newPage();
-  for (const language of languages.toReversed()) {
+  for (const language of everyCheck ? languages.toReversed() : ["it"]) {
     await page.goto(`${base}${rights}?lang=${language}`);
     await inspect(page, language, (text) => t.diagnostic(text));
     await photograph(page, `rights-${language}`);

@@ -1,10 +1,12 @@
-// A group of nine from its founding to its end, played twice on an empty installation: once without any member's phone,
-// and once with nine. The facilitators tap through the screens; the members' phones send their requests directly.
+// A group of nine from its founding to its end, played twice. Without any member's phone, the facilitators tap through
+// the screens. With nine phones, everybody sends their own requests directly.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { withoutOfflineCopy } from "./committee.mjs";
 import { agree, endMeeting, notesOf, openVote } from "./console.mjs";
 import { endGroup, found, handOver } from "./founding.mjs";
-import { becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
+import { turn } from "./screens.mjs";
+import { becomes, enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
 const sideAnswers = { user: "Usa i servizi", family: "È un familiare", professional: "Lavora nei servizi" };
 const sides = {
@@ -19,152 +21,91 @@ const sides = {
   Mino: "user",
 };
 const names = Object.keys(sides);
-const laptop = { viewport: { width: 1280, height: 800 } };
+const against = ["Enzo", "Luca"];
 
-let browser;
+let tavolo, browser;
 before(async () => {
-  browser = await startBrowser();
+  [tavolo, browser] = await Promise.all([startTavolo({ demo: false }), startBrowser()]);
 });
-after(() => browser?.close());
+after(async () => {
+  await browser?.close();
+  await tavolo?.end();
+});
 
 const press = (where, name) => where.getByRole("button", { name, exact: true }).click();
+const newLaptop = async () => withoutOfflineCopy(await browser.newContext({ viewport: { width: 1280, height: 800 } }));
 
-// withoutPhones returns the members' part of the story as the facilitator records it.
-function withoutPhones(tavolo, { workspace, initiative, group }) {
-  return {
-    async join(lead) {
-      await lead.goto(`${tavolo.base}${group}/people/answers`);
-      for (const [name, side] of Object.entries({ ...sides, Marta: "professional" })) {
-        const row = lead.getByRole("group", { name, exact: true });
-        await row.getByLabel("Parte", { exact: true }).selectOption({ label: sideAnswers[side] });
-        await row.getByLabel("Nome nel verbale").selectOption({ label: "Sì, con quello che dice" });
-      }
-      await press(lead, "Salva le risposte");
-      await lead.waitForURL((url) => url.pathname.endsWith("/people"));
-    },
-
-    arrive: (lead) => press(lead, "Ci sono tutti"),
-
-    async vote(lead, _decision, against) {
-      await press(lead, "Per alzata di mano");
-      for (const name of against)
-        await lead.getByRole("group", { name, exact: true }).getByRole("radio", { name: "Contro" }).check();
-      await press(lead, "Tutti a favore");
-      await press(lead, "Registra e chiudi il voto");
-    },
-
-    // signIn prints a member's card, with which she signs in on the centre's laptop.
-    async signIn(lead, name) {
-      const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
-      await lead.goto(`${tavolo.base}${group}/people/${participants.find((p) => p.name === name).participant}`);
-      await press(lead, "Stampa la sua tessera");
-      const words = await lead.locator(".card-words").innerText();
-
-      const page = await open(await browser.newContext(laptop), tavolo.base, "/enter", "it");
-      await page.locator("main summary").first().click();
-      await page.locator("#words").fill(words.replaceAll("·", ""));
-      await page.locator("form:has(#words) [type=submit]").click();
-      await page.getByText("Marta ha stampato la tua tessera").waitFor();
-      return page;
-    },
-  };
+async function recordAnswers(lead, group) {
+  await lead.goto(`${tavolo.base}${group}/people/answers`);
+  for (const [name, side] of Object.entries({ ...sides, Marta: "professional" })) {
+    const row = lead.getByRole("group", { name, exact: true });
+    await row.getByLabel("Parte", { exact: true }).selectOption({ label: sideAnswers[side] });
+    await row.getByLabel("Nome nel verbale").selectOption({ label: "Sì, con quello che dice" });
+  }
+  await press(lead, "Salva le risposte");
+  await lead.waitForURL((url) => url.pathname.endsWith("/people"));
 }
 
-// withPhones returns the same part as the members play it themselves.
-function withPhones(tavolo, { workspace, initiative }) {
-  const phones = {};
-  const send = (name, method, request) => tavolo.callAs(phones[name].context, method, { workspace, ...request });
-  const everyone = async (act) => {
-    for (const [name, { participant }] of Object.entries(phones)) await act(name, participant);
-  };
+// signInByCard prints a member's card, with which she signs in on the centre's laptop.
+async function signInByCard(lead, { workspace, initiative, group }, name) {
+  const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
+  await lead.goto(`${tavolo.base}${group}/people/${participants.find((p) => p.name === name).participant}`);
+  await press(lead, "Stampa la sua tessera");
+  const words = await lead.locator(".card-words").innerText();
 
-  return {
-    async join(lead) {
-      const { secret } = await tavolo.call("AccountService/Invite", {
-        workspace,
-        initiative,
-        grant: "GRANT_TAKE_PART",
-      });
-      for (const [name, constituency] of Object.entries(sides)) {
-        const context = await browser.newContext(laptop);
-        const answers = { constituency, consentsGiven: ["name_in_minutes", "words_in_minutes"], consentsVersion: 3 };
-        const { memberships } = await enterAs(context, tavolo.base, secret, name, answers);
-        phones[name] = { context, participant: memberships[0].participant };
-      }
-
-      const { memberships } = await tavolo.callAs(lead.context(), "AccountService/GetMe", {});
-      phones.Marta = { context: lead.context(), participant: memberships.find((m) => m.participant).participant };
-      const side = { initiative, participant: phones.Marta.participant, constituency: "professional" };
-      await send("Marta", "InitiativeService/DeclareCapacity", side);
-    },
-
-    arrive: (_lead, session) =>
-      everyone((name, participant) =>
-        send(name, "SessionService/SeatParticipants", { session, seats: [{ participant }] }),
-      ),
-
-    async vote(lead, decision, against) {
-      await everyone((name, participant) => {
-        const choice = against.includes(name) ? "CHOICE_AGAINST" : "CHOICE_FOR";
-        return send(name, "DecisionService/CastBallots", { decision, ballots: [{ participant, choice }] });
-      });
-      await press(lead, "Chiudi il voto");
-      await press(lead, "Sì, chiudi il voto");
-    },
-
-    signIn: (_lead, name) => open(phones[name].context, tavolo.base, "/me", "it"),
-  };
+  const page = await open(await newLaptop(), tavolo.base, "/enter", "it");
+  await page.locator("main summary").first().click();
+  await page.locator("#words").fill(words.replaceAll("·", ""));
+  await page.locator("form:has(#words) [type=submit]").click();
+  await page.getByText("Marta ha stampato la tua tessera").waitFor();
+  return page;
 }
 
-// play returns the outcome of each decision, with the role of the service users and of each member.
-async function play(t, cast, listed) {
-  const tavolo = await startTavolo({ demo: false });
-  t.after(() => tavolo.end());
-  const marta = await open(await browser.newContext(laptop), tavolo.link, "", "it");
-  const ids = await found(marta, { names: listed, day: "now" });
-  const call = (method, request) => tavolo.call(method, { workspace: ids.workspace, ...request });
-  const members = cast(tavolo, ids);
+async function playWithoutPhones() {
+  const marta = await open(await newLaptop(), tavolo.link, "", "it");
+  const ids = await found(marta, { names, day: "now" });
+  const view = (session) => tavolo.call("SessionService/GetSession", { workspace: ids.workspace, session });
 
   const begin = async (lead, session, item) => {
-    await members.arrive(lead, session);
-    const present = async () => (await call("SessionService/GetSession", { session })).seats.filter((s) => !s.absent);
-    await becomes(async () => (await present()).length, names.length + 1);
+    await press(lead, "Ci sono tutti");
+    await becomes(async () => (await view(session)).seats.filter((s) => !s.absent).length, names.length + 1);
     await lead.getByLabel("Scrivi un altro punto").fill(item);
     await lead.keyboard.press("Enter");
     await notesOf(lead, item).waitFor();
   };
-  const hold = async (lead, title, item) => {
-    await lead.goto(`${tavolo.base}${ids.group}/meetings/new`);
-    await lead.getByLabel("Titolo", { exact: true }).fill(title);
-    await lead.getByLabel("Giorno", { exact: true }).fill(new Date().toISOString().slice(0, 10));
-    await lead.getByLabel("Ora di inizio").fill("23:30");
-    await press(lead, "Prepara l'incontro");
+  const hold = async (lead, session, item) => {
+    const meeting = { workspace: ids.workspace, session };
+    await tavolo.callAs(lead.context(), "SessionService/PrepareSession", { ...meeting, title: { clear: "Incontro" } });
+    await turn(lead, `/w/${ids.workspace}/s/${session}`);
     await press(lead, "Apri l'incontro");
-
-    const session = decodeURIComponent(new URL(lead.url()).pathname.split("/s/")[1]);
-    const phase = async () => (await call("SessionService/GetSession", { session })).session.phase;
-    await becomes(phase, "SESSION_PHASE_OPEN");
+    await becomes(async () => (await view(session)).session.phase, "SESSION_PHASE_OPEN");
     await begin(lead, session, item);
-    return session;
   };
 
-  await members.join(marta);
+  await recordAnswers(marta, ids.group);
   await marta.goto(tavolo.base + ids.path);
   await begin(marta, ids.session, "Gita di primavera");
   await agree(marta, { wording: "Si va al lago." });
   await endMeeting(marta);
 
-  const second = await hold(marta, "Secondo incontro", "Navetta del sabato");
+  const second = `${ids.initiative}:s2`;
+  const phase = async () => (await view(second)).items[0].decisions?.[0].phase;
+  await hold(marta, second, "Navetta del sabato");
   await openVote(marta, { question: "Chiedere una navetta?" });
-  const vote = async () => (await call("SessionService/GetSession", { session: second })).items[0].decisions?.[0];
-  await until("the vote", async () => (await vote())?.phase === "DECISION_PHASE_OPEN");
-  await members.vote(marta, (await vote()).id, ["Enzo", "Luca"]);
-  await becomes(async () => (await vote()).phase, "DECISION_PHASE_CLOSED");
+  await becomes(phase, "DECISION_PHASE_OPEN");
+  await press(marta, "Per alzata di mano");
+  for (const name of against)
+    await marta.getByRole("group", { name, exact: true }).getByRole("radio", { name: "Contro" }).check();
+  await press(marta, "Tutti a favore");
+  await press(marta, "Registra e chiudi il voto");
+  await becomes(phase, "DECISION_PHASE_CLOSED");
   await endMeeting(marta);
 
-  const hanna = await members.signIn(marta, "Hanna");
+  const hanna = await signInByCard(marta, ids, "Hanna");
   await handOver(marta, ids.group, "Hanna");
-  await hold(hanna, "Terzo incontro", "Orari estivi");
+  await marta.close();
+  await hanna.reload();
+  await hold(hanna, `${ids.initiative}:s3`, "Orari estivi");
   await press(hanna.locator(".console-stage"), "Siamo d'accordo");
   await hanna.getByLabel("Su che cosa?").fill("Aprire anche ad agosto.");
   await hanna
@@ -175,21 +116,80 @@ async function play(t, cast, listed) {
   await press(hanna, "Nessuno è contrario");
   await endMeeting(hanna);
   await endGroup(hanna, ids.group, "Il lavoro è finito.");
+  return ids;
+}
 
+async function playWithPhones(workspace) {
+  const initiative = "telefoni";
+  const call = (method, request) => tavolo.call(method, { workspace, initiative, ...request });
+  await call("InitiativeService/OpenInitiative", { title: { clear: "Comitato con i telefoni" } });
+  await call("InitiativeService/SetStandingRule", {
+    rule: { method: "METHOD_AGREEMENT" },
+    lastWord: "LAST_WORD_GROUP",
+  });
+
+  const phones = {};
+  for (const [name, constituency] of Object.entries({ Marta: "professional", ...sides })) {
+    const grant = name === "Marta" ? "GRANT_FACILITATE" : "GRANT_TAKE_PART";
+    const { secret } = await call("AccountService/Invite", { grant });
+    const context = await browser.newContext();
+    const answers = { constituency, consentsGiven: ["name_in_minutes", "words_in_minutes"], consentsVersion: 3 };
+    const { account, memberships } = await enterAs(context, tavolo.base, secret, name, answers);
+    phones[name] = { context, account, participant: memberships[0].participant };
+  }
+  const send = (name, method, request) => tavolo.callAs(phones[name].context, method, { workspace, ...request });
+
+  const hold = async (lead, number, decide) => {
+    const [session, item] = [`${initiative}:s${number}`, `${initiative}:i${number}`];
+    await send(lead, "SessionService/PrepareSession", { session, title: { clear: "Incontro" } });
+    await send(lead, "SessionService/OpenSession", { session });
+    for (const [name, { participant }] of Object.entries(phones))
+      await send(name, "SessionService/SeatParticipants", { session, seats: [{ participant }] });
+    await send(lead, "ItemService/ProposeItem", { item, title: { clear: "Un punto" } });
+    await send(lead, "SessionService/SetAgenda", { session, items: [item] });
+    await decide(lead, `${session}:d1`, item);
+    await send(lead, "SessionService/CloseSession", { session });
+  };
+  const agreement = (clear, lastWord) => (lead, decision, item) =>
+    send(lead, "DecisionService/RecordAgreement", { decision, item, wording: { clear }, lastWord });
+  const vote = async (lead, decision, item) => {
+    const charter = { rule: { method: "METHOD_MAJORITY" }, ratification: "RATIFICATION_NONE" };
+    await send(lead, "DecisionService/PoseDecision", { decision, item, question: { clear: "Chiedere una navetta?" } });
+    await send(lead, "DecisionService/WriteCharter", { decision, charter, withGroupTerms: true });
+    await send(lead, "DecisionService/OpenVoting", { decision });
+    for (const [name, { participant }] of Object.entries(phones)) {
+      const choice = against.includes(name) ? "CHOICE_AGAINST" : "CHOICE_FOR";
+      await send(name, "DecisionService/CastBallots", { decision, ballots: [{ participant, choice }] });
+    }
+    await send(lead, "DecisionService/CloseVoting", { decision });
+  };
+
+  await hold("Marta", 1, agreement("Si va al lago.", "LAST_WORD_GROUP"));
+  await hold("Marta", 2, vote);
+  await send("Marta", "AccountService/SetGrant", {
+    initiative,
+    account: phones.Hanna.account,
+    grant: "GRANT_FACILITATE",
+  });
+  await hold("Hanna", 3, agreement("Aprire anche ad agosto.", "LAST_WORD_ADVICE"));
+  await send("Hanna", "InitiativeService/EndInitiative", { initiative, reason: { clear: "Il lavoro è finito." } });
+  return { workspace, initiative };
+}
+
+// rolesIn returns the outcome of each decision, with the role of the service users and of each member.
+async function rolesIn({ workspace, initiative }) {
   const roles = {};
-  const { participants } = await call("InitiativeService/GetInitiative", { initiative: ids.initiative });
-  const subjects = [["users", "users:strict"], ...participants.map((p) => [p.name, p.participant])];
-  for (const [name, who] of subjects) {
-    const { decisions } = await call("RoleService/ListRoles", { initiative: ids.initiative, who });
+  const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
+  for (const [name, who] of [["users", "users:strict"], ...participants.map((p) => [p.name, p.participant])]) {
+    const { decisions } = await tavolo.call("RoleService/ListRoles", { workspace, initiative, who });
     roles[name] = decisions.map(({ outcome, roles: [{ role, reason }] }) => ({ outcome, role, reason }));
   }
-
-  await Promise.all(browser.contexts().map((context) => context.close()));
   return roles;
 }
 
-test("Nine members without phones have the same roles as nine with phones", { timeout: 600_000 }, async (t) => {
-  const recorded = await play(t, withoutPhones, names);
+test("Nine members without phones have the same roles as nine with phones", { timeout: 600_000 }, async () => {
+  const group = await playWithoutPhones();
+  const recorded = await rolesIn(group);
   assert.deepEqual(recorded.users.map(({ role }) => role).sort(), ["consultative", "decisive", "decisive"]);
-  assert.deepEqual(recorded, await play(t, withPhones, []));
+  assert.deepEqual(recorded, await rolesIn(await playWithPhones(group.workspace)));
 });
