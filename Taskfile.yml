@@ -51,6 +51,10 @@ tasks:
     deps: [build, test-programs]
     cmds: [go run ./deploy/testall]
 
+  test-long:
+    desc: The same tests with every variant, language and random draw. Run it before a release.
+    cmds: ["EVERY_CHECK=1 {{.TASK}} test"]
+
   test-programs:
     run: once
     desc: Install the browser, the proxies and the other programs that the tests need, or name what is missing.
@@ -71,7 +75,7 @@ tasks:
       - defer: rm -f {{.EVENTS}}
       # The longest packages start first, so that they do not run alone at the end. Two tests at a time in each
       # of three packages keep two processors busy, and leave the whole servers in tests/ enough time to respond.
-      - go tool -modfile=deploy/tools.mod gotestsum --format=pkgname --format-hide-empty-pkg --jsonfile-timing-events={{.EVENTS}} --packages="./tests/... ./..." -- -vet=off -p=3 -parallel=2 -timeout 20m {{.CLI_ARGS}}
+      - go tool -modfile=deploy/tools.mod gotestsum --format=pkgname --format-hide-empty-pkg --jsonfile-timing-events={{.EVENTS}} --packages="./tests/... ./..." -- -vet=off -p=3 -parallel=2 -timeout 40m {{.CLI_ARGS}}
       - go tool -modfile=deploy/tools.mod gotestsum tool slowest --num=12 --jsonfile {{.EVENTS}}
 
   e2e:
