@@ -44,12 +44,14 @@ async function loadAxe(page) {
   await session.detach();
 }
 
-// accessible asserts that axe finds nothing on a page as it is now. It checks Italian pages only: colours, structure
-// and labels are the same in each language, and test/words.test.ts checks that every label has its words.
+// accessible is passesAxe for tests that go through the languages. It checks Italian pages only: colours, structure and
+// labels are the same in each language, and test/words.test.ts checks that every label has its words.
 export async function accessible(page, what, rules = everyRule) {
-  const [language, loaded] = await page.evaluate(() => [document.documentElement.lang, "axe" in window]);
-  if (language !== "it") return;
-  if (!loaded) await loadAxe(page);
+  if ((await page.evaluate(() => document.documentElement.lang)) === "it") await passesAxe(page, what, rules);
+}
+
+export async function passesAxe(page, what, rules = everyRule) {
+  if (!(await page.evaluate(() => "axe" in window))) await loadAxe(page);
   const [violations, passes] = await page.evaluate(runAxe, rules);
   assert.deepEqual(violations, [], `axe: ${what}`);
   assert.ok(rules !== everyRule || passes > 10, `axe tried ${passes} rules`);

@@ -5,8 +5,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
+import { passesAxe } from "./axe.mjs";
 import { mailbox } from "./mailbox.mjs";
-import { accessible, photograph } from "./screens.mjs";
+import { photograph } from "./screens.mjs";
 import { initiative, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, mail, visitor;
@@ -35,12 +36,12 @@ test("a visitor gets the summary of a filtered list, and ends it", async () => {
   await visitor.getByLabel("Search for a word").fill("navetta");
   await visitor.getByRole("button", { name: "Search" }).click();
   await visitor.getByText("For this list: “navetta”.").waitFor();
-  await accessible(visitor, "the list");
+  await passesAxe(visitor, "the list");
   await photograph(visitor, "public-filtered");
 
   await visitor.getByRole("link", { name: "Get a summary by email" }).click();
   await visitor.getByLabel("Your email address").fill("volontaria@associazione.example.it");
-  await accessible(visitor, "the form");
+  await passesAxe(visitor, "the form");
   await photograph(visitor, "summary-form");
   await visitor.getByRole("button", { name: "Send me the link to confirm" }).click();
   await visitor.getByRole("heading", { name: "Now check your email" }).waitFor();
@@ -89,7 +90,7 @@ test("the examples of /docs work", async () => {
   assert.match(table, /day-centre.*decisive/);
 
   await visitor.goto(`${tavolo.base}/docs`);
-  await accessible(visitor, "the first page");
+  await passesAxe(visitor, "the first page");
   await photograph(visitor, "docs");
   await visitor.getByRole("link", { name: "Feeds", exact: true }).click();
   await visitor.getByRole("heading", { name: "PublicAtom" }).waitFor();
