@@ -13,6 +13,7 @@ depends: [libc6]
 recommends: [ca-certificates]
 contents:
   - {src: .package/root/usr, dst: /usr, type: tree}
+  # Every operator edits this file. If a release changes it, dpkg stops their upgrade with a question.
   - {src: deploy/package/default, dst: /etc/default/tavolo, type: config|noreplace, file_info: {mode: 0644}}
 scripts:
   postinstall: deploy/package/after-install.sh
