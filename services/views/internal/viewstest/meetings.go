@@ -39,6 +39,7 @@ func Meeting(t testing.TB, features ...EndpointsFunc) *Server {
 		}},
 		&commandv1.UnseatParticipant{Workspace: "dsm", Session: "csm:s1", Participant: "u2"},
 		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"})
+	s.CatchUp("dsm")
 
 	return s
 }
@@ -53,6 +54,7 @@ func MeetingWithVoters(t testing.TB, electors []*eventv1.Elector, features ...En
 		},
 		enrolCommand(electors), &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
 		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1"})
+	s.CatchUp("dsm")
 
 	return s
 }
