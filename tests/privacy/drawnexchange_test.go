@@ -2,7 +2,6 @@ package privacy
 
 import (
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"net/http"
 	"regexp"
@@ -13,7 +12,6 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/everycheck"
 	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -30,10 +28,8 @@ const (
 	// commandsPerMeeting is low because some commands end the meeting, or the vote, that the next ones need. A refused
 	// command gets a second turn in a later meeting.
 	commandsPerMeeting = 24
-	// leastAccepted is the share of the contract's commands that a run through all of them must get past the rules.
+	// leastAccepted is the share of the contract's commands that a run must get past the rules.
 	leastAccepted = 0.5
-	// usualAccepted is the number of accepted commands after which the usual run begins no further meeting.
-	usualAccepted = 20
 )
 
 func TestDrawnMeetingsRevealNoSide(t *testing.T) {
@@ -60,12 +56,7 @@ func TestDrawnMeetingsRevealNoSide(t *testing.T) {
 			var unread []source
 			var refused []string
 			all, isSecondTurn := len(deck), map[*rpc.Method]bool{}
-			accepted, least, enough := 0, usualAccepted, usualAccepted
-			if everycheck.Enabled() || *exchangeSeeds > 0 {
-				least, enough = int(math.Ceil(leastAccepted*float64(all))), all
-			}
-
-			for first := true; len(deck) > 0 && accepted < enough && !t.Failed(); first = false {
+			for first := true; len(deck) > 0 && !t.Failed(); first = false {
 				users, professionals := 1+random.IntN(5), 1+random.IntN(6)
 				if first && seed == 0 {
 					users, professionals = 5, 6 // enough for every figure by side
@@ -84,7 +75,6 @@ func TestDrawnMeetingsRevealNoSide(t *testing.T) {
 					case x.isOver:
 						deck = append(deck, method)
 					case x.playDrawn(method):
-						accepted++
 					case isSecondTurn[method]:
 						refused = append(refused, string(method.Descriptor.Name()))
 					default:
@@ -95,9 +85,9 @@ func TestDrawnMeetingsRevealNoSide(t *testing.T) {
 				unread = x.sources
 			}
 
-			t.Logf("of %d commands, %d were accepted, and these were refused twice: %v", all, accepted, refused)
-			if accepted < least {
-				t.Errorf("%d of %d commands were accepted, want at least %d", accepted, all, least)
+			t.Logf("of %d commands, these were always refused: %v", all, refused)
+			if accepted := all - len(refused); float64(accepted) < leastAccepted*float64(all) {
+				t.Errorf("%d of %d commands were accepted, want the draws to reach most", accepted, all)
 			}
 		})
 	}
