@@ -39,18 +39,18 @@ async function look(name) {
 }
 
 test("From the first link to a meeting of nine named members in at most 15 taps", async (t) => {
-  // Reaching a field counts as a tap too.
+  // Reaching a field counts as a tap too, but only once: the page may move the focus away while the test fills it.
   await page.evaluate(() => {
     globalThis.taps = 0;
     addEventListener("pointerdown", () => globalThis.taps++, true);
-    addEventListener(
-      "focusin",
-      ({ target }) => target.matches("textarea, input:not([type=radio])") && globalThis.taps++,
-    );
+    globalThis.fields = new Set();
+    addEventListener("focusin", ({ target }) => {
+      if (target.matches("textarea, input:not([type=radio])")) globalThis.fields.add(target);
+    });
   });
   ids = await found(page, { names, day: "2099-01-07", place: "Sala grande", look });
 
-  const taps = await page.evaluate(() => globalThis.taps);
+  const taps = await page.evaluate(() => globalThis.taps + globalThis.fields.size);
   t.diagnostic(`${taps} taps`);
   assert.ok(taps >= 7 && taps <= 15, `got ${taps} taps, want 7 to 15`);
   const { participants, standingRules, sessions } = await group();
