@@ -135,7 +135,7 @@ const apart = { audit: ["-auditing"], table3: ["-auditing"], territory: ["-audit
 // The page, and one a screen and language which names at once all that it will need, so that nothing is asked for only when something else has come.
 const escape = (text) => text.replace(/&/g, "&amp;").replace(/</g, "&lt;");
 const page = (ahead, framed = true) => readFileSync("src/index.html", "utf8")
-  .replace("{frame-style}", `/assets/${frameStyle}`).replace("{frame-later}", framed ? "" : " disabled")
+  .replace('href="{frame-style}"', `${framed ? "href" : "data-later"}="/assets/${frameStyle}"`)
   .replace("{warm}", `/assets/${warm}`).replace("{script}", `/assets/${entry}`).replace("{style}", `/assets/${style}`).replace("{icon}", `data:image/svg+xml,${encodeURIComponent(readFileSync("src/icon.svg", "utf8").trim())}`)
   .replace("{ahead}", ahead.map((file) => `\n<link rel="modulepreload" href="/assets/${basename(file)}">`).join(""))
   .replace("{no-script-it}", escape(wordsOf("it")["web/no-script"])).replace("{no-script-en}", escape(wordsOf("en")["web/no-script"]))

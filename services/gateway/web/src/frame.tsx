@@ -208,11 +208,12 @@ export function Footer() {
   );
 }
 
-// styled resolves when the frame's style has loaded, or failed to. The page of a session begins with it disabled.
+// styled resolves when the frame's style has loaded, or failed to. The page of a session names that style only in
+// `data-later`, because Chromium sometimes fetches even a disabled one.
 export const styled = new Promise<unknown>((resolve) => {
-  const link = document.querySelector<HTMLLinkElement>("link[disabled]");
+  const link = document.querySelector<HTMLLinkElement>("link[data-later]");
   if (!link) return resolve(undefined);
 
   link.onload = link.onerror = resolve;
-  link.disabled = false;
+  link.href = link.dataset.later ?? "";
 });
