@@ -153,7 +153,9 @@ tasks:
 
   publish-contract:
     desc: Make today's contract the one that later ones must not break. Part of a release, never of a fix.
-    cmds: ["{{.BUF}} build -o proto/landed.binpb"]
+    cmds:
+      - "{{.BUF}} build --exclude-source-info -o proto/landed.binpb"
+      - grep -m 1 -o '^## [0-9][^ ]*' CHANGELOG.md | cut -c 4- > proto/landed.version
 
   bench:
     desc: Measure this machine, each figure beside its floor.
