@@ -35,6 +35,8 @@ const (
 	headerKnownSequence = "Tavolo-Known"
 	// headerMember says that a member reads the response. Its value is memberPrefix and the member's pseudonym, if any.
 	headerMember, memberPrefix = "Tavolo-Member", "@"
+	// headerAudience carries the place of the response's reader.
+	headerAudience = "Tavolo-Audience"
 	// HeaderCalm is the NATS header that means "not urgent". Subscribers may debounce a change notification that has
 	// it. It is set for frequent events such as ballots and raised hands.
 	HeaderCalm = "Tavolo-Calm"
@@ -103,6 +105,20 @@ func Member(ctx context.Context) (participant string, ok bool) {
 	return strings.CutPrefix(value, memberPrefix)
 }
 
+type audienceKey struct{}
+
+// WithAudience returns a context whose requests carry the place of their reader. Only package internal/audience reads
+// and writes the value.
+func WithAudience(ctx context.Context, place string) context.Context {
+	return context.WithValue(ctx, audienceKey{}, place)
+}
+
+// Audience returns the place that WithAudience or a received request put into ctx, or "".
+func Audience(ctx context.Context) string {
+	place, _ := ctx.Value(audienceKey{}).(string)
+	return place
+}
+
 // Request sends req on a subject and decodes the response into resp. It waits until the deadline of ctx, or for
 // RequestTimeout if there is none, but never longer than AnswerWithin.
 //
@@ -137,6 +153,9 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 	}
 	if participant, ok := Member(ctx); ok {
 		msg.Header.Set(headerMember, memberPrefix+participant)
+	}
+	if place := Audience(ctx); place != "" {
+		msg.Header.Set(headerAudience, place)
 	}
 
 	send := requestOnce

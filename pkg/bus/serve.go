@@ -167,12 +167,13 @@ type metadata struct {
 	timeout              time.Duration // how long the caller still waits
 	knownSequence        uint64        // event log sequence of the caller's cached response, or 0
 	member               string        // the value of headerMember
+	audience             string        // the value of headerAudience
 }
 
 // A missing or invalid timeout becomes RequestTimeout.
 func parseMetadata(r micro.Request) metadata {
 	meta := metadata{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), timeout: RequestTimeout}
-	meta.member = r.Headers().Get(headerMember)
+	meta.member, meta.audience = r.Headers().Get(headerMember), r.Headers().Get(headerAudience)
 	if cachedSeq := r.Headers().Get(headerKnownSequence); cachedSeq != "" {
 		meta.knownSequence, _ = strconv.ParseUint(cachedSeq, 10, 64)
 	}
@@ -204,6 +205,8 @@ func (c requestContext) Value(key any) any {
 		return c.knownSequence
 	case memberKey:
 		return c.member
+	case audienceKey:
+		return c.audience
 	}
 
 	return c.Context.Value(key)

@@ -13,11 +13,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -42,8 +44,9 @@ func Seal(ctx context.Context, nc *nats.Conn, workspace string, commands ...*com
 // NameFinder returns the members' names in a text.
 type NameFinder func(text string) ([]*peoplev1.NameInText, error)
 
-// SealWithNames is like Seal, but gives each name in a field with the option may_name_members a key of its own.
-// findNames can be nil.
+// SealWithNames is like Seal, but gives each name in a field with the option may_name_members a key of its own. In
+// other texts that can leave the group it only marks the names, so that outsiders do not read them even after their
+// owners have taken another name. findNames can be nil.
 func SealWithNames(
 	ctx context.Context, nc *nats.Conn, workspace string, findNames NameFinder, commands ...*commandv1.Command,
 ) error {
@@ -160,15 +163,31 @@ func (c *textCollector) addText(
 	}
 
 	plaintext := &peoplev1.Words{Subject: authorID, Commit: c.commitID, Field: storedName(field), Text: content}
-	if c.findNames != nil && proto.GetExtension(field.Options(), commandv1.E_MayNameMembers) == true {
+	if c.findNames != nil && needsMarks(field) {
 		if plaintext.Names, err = c.findNames(content); err != nil {
 			return err
+		}
+	}
+	if proto.GetExtension(field.Options(), commandv1.E_MayNameMembers) != true {
+		for _, name := range plaintext.Names {
+			name.Participants = nil
 		}
 	}
 
 	c.plaintexts = append(c.plaintexts, plaintext)
 	c.textFields = append(c.textFields, text)
 	return nil
+}
+
+// unmarkedMessages hold what people say and answer. No outsider gets these texts, and many are sent within seconds.
+var unmarkedMessages = []protoreflect.Name{
+	"Contribution", "ReturnFloor", "WordContribution", "ParagraphEdit", "GivenAnswer",
+}
+
+func needsMarks(field protoreflect.FieldDescriptor) bool {
+	name := storedName(field)
+	return name != "name" && name != "ref" && !audience.IsVerbatim(name) &&
+		!slices.Contains(unmarkedMessages, field.ContainingMessage().Name())
 }
 
 func storedName(field protoreflect.FieldDescriptor) string {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
@@ -125,7 +126,7 @@ func (c *Clerk) eraseParticipantTexts(ctx context.Context, erasure *peoplev1.Lea
 // cutNameFromNotes seals a person's name as their own wherever notes still contain it, so that the erasure covers it.
 func (c *Clerk) cutNameFromNotes(ctx context.Context, person *apiv1.WordsOfRequest) error {
 	for {
-		uncut, err := bus.Call(ctx, c.conn, query.UncutNotes, person)
+		uncut, err := bus.Call(audience.ForProgram(ctx), c.conn, query.UncutNotes, person)
 		if err != nil || len(uncut.Commands) == 0 {
 			return err
 		}

@@ -172,6 +172,17 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 
 		for i, published := range entries {
 			entry := published.Entry
+			// An earlier version released votes before the close of their meeting. Such an entry keeps its number.
+			const move = `UPDATE entry SET released = ? WHERE workspace = ? AND seq = ? RETURNING n`
+			isNumbered, err := tx.Query(move, int64(published.Released), entry.Workspace, int64(entry.Sequence)).
+				Find(&numbers[i])
+			if err != nil {
+				return err
+			}
+			if isNumbered {
+				continue
+			}
+
 			outcome := int64(entry.Outcome)
 			// A later entry about a decision inherits the first entry's outcome, so that outcome filters select both.
 			if entry.About != entry.Id {
@@ -183,7 +194,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 
 			lastNumber = nextNumber(lastNumber, entry)
 			numbers[i] = uint64(lastNumber)
-			err := tx.Exec(`INSERT INTO entry (n, workspace, seq, released, initiative, area, outcome)
+			err = tx.Exec(`INSERT INTO entry (n, workspace, seq, released, initiative, area, outcome)
 				VALUES (?, ?, ?, ?, ?, ?, ?)`, lastNumber, entry.Workspace, int64(entry.Sequence), int64(published.Released),
 				entry.Initiative, int64(entry.Area), outcome)
 			if err != nil {

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/examples"
+	"tavolo/internal/audience"
 	"tavolo/internal/call/ledgercall"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
@@ -203,7 +204,7 @@ func existingDataRequest(file *minutes.File) *apiv1.RecordedRequest {
 func (im Importer) queryExistingData(
 	ctx context.Context, request *apiv1.RecordedRequest,
 ) (recorded *minutes.Recorded, sequence uint64, err error) {
-	response, err := bus.Call(ctx, im.Conn, query.Recorded, request)
+	response, err := bus.Call(audience.ForProgram(ctx), im.Conn, query.Recorded, request)
 	if err != nil {
 		return nil, 0, err
 	}

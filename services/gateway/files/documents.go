@@ -110,7 +110,7 @@ const noDocumentNumber = 0
 func (fl *Files) queryStoredFiles(
 	ctx context.Context, workspace, sessionID string, number uint32,
 ) (*apiv1.DocumentResponse, error) {
-	return rpc.Document.Unredacted(ctx, fl.API, &apiv1.DocumentRequest{
+	return rpc.Document.Unredacted(access.AsCaller(ctx), fl.API, &apiv1.DocumentRequest{
 		Workspace: workspace, Session: sessionID, Number: number,
 	})
 }

@@ -189,8 +189,9 @@ func (fl *Files) findDepartment(ctx context.Context, workspace string) (*apiv1.W
 	return workspaces[i], nil
 }
 
-func (fl *Files) publicInitiatives(ctx context.Context, department *apiv1.WorkspaceView) ([]string, error) {
-	var publicIDs []string
+func (fl *Files) publicInitiatives(
+	ctx context.Context, department *apiv1.WorkspaceView,
+) (public []*apiv1.InitiativeView, err error) {
 	for _, initiative := range department.Initiatives {
 		view, err := rpc.GetInitiative.Unredacted(ctx, fl.API, &apiv1.GetInitiativeRequest{
 			Workspace: department.Id, Initiative: initiative.Id,
@@ -199,15 +200,15 @@ func (fl *Files) publicInitiatives(ctx context.Context, department *apiv1.Worksp
 			return nil, err
 		}
 		if view.Public {
-			publicIDs = append(publicIDs, initiative.Id)
+			public = append(public, view)
 		}
 	}
 
-	if len(publicIDs) == 0 {
+	if len(public) == 0 {
 		return nil, decider.Refuse("gateway/not-found")
 	}
 
-	return publicIDs, nil
+	return public, nil
 }
 
 // collectOpenData includes only what the public pages show.
@@ -225,9 +226,14 @@ func (fl *Files) collectOpenData(
 	}
 	votesExport := &export.Published{Departments: map[string]string{department.Id: department.Name}}
 
-	for _, initiative := range initiatives {
+	for _, group := range initiatives {
+		meetings := map[string]*apiv1.SessionSummary{}
+		for _, meeting := range group.Sessions {
+			meetings[meeting.Id] = meeting
+		}
+
 		list, err := rpc.ListRoles.Unredacted(access.Reader{}.HideSides(ctx), fl.API, &apiv1.ListRolesRequest{
-			Workspace: department.Id, Initiative: initiative,
+			Workspace: department.Id, Initiative: group.Initiative.Id,
 		})
 		if err != nil {
 			return nil, nil, err
@@ -244,6 +250,9 @@ func (fl *Files) collectOpenData(
 			})
 			if err != nil {
 				return nil, nil, err
+			}
+			if access.WordingWaits(details, meetings[decision.Initiative+":"+decision.Session]) {
+				continue
 			}
 
 			decision.Roles = access.PublicRoles(details, decision.Roles) // drops groups so small that they identify a person

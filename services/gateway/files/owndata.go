@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -133,6 +134,7 @@ func (fl *Files) collectGroupData(
 	groupData = owndata.GroupData{
 		Workspace: workspace, Initiative: membership.Initiative, Files: map[int]owndata.File{},
 	}
+	ctx = audience.ForMembers(ctx, audience.Group{Workspace: workspace, Initiative: membership.Initiative})
 	groupData.Events, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{
 		Workspace: workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 	})

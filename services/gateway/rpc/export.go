@@ -77,7 +77,7 @@ func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest)
 		return nil, err
 	}
 
-	decision, err := GetDecision.Unredacted(ctx, q.API, req)
+	decision, err := GetDecision.Unredacted(request.WithAudience(ctx), q.API, req)
 	if err != nil || !request.Reader().IsEvaluator {
 		return decision, err
 	}

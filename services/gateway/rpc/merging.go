@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
@@ -27,7 +28,7 @@ func (api *API) queryGroup(ctx context.Context, target access.InitiativeRef) (*a
 func (api *API) queryGroupAfter(
 	ctx context.Context, target access.InitiativeRef, minSequence uint64,
 ) (*apiv1.InitiativeView, error) {
-	return bus.Call(ctx, api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
+	return bus.Call(audience.ForProgram(ctx), api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, WithoutLists: true, AtLeastSequence: minSequence,
 		Recent: true, // WithoutLists omits who has yet to vote, but keeps the participants
 	})

@@ -93,6 +93,7 @@ type InternalQuery[Req, Resp proto.Message] struct{ method call.Method[Req, Resp
 
 // Unredacted runs the query and returns the whole response. It skips authorization, redaction and the access log. Use
 // it only for public pages, for readers who are already authorized, or for data that a page uses but does not show.
+// Its texts are those for outsiders, unless ctx comes from access.AsCaller or package audience.
 func (q InternalQuery[Req, Resp]) Unredacted(ctx context.Context, api *API, req Req) (Resp, error) {
 	return bus.Call(ctx, api.Conn, q.method, req)
 }

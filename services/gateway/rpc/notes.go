@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/query"
 	"tavolo/internal/notetext"
 	"tavolo/pkg/bus"
@@ -36,7 +37,7 @@ func (api *API) cutNames(ctx context.Context, _ *access.Request, cmd *commandv1.
 }
 
 func (api *API) membersNames(ctx context.Context, req *apiv1.NamedPeopleRequest) (*notetext.Names, error) {
-	members, err := bus.Call(ctx, api.Conn, query.NamedPeople, req)
+	members, err := bus.Call(audience.ForProgram(ctx), api.Conn, query.NamedPeople, req)
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +55,7 @@ func (api *API) nameFinder(ctx context.Context, cmd *commandv1.Command) sealing.
 	var names *notetext.Names
 	return func(text string) ([]*peoplev1.NameInText, error) {
 		workspace, target, err := aggregate.TargetOf(cmd)
-		if err != nil {
+		if err != nil || target.Kind == aggregate.Workspace {
 			return nil, err
 		}
 
@@ -68,7 +69,7 @@ func (api *API) nameFinder(ctx context.Context, cmd *commandv1.Command) sealing.
 				if decider.CodeOf(err) != "initiative/unknown" && decider.CodeOf(err) != "workspace/unknown" {
 					api.Logger.WarnContext(ctx, "gateway: failed to read members' names; a text is sealed whole", "error", err)
 				}
-				return nil, nil
+				names = notetext.NewNames(nil)
 			}
 		}
 

@@ -31,6 +31,7 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 		}
 	}
 
+	ctx = req.WithAudience(ctx)
 	if method.prepare != nil {
 		if err := method.prepare(api, ctx, req); err != nil {
 			return nil, err
@@ -181,6 +182,7 @@ func (api *API) AuthorizeSubscription(ctx context.Context, caller access.Caller,
 func (api *API) ReadFor(
 	ctx context.Context, audience access.Audience, query proto.Message, beforeRedact func(proto.Message),
 ) (proto.Message, error) {
+	ctx = audience.WithAudience(ctx)
 	return api.sendAndRedact(ctx, api.method(query), access.Reader{Audience: audience}, query, beforeRedact)
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -93,7 +94,7 @@ func (api *API) Workspaces(ctx context.Context) ([]*apiv1.WorkspaceView, error) 
 
 func (api *API) queryInitiative(ctx context.Context, workspace, initiative string) (*apiv1.InitiativeView, error) {
 	req := &apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative, Recent: true}
-	return bus.Call(ctx, api.Conn, query.GetInitiative, req)
+	return bus.Call(audience.ForProgram(ctx), api.Conn, query.GetInitiative, req)
 }
 
 func findParticipant(group *apiv1.InitiativeView, id string) *apiv1.ParticipantView {

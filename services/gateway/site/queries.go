@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/forms"
 )
@@ -48,6 +50,18 @@ func LoadUnredactedInitiative(r *Request, workspace, id string) (*apiv1.Initiati
 	return rpc.GetInitiative.Unredacted(r.Context(), r.API, RecentRequest(workspace, id))
 }
 
+// ReadAs sets the audience of the request's later queries, for example to audience.ForOutsiders.
+func (r *Request) ReadAs(withAudience func(context.Context) context.Context) {
+	r.Request = r.WithContext(withAudience(r.Context()))
+}
+
+// ReadAsMemberOf is ReadAs for a visitor whom a code has identified as a member. id begins with that of the group.
+func (r *Request) ReadAsMemberOf(workspace, id string) {
+	initiative, _, _ := strings.Cut(id, ":")
+	group := audience.Group{Workspace: workspace, Initiative: initiative}
+	r.Request = r.WithContext(audience.ForMembers(r.Context(), group))
+}
+
 // LoadSession returns the session named in the URL path.
 func LoadSession(r *Request) (*apiv1.SessionView, error) {
 	return rpc.GetSession.Call(r.Context(), r.API, &apiv1.GetSessionRequest{
@@ -86,6 +100,7 @@ func LoadContributions(r *Request, query contributionQuery, item, session string
 // details of decisions, and LoadOmitted fetches them. It does not redact the contributions, so the caller must already have checked
 // the user's access to the session.
 func LoadOmitted(r *Request, view *apiv1.SessionView) (err error) {
+	r.ReadAs(access.AsCaller)
 	for _, item := range view.Items {
 		hasOmittedContributions := item.EarlierContributions > 0
 		if hasOmittedContributions || slices.ContainsFunc(item.Contributions, (*apiv1.ContributionView).GetTextLeftOut) {

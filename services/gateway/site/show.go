@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 
+	"tavolo/internal/audience"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
@@ -31,6 +32,8 @@ func (r *Request) Show(status int, page doc.Page) error {
 //
 // load must use only public data. If the URL path names a workspace, load must use only that workspace's data.
 func (r *Request) ShowPublic(load func() (doc.Page, error)) error {
+	r.ReadAs(audience.ForOutsiders)
+
 	isAnonymous := !r.Caller().Authenticated() && r.Caller().Device == ""
 	// A page that shows the visitor's own form input again must not be cached either.
 	isCacheable := isAnonymous && r.unsavedInput(http.StatusOK) == nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/evidence"
@@ -71,6 +72,7 @@ func (r *Meeting) takeNotes(ctx context.Context, node Node, send func(benchReque
 	}
 
 	// This query waits until the views have the notes.
+	ctx = audience.ForProgram(ctx)
 	_, err = bus.Call(ctx, r.Conn, query.NamedPeople, &apiv1.NamedPeopleRequest{Workspace: r.Workspace, Session: r.Session})
 	if err != nil {
 		return 0, err

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -53,6 +54,7 @@ func loadAsMember(r *site.Request) (request confirmationRequest, err error) {
 // An unknown decision and a wrong secret both give the error gateway/confirm-link, so that the response does not reveal
 // which decisions exist.
 func loadByLink(r *site.Request) (confirmation confirmationRequest, err error) {
+	r.ReadAs(audience.ForAddressee)
 	confirmation.workspace, confirmation.viewerRole = r.Workspace(), linkHolder
 	confirmation.decision, err = rpc.GetDecision.Unredacted(r.Context(), r.API, decisionQuery(r))
 	if err != nil && r.IsTemporary(err) {

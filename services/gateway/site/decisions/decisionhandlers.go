@@ -129,6 +129,9 @@ func loadForPublic(r *site.Request) (Input, error) {
 		ctx = asMember
 	}
 	decision, decisionErr := rpc.GetDecision.Unredacted(ctx, r.API, queries.getDecision)
+	if access.WordingWaits(decision, origin.GetSession()) {
+		return Input{}, decider.Refuse("gateway/not-found")
+	}
 
 	return Input{
 		Workspace: r.Workspace(), Public: true, Initiative: group.Group, Decision: decision, Origin: origin,

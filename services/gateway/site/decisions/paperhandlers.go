@@ -103,6 +103,7 @@ func loadInputForPaperCode(r *site.Request, code string) (input BallotInput, isU
 	}
 	input = BallotInput{Workspace: issuedCode.Workspace, Me: issuedCode.Participant, NewCommandID: site.NewFormID}
 
+	r.ReadAsMemberOf(issuedCode.Workspace, issuedCode.Decision)
 	request := &apiv1.GetDecisionRequest{Workspace: issuedCode.Workspace, Decision: issuedCode.Decision}
 	if input.Decision, err = rpc.GetDecision.Unredacted(r.Context(), r.API, request); err != nil {
 		return input, false, err

@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/typed"
@@ -115,9 +116,9 @@ func (v *datePollVisit) show(r *site.Request, status int, input DatePollInput) e
 // A missing session, a missing poll and a wrong secret all cause the same refusal, gateway/dates-link, so that the
 // response does not reveal which sessions exist.
 func loadDatePoll(r *site.Request, minSequence uint64) (*datePollVisit, error) {
-	response, err := rpc.Dates.Unredacted(r.Context(), r.API, &apiv1.DatesRequest{
-		Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: minSequence,
-	})
+	r.ReadAs(access.AsCaller)
+	request := &apiv1.DatesRequest{Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: minSequence}
+	response, err := rpc.Dates.Unredacted(r.Context(), r.API, request)
 	if err != nil && r.IsTemporary(err) {
 		return nil, err
 	}
@@ -126,6 +127,13 @@ func loadDatePoll(r *site.Request, minSequence uint64) (*datePollVisit, error) {
 	if err != nil || !urlHasSecret {
 		return nil, decider.Refuse("gateway/dates-link")
 	}
+
+	// A visitor's own answer is found by its name. The page shows no other.
+	withNames, err := rpc.Dates.Unredacted(audience.ForProgram(r.Context()), r.API, request)
+	if err != nil {
+		return nil, err
+	}
+	response.Dates.Answers = withNames.GetDates().GetAnswers()
 
 	visit := &datePollVisit{workspace: r.Workspace(), session: r.PathValue("session"), response: response}
 	if cookie, err := r.Cookie(datePollCookie); err == nil {

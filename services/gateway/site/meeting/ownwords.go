@@ -78,7 +78,7 @@ func showOwnContributions(r *site.Request) error {
 			continue
 		}
 
-		response, err := rpc.OwnMeetings.Unredacted(r.Context(), r.API, &apiv1.OfOneRequest{
+		response, err := rpc.OwnMeetings.Unredacted(access.AsCaller(r.Context()), r.API, &apiv1.OfOneRequest{
 			Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 		})
 		if err != nil {

@@ -32,6 +32,7 @@ var Routes = []site.Route{
 }
 
 func loadInput(r *site.Request) (input Input, err error) {
+	r.ReadAs(access.AsCaller)
 	ctx, group := r.Context(), r.InitiativeOf(r.PathValue("session"))
 	if r.Caller().Evaluates(group) { // the caller is an outside evaluator, who may not see names, words or votes
 		return input, decider.Refuse("evidence/minutes-of-the-group")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -157,6 +158,9 @@ func loadRespondentOfCode(r *site.Request, code string) (*respondent, error) {
 	isForQuestionnaire := strings.Count(codeOwner.Decision, ":") == 1
 	if !isForQuestionnaire {
 		return nil, decider.Refuse("ballots/code-for-a-vote")
+	}
+	if !questionnaire.IsOutside(codeOwner.Participant) {
+		r.ReadAsMemberOf(codeOwner.Workspace, codeOwner.Decision)
 	}
 
 	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -58,6 +59,7 @@ type respondent struct {
 // A wrong link and an unknown questionnaire give the same error, so that the response does not reveal which
 // questionnaires exist.
 func loadRespondent(r *site.Request, minSequence uint64) (*respondent, error) {
+	r.ReadAs(access.AsCaller)
 	questionnaireID, errInvalidLink := r.PathValue("questionnaire"), decider.Refuse("gateway/ask-link")
 	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{
 		Workspace: r.Workspace(), Questionnaire: questionnaireID, AtLeastSequence: minSequence,
@@ -192,7 +194,8 @@ func (p *respondent) loadSentAnswers(r *site.Request, minSequence uint64) error 
 		return nil
 	}
 
-	response, err := rpc.OwnAnswers.Unredacted(r.Context(), r.API, &apiv1.OwnAnswersRequest{
+	// The words are the respondent's own, so they come back as typed.
+	response, err := rpc.OwnAnswers.Unredacted(audience.ForProgram(r.Context()), r.API, &apiv1.OwnAnswersRequest{
 		Workspace: p.workspace, Questionnaire: p.view.Id, Respondent: p.id, AtLeastSequence: minSequence,
 	})
 	p.sentAnswers, p.hasPaused = answerFields(response.GetAnswers()), response.GetUnfinished()

@@ -25,6 +25,9 @@ type cutText struct {
 
 // sealedName has one copy for each member whom the name can mean. It is gone once one of them is erased.
 type sealedName struct {
+	// Kept is a name without participants. It stays with its text, and is marked only to hide it from outsiders.
+	Kept string `json:"kept,omitempty"`
+
 	Initiative   string     `json:"initiative"`
 	Participants []string   `json:"participants"`
 	Copies       []nameCopy `json:"copies"`
@@ -40,7 +43,7 @@ func hasValidNames(text *peoplev1.Words) bool {
 	var previousEnd uint32
 	for _, name := range text.Names {
 		if name.Start < previousEnd || name.End <= name.Start || int(name.End) > len(text.Text) ||
-			!utf8.ValidString(text.Text[name.Start:name.End]) || !valid.ID(name.Initiative) || len(name.Participants) == 0 {
+			!utf8.ValidString(text.Text[name.Start:name.End]) || !valid.ID(name.Initiative) {
 			return false
 		}
 		for _, participant := range name.Participants {
@@ -65,6 +68,9 @@ func sealNames(text *peoplev1.Words, seal func(owner, name string) (*eventv1.Sea
 		typed := text.Text[name.Start:name.End]
 		if _, isSealed := indexByName[typed]; !isSealed {
 			entry := sealedName{Initiative: name.Initiative, Participants: name.Participants}
+			if len(name.Participants) == 0 {
+				entry.Kept = typed
+			}
 			for _, owner := range name.Participants {
 				sealed, err := seal(owner, typed)
 				if err != nil {
@@ -134,6 +140,7 @@ func (c *cutText) join(nameByKey map[string]string) *peoplev1.OpenedWords {
 }
 
 func (n sealedName) typed(nameByKey map[string]string) (typed string) {
+	typed = n.Kept
 	for _, sealed := range n.Copies {
 		if typed = nameByKey[string(sealed.KeyID)]; typed == "" {
 			break

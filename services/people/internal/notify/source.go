@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/people/internal/accountdb"
@@ -81,6 +82,7 @@ func (s *noticeSource) currentNotices(
 func (s *noticeSource) participantNotices(
 	ctx context.Context, member *apiv1.Membership, h history,
 ) (_ []notice, err error) {
+	ctx = audience.ForMembers(ctx, audience.Group{Workspace: member.Workspace, Initiative: member.Initiative})
 	if s.retentions[member.Workspace] == nil {
 		retention, err := callViews(ctx, s.db, query.GetRetention,
 			&apiv1.GetRetentionRequest{Workspace: member.Workspace, WithoutCounts: true})

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/query"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
@@ -35,6 +36,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 func listEntries(
 	ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesRequest,
 ) (*feedv1.FeedEntriesResponse, error) {
+	ctx = audience.ForOutsiders(ctx) // the feeds service shares entries between readers
 	resp := &feedv1.FeedEntriesResponse{Sequence: ws.Sequence()}
 	rows, err := readRows(ctx, ws, req)
 	if err != nil {
@@ -118,10 +120,11 @@ func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesR
 
 	// The column "released" is the log sequence at which an entry became public, or 0 if it is not public yet. The
 	// column "about" is the sequence of the first public entry about the same decision.
-	condition := `(released, seq) > (?, ?) ORDER BY released, seq LIMIT ?`
+	condition := `released > 0 AND (released, seq) > (?, ?) ORDER BY released, seq LIMIT ?`
 	queryArgs := []any{int64(req.AfterReleased), int64(req.AfterSequence), pageLimit(req)}
 	if len(requestedSeqs) > 0 {
-		condition = `seq IN (` + sqlq.Repeat("?", len(requestedSeqs)) + `)`
+		// An earlier version may have released an entry that waits now. It keeps its place, without its wording.
+		condition = `about > 0 AND seq IN (` + sqlq.Repeat("?", len(requestedSeqs)) + `)`
 		queryArgs = nil
 		for _, seq := range requestedSeqs {
 			queryArgs = append(queryArgs, int64(seq))
@@ -129,7 +132,7 @@ func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesR
 	}
 
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT entry.seq, released, about, entry.kind, decision, key
-		FROM entry JOIN aggregate ON aggregate.id = decision WHERE released > 0 AND `+condition, queryArgs...)
+		FROM entry JOIN aggregate ON aggregate.id = decision WHERE `+condition, queryArgs...)
 	var r entryRow
 	rows, err := sqlq.Select(query, &r, &r.seq, &r.releasedSeq, &r.firstSeq, &r.kind, &r.decisionRowID,
 		&r.decisionID)

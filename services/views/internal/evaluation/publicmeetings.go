@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -67,7 +68,7 @@ func publicMeetings(
 		return cmp.Or(a.StartsAt.AsTime().Compare(b.StartsAt.AsTime()), cmp.Compare(a.Session, b.Session))
 	})
 
-	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().Build(audience.ForOutsiders(ctx), func(decrypt present.Decrypt) {
 		for meeting, place := range encryptedPlaces {
 			meeting.Place = decrypt(place)
 		}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/publiclist"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
@@ -31,6 +32,7 @@ type publicRow struct {
 func (r decisionLister) listPublic(
 	ctx context.Context, reader *store.Reader, req *apiv1.PublicDecisionsRequest,
 ) (*apiv1.ListGroupDecisionsResponse, error) {
+	ctx = audience.ForOutsiders(ctx)
 	workspaces, err := reader.Workspaces(ctx, req.Workspace, store.Freshness{})
 	if err != nil {
 		return nil, err
@@ -115,6 +117,7 @@ func describePublic(ctx context.Context, ws *store.Workspace, rows []publicRow, 
 func (r decisionLister) findEntries(
 	ctx context.Context, reader *store.Reader, req *feedv1.FindEntriesRequest,
 ) (*feedv1.FindEntriesResponse, error) {
+	ctx = audience.ForOutsiders(ctx)
 	ws, err := reader.Workspace(ctx, req.Filter.GetWorkspace(), store.Freshness{})
 	if err != nil {
 		return nil, err
@@ -180,9 +183,11 @@ func newestEntries(
 	if count <= maxRareDecisions {
 		from = `entry_by_decision WHERE decision IN (` + selected + `)`
 	}
-	statement := sqlq.On(ctx, ws.DB).Query(`SELECT seq, decision FROM entry INDEXED BY `+from+`
-		AND released > 0 AND (released, seq) <= (?, ?) ORDER BY released DESC, seq DESC LIMIT ?`,
-		slices.Concat(selection.args, []any{int64(req.UpToReleased), int64(req.UpToSequence), req.Limit})...)
+	// The caller may know its last entry from a version that released it before the close of its meeting.
+	statement := sqlq.On(ctx, ws.DB).Query(`SELECT seq, decision FROM entry INDEXED BY `+from+` AND released > 0
+		AND (released, seq) <= (max(?, coalesce((SELECT released FROM entry WHERE seq = ?), 0)), ?)
+		ORDER BY released DESC, seq DESC LIMIT ?`, slices.Concat(selection.args,
+		[]any{int64(req.UpToReleased), int64(req.UpToSequence), int64(req.UpToSequence), req.Limit})...)
 
 	found = &feedv1.FindEntriesResponse{}
 	var sequence uint64
@@ -227,6 +232,7 @@ func (r decisionLister) selectClosed(ctx context.Context, ws *store.Workspace, s
 	// The state "no_decision" also covers decisions that were withdrawn or deferred before a vote closed.
 	selection.where(`state NOT IN ('preparing', 'voting', 'struck') AND (state <> 'no_decision' OR EXISTS (
 		SELECT 1 FROM decision d WHERE d.aggregate = listed.aggregate AND d.phase = ?))`, int(decision.Closed))
+	selection.where(`+aggregate NOT IN (SELECT decision FROM entry WHERE waits)`)
 
 	return selection, err
 }
@@ -255,10 +261,6 @@ func (f *listFilter) whereIn(column string, values any) error {
 // publicRole returns the role that service users had in a decision. If only one service user was involved, it returns
 // "", because the role would then disclose information about that individual.
 func publicRole(ctx context.Context, ws *store.Workspace, row listEntry) (string, error) {
-	if isWithheld, err := ws.WithholdsRoles(ctx, row.ID, row.Decision); isWithheld {
-		return "", err
-	}
-
 	_, sessionID, _ := decision.Split(row.ID)
 	meeting, err := ws.Get(ctx, aggregate.Session, sessionID)
 	if err != nil {

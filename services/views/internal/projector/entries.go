@@ -5,10 +5,10 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/session"
 	"tavolo/pkg/eventlog"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -17,8 +17,10 @@ import (
 // This file maintains the "entry" table, from which the public feeds are built. Each commit of a decision that is of
 // interest outside the group gets an entry. An entry appears in feeds only once it is "released". In a public
 // initiative, the entry's own commit releases it. In a private one, the commit that makes the initiative public
-// releases the latest entry of each decision. The entries of agreements wait for the close of their meeting, because they
-// state the roles of sides.
+// releases the latest entry of each decision. No entry is released before its meeting has closed.
+//
+// An entry is first chosen, which fixes its id and that of its decision, and then released. The entries of a vote are
+// chosen even while they wait, because readers hold such ids from versions that released them at once.
 
 // noEntry is the entry kind of a commit that gets no feed entry.
 const noEntry = feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
@@ -72,16 +74,13 @@ func (b *batch) writeDecisionEntry(
 		return err
 	}
 
-	waits := false
-	if aggregate.RolesWaitForMeeting(agg.Decision) {
-		_, sessionID, _ := decision.Split(agg.ID)
-		_, meeting, err := b.load(ctx, aggregate.Key{Kind: aggregate.Session, ID: sessionID})
-		if err != nil {
-			return err
-		}
-		waits = meeting.Session.Phase != session.Closed
+	_, sessionID, _ := decision.Split(agg.ID)
+	_, meeting, err := b.load(ctx, aggregate.Key{Kind: aggregate.Session, ID: sessionID})
+	if err != nil {
+		return err
 	}
 
+	waits := audience.WordingWaits(agg.Decision, meeting.Session)
 	err = sqlq.On(ctx, b.tx).Exec(`INSERT INTO entry (seq, decision, initiative, kind, stands, waits, released, about)
 		VALUES (?, ?, ?, ?, ?, ?, 0, 0)`, seq, decisionRowID, groupRowID, int(kind), isClosed, waits)
 	if err != nil || !group.Initiative.Public {
@@ -182,23 +181,35 @@ func (b *batch) publishLatestEntries(ctx context.Context, decisionRowIDs []int64
 }
 
 func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID, commitSeq int64) error {
-	// The query returns the entry's sequence, whether the decision is closed ("stands"), the commit that published the
-	// entry ("released", or 0), and the sequence of the decision's first published entry ("about", or 0).
-	query := sqlq.On(ctx, b.tx).Query(`SELECT seq, stands, waits, released,
-			(SELECT coalesce(min(about), 0) FROM entry WHERE decision = e.decision AND released > 0)
-		FROM entry e WHERE decision = ? ORDER BY seq DESC LIMIT 1`, decisionRowID)
-	var entrySeq, publicationSeq, firstPublishedSeq int64
-	var isClosed, waits bool
-	if err := query.Scan(&entrySeq, &isClosed, &waits, &publicationSeq, &firstPublishedSeq); err != nil {
+	// The query returns the entry's sequence, whether the decision is closed ("stands"), whether the entry was chosen,
+	// and the sequence of the decision's first chosen entry ("about", or 0).
+	query := sqlq.On(ctx, b.tx).Query(`SELECT seq, stands, waits, about > 0, key,
+			(SELECT coalesce(min(about), 0) FROM entry WHERE decision = e.decision AND about > 0)
+		FROM entry e JOIN aggregate ON aggregate.id = decision WHERE decision = ? ORDER BY seq DESC LIMIT 1`,
+		decisionRowID)
+	var entrySeq, firstChosenSeq int64
+	var isClosed, waits, isChosen bool
+	key := aggregate.Key{Kind: aggregate.Decision}
+	if err := query.Scan(&entrySeq, &isClosed, &waits, &isChosen, &key.ID, &firstChosenSeq); err != nil {
 		return err
 	}
-	isPublished := publicationSeq > 0
-	// The decision is no longer closed if it was deleted or reopened. It then must not appear for the first time.
-	if isPublished || waits || (firstPublishedSeq == 0 && !isClosed) {
-		return nil
+
+	if waits {
+		// An agreement can be taken back without a trace, so only its last entry in the meeting is chosen.
+		if _, vote, err := b.load(ctx, key); err != nil || aggregate.RolesWaitForMeeting(vote.Decision) {
+			return err
+		}
 	}
 
-	const update = `UPDATE entry SET released = ?, about = ? WHERE seq = ?`
-	firstPublishedSeq = cmp.Or(firstPublishedSeq, entrySeq)
-	return sqlq.On(ctx, b.tx).Exec(update, commitSeq, firstPublishedSeq, entrySeq)
+	// The decision is no longer closed if it was deleted or reopened. It then must not appear for the first time.
+	if !isChosen && (isClosed || firstChosenSeq > 0) {
+		const choose = `UPDATE entry SET about = ? WHERE seq = ?`
+		if err := sqlq.On(ctx, b.tx).Exec(choose, cmp.Or(firstChosenSeq, entrySeq), entrySeq); err != nil {
+			return err
+		}
+	}
+
+	return sqlq.On(ctx, b.tx).Exec(`UPDATE entry SET released = ?1 WHERE decision = ?2 AND about > 0 AND released = 0
+		AND NOT waits AND (?3 OR EXISTS (SELECT 1 FROM entry WHERE decision = ?2 AND released > 0))`,
+		commitSeq, decisionRowID, isClosed)
 }

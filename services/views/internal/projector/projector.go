@@ -178,6 +178,9 @@ func (b *batch) project(
 	if err := b.markAffectedDecisions(ctx, rowID, agg.Aggregate, commit); err != nil {
 		return err
 	}
+	if err := b.writeOrigin(ctx, rowID, commit); err != nil {
+		return err
+	}
 	if err := b.writeFeedEntry(ctx, rowID, agg.Aggregate, recorded); err != nil {
 		return err
 	}

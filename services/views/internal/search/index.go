@@ -10,6 +10,7 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/services/views/internal/store"
@@ -111,7 +112,8 @@ func (g *groupIndex) addTerms(ctx context.Context, ws *store.Workspace, changed 
 	idOf := func(t indexedText) textID { return textID{string(t.encrypted.Sealed.KeyId), t.onlyStartSearchable} }
 	knownTerms := map[textID]termSet{}
 
-	// Index texts regardless of consent, which an author can give at any time. Each search checks the current consent.
+	// Index texts regardless of consent, which an author can give at any time. Each search checks the current consent,
+	// and the place of its own reader.
 	decrypter := ws.Decrypter().Unrestricted()
 	var unindexed []*indexedText
 
@@ -133,7 +135,7 @@ func (g *groupIndex) addTerms(ctx context.Context, ws *store.Workspace, changed 
 			}
 		}
 	}
-	if err := decrypter.Fetch(ctx); err != nil {
+	if err := decrypter.Fetch(audience.ForProgram(ctx)); err != nil {
 		return err
 	}
 

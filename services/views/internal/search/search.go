@@ -10,9 +10,9 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf8"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/notetext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -143,7 +143,7 @@ type readableText struct {
 func (s *searcher) readEntry(e *entry, decrypt present.Decrypt) (texts []readableText) {
 	for _, t := range s.relevantTexts(e) {
 		plaintext := t.decryptWith(decrypt)
-		if strings.Contains(plaintext, notetext.Ellipsis) { // the index also has the names that are hidden now
+		if audience.HasGap(plaintext) { // the index also has the names that are hidden now
 			t.terms = stemmer{}.termsOf(plaintext)
 		}
 		if plaintext != "" && slices.ContainsFunc(s.queryWords, t.terms.containsWord) {

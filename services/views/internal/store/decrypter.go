@@ -27,7 +27,8 @@ const (
 
 // Decrypter decrypts the names and texts of one response. It first collects the encrypted ("sealed") texts, and then
 // sends them to the people service in as few requests as possible. Every text that the views service returns passes
-// through a Decrypter, which omits texts that their authors do not consent to show (see isWithheld).
+// through a Decrypter, which omits texts that their authors do not consent to show (see isWithheld). Whatever its
+// options, a reader outside a text's group gets only what package audience allows.
 type Decrypter struct {
 	ws           *Workspace
 	group        *initiative.State // records who consents to having their texts shown; may be nil
@@ -77,7 +78,8 @@ func (d *Decrypter) ForGroupWithLimit(group *initiative.State) *Decrypter {
 }
 
 // Unrestricted makes the decrypter show all texts, even those that are hidden or lack their author's consent. It is
-// used to show people their own words, and to compare the stored data with an imported file.
+// used to show people their own words, and to compare the stored data with an imported file. Outsiders still get no
+// names.
 func (d *Decrypter) Unrestricted() *Decrypter {
 	d.unrestricted = true
 	return d
@@ -150,7 +152,15 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 			return decider.Refuse("people/answer-incomplete")
 		}
 
-		for _, words := range resp.Words {
+		filter, err := d.ws.newAudienceFilter(ctx, req.Words)
+		if err != nil {
+			return err
+		}
+
+		for i, words := range resp.Words {
+			if words, err = filter.show(ctx, req.Words[i], words); err != nil {
+				return err
+			}
 			text, err := d.withAllowedNames(ctx, words)
 			if err != nil {
 				return err

@@ -111,7 +111,8 @@ type database struct {
 	projector       *projector.Projector
 	keysToDestroy   pendingKeys // encryption keys of withdrawn texts that are not destroyed yet
 	results         resultCache
-	locationCache   resultCache // each aggregate's row id and last sequence, by its kind and id
+	rosters         *lru.Cache[string, roster] // by initiative
+	locationCache   resultCache                // each aggregate's row id and last sequence, by its kind and id
 	rowLists        resultCache
 	writingUpTo     atomic.Uint64       // the sequence of the last commit that the projector has begun to write
 	lag             atomic.Pointer[lag] // nil while the tables are current
@@ -376,6 +377,7 @@ func (s *Store) startProjection(workspaceID string) (*database, error) {
 	}
 
 	d := &database{db: db, projector: projector.New(), aggregates: tables.NewCache[int64, sizedAggregate](maxAggregates)}
+	d.rosters = tables.NewCache[string, roster](maxRosters)
 
 	// Queue the encryption keys of all withdrawn texts for destruction again, in case an older key store was restored.
 	if d.keysToDestroy.keys, err = allKeysToDestroy(s.ctx, db.Read()); err != nil {
@@ -441,6 +443,11 @@ func (s *Store) projectionView(d *database) projection.View {
 		// Erase the texts that these commits corrected or withdrew by destroying their keys. Then notify clients.
 		keysToDestroy := d.projector.KeysToDestroy
 		d.keysToDestroy.add(keysToDestroy)
+		if len(keysToDestroy) > 0 { // a destroyed name must not stay in memory
+			for _, groupID := range d.projector.ChangedInitiatives {
+				d.rosters.Remove(groupID)
+			}
+		}
 		if len(keysToDestroy) > 0 && s.serving.Load() {
 			s.destroyKeysWithTimeout(s.ctx, id, &d.keysToDestroy)
 		}

@@ -16,6 +16,13 @@ CREATE TABLE IF NOT EXISTS record (
   PRIMARY KEY (aggregate, seq)
 ) STRICT, WITHOUT ROWID;
 
+-- The aggregate of each commit that may have texts, so that the group of any sealed text is known.
+CREATE TABLE IF NOT EXISTS origin (
+  commit_id TEXT NOT NULL,
+  aggregate INTEGER NOT NULL,
+  PRIMARY KEY (commit_id, aggregate)
+) STRICT, WITHOUT ROWID;
+
 -- Finds aggregates by a fact of their current state; see tables.Links.
 CREATE TABLE IF NOT EXISTS link (
   relation  TEXT NOT NULL,
@@ -105,10 +112,11 @@ CREATE TABLE IF NOT EXISTS entry (
   stands   INTEGER NOT NULL,            -- 1: after it the decision is closed
   waits    INTEGER NOT NULL,            -- 1: it cannot be released before its meeting has closed
   released INTEGER NOT NULL,            -- sequence of the commit that released it, 0: none
-  about    INTEGER NOT NULL             -- seq of the first entry released about the decision, 0 while not released
+  about    INTEGER NOT NULL             -- seq of the first entry chosen for release about the decision, 0 while this one is not chosen
 ) STRICT;
 CREATE INDEX IF NOT EXISTS entry_by_release ON entry (released, seq);
 CREATE INDEX IF NOT EXISTS entry_by_decision ON entry (decision, seq);
+CREATE INDEX IF NOT EXISTS entry_waiting ON entry (decision) WHERE waits;
 CREATE INDEX IF NOT EXISTS entry_by_initiative ON entry (initiative, seq);
 
 -- The roles of groups in closed decisions once more, a narrow row each, in the order in which pages are read.

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
@@ -140,7 +141,7 @@ func (s *Server) ServePeople(text string) {
 func (s *Server) Send(method call.Description, req proto.Message) (proto.Message, error) {
 	data, err := proto.Marshal(req)
 	if err == nil {
-		data, err = s.handlers[method.Subject](s.t.Context(), data)
+		data, err = s.handlers[method.Subject](audience.ForMembers(s.t.Context(), audience.Everywhere), data)
 	}
 
 	resp := method.Response.New().Interface()
