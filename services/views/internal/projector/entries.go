@@ -54,9 +54,10 @@ func (b *batch) writeDecisionEntry(
 		return nil
 	}
 
-	var earlierEntries int
-	query := sqlq.On(ctx, b.tx).Query(`SELECT count(*) FROM entry WHERE decision = ?`, decisionRowID)
-	if err := query.Scan(&earlierEntries); err != nil {
+	var earlierEntries, releasedEntries int
+	query := sqlq.On(ctx, b.tx).Query(`SELECT count(*), count(nullif(released, 0)) FROM entry WHERE decision = ?`,
+		decisionRowID)
+	if err := query.Scan(&earlierEntries, &releasedEntries); err != nil {
 		return err
 	}
 
@@ -80,7 +81,7 @@ func (b *batch) writeDecisionEntry(
 		return err
 	}
 
-	waits := audience.WordingWaits(agg.Decision, meeting.Session)
+	waits := releasedEntries == 0 && audience.WordingWaits(agg.Decision, meeting.Session)
 	err = sqlq.On(ctx, b.tx).Exec(`INSERT INTO entry (seq, decision, initiative, kind, stands, waits, released, about)
 		VALUES (?, ?, ?, ?, ?, ?, 0, 0)`, seq, decisionRowID, groupRowID, int(kind), isClosed, waits)
 	if err != nil || !group.Initiative.Public {
