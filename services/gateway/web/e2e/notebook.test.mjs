@@ -176,10 +176,10 @@ test("An agreement below the quorum is refused, and asked again with its words",
   await setQuorum(2);
 });
 
-test("Changing an agreement asks again, and warns of a name", async () => {
+test("Changing an agreement asks again, and shows what outsiders read", async () => {
   await press(lead, "Cambia: Compriamo una macchina.");
   await sheet().getByLabel("Su che cosa?").fill("Enzo compra una macchina nuova.");
-  await sheet().getByText("Qui c'è un nome: «Enzo».").waitFor();
+  await sheet().getByText("«[…] compra una macchina nuova.»").waitFor();
   await sheet().getByLabel("Su che cosa?").fill("Compriamo una macchina nuova.");
   await press(sheet(), "Nessuno è contrario");
 

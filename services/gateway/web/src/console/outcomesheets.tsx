@@ -8,7 +8,7 @@ import { AgreementSheet, type Alternative, type LastWord, lastWordOf } from "../
 import { ElsewhereSheet, type OutsideDecision } from "../sheets/elsewhere";
 import { type Task, TaskSheet } from "../sheets/task";
 import { newId } from "../uuid";
-import { list, t, zone } from "../words";
+import { t, zone } from "../words";
 import { postpone, turnTo } from "./agenda";
 import { AttendanceChips, Everyone, isMarked, listed } from "./attendance";
 import { type Book, presentIn } from "./book";
@@ -44,17 +44,11 @@ function decisionSheet(props: Props) {
     closeTool();
   };
 
-  // A decision is read outside the group, where the notes are not.
-  const caution = (wording: string) => {
-    const names = book.findNames(wording).map(({ start, end }) => `«${wording.slice(start, end)}»`);
-    return names.length > 0 ? t("web/sheet-has-name", { names: list([...new Set(names)]) }) : undefined;
-  };
-
   return {
     changed,
     wording: tool.wording ?? (changed ? asks(changed) : ""),
     request: { workspace, decision, item: item.id ?? "", present, replace: changed !== undefined },
-    common: { id: fieldsId(props), present: present.length, takeBack: changed && takeBack, close: closeTool, caution },
+    common: { id: fieldsId(props), present: present.length, takeBack: changed && takeBack, close: closeTool },
   };
 }
 

@@ -14,6 +14,7 @@ import { Loaded } from "../parts/loaded";
 import { titleOf } from "../parts/summary";
 import { PeopleChips } from "../sheets/chips";
 import { Dialog } from "../sheets/dialog";
+import { MemberNames } from "../sheets/outsiders";
 import { type Key, t, withWords } from "../words";
 import { setProposer } from "./agenda";
 import type { Book } from "./book";
@@ -54,6 +55,14 @@ const sendingAtOnce: ToolName[] = ["said", "items", "people", "newcomer", "invit
 const outcomeSheets = { agreement: Agree, elsewhere: Elsewhere, task: Duty };
 
 export function ToolSheet({ book, tool }: { book: Book; tool: Tool }) {
+  return (
+    <MemberNames.Provider value={book.findNames}>
+      <SheetOfTool book={book} tool={tool} />
+    </MemberNames.Provider>
+  );
+}
+
+function SheetOfTool({ book, tool }: { book: Book; tool: Tool }) {
   const { name } = tool;
   const item = tool.item ? book.view.items?.find(({ id }) => id === tool.item) : current(book.view);
 

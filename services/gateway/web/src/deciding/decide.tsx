@@ -10,6 +10,7 @@ import { standing } from "../meeting/said";
 import { announce } from "../parts/announce";
 import { Button, Choice, Field, Form, type Problems } from "../parts/form";
 import { Loading, Problem } from "../parts/screen";
+import { OutsidersRead } from "../sheets/outsiders";
 import { own } from "../typed";
 import { t } from "../words";
 import { type Announcement, type Announcer, useAnnouncer } from "./announcing";
@@ -167,6 +168,7 @@ function Question({ rules, ...step }: StepProps & { rules: VoteRuleJson[] }) {
         draft={false}
         max={maxQuestion}
       />
+      <OutsidersRead wording={draft.question} />
       {text && text !== draft.question && <p class="text clipped">{text}</p>}
       <Choice
         id="decide-rule"

@@ -11,6 +11,7 @@ import { Heading } from "../parts/heading";
 import { people } from "../parts/people";
 import { runs, seat } from "../me";
 import { initiativeOf } from "../route";
+import { OutsidersRead } from "../sheets/outsiders";
 import { newId } from "../uuid";
 import { type Key, constituency, t } from "../words";
 import { votes } from "./desk";
@@ -129,6 +130,7 @@ function Question({ draft, change, said, posed }: { draft: Draft; change: (by: P
   return (
     <>
       {posed ? <p><strong>{draft.question}</strong></p> : <Field id="plan-question" label={t("web/plan-question")} hint={t("web/plan-question-hint")} value={draft.question} set={(question) => change({ question })} max={500} />}
+      <OutsidersRead wording={draft.question} />
       {proposals.length > 0 && (
         <Select id="plan-from" label={t("web/plan-from")} value={String(draft.takesUp)} set={(n) => change({ takesUp: Number(n), ...(n === "0" ? {} : { text: proposals.find((c) => c.number === Number(n))?.text ?? "" }) })}
           options={[{ value: "0", label: t("web/plan-from-none") }, ...proposals.map((c) => ({ value: String(c.number), label: `${c.number}. ${(c.text ?? "").slice(0, 60)}` }))]} />

@@ -1,5 +1,6 @@
 // Opens the sheets of src/sheets for a past meeting, and writes their answers into the draft.
 import { useState } from "preact/hooks";
+import { finderOfNames } from "../console/names";
 import { Field, Form, Select } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { AgreementSheet } from "../sheets/agreement";
@@ -8,9 +9,10 @@ import { Dialog } from "../sheets/dialog";
 import { ElsewhereSheet } from "../sheets/elsewhere";
 import type { LastWord } from "../sheets/lastword";
 import { TakeBack, discardWording } from "../sheets/outcome";
+import { MemberNames } from "../sheets/outsiders";
 import { VoteSheet } from "../sheets/vote";
 import { own } from "../typed";
-import { type Key, list, t, withWords } from "../words";
+import { type Key, t, withWords } from "../words";
 import { AttendanceChips, Chips } from "./attendance";
 import { isUnclear, outcomes } from "./decision";
 import type { Draft, Sheet } from "./draft";
@@ -31,7 +33,6 @@ import {
 import { PeopleSheet } from "./people";
 import { withDecisionIn, withoutDecision, withoutItem } from "./sentence";
 import { howOf, lastWordIn } from "./terms";
-import { contains } from "./wording";
 
 const usualRule = () => withWords(import("../group/rule"), "group");
 
@@ -107,7 +108,21 @@ const ways: [How, Key][] = [
   ["elsewhere", "web/elsewhere-title"],
 ];
 
-function DecisionSheet({ draft, item, first }: { draft: Draft; item: Point; first: Decided }) {
+interface DecisionProps {
+  draft: Draft;
+  item: Point;
+  first: Decided;
+}
+
+function DecisionSheet(props: DecisionProps) {
+  return (
+    <MemberNames.Provider value={finderOfNames(props.draft.m.people.map((p) => p.name))}>
+      <SheetOfWay {...props} />
+    </MemberNames.Provider>
+  );
+}
+
+function SheetOfWay({ draft, item, first }: DecisionProps) {
   const { m, terms, put, open } = draft;
   const [d, setDecided] = useState(first);
   const [itemId, setItemId] = useState(item.id);
@@ -134,15 +149,8 @@ function DecisionSheet({ draft, item, first }: { draft: Draft; item: Point; firs
     put(withoutDecision(m, d));
     open(undefined);
   };
-  // A decision is read outside the group, where the notes are not.
-  const caution = (wording: string) => {
-    const names = m.people.filter((p) => contains(wording, p.name)).map((p) => `«${own(p.name)}»`);
-    return names.length > 0 ? t("web/sheet-has-name", { names: list(names) }) : undefined;
-  };
-
   const common = {
     id,
-    caution,
     maxWording: maxWords,
     close: () => open(undefined),
     takeBack: isNew ? undefined : takeBack,

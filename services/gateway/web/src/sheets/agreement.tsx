@@ -64,14 +64,7 @@ export function AgreementSheet(props: Props) {
         check={check}
         send={async () => save({ wording: wording.trim(), lastWord })}
       >
-        <Wording
-          id={id}
-          label={t("web/agree-on")}
-          value={wording}
-          set={setWording}
-          max={props.maxWording}
-          caution={props.caution?.(wording)}
-        />
+        <Wording id={id} label={t("web/agree-on")} value={wording} set={setWording} max={props.maxWording} />
         <LastWordField id={`${id}-last`} value={lastWord} set={setLastWord} />
         {props.more}
         {!isPast && (

@@ -38,7 +38,6 @@ export function ElsewhereSheet(props: SheetProps<OutsideDecision> & { present: n
           value={answers.wording}
           set={(wording) => change({ wording })}
           max={props.maxWording}
-          caution={props.caution?.(wording)}
         />
         <div class="side-by-side">
           <Choice

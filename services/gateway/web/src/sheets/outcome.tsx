@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { Button, Field } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
 import { t } from "../words";
+import { OutsidersRead } from "./outsiders";
 
 export const maxWording = 500; // characters
 
@@ -15,8 +16,6 @@ export interface SheetProps<Answers> {
   // Removes the outcome that is being changed. Absent for a new one.
   takeBack?: (() => void) | undefined;
   close: () => void;
-  // Returns a caution about the wording, if there is one.
-  caution?: (wording: string) => string | undefined;
   // What has to be settled first. It stands above the questions.
   children?: ComponentChildren;
   // Further questions, below those of the sheet.
@@ -32,17 +31,14 @@ interface WordingProps {
   label: string;
   value: string;
   set: (value: string) => void;
-  caution: string | undefined;
   max: number | undefined;
 }
 
-export function Wording({ id, label, value, set, caution, max = maxWording }: WordingProps) {
+export function Wording({ id, label, value, set, max = maxWording }: WordingProps) {
   return (
     <div class="over-wording">
       <Field id={`${id}-wording`} label={label} value={value} set={set} lines={2} max={max} />
-      <p class="hint" role="status">
-        {caution}
-      </p>
+      <OutsidersRead wording={value} />
     </div>
   );
 }

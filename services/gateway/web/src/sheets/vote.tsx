@@ -51,7 +51,6 @@ export function VoteSheet(props: SheetProps<Vote> & { voters: Voter[] }) {
           value={vote.wording}
           set={(wording) => change({ wording })}
           max={props.maxWording}
-          caution={props.caution?.(wording)}
         />
         <div class="side-by-side">
           <Choice
