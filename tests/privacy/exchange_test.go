@@ -111,6 +111,14 @@ func TestExchangedSecretsChangeNothingForReaders(t *testing.T) {
 					expectSameReading(t, reader, first.readAll(reader), second.readAll(reader))
 				}
 				expectSameNotices(t, readers, first, second)
+
+				first.closeMeeting()
+				second.closeMeeting()
+				for _, reader := range readers {
+					if slices.Contains([]string{"public", "association", "feeds token"}, reader) {
+						expectSameReading(t, reader+" after the close", first.readAll(reader), second.readAll(reader))
+					}
+				}
 			})
 		}
 	}

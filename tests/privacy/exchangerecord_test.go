@@ -120,13 +120,19 @@ func (g *preparedGroup) holdMeeting(t *testing.T, secrets secrets) *exchangeServ
 	srv.answer(secrets.answers)
 	srv.beginVote(secrets.secretBallots[firstPerson])
 
-	// The feeds and the views follow the log at their own pace.
+	// The views follow the log at their own pace.
 	MustCallAs[apiv1.InitiativeView](srv.Operator(), &apiv1.GetInitiativeRequest{
 		Workspace: exchangeWorkspace, Initiative: exchangeGroup, AtLeastSequence: srv.LastSequence(),
 	})
-	srv.AwaitEntries(srv.Subscribe(`{}`).Token, len(exchangeDecisions)-1) // the open vote has no entry yet
 
 	return srv
+}
+
+// closeMeeting lets its decisions leave the group.
+func (srv *exchangeServer) closeMeeting() {
+	srv.T.Helper()
+	srv.asFacilitator(&commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession})
+	srv.AwaitEntries(srv.Subscribe(`{}`).Token, len(exchangeDecisions)-1) // the open vote has no entry yet
 }
 
 func (srv *exchangeServer) as(participant string, command proto.Message) {

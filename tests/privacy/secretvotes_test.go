@@ -58,11 +58,17 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 
 	// The total is published, because the twelve people did not all choose the same.
 	choices := slices.Concat(slices.Repeat([]int{0}, 7), slices.Repeat([]int{1}, 4), []int{2})
-	for nth, options := range [][]string{nil, {"sab", "dom"}} {
-		first, second := meeting.holdSecretVote(2*nth, choices, options), meeting.holdSecretVote(2*nth+1,
-			shuffledUnlike(random, choices), options)
-		raw := meeting.AwaitEntries(entries, 2*nth+2)
-		a, b := meeting.readEverySource(first, raw), meeting.readEverySource(second, raw)
+	kinds := [][]string{nil, {"sab", "dom"}}
+	var votes []heldVote
+	for nth, options := range kinds {
+		votes = append(votes, meeting.holdSecretVote(2*nth, choices, options),
+			meeting.holdSecretVote(2*nth+1, shuffledUnlike(random, choices), options))
+	}
+	meeting.Record(&commandv1.CloseSession{Workspace: room.Workspace, Session: room.Session})
+	raw := meeting.AwaitEntries(entries, len(votes))
+
+	for nth, options := range kinds {
+		a, b := meeting.readEverySource(votes[2*nth], raw), meeting.readEverySource(votes[2*nth+1], raw)
 		for source, text := range a {
 			if len(text) < 40 && source != "what the services say" {
 				t.Errorf("%s has only %q, want at least 40 bytes to compare", source, text)

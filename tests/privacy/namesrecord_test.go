@@ -1,0 +1,271 @@
+package privacy
+
+import (
+	"crypto/sha256"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	. "tavolo/internal/systemtest"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// The record of the test of names: a meeting in which every text names every kind of member.
+
+const (
+	consenting, neverAsked, former = "Annetta Zorzelli", "Bortolo Quaglierini", "Cesira Vantaggiato"
+	renamed, merged, latecomer     = "Dorotea Malaspighi", "Fiorenzo Trabucchi", "Evaristo Pellizzoni"
+	newName                        = "Gelsomina Nuovetti"
+
+	// Each text begins with one of these words, so that the test can tell that it arrived.
+	inDecisions, inOtherTexts = "Delibera", "Appunto"
+
+	managementLink = "segreto-della-direzione"
+)
+
+var typedNames = []string{consenting, neverAsked, former, renamed, merged, latecomer}
+
+// namingRecord sends commands through the gateway, with names in all their texts.
+type namingRecord struct {
+	*exchangeServer
+	idOf   map[string]string
+	filled map[protoreflect.FullName]bool
+}
+
+func (r *namingRecord) device(reader string) *Browser {
+	return &Browser{Server: r.Browser().Server, Client: r.group.readers[reader]}
+}
+
+func (r *namingRecord) send(sender string, commands ...proto.Message) {
+	r.T.Helper()
+
+	for _, command := range commands {
+		message, word := command.ProtoReflect(), inOtherTexts
+		if message.Descriptor().Fields().ByName("decision") != nil {
+			word = inDecisions
+		}
+		message.Set(message.Descriptor().Fields().ByName("workspace"), protoreflect.ValueOfString(exchangeWorkspace))
+		r.fillTexts(message, word+" per "+strings.Join(typedNames, ", "))
+
+		if code := r.device(sender).Call(command, &commandv1.Receipt{}); code != "" {
+			r.T.Errorf("%T from the %s was refused with %s, want success", command, sender, code)
+		}
+		r.readGroup()
+	}
+}
+
+// fillTexts puts text into the empty text fields of a message and of those nested in it.
+func (r *namingRecord) fillTexts(message protoreflect.Message, text string) {
+	fields := message.Descriptor().Fields()
+	for i := range fields.Len() {
+		switch field := fields.Get(i); {
+		case isText(field) && !message.Has(field) && !slices.Contains(fieldsWithoutProse, shortName(field)):
+			if field.Name() == "url" {
+				text = "https://example.org/" + strings.ReplaceAll(consenting, " ", "-")
+			}
+			message.Set(field, protoreflect.ValueOfMessage(ClearText(text).ProtoReflect()))
+			r.filled[field.FullName()] = true
+		case field.Message() == nil || field.IsMap() || !message.Has(field):
+		case field.IsList():
+			for n := range message.Get(field).List().Len() {
+				r.fillTexts(message.Get(field).List().Get(n).Message(), text)
+			}
+		default:
+			r.fillTexts(message.Get(field).Message(), text)
+		}
+	}
+}
+
+func isText(field protoreflect.FieldDescriptor) bool {
+	return field.Message() != nil && field.Message().FullName() == "tavolo.command.v1.Text"
+}
+
+func shortName(field protoreflect.FieldDescriptor) string {
+	return string(field.ContainingMessage().Name() + "." + field.Name())
+}
+
+func (r *namingRecord) readGroup() *apiv1.InitiativeView {
+	return MustCallAs[apiv1.InitiativeView](r.Operator(), &apiv1.GetInitiativeRequest{
+		Workspace: exchangeWorkspace, Initiative: exchangeGroup, AtLeastSequence: r.LastSequence(),
+	})
+}
+
+func (r *namingRecord) enrol(names ...string) {
+	for _, name := range names {
+		r.send("facilitator", &commandv1.EnrolParticipants{
+			Initiative: exchangeGroup, ByName: true,
+			Enrolments: []*commandv1.Enrolment{{Name: ClearText(name), Constituency: "user"}},
+		})
+	}
+	for _, member := range r.readGroup().Participants {
+		r.idOf[member.Name] = member.Participant
+	}
+}
+
+func (r *namingRecord) prepareMeeting() {
+	const group, session, item = exchangeGroup, exchangeSession, exchangeItem
+	const meeting = eventv1.SessionKind_SESSION_KIND_MEETING
+	tomorrow := timestamppb.New(r.Options.Clock().Add(20 * time.Hour))
+
+	r.enrol(consenting, neverAsked, former, renamed, merged)
+	for _, consent := range []string{"name_in_minutes", "words_in_minutes"} {
+		r.as(r.idOf[consenting], &commandv1.StateConsents{
+			Workspace: exchangeWorkspace, Initiative: group, Participant: r.idOf[consenting],
+			Consents: []*eventv1.ConsentStated{{Participant: r.idOf[consenting], Consent: consent, Given: true}},
+		})
+	}
+
+	var seats []*eventv1.ParticipantSeated
+	for _, person := range r.group.people {
+		seats = append(seats, &eventv1.ParticipantSeated{Participant: person})
+	}
+
+	r.send("administrator", &commandv1.PublishPlaces{Initiative: group, Public: true})
+	r.send("facilitator",
+		&commandv1.DescribeInitiative{Initiative: group},
+		&commandv1.SetStandingRule{Initiative: group, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}},
+		&commandv1.PrepareSession{Session: "casa:prossimo", Kind: meeting, StartsAt: tomorrow},
+		&commandv1.PrepareSession{Session: "casa:disdetto", Kind: meeting, StartsAt: tomorrow},
+		&commandv1.CallOffSession{Session: "casa:disdetto"},
+		&commandv1.PrepareSession{Session: session, Kind: meeting},
+		&commandv1.DescribeSession{Session: session, Kind: meeting},
+		&commandv1.ProposeItem{Item: "casa:respinta", ProposedBy: r.idOf[consenting]},
+		&commandv1.RefuseItem{Item: "casa:respinta"},
+		&commandv1.ProposeItem{Item: item, ProposedBy: r.idOf[consenting]},
+		&commandv1.AdmitItem{Item: item},
+		&commandv1.DescribeItem{Item: item, ProposedBy: r.idOf[consenting]},
+		&commandv1.LinkAttachment{Item: item},
+		&commandv1.SetAgenda{Session: session, Items: []string{item}},
+		&commandv1.OpenSession{Session: session},
+		&commandv1.SeatParticipants{Session: session, Seats: seats},
+	)
+}
+
+func (r *namingRecord) talk() {
+	const group, session, item, document = exchangeGroup, exchangeSession, exchangeItem, "casa:testo"
+	const comment = eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
+	ada := r.idOf["Ada"]
+
+	r.send("member",
+		&commandv1.RecordContributions{
+			Item: item, Session: session, Contributions: []*commandv1.Contribution{{By: ada, Kind: comment}},
+		},
+		&commandv1.WordContribution{Item: item, Session: session, Number: 1, By: ada, Kind: comment},
+		&commandv1.ReportUnloggedDecision{Initiative: group, By: ada, TakenOn: "2020-01-31"},
+	)
+	r.send("facilitator",
+		&commandv1.GiveFloor{Item: item, Session: session, Participant: ada},
+		&commandv1.ReturnFloor{Item: item, Session: session, Participant: ada, Kind: comment},
+		&commandv1.HideContribution{Item: item, Session: session, Number: 2},
+		&commandv1.TakeNotes{Session: session, Item: item, Edits: []*commandv1.ParagraphEdit{{Paragraph: "p1"}}},
+		&commandv1.TakeTask{Initiative: group, Participant: ada, Session: session, Item: item},
+		&commandv1.CreateJointDocument{Jointdocument: document},
+	)
+	r.send("administrator", &commandv1.ForgetContribution{Item: item, Session: session, Number: 2})
+	r.send("member",
+		&commandv1.WritePassage{Jointdocument: document, By: ada},
+		&commandv1.TablePassage{Jointdocument: document, Passage: 1, Item: item, By: ada},
+	)
+}
+
+func (r *namingRecord) ask() {
+	answered, cancelled := exchangeQuestionnaires[0], exchangeQuestionnaires[1]
+	for _, id := range exchangeQuestionnaires {
+		r.send("facilitator", &commandv1.OpenQuestionnaire{
+			Questionnaire: id, Item: exchangeItem, Anonymity: eventv1.Anonymity_ANONYMITY_NAMED,
+			Respondents: eventv1.Respondents_RESPONDENTS_GROUP, ClosesAt: timestamppb.New(r.Options.Clock().Add(time.Hour)),
+			Questions: []*commandv1.NewQuestion{
+				{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT},
+				{Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Options: []*commandv1.NewOption{{}, {Title: ClearText("No")}}},
+			},
+		})
+	}
+
+	ada := r.idOf["Ada"]
+	r.send("facilitator", &commandv1.CorrectWording{Questionnaire: answered, Question: "q1"})
+	r.send("member", &commandv1.SubmitAnswers{
+		Questionnaire: answered, Respondent: ada, Answers: []*commandv1.GivenAnswer{{Question: "q1", By: ada}},
+	})
+	r.send("facilitator",
+		&commandv1.CloseQuestionnaire{Questionnaire: answered},
+		&commandv1.PublishReply{Questionnaire: answered, Reply: eventv1.AnswerReply(1)},
+		&commandv1.CancelQuestionnaire{Questionnaire: cancelled},
+	)
+}
+
+// decide records an agreement that goes to the management, an outside decision, an amended vote and an election.
+func (r *namingRecord) decide() {
+	const item = exchangeItem
+	agreement, outside, vote, election := exchangeDecisions[0], exchangeDecisions[1], exchangeDecisions[2], exchangeDecisions[3]
+	ada, people, linkHash := r.idOf["Ada"], r.group.people, sha256.Sum256([]byte(managementLink))
+	charter := func(method eventv1.Method) *eventv1.Charter {
+		return &eventv1.Charter{
+			Rule: &eventv1.Rule{Method: method}, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+			Ratification: eventv1.Ratification_RATIFICATION_MERIT,
+		}
+	}
+
+	r.send("facilitator",
+		&commandv1.RecordAgreement{
+			Decision: agreement, Item: item, Present: people, LastWord: eventv1.LastWord_LAST_WORD_MANAGEMENT,
+		},
+		&commandv1.RequestConfirmation{Decision: agreement, LinkHash: linkHash[:]},
+		&commandv1.RecordOutsideDecision{
+			Decision: outside, Item: item, Present: people, Hearing: commandv1.Hearing_HEARING_ONLY_TOLD,
+		},
+
+		&commandv1.PoseDecision{Decision: vote, Item: item},
+		&commandv1.AmendProposal{Decision: vote},
+		&commandv1.WriteCharter{Decision: vote, Charter: charter(eventv1.Method_METHOD_MAJORITY)},
+		&commandv1.OpenVoting{Decision: vote},
+		&commandv1.CastBallots{
+			Decision: vote, Ballots: []*eventv1.BallotCast{{Participant: people[0], Choice: eventv1.Choice_CHOICE_FOR}},
+		},
+		&commandv1.CloseVoting{Decision: vote},
+		&commandv1.RecordAct{Decision: vote, Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, By: ada}},
+
+		&commandv1.PoseDecision{Decision: election, Item: item},
+		&commandv1.WriteCharter{Decision: election, Charter: charter(eventv1.Method_METHOD_ONE), Options: []*commandv1.Option{
+			{Id: "a", Title: ClearText(consenting)}, {Id: "b", Title: ClearText(renamed)}, {Id: "c"},
+		}},
+		&commandv1.OpenVoting{Decision: election},
+		&commandv1.CastBallots{Decision: election, Ballots: []*eventv1.BallotCast{{
+			Participant: people[0], Selection: &eventv1.Selection{Marks: []*eventv1.Mark{{Option: "b", Number: 1}}},
+		}}},
+		&commandv1.CloseVoting{Decision: election},
+
+		&commandv1.PoseDecision{Decision: exchangeSession + ":annullato", Item: item},
+		&commandv1.OpenVoting{Decision: exchangeSession + ":annullato", Electors: []*eventv1.Elector{BindingElector(ada)}},
+		&commandv1.CancelVoting{Decision: exchangeSession + ":annullato"},
+		&commandv1.PoseDecision{Decision: exchangeSession + ":tolto", Item: item},
+		&commandv1.StrikeDecision{Decision: exchangeSession + ":tolto"},
+	)
+
+	r.send("evaluator", &commandv1.MakeInquiry{Decision: vote})
+	r.send("facilitator", &commandv1.AnswerInquiry{Decision: vote, Number: 1})
+	r.send("member", &commandv1.ContestMinutes{Decision: vote, By: ada})
+	r.send("facilitator", &commandv1.SettleDispute{Decision: vote, By: r.idOf["Gino"], ContestedBy: ada})
+	r.send("member",
+		&commandv1.AnswerSettlement{Decision: vote, By: ada}, &commandv1.WithdrawDispute{Decision: vote, By: ada})
+}
+
+// changeMembers runs after the texts are written.
+func (r *namingRecord) changeMembers() {
+	r.enrol(latecomer)
+	r.send("facilitator", &commandv1.EndMembership{Initiative: exchangeGroup, Participant: r.idOf[former]})
+	r.asFacilitator(
+		&commandv1.NameParticipant{
+			Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: r.idOf[renamed], Name: ClearText(newName),
+		},
+		&commandv1.MergeSeats{
+			Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: r.idOf[merged], With: r.idOf[neverAsked],
+		},
+	)
+	r.readGroup()
+}
