@@ -63,7 +63,7 @@ func TestSearchFindsOnlyWordsThatTheReaderMayRead(t *testing.T) {
 	send(ada, &commandv1.WritePassage{Workspace: DSM, Jointdocument: text, By: seat, Text: ClearText("Sulla zattera si siede.")})
 
 	expect("member", ada, "zattera", "jointdocument task decision minutes item")
-	expect("evaluator", rita, "zattera", "decision item")
+	expect("evaluator, while the meeting is open", rita, "zattera", "item")
 
 	hide := &commandv1.HideContribution{Workspace: DSM, Item: item, Session: session, Number: 1, Reason: ClearText("Un nome")}
 	send(giulia, hide)

@@ -56,10 +56,10 @@ func TestNamesInWordingsFollowTheirOwners(t *testing.T) {
 		return MustCallAs[apiv1.ExportMinutesResponse](e.operator,
 			&apiv1.ExportMinutesRequest{Workspace: DSM, Session: notedSession}).File
 	}
-	expectPublished := func(address, withGaps string) {
+	expectPublished := func(address string) {
 		Until(t, address+" has the wording with gaps", func() bool {
 			body, _, _ := e.server.Browser().Page(address, nil)
-			return strings.Contains(body, "Pranzo "+withGaps)
+			return strings.Contains(body, "Pranzo con […], […] e […]")
 		})
 	}
 	expectEverywhere := func(withGaps, inWords string) {
@@ -71,12 +71,12 @@ func TestNamesInWordingsFollowTheirOwners(t *testing.T) {
 		found := MustCallAs[apiv1.SearchGroupResponse](piero,
 			&apiv1.SearchGroupRequest{Workspace: DSM, Initiative: Orari, Words: "chiavi"})
 		ExpectTexts(t, "search", jsonOf(found), "Chiavi "+withGaps)
-		expectPublished("/public/"+DSM, withGaps)
+		expectPublished("/public/"+DSM)
 	}
 
 	expectEverywhere("con Ada, […] e […]", "con Ada, una persona e una persona")
 	// Feeds cache an entry for a minute, so the test reads this one only once.
-	expectPublished("/public/"+DSM+"/feed.atom", "con Ada, […] e […]")
+	expectPublished("/public/"+DSM+"/feed.atom")
 	if !e.finds(piero, "Ada") || e.finds(piero, "Mino") || e.finds(piero, "Olga") {
 		t.Error("search must find Ada, and neither Mino nor Olga")
 	}

@@ -145,7 +145,7 @@ func (l *decisionLife) vote(objections int, ratified, opposed bool) {
 	if opposed {
 		lastBallot = cast(eventv1.Choice_CHOICE_AGAINST)
 	}
-	l.send(lastBallot, closing)
+	l.send(lastBallot, closing, &commandv1.CloseSession{Session: summarySession})
 	l.steps = []proto.Message{write, open, lastBallot, closing}
 }
 

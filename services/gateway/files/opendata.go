@@ -233,7 +233,7 @@ func (fl *Files) collectOpenData(
 		}
 
 		list, err := rpc.ListRoles.Unredacted(access.Reader{}.HideSides(ctx), fl.API, &apiv1.ListRolesRequest{
-			Workspace: department.Id, Initiative: group.Initiative.Id,
+			Workspace: department.Id, Initiative: group.Initiative.GetId(),
 		})
 		if err != nil {
 			return nil, nil, err

@@ -232,7 +232,7 @@ func (r decisionLister) selectClosed(ctx context.Context, ws *store.Workspace, s
 	// The state "no_decision" also covers decisions that were withdrawn or deferred before a vote closed.
 	selection.where(`state NOT IN ('preparing', 'voting', 'struck') AND (state <> 'no_decision' OR EXISTS (
 		SELECT 1 FROM decision d WHERE d.aggregate = listed.aggregate AND d.phase = ?))`, int(decision.Closed))
-	selection.where(`+aggregate NOT IN (SELECT decision FROM entry WHERE waits)`)
+	selection.where(`+aggregate NOT IN (SELECT decision FROM entry WHERE waits = 1)`)
 
 	return selection, err
 }

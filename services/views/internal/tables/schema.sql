@@ -116,7 +116,7 @@ CREATE TABLE IF NOT EXISTS entry (
 ) STRICT;
 CREATE INDEX IF NOT EXISTS entry_by_release ON entry (released, seq);
 CREATE INDEX IF NOT EXISTS entry_by_decision ON entry (decision, seq);
-CREATE INDEX IF NOT EXISTS entry_waiting ON entry (decision) WHERE waits;
+CREATE INDEX IF NOT EXISTS entry_by_wait ON entry (waits, decision);
 CREATE INDEX IF NOT EXISTS entry_by_initiative ON entry (initiative, seq);
 
 -- The roles of groups in closed decisions once more, a narrow row each, in the order in which pages are read.
