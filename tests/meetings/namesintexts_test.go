@@ -71,12 +71,12 @@ func TestNamesInWordingsFollowTheirOwners(t *testing.T) {
 		found := MustCallAs[apiv1.SearchGroupResponse](piero,
 			&apiv1.SearchGroupRequest{Workspace: DSM, Initiative: Orari, Words: "chiavi"})
 		ExpectTexts(t, "search", jsonOf(found), "Chiavi "+withGaps)
-		expectPublished("/public/"+DSM)
+		expectPublished("/public/" + DSM)
 	}
 
 	expectEverywhere("con Ada, […] e […]", "con Ada, una persona e una persona")
 	// Feeds cache an entry for a minute, so the test reads this one only once.
-	expectPublished("/public/"+DSM+"/feed.atom")
+	expectPublished("/public/" + DSM + "/feed.atom")
 	if !e.finds(piero, "Ada") || e.finds(piero, "Mino") || e.finds(piero, "Olga") {
 		t.Error("search must find Ada, and neither Mino nor Olga")
 	}

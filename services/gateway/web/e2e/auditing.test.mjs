@@ -2,7 +2,7 @@
 // link; the downloads; a decision that is missing, reported by somebody at the table.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
+import { closeMeeting, evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { session } from "./room.mjs";
 import { everyCheck, inspect, inspectInItalian, listen, photograph, settled, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, until, workspace } from "./tavolo.mjs";
@@ -12,6 +12,7 @@ let tavolo, browser, evaluator, tab;
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startEvaluated(), startBrowser()]);
+  await closeMeeting(tavolo);
   evaluator = await evaluatorIn(browser, tavolo);
   tab = await open(evaluator, tavolo.base, audit, "it");
 });

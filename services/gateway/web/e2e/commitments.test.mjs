@@ -125,7 +125,7 @@ test("A director without a seat confirms by a link, once", async () => {
   assert.match(await visit("bruno", `${group.path}/minutes?all`), /ha confermato.*con il link/s);
 });
 
-test("An objection appears in the room, and its wording reaches the feed", async () => {
+test("An objection appears in the room, and the feed waits for the close", async () => {
   const vote = await openVote("giorno", "Lunedì alle 9?", { rule: { method: "METHOD_CONSENT" } });
   await vote.cast("CHOICE_AGAINST", ["bruno"]);
   const act = { kind: "ACT_KIND_OBJECTION_RAISED", objector: group.of.bruno };
@@ -136,8 +136,7 @@ test("An objection appears in the room, and its wording reaches the feed", async
   await vote.send("BeginRound", { round: "ROUND_CONSENT" });
   await vote.cast("CHOICE_FOR");
   await vote.send("CloseVoting");
-  await becomes(feed, /Giovedì alle 15/);
-  assert.doesNotMatch(await feed(), /Lunedì alle 9|deciso insieme|decided together/);
+  assert.doesNotMatch(await feed(), /Giovedì alle 15/);
 });
 
 test("A version of a joint document leaves out the passage that was voted down", async () => {
@@ -213,6 +212,8 @@ test("Who leaves or is removed has no vote, and the group sees it", async () => 
 test("The next meeting begins with the approval of the minutes", async () => {
   await tavolo.call("SessionService/CloseSession", { workspace, session: group.session });
   assert.match(await visit("bruno", `${group.path}/minutes`), /Da approvare/);
+  await becomes(feed, /Giovedì alle 15/);
+  assert.doesNotMatch(await feed(), /Lunedì alle 9|deciso insieme|decided together/);
 
   const session = `${initiative}:dopo`;
   const next = `${root}/s/${session}`;

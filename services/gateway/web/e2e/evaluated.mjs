@@ -68,6 +68,9 @@ export async function startEvaluated() {
   return tavolo;
 }
 
+// closeMeeting lets evaluators read the wording of the meeting's decisions.
+export const closeMeeting = (tavolo) => tavolo.call("SessionService/CloseSession", { workspace, session });
+
 // evaluatorIn signs an evaluator of the whole department in and returns their browser context.
 export async function evaluatorIn(browser, tavolo) {
   const context = await browser.newContext({

@@ -180,6 +180,7 @@ test("Changing an agreement asks again, and shows what outsiders read", async ()
   await press(lead, "Cambia: Compriamo una macchina.");
   await sheet().getByLabel("Su che cosa?").fill("Enzo compra una macchina nuova.");
   await sheet().getByText("«[…] compra una macchina nuova.»").waitFor();
+  await photograph(lead, "notebook-outsiders");
   await sheet().getByLabel("Su che cosa?").fill("Compriamo una macchina nuova.");
   await press(sheet(), "Nessuno è contrario");
 
