@@ -187,7 +187,7 @@ func (o *operation) startTestSystem() {
 // repeatLostVote loses a decision that a subscriber has received, and takes it again.
 func (o *operation) repeatLostVote() {
 	o.backUp()
-	decision := slipsSession + ":" + NewID()
+	decision := Orari + ":" + NewID() + ":voto"
 	o.decide(decision)
 	o.subscriber.await(decision, 1)
 	restores := o.subscriber.count(restoreSubject)

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	. "tavolo/internal/systemtest"
+	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -23,7 +24,7 @@ const (
 	// restoreSubject stands for the subject of an event that reports a restore, which has none.
 	restoreSubject = "restore"
 	// forbiddenPrefix begins the id of a decision that a test system takes.
-	forbiddenPrefix = slipsSession + ":prova-"
+	forbiddenPrefix = Orari + ":prova-"
 )
 
 // subscriber is an association's webhook. Like a real one, it drops an event whose id it knows.
@@ -67,7 +68,7 @@ func (s *subscriber) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s *subscriber) forbiddenDecision() string { return forbiddenPrefix + NewID() }
+func (s *subscriber) forbiddenDecision() string { return forbiddenPrefix + NewID() + ":voto" }
 
 func (s *subscriber) count(subject string) int {
 	s.mu.Lock()
@@ -80,14 +81,20 @@ func (s *subscriber) await(subject string, events int) {
 	Until(s.t, "the webhook has the event about "+subject, func() bool { return s.count(subject) >= events })
 }
 
+// decide holds a short meeting of its own, because a decision enters the feeds only when its meeting has closed.
 func (m *runningMeeting) decide(id string) {
+	_, meeting, _ := decision.Split(id)
 	charter := &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}}
 	electors := []*eventv1.Elector{BindingElector(m.attendees[0].participant), BindingElector(m.attendees[1].participant)}
 	for _, command := range []proto.Message{
+		&commandv1.PrepareSession{Workspace: DSM, Session: meeting, Title: ClearText("Breve")},
+		&commandv1.SetAgenda{Workspace: DSM, Session: meeting, Items: []string{slipsItem}},
+		&commandv1.OpenSession{Workspace: DSM, Session: meeting},
 		&commandv1.PoseDecision{Workspace: DSM, Decision: id, Item: slipsItem, Question: ClearText("E questo?")},
 		&commandv1.WriteCharter{Workspace: DSM, Decision: id, Charter: charter},
 		&commandv1.OpenVoting{Workspace: DSM, Decision: id, Electors: electors},
 		&commandv1.CloseVoting{Workspace: DSM, Decision: id},
+		&commandv1.CloseSession{Workspace: DSM, Session: meeting},
 	} {
 		m.mustSend(m.operator, command, &commandv1.Receipt{})
 	}
