@@ -107,14 +107,20 @@ func (b *draftBuilder) readList(list *section) {
 		if b.isMarkedByUser {
 			text = finalTickPattern().ReplaceAllString(text, "")
 		}
-		people := parseEntries(text)
+		parsed := parseLine(text)
+		people := parsed.people
 		holders := takeProxyHolders(people)
 		hasPeople = hasPeople || len(people) > 0
 
 		switch {
 		case b.isMarkedByUser: // the user says that these are people, so no checks are needed
-			people = withoutJobs(people)
+			named, jobs := withoutJobs(people)
+			people = append(named, parsed.inProse...)
+			b.suggestParts(entry, append(parsed.unread, jobs...))
 		case len(people) == 0:
+			if len(parsed.inProse) > 0 {
+				b.suggestPeopleIn(entry)
+			}
 		case !canTrustList, b.mayBeHeading(list, i):
 			b.suggestPeopleIn(entry)
 			continue
@@ -126,6 +132,8 @@ func (b *draftBuilder) readList(list *section) {
 			})
 			if len(people) < parsedCount {
 				b.suggestPeopleIn(entry)
+			} else {
+				b.suggestParts(entry, slices.Concat(parsed.proseEntries, slices.DeleteFunc(parsed.unread, isAffiliation)))
 			}
 		}
 
@@ -175,20 +183,36 @@ func (b *draftBuilder) suggestPeopleIn(line sentence) {
 	b.suggestAs(peopleSuggestion, line)
 }
 
-func parseEntries(text string) (people []*apiv1.GuessedPerson) {
+// suggestParts suggests only some parts of a line, because its other people are read.
+func (b *draftBuilder) suggestParts(line sentence, parts []string) {
+	b.suggestPeopleIn(sentence{line.line, strings.Join(parts, ", ")})
+}
+
+// isAffiliation reports whether an entry describes the person before it, as "Comune di Lodi" does.
+func isAffiliation(entry string) bool {
+	first := stringAt(foldedWords(entry), 0)
+	return !standsForUnnamed(entry) && (jobWords[first] || nonNameWords[first]) && !articles[first]
+}
+
+func parseEntries(text string) []*apiv1.GuessedPerson { return parseLine(text).people }
+
+// parseLine is parseList for a line that may have checkboxes.
+func parseLine(text string) (parsed parsedList) {
 	options := parseOptions(text)
 	if options == nil {
-		return parsePeople(text)
+		return parseList(text)
 	}
 
 	for _, option := range options {
-		for _, person := range parsePeople(option.text) {
+		part := parseList(option.text)
+		for _, person := range part.people {
 			person.Absent, person.ProxyHolder = person.Absent || !option.ticked, nil
-			people = append(people, person)
+			parsed.people = append(parsed.people, person)
 		}
+		parsed.unread = slices.Concat(parsed.unread, part.proseEntries, part.unread)
 	}
 
-	return people
+	return parsed
 }
 
 func isCheckedList(text string) bool {

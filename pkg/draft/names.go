@@ -19,6 +19,8 @@ var (
 	honorificPattern = lazy(`(?i)^(?:(?:i|la|il|lo|le|gli|the) )?(?:(?:signor[aei]?|sig\.?(?:ra|na)?|sigg\.?` +
 		`|(?:dott?|dr|prof)\.?(?:ssa)?\.?|avv\.|ing\.|on\.|s\.e\.|miss|mrs?\.?|ms\.?|cllrs?\.?|councill?ors?` +
 		`|council ?(?:members?|m[ae]n|wom[ae]n)|mayor|trustees?|commissioners?)\s+)+`)
+	// doctorPattern matches the title of a doctor or a professor.
+	doctorPattern = lazy(`(?i)\b(?:dott?|dr|prof)\b`)
 	// bracketsPattern matches a text in brackets, such as " (chair)", and captures the content.
 	bracketsPattern = lazy(`\s*[(\[]([^)\]]*)[)\]]`)
 	// conjunctionPattern matches a conjunction between spaces, such as " and " or " e ".
@@ -159,17 +161,28 @@ func splitEntries(list string) (entries []string) {
 	return append(entries, list[min(start, len(list)):])
 }
 
-// parsePeople returns the people in a one-line list such as "Ada Bianchi (utente), Carlo Neri, infermiere; Vera e Piero
-// Lago". An entry that is not a name describes the person before it. ProxyHolder is an index into the result.
-func parsePeople(list string) (people []*apiv1.GuessedPerson) {
-	groupConstituency := "" // the stakeholder group named by a heading, as in "Genitori: Ada, Bruno"
+// parsedList is what one line of an attendance list says.
+type parsedList struct {
+	// people are the entries that are a name, and inProse the people within the other entries. ProxyHolder is an index
+	// into people.
+	people, inProse []*apiv1.GuessedPerson
+	// proseEntries are the entries of inProse, and unread the parts that may stand for yet other people.
+	proseEntries, unread []string
+}
+
+func parsePeople(list string) []*apiv1.GuessedPerson { return parseList(list).people }
+
+// parseList reads a one-line list such as "Ada Bianchi (utente), Carlo Neri, presidente; Vera e Piero Lago". A side
+// comes only from a person's bracket or from a heading. A role between two names could belong to either of them.
+func parseList(list string) (parsed parsedList) {
+	headingSide := "" // as in "Genitori: Ada, Bruno"
 	var previous *apiv1.GuessedPerson
 
-	for _, entry := range splitEntries(bracketDescriptions(list)) {
-		withBlankBrackets := bracketsPattern().ReplaceAllStringFunc(entry, blankOut)
-		if colon := strings.LastIndex(withBlankBrackets, ":"); colon > 0 {
-			if heading := entry[:colon]; constituencyIn(heading) != "" || groupLabelPattern().MatchString(heading) {
-				groupConstituency, entry, previous = certainConstituencyIn(heading), entry[colon+1:], nil
+	for _, entry := range joinHeadings(splitEntries(bracketDescriptions(list))) {
+		if heading, rest, ok := cutHeading(entry); ok {
+			headingSide = ""
+			if constituencyIn(heading) != "" || groupLabelPattern().MatchString(heading) {
+				headingSide, entry, previous = certainConstituencyIn(heading), rest, nil
 			}
 		}
 
@@ -180,28 +193,88 @@ func parsePeople(list string) (people []*apiv1.GuessedPerson) {
 			entry = closeBrackets(entry[:match[0]]) + rest
 		}
 
+		parsed.unread = append(parsed.unread, bracketsWithPeople(entry)...)
 		if person := parsePerson(entry); person != nil {
-			person.Constituency = cmp.Or(person.Constituency, groupConstituency)
-			people, previous = append(people, person), person
-		} else if previous != nil && (!fullNamePattern().MatchString(entry) || startsWithNoun(entry)) {
-			applyDescription(previous, entry)
-		} else {
+			if !mayLeaveHeading(entry, headingSide) {
+				person.Constituency = cmp.Or(person.Constituency, headingSide)
+			}
+			parsed.people, previous = append(parsed.people, person), person
+		} else if parsed.addProse(entry) {
 			previous = nil
+		} else if previous != nil {
+			applyRemark(previous, entry)
 		}
 
-		holder := slices.Index(people, previous)
-		for _, written := range proxyGivers {
-			if name := parseName(written); name != "" {
-				giver := &apiv1.GuessedPerson{Name: name, Absent: true, ByProxy: true}
-				if holder >= 0 {
-					giver.ProxyHolder = new(uint32(holder))
-				}
-				people = append(people, giver)
-			}
-		}
+		parsed.addProxyGivers(proxyGivers, previous)
 	}
 
-	return people
+	return parsed
+}
+
+// addProse reports whether an entry that is not a name has people. Otherwise it is a remark on the person before it.
+func (l *parsedList) addProse(entry string) bool {
+	people, isComplete := peopleInProse(entry)
+	l.inProse = append(l.inProse, people...)
+
+	switch entry = strings.TrimSpace(entry); {
+	case !isComplete:
+		l.unread = append(l.unread, entry)
+	case len(people) > 0:
+		l.proseEntries = append(l.proseEntries, entry)
+	}
+
+	isDescription := startsWithNoun(entry) && !standsForUnnamed(entry)
+	return len(people) > 0 || (!isComplete && !isDescription)
+}
+
+func (l *parsedList) addProxyGivers(names []string, holder *apiv1.GuessedPerson) {
+	holderIndex := slices.Index(l.people, holder)
+	for _, written := range names {
+		name := parseName(written)
+		if name == "" {
+			continue
+		}
+
+		giver := &apiv1.GuessedPerson{Name: name, Absent: true, ByProxy: true}
+		if holderIndex >= 0 {
+			giver.ProxyHolder = new(uint32(holderIndex))
+		}
+		l.people = append(l.people, giver)
+	}
+}
+
+// cutHeading cuts an entry at its last colon outside brackets.
+func cutHeading(entry string) (heading, rest string, ok bool) {
+	colon := strings.LastIndex(bracketsPattern().ReplaceAllStringFunc(entry, blankOut), ":")
+	if colon <= 0 {
+		return "", entry, false
+	}
+	return entry[:colon], entry[colon+1:], true
+}
+
+// joinHeadings restores a heading of several sides, which splitEntries has cut: "utenti e familiari: Ada".
+func joinHeadings(entries []string) (joined []string) {
+	for _, entry := range entries {
+		_, _, hasHeading := cutHeading(entry)
+		for hasHeading && len(joined) > 0 && isBareSide(lastString(joined)) {
+			entry, joined = lastString(joined)+" e "+entry, joined[:len(joined)-1]
+		}
+		joined = append(joined, entry)
+	}
+	return joined
+}
+
+func isBareSide(entry string) bool {
+	return wordCount(entry) <= 2 && !strings.ContainsAny(entry, ":(") && constituencyIn(entry) != "" &&
+		parsePerson(entry) == nil
+}
+
+// mayLeaveHeading reports whether an entry has a role or a title of its own that its heading does not explain, as the
+// last one in "Utenti: Ada, Leo e il dott. Bassi".
+func mayLeaveHeading(entry, headingSide string) bool {
+	ownSide := constituencyIn(bracketsPattern().ReplaceAllString(entry, ""))
+	isLaySide := headingSide == "user" || headingSide == "family"
+	return (ownSide != "" && ownSide != headingSide) || (isLaySide && doctorPattern().MatchString(entry))
 }
 
 // closeBrackets completes an entry that was cut inside its brackets: "Ada (utente, " becomes "Ada (utente)".
@@ -217,11 +290,10 @@ func closeBrackets(entry string) string {
 // for names. "Ada Riva: Parks; Leo Dini: Library" becomes "Ada Riva ( Parks); Leo Dini ( Library)".
 func bracketDescriptions(list string) string {
 	entries := strings.Split(list, ";")
-	if isPaired(entries) { // commas can take the place of the colons: "Ada Riva, Parks; Leo Dini, Library"
-		for i, entry := range entries {
-			if name, description, ok := strings.Cut(entry, ","); ok {
-				entries[i] = name + " (" + description + ")"
-			}
+	hasPairs := isPaired(entries) // commas can take the place of the colons: "Ada Riva, Parks; Leo Dini, Library"
+	for i, entry := range entries {
+		if name, description, ok := strings.Cut(entry, ","); ok && (hasPairs || isNameAndRole(name, description)) {
+			entries[i] = name + " (" + description + ")"
 		}
 	}
 
@@ -234,6 +306,14 @@ func bracketDescriptions(list string) string {
 		}
 	}
 	return strings.Join(entries, ";")
+}
+
+// isNameAndRole reports whether a whole entry is one person and their role, as "Ada Riva, infermiera" is.
+func isNameAndRole(name, description string) bool {
+	names, _ := namesInProse(description)
+	hasOtherEntries := strings.ContainsAny(description, ",:(") || conjunctionPattern().MatchString(name+description)
+	return parseName(name) != "" && len(names) == 0 && !hasOtherEntries &&
+		constituencyIn(stringAt(strings.Fields(description), 0)) != "" && !holdsProxyPattern().MatchString(description)
 }
 
 // isPaired reports whether the entries of a semicolon-separated list are pairs of a name and a description, as in "Ada
@@ -271,7 +351,7 @@ func parsePerson(entry string) *apiv1.GuessedPerson {
 
 	if person.Name = parseName(nameText); person.Name == "" {
 		person.Name, description = splitDescribedName(nameText)
-		applyDescription(person, description)
+		applyRemark(person, description)
 	}
 	if person.Name == "" {
 		return nil
@@ -305,8 +385,14 @@ func splitDescribedName(text string) (name, description string) {
 	return name, description
 }
 
+// applyDescription applies words that can belong to this person only: a bracket, or what follows the name's dash.
 func applyDescription(person *apiv1.GuessedPerson, description string) {
 	person.Constituency = cmp.Or(person.Constituency, certainConstituencyIn(description))
+	applyRemark(person, description)
+}
+
+// applyRemark applies words beside a name, from which no side is taken.
+func applyRemark(person *apiv1.GuessedPerson, description string) {
 	person.WithoutSay = person.WithoutSay || withoutSayPattern().MatchString(description)
 	if !officeElsewherePattern().MatchString(description) { // "Chair, Finance Committee" does not chair this meeting
 		person.Offices = append(person.Offices, officesIn(description)...)

@@ -187,19 +187,32 @@ func hasOnlyPeople(line string) bool {
 	})
 }
 
-// withoutJobs removes the job titles before names, as in "Fire Captain Hurr", and the entries that are only a job.
-func withoutJobs(people []*apiv1.GuessedPerson) []*apiv1.GuessedPerson {
-	for _, person := range people {
+// withoutJobs removes the job titles before names, as in "Fire Captain Hurr", and the organisations after them, as in
+// "Valle del Comune". It returns the entries of which nothing remains as jobs.
+func withoutJobs(entries []*apiv1.GuessedPerson) (people []*apiv1.GuessedPerson, jobs []string) {
+	for _, person := range entries {
 		words := strings.Fields(person.Name)
 		for i, word := range slices.Backward(words) {
-			if word = strings.ToLower(word); nonNameWords[word] || jobWords[word] {
-				person.Name = strings.Join(words[i+1:], " ")
-				break
+			if word = strings.ToLower(word); !nonNameWords[word] && !jobWords[word] {
+				continue
 			}
+			if affiliationWords[stringAt(words, i-1)] {
+				words = words[:i-1]
+			} else {
+				words = words[i+1:]
+			}
+			break
 		}
+
+		if len(words) == 0 {
+			jobs = append(jobs, person.Name)
+			continue
+		}
+		person.Name = strings.Join(words, " ")
+		people = append(people, person)
 	}
 
-	return slices.DeleteFunc(people, func(person *apiv1.GuessedPerson) bool { return person.Name == "" })
+	return people, jobs
 }
 
 // jobWords show that a text names a job, a title or an organisation, such as "officer", "mrs" or "society".

@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -59,7 +60,28 @@ func certainConstituencyIn(description string) string {
 	if vagueRolePattern().MatchString(description) || constituencyIn(firstTwoWords) == "" {
 		return ""
 	}
-	return constituencyIn(description)
+
+	side := constituencyIn(description)
+	if side != "user" && side != "family" {
+		return side
+	}
+	if namesSeveralSides(description) {
+		return ""
+	}
+
+	// Other roles are often described by the people whom they serve: "madre di un utente", "operatrice gruppo utenti".
+	return cmp.Or(constituencyIn(words[0]), constituencyIn(firstTwoWords))
+}
+
+// namesSeveralSides reports whether a description joins different sides, as "utenti e familiari" does.
+func namesSeveralSides(description string) bool {
+	sides := wordSet{}
+	for part := range strings.SplitSeq(conjunctionPattern().ReplaceAllString(description, "/"), "/") {
+		if side := constituencyIn(part); side != "" {
+			sides[side] = true
+		}
+	}
+	return len(sides) > 1
 }
 
 // officeTitlePatterns match the offices of the meeting itself: "presidente", but not "presidente dell'associazione".

@@ -119,7 +119,7 @@ func parseStatement(p phrase, meeting meetingGroup, hasVotes bool) decisionState
 		best.certainty = possibleDecision
 	}
 
-	if best.unanimous && p.hasAny("eccezione", "eccetto", "tranne", "salvo", "astiene", "except", "apart from") {
+	if best.unanimous && limitsUnanimity(p) {
 		best.conflict = true // "unanimous, except for …" contradicts itself
 	}
 	return best
@@ -130,6 +130,14 @@ func claimsUnanimity(p phrase) bool {
 	return allAgreed || strings.Contains(strings.ToLower(p.text), "unanim") ||
 		p.hasAny("da tutti", "tutti insieme", "di comune accordo", "per consenso", "by all", "by consensus")
 }
+
+func limitsUnanimity(p phrase) bool {
+	return p.hasAny("eccezione", "eccetto", "tranne", "salvo", "astiene", "non partecipa", "except", "apart from") ||
+		nearUnanimityPattern().MatchString(p.text)
+}
+
+// nearUnanimityPattern matches "quasi all'unanimità" and "not unanimously".
+var nearUnanimityPattern = lazy(`(?i)\b(?:quasi|pressoché|non|senza|almost|nearly|not)\W+(?:(?:all|l|è)\W+)?unanim`)
 
 // maxSentenceTokens is how many tokens of a sentence are searched for verbs such as "approved". It bounds the work for
 // a text without full stops. A decision beyond the limit is left for the user to confirm.

@@ -81,6 +81,10 @@ func (b *draftBuilder) suggestRemainder(doc outline) {
 }
 
 func (b *draftBuilder) suggestPeople(doc outline) {
+	if b.isMarkedByUser && len(b.draft.People) > 0 { // readList has suggested the parts that it could not read
+		return
+	}
+
 	// A name that occurs in more than two lines is probably an organisation, not a person.
 	countByName := map[string]int{}
 	for _, s := range doc.attendanceHints {

@@ -156,7 +156,7 @@ day: 2024-02-22
 from: 10:30
 - Ada Riva, user
 - Bruno Sasso
-- Carla Neri, professional
+- Carla Neri
 * Uscita al mare
   > Il Consiglio approva a maggioranza: favorevoli 2, contrario Bruno Sasso. [counted 2-1-0] adopted
 `},

@@ -1,0 +1,132 @@
+package draft
+
+import (
+	"slices"
+	"strings"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// This file reads the entries of an attendance list that are more than a name, such as "Mirto plus Olga as an
+// observer". Each person in such an entry is either read or reported, so that no one is dropped unseen.
+
+var (
+	// affiliationWords precede the name of an organisation or a place: "Eve from Leeds", "del Comune di Lodi".
+	affiliationWords = newWordSet("di del dello della dell dei degli delle in presso of from at via")
+	// exceptionWords say that the people of an entry may not share the attendance of their list.
+	exceptionWords = newWordSet("tranne eccetto eccezione escluso esclusa esclusi salvo senza non manca mancano mancava",
+		"sostituisce sostituzione posto except excluding but not without behalf instead replacing")
+	// companionPattern matches a remark on a person that names another one: "(dalle 17 anche Olga)".
+	companionPattern = lazy(`(?:^|\s)(?:anche|con|da|dal|dalla|insieme a|also|plus|with|by) (?:\p{Ll}+\.? ){0,3}\p{Lu}`)
+	// quantityWords start an entry that stands for people without names, as numbers do: "alcuni familiari".
+	quantityWords = newWordSet("alcuni alcune altri altre diversi diverse molti molte vari varie gli i le",
+		"some several many other")
+)
+
+// proseName is a name within an entry, with the words between it and the next name.
+type proseName struct{ name, remark string }
+
+// namesInProse returns the runs of capitalized words that can be people. isComplete is false if the text has another
+// run that is more than a title or a role.
+func namesInProse(text string) (names []proseName, isComplete bool) {
+	words := strings.Fields(text)
+	isComplete = true
+
+	for start := 0; start < len(words); {
+		end := endOfName(words, start)
+		if end == start {
+			if len(names) > 0 {
+				names[len(names)-1].remark += " " + words[start]
+			}
+			start++
+			continue
+		}
+
+		run, before := strings.Join(words[start:end], " "), stringAt(words, start-1)
+		switch name := parseName(run); {
+		case !slices.ContainsFunc(foldedWords(run), func(word string) bool { return !isDescriptionWord(word) }):
+		case affiliationWords[before]:
+			isComplete = isComplete && !hasName(run)
+		case name != "" && vocabulary{}.isPlainName(name) && !hasSuspectSpelling(name):
+			names = append(names, proseName{name: name})
+		default:
+			isComplete = false
+		}
+		start = end
+	}
+
+	return names, isComplete
+}
+
+// endOfName returns the index after the run of capitalized words at start, or start if there is none. A word such as
+// "Erano" or "Con" has its capital only because it starts the sentence.
+func endOfName(words []string, start int) int {
+	if first := strings.ToLower(words[start]); isLabelWord(first) && !nameParticles[first] {
+		return start
+	}
+
+	end := start
+	for end < len(words) {
+		isInnerParticle := end > start && nameParticles[words[end]] && !affiliationWords[words[end]] &&
+			!prepositions[words[end]] && startsUpper(stringAt(words, end+1))
+		if !startsUpper(words[end]) && !isInnerParticle {
+			break
+		}
+		end++
+	}
+	return end
+}
+
+// peopleInProse reads an entry that is not a name. The people get no side, because running text does not show to whom
+// a role belongs. isComplete is false if the entry may stand for further people.
+func peopleInProse(entry string) (people []*apiv1.GuessedPerson, isComplete bool) {
+	text := bracketsPattern().ReplaceAllString(entry, "")
+	names, isComplete := namesInProse(text)
+	words := foldedWords(withoutSayPattern().ReplaceAllString(text, ""))
+	if len(names) > 0 && (exceptionWords.anyIn(words) || absentWords.anyIn(words) || proxyWords.anyIn(words)) {
+		return nil, false
+	}
+
+	for _, found := range names {
+		person := &apiv1.GuessedPerson{Name: found.name}
+		applyRemark(person, found.remark)
+		people = append(people, person)
+	}
+
+	// A bracket describes the name that stands directly before it.
+	for _, match := range bracketsPattern().FindAllStringSubmatchIndex(entry, -1) {
+		for _, person := range people {
+			if strings.HasSuffix(foldedKey(entry[:match[0]]), foldedKey(person.Name)) {
+				applyDescription(person, entry[match[2]:match[3]])
+			}
+		}
+	}
+
+	isUnknownText := len(people) == 0 && len(words) > 0 && !slices.ContainsFunc(words, isDescriptionWord) &&
+		!isNumber(words[0])
+	return people, isComplete && !isUnknownText && (len(people) > 0 || !standsForUnnamed(text))
+}
+
+// standsForUnnamed reports whether an entry counts people without naming them: "due familiari", "gli utenti".
+func standsForUnnamed(entry string) bool {
+	first := stringAt(foldedWords(entry), 0)
+	_, isCount := parseNumber(first)
+	return (isCount || quantityWords[first]) && constituencyIn(entry) != ""
+}
+
+// bracketsWithPeople returns the texts in an entry's brackets that name a further person.
+func bracketsWithPeople(entry string) (texts []string) {
+	for _, match := range bracketsPattern().FindAllStringSubmatch(entry, -1) {
+		text := match[1]
+		if votesByProxyPattern().MatchString(text) {
+			continue
+		}
+
+		names, _ := namesInProse(text)
+		followsRole := constituencyIn(bracketsPattern().ReplaceAllString(entry, "")) != "" && parsePerson(entry) == nil
+		if len(names) > 0 && (followsRole || companionPattern().MatchString(text)) {
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}

@@ -1,0 +1,100 @@
+package draft_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// formatAttendance returns the people in alphabetical order, and then the texts that are only suggested.
+func formatAttendance(parsed *apiv1.ReadDocumentResponse) string {
+	var parts []string
+	for _, person := range parsed.People {
+		part := strings.TrimSpace(person.Name + " " + person.Constituency)
+		if person.WithoutSay {
+			part += " guest"
+		}
+		parts = append(parts, part)
+	}
+	slices.Sort(parts)
+
+	for _, text := range suggested(parsed, apiv1.Suggestion_SUGGESTION_PEOPLE) {
+		parts = append(parts, "?"+text)
+	}
+	return strings.Join(parts, "; ")
+}
+
+func TestSide_ComesFromBracketOrHeading(t *testing.T) {
+	t.Parallel()
+
+	for list, want := range map[string]string{
+		"la psicologa, Ada Riva, l'utente, Leo Dini":              "Ada Riva; Leo Dini",
+		"Ada Riva, infermiera, Leo Dini, utente, Pia Conti":       "Ada Riva; Leo Dini; Pia Conti",
+		"Ada Riva, gli utenti Leo Dini e Pia Conti":               "Ada Riva; Leo Dini; Pia Conti",
+		"Ada Riva (madre di un utente), Leo Dini (utente)":        "Ada Riva family; Leo Dini user",
+		"Ada Riva (operatrice gruppo utenti)":                     "Ada Riva professional",
+		"Tom Hale (carer of a service user)":                      "Tom Hale family",
+		"Ada Riva, utente; Leo Dini - infermiere":                 "Ada Riva user; Leo Dini professional",
+		"utenti e familiari: Ada Riva, Leo Dini":                  "Ada Riva; Leo Dini",
+		"utenti: Ada Riva, Leo Dini e il dott. Ugo Bassi":         "Ada Riva user; Leo Dini user; Ugo Bassi",
+		"utenti: Ada Riva; altri: Leo Dini, Ugo Bassi":            "Ada Riva user; Leo Dini; Ugo Bassi",
+		"utenti: Ada Riva, Leo Dini, l'educatrice Carla Neri":     "Ada Riva user; Carla Neri; Leo Dini user",
+		"utenti: Ada Riva, Leo Dini; operatori: Pia Conti e Lino": "Ada Riva user; Leo Dini user; Lino professional; Pia Conti professional",
+	} {
+		if got := formatAttendance(readText(t, "Presenti: "+list)); got != want {
+			t.Errorf("%q: got %q, want %q", list, got, want)
+		}
+	}
+}
+
+func TestChosenList_ReadsOrReportsEveryone(t *testing.T) {
+	t.Parallel()
+
+	for list, want := range map[string]string{
+		"il responsabile del centro, Sig. Fonte, e gli utenti Sig.ra Valle, Sig. Selva": "Fonte; Selva; Valle",
+
+		"Ada, Mirto plus Olga Fonte as an observer":         "Ada; Mirto; Olga Fonte guest",
+		"Ada Riva insieme a Leo Dini e alla dott.ssa Conti": "Ada Riva; Conti; Leo Dini",
+		"Ada, Leo e la signora Valle del Comune":            "Ada; Leo; Valle",
+		"Ada Riva / Leo Dini":                               "Ada Riva; Leo Dini",
+		"Ann Reed with Tom from Leeds, also Eve (carer)":    "Ann Reed; Eve family; Tom",
+		"Ann, Tom and two carers":                           "Ann; Tom; ?two carers",
+		"Ada Riva, leo dini":                                "Ada Riva; ?leo dini",
+		"Ada Riva, Leo Dini, tranne Pia Conti":              "Ada Riva; Leo Dini; ?tranne Pia Conti",
+		"Ada Riva, Leo non è potuto venire":                 "Ada Riva; ?Leo non è potuto venire",
+		"Ada, Mirto (dalle 17 anche Olga)":                  "Ada; Mirto; ?dalle 17 anche Olga",
+	} {
+		if got := formatAttendance(readText(t, "Presenti: "+list)); got != want {
+			t.Errorf("%q: got %q, want %q", list, got, want)
+		}
+	}
+}
+
+func TestDocument_SuggestsPeopleItDidNotRead(t *testing.T) {
+	t.Parallel()
+
+	for list, want := range map[string]string{
+		"Presenti: Ada Riva e gli utenti del centro":                 "Ada Riva; ?gli utenti del centro",
+		"Hanno partecipato Ada e Mirto, con Olga in collegamento":    "Ada; Mirto; ?con Olga in collegamento",
+		"Present: Ann Reed, Tom Hale\nIn attendance: Eve for item 3": "Ann Reed; Tom Hale; ?Eve for item 3",
+	} {
+		if got := formatAttendance(readText(t, openingOfMinutes+list)); got != want {
+			t.Errorf("%q: got %q, want %q", list, got, want)
+		}
+	}
+}
+
+func TestUnanimity_WithALimitIsDoubted(t *testing.T) {
+	t.Parallel()
+
+	for _, sentence := range []string{
+		"Approvata quasi all'unanimità.", "Approvato, ma non all'unanimità.", "Carried almost unanimously.",
+		"Approvato all'unanimità dei votanti; Lidia Monte non partecipa al voto.",
+	} {
+		if decision := readText(t, "Decisione: "+sentence).Items[0].Decisions[0]; len(decision.Doubts) == 0 {
+			t.Errorf("%q: got no doubt, want one", sentence)
+		}
+	}
+}
