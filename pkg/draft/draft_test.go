@@ -297,6 +297,20 @@ func TestRead_TablesInEveryEncoding(t *testing.T) {
 	}
 }
 
+func TestRead_LoomioExportWithAddedRows(t *testing.T) {
+	t.Parallel()
+
+	export, err := os.ReadFile("testdata/loomio.csv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	edited := strings.NewReplacer("poll\n", "poll\nExported: 2016-06-08\n", "closed_at", "Closed At").Replace(string(export))
+
+	if got, want := formatDraft(readText(t, edited)), formatDraft(readText(t, string(export))); got != want {
+		t.Errorf("got the draft\n%s\nwant\n%s", got, want)
+	}
+}
+
 func TestRead_RefusesUnreadableFilesWithReason(t *testing.T) {
 	t.Parallel()
 	bomb := func(name string) []byte {

@@ -199,6 +199,9 @@ func parseList(list string) (parsed parsedList) {
 				person.Constituency = cmp.Or(person.Constituency, headingSide)
 			}
 			parsed.people, previous = append(parsed.people, person), person
+			if rest := textAfterPerson(entry, person.Name); rest != "" {
+				parsed.unread = append(parsed.unread, rest)
+			}
 		} else if parsed.addProse(entry) {
 			previous = nil
 		} else if previous != nil {

@@ -130,3 +130,21 @@ func bracketsWithPeople(entry string) (texts []string) {
 	}
 	return texts
 }
+
+// textAfterPerson returns the end of a person's entry if it may be the next person, whose comma is missing: "Ada Riva
+// (utente) Leo Dini". After a dash, a single word is more likely a town or an organisation.
+func textAfterPerson(entry, name string) string {
+	_, rest, hasBracket := strings.Cut(entry, ")")
+	if !hasBracket {
+		_, rest, _ = strings.Cut(entry, " - ")
+	}
+
+	names, _ := namesInProse(bracketsPattern().ReplaceAllString(rest, ""))
+	isOtherPerson := func(found proseName) bool {
+		return (hasBracket || hasSeveralWords(found.name)) && !strings.Contains(name, found.name)
+	}
+	if !slices.ContainsFunc(names, isOtherPerson) {
+		return ""
+	}
+	return strings.Trim(rest, " -")
+}

@@ -61,6 +61,8 @@ func TestChosenList_ReadsOrReportsEveryone(t *testing.T) {
 		"Ada Riva / Leo Dini":                               "Ada Riva; Leo Dini",
 		"Ann Reed with Tom from Leeds, also Eve (carer)":    "Ann Reed; Eve family; Tom",
 		"Ann, Tom and two carers":                           "Ann; Tom; ?two carers",
+		"Ada Riva (utente) Leo Dini (infermiere)":           "Ada Riva user; ?Leo Dini (infermiere)",
+		"Ada Riva - Leo Dini":                               "Ada Riva; ?Leo Dini",
 		"Ada Riva, leo dini":                                "Ada Riva; ?leo dini",
 		"Ada Riva, Leo Dini, tranne Pia Conti":              "Ada Riva; Leo Dini; ?tranne Pia Conti",
 		"Ada Riva, Leo non è potuto venire":                 "Ada Riva; ?Leo non è potuto venire",

@@ -72,6 +72,10 @@ func TestSuggestions_AreJoinedAndRanked(t *testing.T) {
 
 	for discussion, want := range map[string]string{
 		"Si approva il rendiconto al 30/04/2026. La scelta finale spetta al direttore.":   "[2 likely]",
+		"Si chiede al Comune una pensilina.":                                              "[1 likely]",
+		"The group asks the trust to reopen the garden.":                                  "[1 likely]",
+		"Olga Fonte ha deciso di chiudere il laboratorio.":                                "[1 likely]",
+		"La direzione comunica che il bus del sabato è soppresso.":                        "[1 likely]",
 		"Ada ricorda che il Comune ha approvato il bilancio l'anno scorso.":               "[1 quiet]",
 		"Leo propone una gita al lago.\nFavorevoli 6.\nAda propone di cambiare le sedie.": "[2 likely] [1 quiet]",
 	} {

@@ -180,6 +180,7 @@ func (b *draftBuilder) suggestDecisions(doc outline, meeting meetingGroup) {
 	}
 
 	b.suggestByWording(doc, meeting)
+	b.suggestRequests(doc)
 	b.suggestElections(doc.allBlocks)
 	b.suggestAnswers(doc.allBlocks)
 	b.suggestContinuations(doc)

@@ -43,7 +43,7 @@ func (b *draftBuilder) joinPieces(doc outline, meeting meetingGroup) {
 
 	for _, pieces := range decisions {
 		isLikely := slices.ContainsFunc(pieces, func(piece *apiv1.UnusedText) bool {
-			return reportsDecision(piece.Words, meeting)
+			return reportsDecision(piece.Words, meeting) || reportsRequestOrOutsideDecision(piece.Words)
 		})
 		for _, piece := range pieces {
 			piece.Likely = isLikely

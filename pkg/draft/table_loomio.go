@@ -13,14 +13,18 @@ import (
 // rows[start] is the row "poll". The poll's details, its options and one row per voter follow. If the options are not
 // for, against and abstain, the draft has the question, the result and the voters, but no ballots.
 func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
-	keyRow, valueRow := start+1, start+2
-	if valueRow >= len(rows) {
+	hasTitleKey := func(row []string) bool {
+		return slices.ContainsFunc(row, func(key string) bool { return strings.EqualFold(key, "title") })
+	}
+	keyRow := start + slices.IndexFunc(rows[start:], hasTitleKey)
+	valueRow := keyRow + 1
+	if keyRow < start || valueRow >= len(rows) {
 		return nil
 	}
 
 	details := map[string]string{}
 	for i, key := range rows[keyRow] {
-		details[strings.ToLower(key)] = stringAt(rows[valueRow], i)
+		details[foldedKey(key)] = stringAt(rows[valueRow], i)
 	}
 	title, line := details["title"], uint32(valueRow+1)
 	if title == "" {
@@ -32,7 +36,7 @@ func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
 		Title: &apiv1.Guess{Value: title, Line: line},
 		Items: []*apiv1.GuessedItem{{Title: title, Line: line, Decisions: []*apiv1.GuessedDecision{decision}}},
 	}
-	if day := cmp.Or(firstDayIn(details["closed_at"]), firstDayIn(details["created_at"])); day != "" {
+	if day := cmp.Or(firstDayIn(details["closed at"]), firstDayIn(details["created at"])); day != "" {
 		draft.Day = &apiv1.Guess{Value: day, Line: line}
 	}
 
@@ -51,7 +55,7 @@ func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
 		draft.People = append(draft.People, &apiv1.GuessedPerson{Name: name, Line: uint32(i + 1)})
 	}
 
-	if result := details["outcome_statement"]; result != "" && len(decision.Ballots) == 0 {
+	if result := details["outcome statement"]; result != "" && len(decision.Ballots) == 0 {
 		decision.Words += ": " + result
 	}
 	return draft
@@ -60,7 +64,7 @@ func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
 func parseLoomioVote(headings, row []string) (name string, choices []eventv1.Choice) {
 	for i, key := range headings {
 		cell := stringAt(row, i)
-		if strings.EqualFold(key, "voter_name") {
+		if foldedKey(key) == "voter name" {
 			name = cell
 		} else if choice, ok := parseBallot(key); ok && cell != "" && cell != "0" {
 			choices = append(choices, choice)

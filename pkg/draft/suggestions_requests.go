@@ -1,0 +1,36 @@
+package draft
+
+import "slices"
+
+// A request and a decision of others are outcomes too. They are only ever suggested, and a person says which kind each
+// one is.
+
+var (
+	// groupRequestPattern matches a request of the meeting itself: "Si chiede al Comune", "The group asks the trust".
+	groupRequestPattern = lazy(`(?i)\b(?:si|gruppo|consulta|comitato|tavolo|assemblea|consiglio|presenti|utenti|familiari)` +
+		`(?: ha| hanno| è)? (?:(?:ri)?chie(?:de|dono|sto)|sollecita(?:no|to)?)\b|\b(?:ri)?chiediamo\b` +
+		`|\b(?:we|group|committee|forum|panel|members|users|carers) (?:ask(?:s|ed)?|request(?:s|ed)?|urge[ds]?)\b`)
+	// outsideDecisionPattern matches a report that someone has decided: "Il direttore ha deciso".
+	outsideDecisionPattern = lazy(`(?i)\b(?:ha|hanno) (?:deciso|stabilito|disposto) (?:di|che)\b|\b(?:has|have) decided\b` +
+		`|\b(?:prende|preso) atto della (?:decisione|scelta)|\b` + authorityExpr + ` (?:comunica|annuncia|announced?s?) (?:che|that)\b`)
+)
+
+func reportsRequestOrOutsideDecision(text string) bool {
+	isOfAnotherDay := slices.ContainsFunc(foldedWords(text), func(word string) bool {
+		return word == "scorso" || word == "scorsa" || word == "last"
+	})
+	return !isOfAnotherDay && (groupRequestPattern().MatchString(text) || outsideDecisionPattern().MatchString(text))
+}
+
+func (b *draftBuilder) suggestRequests(doc outline) {
+	for _, part := range doc.sections {
+		if part.kind == sectionAttendance || part.kind == sectionAnnex {
+			continue
+		}
+		for _, s := range part.sentences {
+			if reportsRequestOrOutsideDecision(s.text) {
+				b.suggestDecision(s)
+			}
+		}
+	}
+}
