@@ -38,6 +38,7 @@ const agreesUsually = () =>
     rule: { method: "METHOD_AGREEMENT" },
     lastWord: "LAST_WORD_GROUP",
   });
+const kind = (answer, words) => button(page, new RegExp(`^${answer}[^:]*: ${words}`));
 const finish = async (tap) => recorded(tavolo, workspace, await record(page, tap));
 const roles = ({ decisions }) => decisions.map(({ users }) => `${users.role} ${users.reason}`);
 const ballots = ({ decisions }) => decisions.flatMap((d) => d.electorate.flatMap((e) => e.ballot ?? []));
@@ -58,6 +59,9 @@ test("by hand, the page names the one answer that a role still lacks", async () 
   await look("past-vote");
   await button(sheet, "Scrivi la decisione").click();
 
+  await button(page, "Registra l'incontro").click();
+  await page.getByRole("link", { name: /se lo avete chiesto/ }).waitFor();
+  await button(coffee, /^Lo abbiamo deciso noi/).click();
   await button(coffee, /^Indica le parti/).click();
   await look("past-people");
   await sheet.getByLabel("La parte di chi non ne ha ancora una").selectOption("user");
@@ -66,10 +70,6 @@ test("by hand, the page names the one answer that a role still lacks", async () 
   await page.reload();
   await button(page, /^Con un voto/).click();
   await button(coffee, /^All'unanimità/).click();
-  await coffee.getByText("Chi aveva l'ultima parola?").waitFor();
-  await button(page, "Registra l'incontro").click();
-  await page.getByRole("link", { name: /chi aveva l'ultima parola/ }).waitFor();
-  await button(page, "Il gruppo").click();
   assert.deepEqual(await previewed(page), ["Decisionale"]);
 
   await button(page, "Ha deciso qualcun altro").click();
@@ -106,12 +106,11 @@ La consulta esprime all'unanimità parere favorevole. La scelta spetta al dirett
   await button(sheetOf(page), "Salva").click();
   await page.getByText("Le risposte partono dalla regola del gruppo.").waitFor();
 
-  await page.getByText("È solo un parere?").waitFor();
+  await page.getByText(/Poi si legge: .?La scelta spetta al direttore/).waitFor();
   await look("past-advice");
   await confirmAll(page);
-  await button(page, "Registra l'incontro").click();
-  await page.getByRole("link", { name: /chi aveva l'ultima parola/ }).waitFor();
-  await button(page, /^Sì: La consulta/).click();
+  assert.deepEqual(await previewed(page), []);
+  await button(page, /^Lo abbiamo chiesto/).click();
   assert.deepEqual(await previewed(page), ["Consultivo"]);
   assert.deepEqual(roles(await finish()), ["consultative advice_given"]);
 
@@ -123,6 +122,7 @@ Ospite, senza diritto di voto: Lidia Monte (utente)
 1. Turni estivi
 L'équipe approva all'unanimità i turni di agosto.`);
   await page.getByText(/Tutti i presenti, tranne .?Lidia Monte/).waitFor();
+  await button(page, /^Lo abbiamo deciso noi/).click();
   await confirmAll(page);
   assert.deepEqual(await previewed(page), ["Nessuno"]);
   await button(page, /^Cambia: L'équipe/).click();
@@ -165,7 +165,7 @@ Si decide di fare la spesa al mercato.`,
   await photograph(page, "past-document");
   await onLaptop();
 
-  for (const suggestion of (await button(page, /^Approvata:/).all()).reverse()) await tap(suggestion);
+  for (const words of ["Si approva", "Tutti", "Si decide"]) await tap(kind("Lo abbiamo deciso noi", words));
   await becomes(() => page.locator(".topic-outcomes > li").count(), 3);
   await confirmAll(page, tap);
   await tap(button(page, "Usa il testo come appunti"));
@@ -186,6 +186,53 @@ Si decide di fare la spesa al mercato.`,
   }
 });
 
+test("each outcome takes one tap, and has no role before it", async () => {
+  let taps = 3; // the link to this page, the button that chooses a file, and the file
+  const tap = (control) => {
+    taps++;
+    return control.click();
+  };
+
+  await agreesUsually();
+  await begin(`Consulta del Centro
+Verbale del 14 maggio 2026
+Presenti: Lidia Monte (utente), Piero Valle (utente), Olga Fonte (infermiera) e due familiari
+
+1. Pensilina
+Si decide di chiedere al Comune una pensilina.
+2. Laboratorio
+Olga Fonte ha deciso di chiudere il laboratorio.
+3. Gita
+Si decide di andare al lago.
+4. Orari
+La consulta approva il parere sugli orari con 2 voti favorevoli e 1 contrario.
+5. Mensa
+Sentita la consulta, è stato deciso di cambiare il menù.`);
+  await tap(button(page, /^C'erano: Lidia Monte/));
+  await page.getByText(/Forse sono persone: .?due familiari/).waitFor();
+  assert.deepEqual(await previewed(page), []);
+  await look("past-kinds");
+
+  await tap(kind("Lo abbiamo chiesto", "Si decide di chiedere"));
+  await tap(kind("Hanno deciso altri, senza", "Olga Fonte"));
+  await tap(kind("Lo abbiamo deciso noi", "Si decide di andare"));
+  await tap(kind("Lo abbiamo chiesto", "La consulta approva"));
+  await tap(kind("Hanno deciso altri, dopo", "Sentita"));
+  await becomes(async () => (await previewed(page)).join(" "), "Consultivo Nessuno Decisionale Consultivo Consultivo");
+  await confirmAll(page, tap);
+  await look("past-kinds-answered");
+  const minutes = await finish(tap);
+  assert.equal(taps, 12);
+
+  assert.deepEqual(roles(minutes), [
+    "consultative advice_given",
+    "none informed_only",
+    "decisive agreed",
+    "consultative advice_given",
+    "consultative advice_given",
+  ]);
+});
+
 test("doubtful votes are questions, and unknown votes stay unknown", async () => {
   await agreesUsually();
   await begin(`Verbale dell'incontro del 4 giugno 2026
@@ -200,15 +247,19 @@ Si decide di andare al lago. Favorevoli: Lidia Monte, Piero Valle; contrario Ugo
 Via libera per i grembiuli nuovi.`);
   await page.getByText("I voti sono 14, ma le persone sono 3. Sono davvero voti?").waitFor();
   await button(page, /^No, non sono voti/).click();
+  await kind("Lo abbiamo deciso noi", "L'assemblea").click();
+  await kind("Lo abbiamo deciso noi", "Si decide").click();
   await button(page, /^Approvata: La panchina/).click();
   await page.getByText("Il verbale dice: Approvata. I voti dicono: Respinta.").waitFor();
   await button(page, "Via libera per i grembiuli nuovi.").click();
-  await button(page, "È una decisione").click();
+  await button(page, "È una decisione o una richiesta").click();
   await button(rowOf(page, "Via libera"), /^Respinta/).click();
+  await kind("Lo abbiamo deciso noi", "Via libera").click();
   await confirmAll(page);
   await button(page, "Registra l'incontro").click();
   await page.getByRole("link", { name: /Scegli che cosa è giusto/ }).waitFor();
   await button(page, /^Vale il verbale: Approvata/).click();
+  await kind("Lo abbiamo deciso noi", "La panchina").click();
   await rowOf(page, "La panchina").getByText("Chi ha votato?").waitFor();
 
   const minutes = await finish();

@@ -1,14 +1,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ReadDocumentResponseJson } from "../src/gen/tavolo/api/v1/draft_pb";
+import type { GuessedDecisionJson, ReadDocumentResponseJson } from "../src/gen/tavolo/api/v1/draft_pb";
 import type { InitiativeViewJson, StandingRuleViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 import { looked, unseen } from "../src/past/asked";
-import * as cues from "../src/past/cues";
-import { possibleGuests, withDoubts } from "../src/past/doubts";
 import { fileOf } from "../src/past/file";
+import { possibleGuests } from "../src/past/guests";
+import { lacksKind, withKind } from "../src/past/kind";
 import { withHabits } from "../src/past/habits";
 import { formOf } from "../src/past/load";
-import { type Decided, type Meeting, blank, decided, excessVotes, member, person, point } from "../src/past/meeting";
+import {
+  type Decided,
+  type Meeting,
+  blank,
+  decided,
+  excessVotes,
+  kept,
+  member,
+  person,
+  point,
+} from "../src/past/meeting";
 import { read } from "../src/past/read";
 import {
   labelled,
@@ -17,12 +27,13 @@ import {
   sentenceAfter,
   suggestedLists,
   totalsBelow,
+  unreadIn,
   withDecision,
   withTextAsNotes,
   withoutDecision,
   withoutItem,
 } from "../src/past/sentence";
-import { howOf, lacksLastWord, openSuggestion, termsOf } from "../src/past/terms";
+import { howOf, termsOf } from "../src/past/terms";
 import { sentencesOf } from "../src/past/wording";
 
 const sole = { participant: "x2", ref: "Associazione Sole", name: "Bruno Sasso" },
@@ -45,7 +56,7 @@ const meeting = (d: Partial<Decided>, more: Partial<Meeting> = {}): Meeting => (
   day: "2025-01-15",
   from: "16:00",
   people: [member(ada), { ...person("Mirto", "user"), id: "p-1" }],
-  points: [{ ...point("Gita"), decisions: [{ ...decided("Al lago?"), ...d }] }],
+  points: [{ ...point("Gita"), decisions: [{ ...decided("Al lago?"), kind: "decided", ...d }] }],
   ...more,
 });
 const decision = (m: Meeting, ...rules: StandingRuleViewJson[]) => written(m, rules).items[0]?.decisions?.[0] ?? {};
@@ -142,13 +153,9 @@ test("The usual rule of the day prefills the answers", () => {
     agreeing,
     { rule: { method: "METHOD_MAJORITY" }, lastWord: "LAST_WORD_DEPENDS", since: "2025-01-31T23:00:00Z" },
   ];
-  const answers = (day: string) => {
-    const { way, lastWord } = termsOf(meeting({}, { day }), rules);
-    return [way, lastWord];
-  };
+  const way = (day: string) => termsOf(meeting({}, { day }), rules).way;
 
-  assert.deepEqual(answers("2025-01-31"), ["agreed", "LAST_WORD_GROUP"]);
-  assert.deepEqual(answers("2025-02-01"), ["voted", undefined]);
+  assert.deepEqual([way("2025-01-31"), way("2025-02-01")], ["agreed", "voted"]);
 });
 
 test("In a meeting that agrees, three wordings record the same decision", () => {
@@ -180,26 +187,72 @@ test("An answer that departs from the usual one is written into the decision", (
   };
   const quorum = { count: 2, by_weight: true };
 
-  assert.deepEqual(charter({ lastWord: "LAST_WORD_ADVICE" }, agreeing), { only_advises: true });
+  assert.deepEqual(charter({ kind: "asked" }, agreeing), { only_advises: true });
   assert.deepEqual(charter({ how: "counted" }, agreeing), { rule: { method: "majority" } });
-  assert.deepEqual(charter({ how: "agreed" }, twoThirds), {
+  assert.deepEqual(charter({ how: "agreed", kind: "asked" }, twoThirds), {
     rule: { method: "agreement", quorum },
     ratification: "merit",
   });
-  assert.deepEqual(charter({ lastWord: "LAST_WORD_GROUP" }, twoThirds), {
+  assert.deepEqual(charter({ kind: "decided" }, twoThirds), {
     rule: { method: "majority", threshold: "2/3", base: "present", tie: "status_quo", quorum },
   });
 });
 
-test("A suggested last word is a question, and is not recorded by itself", () => {
-  const suggested = { lastWord: "LAST_WORD_ADVICE", because: "Decide il direttore." } as const;
-  const d: Decided = { ...decided("Sì agli orari."), outcome: "adopted", suggested };
-  const terms = termsOf(blank(), [agreeing]);
+test("No wording and no usual rule answers the kind of an outcome", () => {
+  const decisions = ["Si decide di chiedere al Comune una pensilina.", "Olga Fonte ha deciso di chiudere."].map(
+    (words) => ({ words, line: 1, outcome: "OUTCOME_ADOPTED" as const }),
+  );
+  const rows = read({ items: [{ decisions }] }, []).points[0]?.decisions ?? [];
 
-  assert.equal(openSuggestion(d, terms), suggested);
-  assert.equal(openSuggestion(d, { ...terms, lastWord: "LAST_WORD_ADVICE" }), undefined);
-  assert.equal(decision(meeting(d), agreeing).charter, undefined);
-  assert.equal(lacksLastWord(d, { ...terms, lastWord: undefined }), true);
+  assert.deepEqual(rows.map(lacksKind), [true, true]);
+  assert.equal(unseen(meeting({ kind: undefined, outcome: "adopted" })), 1);
+  assert.equal(unseen(meeting({ kind: undefined, outcome: "no_decision" })), 0);
+});
+
+test("One answer gives the kind and confirms the row, and leaves a vote to its count", () => {
+  const row = { ...decided("Al lago?"), line: 3 };
+  const vote: Decided = { ...row, how: "counted", tally: { for: "0", against: "2", abstain: "" } };
+  const heard = withKind(vote, { how: "elsewhere", hearing: "HEARING_HEARD_FIRST" });
+
+  assert.equal(unseen(meeting(withKind(row, { kind: "asked" }))), 0);
+  assert.deepEqual(
+    [row, vote].map((d) => withKind(d, { kind: "asked" }).outcome),
+    ["adopted", ""],
+  );
+  assert.deepEqual(decision(meeting(withKind(vote, { kind: "asked" })), agreeing).charter, {
+    rule: { method: "majority" },
+    only_advises: true,
+  });
+  assert.deepEqual(
+    [decision(meeting(heard)).charter, decision(meeting(heard)).tally],
+    [{ rule: { method: "elsewhere" } }, undefined],
+  );
+});
+
+test("A draft of version 1.0.0 opens, and keeps only the last words of single decisions", (t) => {
+  const answers = [
+    { lastWord: "LAST_WORD_MANAGEMENT" },
+    { lastWord: "LAST_WORD_GROUP" },
+    { suggested: { lastWord: "LAST_WORD_ADVICE", because: "…" }, unsure: { about: "decider", because: "…" } },
+    { how: "elsewhere", by: "management", hearing: "HEARING_ONLY_TOLD" },
+  ];
+  const decisions = answers.map((answer) => ({ ...decided("Al lago?"), outcome: "adopted", ...answer }));
+  const stored = { ...blank(), lastWord: "LAST_WORD_GROUP", points: [{ ...point("Gita"), decisions }] };
+  Object.defineProperty(globalThis, "localStorage", {
+    configurable: true,
+    value: { getItem: () => JSON.stringify(stored) },
+  });
+  t.after(() => Reflect.deleteProperty(globalThis, "localStorage"));
+
+  assert.deepEqual(
+    kept("csm")?.points[0]?.decisions.map((d) => [d.words, d.kind, lacksKind(d)]),
+    [
+      ["Al lago?", "asked", false],
+      ["Al lago?", "decided", false],
+      ["Al lago?", undefined, true],
+      ["Al lago?", undefined, false],
+    ],
+  );
 });
 
 test("A person without a say in one decision is informed, and can be heard", () => {
@@ -223,6 +276,7 @@ test("The text below each heading becomes its notes, without the lists of people
     ["Al lago. Decide il direttore.", "Piove."],
   );
   assert.equal(sentenceAfter(m, { line: 6, words: "Al lago." }), "Decide il direttore.");
+  assert.equal(sentenceAfter(m, { line: 6, words: "Decide il direttore." }), "");
 });
 
 test("A vote by proxy counts without attendance", () => {
@@ -444,34 +498,36 @@ test("People who are named later are not counted again among those without a nam
   assert.deepEqual(votes(["Ada"], { total: undefined }), [{ for: 4, against: 0 }, 3]);
 });
 
-const confirmed = (text: string, d: Partial<Decided> = {}) =>
-  withDoubts(meeting({ words: text.split(/(?<=\.)\s/)[0] ?? "", source: 1, outcome: "adopted", ...d }, { text }), cues);
+test("A doubted agreement and a majority invent no assent", () => {
+  const decisions: GuessedDecisionJson[] = [
+    { words: "Approvata quasi all'unanimità.", how: "HOW_DECIDED_AGREED", doubts: ["DOUBT_WORDS_UNCLEAR"] },
+    { words: "La gita è approvata a larga maggioranza." },
+  ];
 
-test("A decision whose passage may depart from the meeting's way is asked about, and has no ballots", () => {
-  for (const text of [
-    "La direzione comunica che è stato deciso di spostare l'ambulatorio.",
-    "Il direttore ha deciso di chiudere il sabato.",
-    "La gita è approvata a larga maggioranza.",
-    "Dopo una votazione si decide di comprare il forno.",
-    "Si decide di vendere il furgone.\nLidia Monte non è d'accordo.",
-    "Approvato, ma non all'unanimità.",
-    "Approvata quasi all'unanimità.",
-    "Approvato all'unanimità dei votanti; Lidia Monte non partecipa al voto.",
-    "Carried almost unanimously.",
-  ]) {
-    const m = confirmed(text, { hint: "unanimous" });
-    assert.equal(unseen(m), 1, text);
-    assert.doesNotMatch(JSON.stringify(decision({ ...m, way: "voted" })), /ballot|tally/, text);
-  }
-  for (const text of ["Si approva all'unanimità.", "Tutti d'accordo: si cucina.", "Si decide di andare al lago."]) {
-    assert.equal(unseen(confirmed(text)), 0, text);
+  for (const d of read({ items: [{ decisions }] }, []).points[0]?.decisions ?? []) {
+    assert.deepEqual(decision(meeting({ ...d, outcome: "adopted" }), agreeing).charter, {
+      rule: { method: "majority" },
+    });
+    assert.doesNotMatch(JSON.stringify(decision(meeting(d, { way: "voted" }))), /ballot|tally/, d.words);
   }
 });
 
-test("A passage that names an authority asks about the last word", () => {
-  const because = "Si approva la proposta, che sarà sottoposta al direttore per la decisione finale.";
-  const [d = decided()] = confirmed(because).points[0]?.decisions ?? [];
-  assert.deepEqual(openSuggestion(d, termsOf(blank(), [agreeing])), { lastWord: "LAST_WORD_MANAGEMENT", because });
+test("What the server could not read in a chosen list stays a suggestion, until its people are taken", () => {
+  const unread = (words: string, people: string[], taken: string[]) => {
+    const parsed = {
+      ...blank(),
+      people: people.map((name) => person(name)),
+      unused: [{ line: 1, words, as: "people" as const }],
+    };
+    return unreadIn(
+      { line: 7, words },
+      parsed,
+      taken.map((name) => person(name)),
+    );
+  };
+
+  assert.deepEqual(unread("two carers", ["Ann"], ["Ann"]), [{ line: 7, words: "two carers", as: "people" }]);
+  assert.deepEqual(unread("tranne Pia Conti", [], ["Pia Conti"]), []);
 });
 
 test("A sentence about a guest is a question until it is answered", () => {

@@ -8,10 +8,11 @@ import { Button, Refused, useSending } from "../parts/form";
 import { Many } from "../parts/many";
 import { own } from "../typed";
 import { type Key, t } from "../words";
-import { DecisionRow, outcomes } from "./decision";
+import { DecisionRow, Sequel, otherOutcomes } from "./decision";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
-import { type How, type Point, type Unused, decided, point, withPoint } from "./meeting";
+import { kindAnswers } from "./kind";
+import { type Decided, type How, type Point, type Unused, decided, point, withPoint } from "./meeting";
 import { withTextAsNotes, withoutSuggestion } from "./sentence";
 import { takeDecision } from "./take";
 
@@ -65,18 +66,15 @@ function Likely({ draft }: { draft: Draft }) {
 function Suggestion({ draft, suggestion }: { draft: Draft; suggestion: Unused }) {
   const sending = useSending();
   const words = [suggestion, ...(suggestion.pieces ?? [])].map((piece) => piece.words).join(" ");
-  const answers = outcomes
-    .filter(([outcome]) => outcome)
-    .map(
-      ([outcome, says]): Answer => [t(says), () => void sending.send(() => takeDecision(draft, suggestion, outcome))],
-    );
-  answers.push([t("web/past-dismiss"), () => draft.put(withoutSuggestion(draft.m, suggestion))]);
+  const take = (answer: Partial<Decided>) => void sending.send(() => takeDecision(draft, suggestion, answer));
+  const dismiss: Answer = [t("web/past-dismiss"), () => draft.put(withoutSuggestion(draft.m, suggestion))];
 
   return (
-    <Guess about={words} next="past-likely" answers={answers}>
+    <Guess about={words} next="past-likely" answers={kindAnswers(take)} others={[...otherOutcomes(take), dismiss]}>
       <p aria-busy={sending.busy}>
         <q>{own(words)}</q> {suggestion.learnt && t("web/past-like-earlier")}
       </p>
+      <Sequel m={draft.m} after={suggestion.pieces?.at(-1) ?? suggestion} />
       {sending.refused && <Refused sending={sending} />}
     </Guess>
   );

@@ -2,8 +2,9 @@
 // are confirmed separately, because they can change a role.
 import { constituency, list, t } from "../words";
 import { own } from "../typed";
-import { possibleGuests } from "./doubts";
-import { type Meeting, type Person, decisionsOf, isUnsure, mayStateSide, unnamedIn } from "./meeting";
+import { possibleGuests } from "./guests";
+import { lacksKind } from "./kind";
+import { type Meeting, type Person, decisionsOf, mayStateSide, unnamedIn } from "./meeting";
 
 const together = ["title", "place", "from", "until", "points"];
 
@@ -54,7 +55,7 @@ export const unseen = (m: Meeting): number =>
   Math.min(guessesAboutPeople(m).length, 1) +
   ["day", "sheet", "days"].filter((key) => key in m.lines).length +
   possibleGuests(m).length +
-  decisionsOf(m).filter((d) => d.line > 0 || isUnsure(d)).length;
+  decisionsOf(m).filter((d) => d.line > 0 || lacksKind(d)).length;
 
 // looked confirms the guesses that change no outcome and no role.
 export const looked = (m: Meeting): Meeting => ({ ...m, lines: without(m.lines, together) });

@@ -8,22 +8,23 @@ import { own } from "../typed";
 import { type Key, constituency, label, t } from "../words";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
+import { hasVotes, kindAnswers, lacksKind, withKind } from "./kind";
 import {
   type Decided,
+  type Meeting,
   type Outcome,
   type Point,
   decided,
   excessVotes,
   hasSay,
   hasTotals,
-  isUnsure,
   presentIn,
   votersOf,
   withDecided,
 } from "./meeting";
 import { contraryOutcome, lacksAnswer, usersIn } from "./preview";
-import { withoutDecision } from "./sentence";
-import { howOf, lastWordIn, openSuggestion } from "./terms";
+import { type Sentence, sentenceAfter, withoutDecision } from "./sentence";
+import { howOf } from "./terms";
 
 export const outcomes: [Outcome, Key][] = [
   ["adopted", "web/past-adopted"],
@@ -31,6 +32,10 @@ export const outcomes: [Outcome, Key][] = [
   ["no_decision", "web/past-put-off"],
   ["", "web/past-unwritten"],
 ];
+
+// otherOutcomes returns the answers for a proposal that did not pass.
+export const otherOutcomes = (run: (answer: { outcome: Outcome }) => void): Answer[] =>
+  outcomes.slice(1, 3).map(([outcome, says]) => [t(says), () => run({ outcome })]);
 
 export const isUnclear = (d: Decided): boolean => d.doubts.some((why) => why !== "DOUBT_MORE_VOTES_THAN_PEOPLE");
 const outcomeText = (outcome: Outcome): string =>
@@ -51,14 +56,16 @@ export function DecisionRow(props: Props) {
   const detail = (
     <div id={`past-decision-${d.id}`} tabIndex={-1}>
       {howDecided(draft, d)}
-      {d.outcome !== "no_decision" && !isUnsure(d) && <Roles previewed={previewed} />}
+      {d.outcome !== "no_decision" && !lacksKind(d) && <Roles previewed={previewed} />}
       {question && (
         <Guess
-          isUnseen={d.line > 0 || isUnsure(d)}
+          isUnseen={d.line > 0 || lacksKind(d)}
           about={words}
           next={`past-decision-${d.id}`}
           answers={question.answers}
+          others={question.others}
         >
+          {d.line > 0 && <Sequel m={draft.m} after={{ line: d.source, words }} />}
           <p>{question.text}</p>
         </Guess>
       )}
@@ -78,12 +85,28 @@ export function DecisionRow(props: Props) {
   );
 }
 
+export function Sequel({ m, after }: { m: Meeting; after: Sentence }) {
+  const words = sentenceAfter(m, after);
+  if (!words) return null;
+
+  return (
+    <p>
+      {t("web/past-sequel")} <q>{own(words)}</q>
+    </p>
+  );
+}
+
+// State calls nothing decided before its kind is known.
 function State({ d, previewed }: { d: Decided; previewed: PreviewedDecisionJson | undefined }) {
   if (d.how === "elsewhere") return <OutcomeName outcome="OUTCOME_ELSEWHERE" />;
 
   const counted = /_(ADOPTED|REJECTED)$/.exec(String(previewed?.outcome))?.[1]?.toLowerCase() as Outcome | undefined;
   const outcome = d.outcome || counted || "";
-  return <strong class={`outcome ${outcome}`}>{outcome ? outcomeText(outcome) : t("web/past-decided")}</strong>;
+  if (outcome === "rejected" || outcome === "no_decision")
+    return <strong class="outcome">{outcomeText(outcome)}</strong>;
+  if (!d.kind) return <strong class="outcome">{t("web/past-state-open")}</strong>;
+  if (d.kind === "asked") return <strong class="outcome awaiting_management">{t("web/past-state-asked")}</strong>;
+  return <strong class={`outcome ${outcome}`}>{t(outcome ? "web/past-state-decided" : "web/past-decided")}</strong>;
 }
 
 function howDecided({ m, terms }: Draft, d: Decided): string {
@@ -94,19 +117,18 @@ function howDecided({ m, terms }: Draft, d: Decided): string {
 
   const how = d.outcome === "no_decision" ? d.how : howOf(d, terms);
   const named = (choice: string) => votersOf(m, d).filter((p) => d.ballots[p.id] === choice).length;
-  const lastWord = d.outcome === "no_decision" ? undefined : lastWordIn(d, terms);
+  const isAgreementKnown = d.outcome ? d.outcome !== "no_decision" : d.line > 0;
   const withoutSay = presentIn(m).filter((p) => !hasSay(p, d));
 
   return [
-    how === "agreed" && d.outcome && t(d.outcome === "adopted" ? "web/row-agreed" : "web/past-agreed-no"),
+    how === "agreed" && isAgreementKnown && t(d.outcome === "rejected" ? "web/past-agreed-no" : "web/row-agreed"),
     how === "all" && t("web/past-unanimous"),
     how === "counted" &&
       (hasTotals(d)
         ? t("web/tally", { ...d.tally, abstain: d.tally.abstain || t("web/tally-unknown") })
         : t("web/past-no-totals")),
     how === "named" && t("web/tally", { for: named("for"), against: named("against"), abstain: named("abstain") }),
-    lastWord === "LAST_WORD_MANAGEMENT" && t("web/agree-management-what"),
-    lastWord === "LAST_WORD_ADVICE" && t("web/agree-advice-what"),
+    d.kind === "asked" && d.outcome === "rejected" && t("web/past-only-opinion"),
     withoutSay.length > 0 && t("web/past-without-say", { who: enumerate(withoutSay.map((p) => own(p.name))) }),
   ]
     .filter(Boolean)
@@ -136,12 +158,12 @@ function Roles({ previewed }: { previewed: PreviewedDecisionJson | undefined }) 
 interface Question {
   text: string;
   answers: Answer[];
+  others?: Answer[];
 }
 
-// openQuestion returns the first thing to settle: a contradiction, then what the document suggests, then what a role
-// lacks.
+// openQuestion returns the first thing to settle: a contradiction, then the kind, then what a role lacks.
 function openQuestion(props: Props, previewed: PreviewedDecisionJson | undefined): Question | undefined {
-  const { draft, item, d } = props;
+  const { draft, d } = props;
   const { m, terms, put } = draft;
   const set = (changed: Partial<Decided>) => () => put(withDecided(m, { ...d, ...changed }));
   const noVotes = { tally: decided().tally, ballots: {}, hint: undefined };
@@ -158,7 +180,7 @@ function openQuestion(props: Props, previewed: PreviewedDecisionJson | undefined
   }
 
   const outcome = contraryOutcome(previewed);
-  if (outcome && d.outcome && outcome !== d.outcome) {
+  if (outcome && d.outcome && outcome !== d.outcome && d.how !== "elsewhere") {
     const both = { words: outcomeText(d.outcome), votes: outcomeText(outcome) };
     return {
       text: t("web/past-clash", both),
@@ -170,52 +192,40 @@ function openQuestion(props: Props, previewed: PreviewedDecisionJson | undefined
   }
 
   const dismiss: Answer = [t("web/past-dismiss"), () => put(withoutDecision(m, d))];
-  if (d.line > 0 && !d.outcome) {
-    const possible = outcomes.filter(([outcome]) => outcome || !isUnclear(d));
+  if (d.line > 0 && !d.outcome && isUnclear(d)) {
+    const answers = outcomes.slice(0, -1).map(([outcome, says]): Answer => [t(says), set({ outcome, line: 0 })]);
+    return { text: t("web/past-doubt"), answers, others: [dismiss] };
+  }
+
+  if (lacksKind(d)) {
+    const isWithoutDissent = d.outcome !== "rejected" && ["agreed", "all"].includes(howOf(d, terms));
+    const dissent: Answer = [t("web/past-dissent"), set({ how: "counted" })];
+    const ends =
+      d.line > 0 && d.outcome !== "rejected" && !hasVotes(d)
+        ? otherOutcomes((answer) => set({ ...answer, line: 0 })())
+        : [];
     return {
-      text: t(isUnclear(d) ? "web/past-doubt" : "web/past-outcome"),
-      answers: [...possible.map(([outcome, says]): Answer => [t(says), set({ outcome, line: 0 })]), dismiss],
+      text: t("web/past-kind"),
+      answers: kindAnswers((answer) => put(withDecided(m, withKind(d, answer)))),
+      others: [...(isWithoutDissent ? [dissent] : []), ...ends, dismiss],
     };
   }
 
-  const elsewhere: Answer = [
-    t("web/elsewhere-title"),
-    () => draft.open({ name: "decision", item: item.id, decision: { ...d, how: "elsewhere" } }),
-  ];
-  const suggested = openSuggestion(d, terms);
-  if (suggested) {
-    const asks = suggested.lastWord === "LAST_WORD_ADVICE" ? "web/past-is-advice" : "web/past-is-management";
-    const answered = { suggested: undefined, line: 0, unsure: d.unsure?.about === "way" ? d.unsure : undefined };
+  if (d.line > 0) {
+    return { text: t("web/past-read-so"), answers: [[t("web/past-guess-ok"), set({ line: 0 })]], others: [dismiss] };
+  }
+
+  if (d.how === "elsewhere" && !d.by) {
     return {
-      text: t(asks, { because: own(suggested.because) }),
+      text: t("web/past-by"),
       answers: [
-        [t("web/past-yes"), set({ ...answered, lastWord: suggested.lastWord })],
-        [t("web/past-no"), set(answered)],
-        elsewhere,
+        [t("web/past-yes"), set({ by: "management" })],
+        [t("web/past-no"), set({ by: "others" })],
       ],
     };
   }
 
-  const way = (says: Key, how: Decided["how"]): Answer => [t(says), set({ how, unsure: undefined, line: 0 })];
-  const unanimous = way("web/voted-all", "all");
-  if (isUnsure(d)) {
-    return {
-      text: `«${own(d.unsure?.because ?? "")}» ${t("web/past-how")}`,
-      answers: [
-        way("web/agree", "agreed"),
-        way("web/voted", "counted"),
-        ...(terms.way === "voted" ? [unanimous] : []),
-        elsewhere,
-        dismiss,
-      ],
-    };
-  }
-
-  if (d.line === 0) return missingAnswer(props, previewed);
-
-  const confirm: Answer = [t("web/past-guess-ok"), set({ line: 0 })];
-  const lacksVotes = !d.how && !d.hint && howOf(d, terms) === "counted" && d.outcome !== "no_decision";
-  return { text: t("web/past-read-so"), answers: lacksVotes ? [confirm, unanimous, dismiss] : [confirm, dismiss] };
+  return missingAnswer(props, previewed);
 }
 
 function missingAnswer({ draft, item, d }: Props, previewed: PreviewedDecisionJson | undefined): Question | undefined {
@@ -232,8 +242,6 @@ function missingAnswer({ draft, item, d }: Props, previewed: PreviewedDecisionJs
       return ask("web/past-missing-sides", [t("web/past-give-sides"), () => open({ name: "people" })]);
     case "MISSING_ANSWER_RULE":
       return ask("web/past-how", goTo("past-way"));
-    case "MISSING_ANSWER_LAST_WORD":
-      return ask("web/past-last", goTo("past-last"));
     case "MISSING_ANSWER_OUTCOME":
       return ask(
         "web/past-outcome",

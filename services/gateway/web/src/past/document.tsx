@@ -21,7 +21,7 @@ export function Document({ draft, replace }: { draft: Draft; replace: (m: Meetin
   const hasPastMeeting = (view.sessions ?? []).some(isImported);
 
   const found = async (read: ReadDocumentResponseJson, from: Brought) => {
-    replace({ ...(await formOf(read, workspace, view)), way: m.way, lastWord: m.lastWord });
+    replace({ ...(await formOf(read, workspace, view)), way: m.way });
     setBrought(from);
     announce({ key: "web/past-found" });
     document.getElementById("past-when")?.focus();

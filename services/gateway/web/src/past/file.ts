@@ -195,7 +195,7 @@ function votesOf(m: Meeting, d: Decided, terms: Terms): Votes {
 
 // charterOf leaves the rule to the group's usual one where it can, so that the record names its source.
 function charterOf(d: Decided, terms: Terms, canMeetRule: boolean): object | undefined {
-  const lastWord = lastWordIn(d, terms);
+  const lastWord = d.outcome === "no_decision" ? undefined : lastWordIn(d, terms);
   const rule = canMeetRule && hasRule(d, terms) ? ownRule(d, terms) : undefined;
   const charter = {
     ...(rule !== undefined && { rule }),

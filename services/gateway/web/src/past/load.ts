@@ -2,7 +2,6 @@
 import { ask } from "../api";
 import type { ReadDocumentResponseJson } from "../gen/tavolo/api/v1/draft_pb";
 import type { InitiativeViewJson, SessionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
-import { withDoubts } from "./doubts";
 import { withHabits } from "./habits";
 import type { Meeting } from "./meeting";
 import { read } from "./read";
@@ -41,5 +40,5 @@ export async function formOf(
     session = nearestImport([...(group.sessions ?? []), ...older], day)?.id,
     earlier = session ? await ask("SessionService/GetSession", { workspace, session }).catch(() => ({})) : {};
 
-  return withDoubts(withHabits(read(draft, members, earlier), members, earlier), await import("./cues"));
+  return withHabits(read(draft, members, earlier), members, earlier);
 }

@@ -11,6 +11,8 @@ import { newId } from "../uuid";
 export type How = "" | "agreed" | "all" | "counted" | "named" | "elsewhere";
 // Way is how a whole meeting decided. Empty: as the group usually does.
 export type Way = "" | "agreed" | "voted" | "unknown";
+// Kind says whether the group decided, or asked or gave its opinion. The third kind is the way "elsewhere".
+export type Kind = "decided" | "asked";
 export type Outcome = "" | "adopted" | "rejected" | "no_decision";
 
 // Lengths in characters, as in pkg/draft.
@@ -44,12 +46,8 @@ export interface Decided extends Omit<OutsideDecision, "wording"> {
   how: How;
   // What the wording suggests about the way. howOf weighs it against the answer for the whole meeting.
   hint?: "agreed" | "unanimous" | "majority" | undefined;
-  // Unset: as in the whole meeting.
-  lastWord?: LastWord | undefined;
-  // A last word that the document suggests, until a person takes or dismisses it.
-  suggested?: { lastWord: LastWord; because: string } | undefined;
-  // Why the meeting's way may not hold here, until a person says how this was decided or by whom.
-  unsure?: { about: "way" | "decider"; because: string } | undefined;
+  // Unset: not answered yet.
+  kind?: Kind | undefined;
   // Who had a say, by the person's id, where that differs from the whole meeting.
   say: Record<string, boolean>;
   // The people without a say who were heard.
@@ -106,8 +104,6 @@ export interface Meeting {
   // The sentences about guests that a person has answered.
   answered?: string[];
   way: Way;
-  // Unset: as the group usually does.
-  lastWord?: LastWord | undefined;
   points: Point[];
   // The text of the document, and for each field the line from which it was read, until a person confirms it.
   text: string;
@@ -181,10 +177,15 @@ export const member = (p: ParticipantViewJson): Person => ({
 const store = (): Storage => (me.value?.shared ? sessionStorage : localStorage);
 const name = (initiative: string): string => `tavolo-past:${me.value?.account ?? ""}:${initiative}`;
 
-// An earlier version stored an agreement without its outcome.
-const restored = (d: Decided): Decided => ({
+export const kindOf = (lastWord: LastWord | undefined): Kind | undefined =>
+  lastWord && (lastWord === "LAST_WORD_GROUP" ? "decided" : "asked");
+
+// Earlier versions stored an agreement without its outcome, and a last word in place of the kind. A last word for the
+// whole meeting says nothing about one outcome, so its kind is asked, as it is where a question was still open.
+const restored = ({ lastWord, unsure, ...d }: Decided & { lastWord?: LastWord; unsure?: object }): Decided => ({
   ...decided(),
   ...d,
+  kind: unsure ? undefined : (d.kind ?? kindOf(lastWord)),
   outcome: d.outcome || (!d.id && d.how === "agreed" && !d.line ? "adopted" : ""),
 });
 
@@ -242,8 +243,6 @@ export const withoutPerson = (m: Meeting, { id }: Person): Meeting => ({
 export const mayStateSide = (p: Person): boolean => !p.known || p.isUnasked === true;
 
 export const presentIn = (m: Meeting): Person[] => m.people.filter((p) => !p.away);
-
-export const isUnsure = (d: Decided): boolean => d.unsure !== undefined && !d.how && d.outcome !== "no_decision";
 
 export const hasSay = (p: Person, d: Decided): boolean => !p.away && (d.say[p.id] ?? !p.guest);
 

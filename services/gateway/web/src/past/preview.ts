@@ -9,8 +9,8 @@ import type {
 import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { dayAndHour } from "../hours";
 import { encoded, fileOf } from "./file";
+import { lacksKind } from "./kind";
 import { type Meeting, type Outcome, decisionsOf } from "./meeting";
-import { lacksLastWord, openSuggestion, termsOf } from "./terms";
 
 export interface Preview {
   decisions: Map<string, PreviewedDecisionJson>;
@@ -22,7 +22,6 @@ export interface Preview {
 
 // previewRequest leaves out the texts, on which no role depends, so that typing asks nothing.
 function previewRequest(m: Meeting, workspace: string, view: InitiativeViewJson): PreviewMinutesRequestJson {
-  const terms = termsOf(m, view.standingRules);
   const wordless: Meeting = {
     ...m,
     day: m.day || dayAndHour(new Date(now()).toISOString())[0],
@@ -39,7 +38,6 @@ function previewRequest(m: Meeting, workspace: string, view: InitiativeViewJson)
     initiative: view.initiative?.id ?? "",
     atLeastSequence: view.sequence ?? "0",
     file: encoded(fileOf(wordless, workspace, view)),
-    withoutLastWord: decisionsOf(m).flatMap((d) => (lacksLastWord(d, terms) || openSuggestion(d, terms) ? [d.id] : [])),
   };
 }
 
@@ -49,13 +47,18 @@ export async function preview(m: Meeting, workspace: string, view: InitiativeVie
 }
 
 export function usePreview(m: Meeting, workspace: string, view: InitiativeViewJson): Preview {
-  const key = JSON.stringify(previewRequest(m, workspace, view));
+  // An outcome has no roles until the server has judged it with its kind.
+  const open = decisionsOf(m).flatMap((d) => (lacksKind(d) ? [d.id] : []));
+  const key = JSON.stringify([previewRequest(m, workspace, view), open]);
   const { data, problem, again } = useAsked(key, async (signal) => ({
     key,
+    open: new Set(open),
     decisions: await preview(m, workspace, view, signal),
   }));
 
-  const decisions = new Map((data?.decisions ?? []).map((d) => [d.id ?? "", d]));
+  const decisions = new Map(
+    (data?.decisions ?? []).map((d) => [d.id ?? "", data?.open.has(d.id ?? "") ? { ...d, roles: [] } : d]),
+  );
   return { decisions, isStale: !problem && data?.key !== key, problem, again };
 }
 

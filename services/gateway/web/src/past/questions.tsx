@@ -1,14 +1,12 @@
-// The three answers on which a role depends, asked once for the whole meeting.
-import type { ComponentChildren } from "preact";
+// The two answers that are asked once for the whole meeting.
 import { useState } from "preact/hooks";
 import { Button } from "../parts/form";
 import { enumerate } from "../parts/many";
 import { Chip } from "../sheets/chips";
-import { type LastWord, lastWords } from "../sheets/lastword";
 import { own } from "../typed";
 import { label, t } from "../words";
 import { Chips } from "./attendance";
-import { possibleGuests } from "./doubts";
+import { possibleGuests } from "./guests";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
 import { type Person, type Way, presentIn, withPerson } from "./meeting";
@@ -30,20 +28,16 @@ export function Questions({ draft }: { draft: Draft }) {
       <h2 id="past-questions">{t("web/past-questions")}</h2>
       <p class="hint">{t("web/past-questions-what")}</p>
       <Say draft={draft} />
-      <Question id="past-way" title={t("web/past-how")}>
-        {ways.map(([way, says]) => (
-          <Chip key={way} on={terms.way === way} press={() => put({ ...m, way })}>
-            {says}
-          </Chip>
-        ))}
-      </Question>
-      <Question id="past-last" title={t("web/past-last")}>
-        {(Object.keys(lastWords) as LastWord[]).map((lastWord) => (
-          <Chip key={lastWord} on={terms.lastWord === lastWord} press={() => put({ ...m, lastWord })}>
-            {t(lastWord === "LAST_WORD_ADVICE" ? "web/past-last-advice" : lastWords[lastWord][0])}
-          </Chip>
-        ))}
-      </Question>
+      <fieldset id="past-way" tabIndex={-1}>
+        <legend>{t("web/past-how")}</legend>
+        <div class="pills">
+          {ways.map(([way, says]) => (
+            <Chip key={way} on={terms.way === way} press={() => put({ ...m, way })}>
+              {says}
+            </Chip>
+          ))}
+        </div>
+      </fieldset>
       <p class="hint">
         {t(terms.usual ? "web/past-as-usual" : "web/past-no-usual")}{" "}
         <Button look="small" onClick={() => open({ name: "rule" })}>
@@ -51,15 +45,6 @@ export function Questions({ draft }: { draft: Draft }) {
         </Button>
       </p>
     </section>
-  );
-}
-
-function Question({ id, title, children }: { id: string; title: string; children: ComponentChildren }) {
-  return (
-    <fieldset id={id} tabIndex={-1}>
-      <legend>{title}</legend>
-      <div class="pills">{children}</div>
-    </fieldset>
   );
 }
 

@@ -1,7 +1,6 @@
 // Converts the response of the document reader into a draft.
 import type { GuessedDecisionJson, GuessJson, ReadDocumentResponseJson } from "../gen/tavolo/api/v1/draft_pb";
 import type { ParticipantViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { lastWordOf } from "../sheets/lastword";
 import type { Ballot } from "../sheets/vote";
 import {
   type Decided,
@@ -157,22 +156,22 @@ function unusedOf(d: ReadDocumentResponseJson): Unused[] {
 
 const counts: Record<string, How> = { HOW_DECIDED_COUNTED: "counted", HOW_DECIDED_NAMED: "named" };
 
-function hintIn({ how, words = "" }: GuessedDecisionJson): Decided["hint"] {
-  if (how === "HOW_DECIDED_AGREED") return /unanim/i.test(words) ? "unanimous" : "agreed";
-  return /\b(?:a maggioranza|by (?:a )?majority)\b/i.test(words) ? "majority" : undefined;
+// hintIn takes a doubted agreement, such as "almost unanimously", for a vote without totals, which invents no assent.
+function hintIn({ how, words = "", doubts = [] }: GuessedDecisionJson): Decided["hint"] {
+  if (how !== "HOW_DECIDED_AGREED") return /\b(?:maggioranza|majority)\b/i.test(words) ? "majority" : undefined;
+  if (doubts.length > 0) return "majority";
+  return /unanim/i.test(words) ? "unanimous" : "agreed";
 }
 
 function decisionOf(x: GuessedDecisionJson, people: Person[]): Decided {
   const t = x.tally,
     n = (v: string | number | undefined) => String(v ?? 0),
     words = x.words ?? "";
-  const lastWord = lastWordOf(x.suggestedLastWord);
 
   return {
     ...decided(words),
     how: counts[String(x.how)] ?? "",
     hint: hintIn(x),
-    ...(lastWord && { suggested: { lastWord, because: x.lastWordBecause ?? "" } }),
     line: x.line ?? 0,
     source: x.line ?? 0,
     doubts: (x.doubts ?? []).map(String),

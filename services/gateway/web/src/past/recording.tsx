@@ -10,9 +10,19 @@ import { say, t } from "../words";
 import { looked, minor, unseen } from "./asked";
 import type { Draft } from "./draft";
 import { encoded, fileOf } from "./file";
-import { type Meeting, decisionsOf, excessVotes, keep, maxMeetingTitle, maxPlace, maxTitle, maxWords } from "./meeting";
+import { lacksKind } from "./kind";
+import {
+  type Meeting,
+  presentIn,
+  decisionsOf,
+  excessVotes,
+  keep,
+  maxMeetingTitle,
+  maxPlace,
+  maxTitle,
+  maxWords,
+} from "./meeting";
 import { contraryOutcome, lacksAnswer, preview, usersIn } from "./preview";
-import { lacksLastWord, openSuggestion } from "./terms";
 
 // groupWith asks for a group without its past, except for the meeting of a draft, which may be recorded already.
 export const groupWith = (workspace: string, id: string, draft?: Meeting) => ({
@@ -20,7 +30,7 @@ export const groupWith = (workspace: string, id: string, draft?: Meeting) => ({
   including: draft ? [`${id}:${draft.id}`] : [],
 });
 
-function problemsOf({ m, terms, preview }: Draft): Problems {
+function problemsOf({ m, preview }: Draft): Problems {
   const problems: Problems = {};
   const limit = (id: string, text: string, most: number) => {
     if (over(text, most) > 0) problems[id] = { key: "web/too-long", with: { n: over(text, most), most } };
@@ -35,7 +45,8 @@ function problemsOf({ m, terms, preview }: Draft): Problems {
   for (const d of decisionsOf(m)) {
     const id = `past-decision-${d.id}`;
     limit(id, d.words, maxWords);
-    if (openSuggestion(d, terms) || lacksLastWord(d, terms)) problems[id] = { key: "web/past-lacks-last" };
+    if (lacksKind(d)) problems[id] = { key: "web/past-lacks-kind" };
+    if (d.how === "elsewhere" && presentIn(m).length === 0) problems["past-who"] = { key: "web/past-lacks-heard" };
     if (excessVotes(m, d) || (!preview.isStale && contraryOutcome(preview.decisions.get(d.id)))) {
       problems[id] = { key: "web/past-clash-open" };
     }

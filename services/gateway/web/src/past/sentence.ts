@@ -1,6 +1,17 @@
 // Adds a sentence that a person chose in the document to the form, and removes what they dismiss.
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { type Decided, type Meeting, type Person, type Point, decided, member, person, point } from "./meeting";
+import {
+  type Decided,
+  type Meeting,
+  type Person,
+  type Point,
+  type Unused,
+  decided,
+  decisionsOf,
+  member,
+  person,
+  point,
+} from "./meeting";
 import { namedMembers } from "./read";
 import { contains, overlaps, sentencesOf, withoutMark } from "./wording";
 
@@ -54,6 +65,18 @@ export function peopleIn({ words }: Sentence, parsed: Meeting, members: Particip
 
   const others = fullNames.filter((full) => !named.some((p) => contains(full, p.name)));
   return [...named, ...others.map((name) => person(name))];
+}
+
+// unreadIn returns the parts of a chosen list that may stand for more people than were taken from it.
+export function unreadIn({ line }: Sentence, parsed: Meeting, taken: Person[]): Unused[] {
+  const hasOtherName = (words: string) =>
+    (words.replace(leadIn, "").match(/\p{Lu}[\p{L}']+/gu) ?? []).some(
+      (word) => !taken.some((p) => contains(p.name, word)),
+    );
+
+  return parsed.unused
+    .filter((u) => u.as === "people" && (parsed.people.length > 0 || hasOtherName(u.words)))
+    .map((u) => ({ line, words: u.words.replace(/^Presenti: /, ""), as: "people" }));
 }
 
 // piecesOf returns the further sentences of the suggested decision that begins with a sentence.
@@ -171,15 +194,25 @@ export function withTextAsNotes(m: Meeting): Meeting {
   return { ...m, points: m.points.map((p) => ({ ...p, notes: p.notes || (notes.get(p) ?? []).join("\n") })) };
 }
 
-// sentenceAfter returns the next sentence of the document, or "" at its end.
+// sentenceAfter returns the sentence that follows a decision and may qualify it, or "" if something else begins there.
 export function sentenceAfter(m: Meeting, { line, words }: Sentence): string {
-  const [own = "", ...later] = m.text.split("\n").slice(line - 1),
-    sentences = sentencesOf(own);
-  return (
-    sentences[sentences.findLastIndex((sentence) => overlaps(sentence, words)) + 1] ??
-    sentencesOf(later.find((text) => text.trim()) ?? "")[0] ??
-    ""
+  const lines = m.text.split("\n");
+  const sentences = [line, line + 1].flatMap((n) =>
+    sentencesOf(lines[n - 1] ?? "").map((words) => ({ line: n, words })),
   );
+  const last = sentences.findLastIndex((sentence) => overlaps(sentence.words, words));
+  const next = sentences[last + 1];
+  if (last < 0 || !next) return "";
+
+  const others = [
+    ...m.unused.filter((u) => u.as && !u.quiet),
+    ...decisionsOf(m).map((d) => ({ line: d.source, words: d.words })),
+  ];
+  const beginsPart =
+    next.line > line && (headingAt(m, next.words, next.line) || m.people.some((p) => p.line === next.line));
+  return beginsPart || others.some((other) => other.line === next.line && overlaps(other.words, next.words))
+    ? ""
+    : next.words;
 }
 
 // hasOwnTitle reports whether an item has a title that is more than the start of its decision.

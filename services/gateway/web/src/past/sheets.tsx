@@ -7,7 +7,6 @@ import { AgreementSheet } from "../sheets/agreement";
 import { Chip } from "../sheets/chips";
 import { Dialog } from "../sheets/dialog";
 import { ElsewhereSheet } from "../sheets/elsewhere";
-import type { LastWord } from "../sheets/lastword";
 import { TakeBack, discardWording } from "../sheets/outcome";
 import { MemberNames } from "../sheets/outsiders";
 import { VoteSheet } from "../sheets/vote";
@@ -22,6 +21,7 @@ import {
   type Point,
   decisionsOf,
   hasSay,
+  kindOf,
   maxTitle,
   maxWords,
   presentIn,
@@ -136,14 +136,11 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
 
   const save = (answers: Partial<Decided>) => {
     const line = isUnclear(d) && !(answers.outcome ?? d.outcome) ? d.line : 0;
-    const now = { ...d, ...answers, line, unsure: undefined };
+    const now = { ...d, ...answers, line };
     const saved = isNew ? withPoint(m, { ...item, decisions: [...item.decisions, now] }) : withDecided(m, now);
     put(itemId === item.id ? saved : withDecisionIn(saved, now, itemId));
     open(undefined);
   };
-  const ownLastWord = (lastWord: LastWord | undefined) => ({
-    lastWord: lastWord === terms.lastWord ? undefined : lastWord,
-  });
   const takeBack = () => {
     discardWording(id);
     put(withoutDecision(m, d));
@@ -211,7 +208,7 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
             words: wording,
             how: !d.how && terms.way === "agreed" ? "" : "agreed",
             outcome: d.outcome || "adopted",
-            ...ownLastWord(lastWord),
+            kind: kindOf(lastWord),
           })
         }
       />
@@ -240,7 +237,7 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
       }}
       voters={votersOf(m, d).map(({ id, name }) => ({ id, name: own(name) }))}
       save={({ wording, known, tally, ballots, lastWord }) =>
-        save({ words: wording, how: known, tally, ballots, ...ownLastWord(lastWord) })
+        save({ words: wording, how: known, tally, ballots, kind: kindOf(lastWord) })
       }
     />
   );

@@ -1,7 +1,7 @@
 // The answers that hold for a decision: its own, else those of the meeting, else the group's usual ones.
 import type { StandingRuleViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { dayAndHour } from "../hours";
-import { type LastWord, lastWordOf } from "../sheets/lastword";
+import type { LastWord } from "../sheets/lastword";
 import type { Decided, How, Meeting, Way } from "./meeting";
 
 export interface Terms {
@@ -9,7 +9,6 @@ export interface Terms {
   usual: StandingRuleViewJson | undefined;
   // Empty: not answered.
   way: Way;
-  lastWord: LastWord | undefined;
 }
 
 export function termsOf(m: Meeting, rules: StandingRuleViewJson[] = []): Terms {
@@ -18,12 +17,12 @@ export function termsOf(m: Meeting, rules: StandingRuleViewJson[] = []): Terms {
   const followsUsual = usual && (m.way === "" || m.way === "unknown");
   const usualWay = usual?.rule?.method === "METHOD_AGREEMENT" ? "agreed" : "voted";
 
-  return { usual, way: followsUsual ? usualWay : m.way, lastWord: m.lastWord ?? lastWordOf(usual?.lastWord) };
+  return { usual, way: followsUsual ? usualWay : m.way };
 }
 
 // howOf takes a unanimous decision of a meeting that talks until it agrees for an agreement, which has no ballots.
-export function howOf({ how, hint, unsure }: Decided, { way }: Terms): How {
-  if (how || unsure) return how;
+export function howOf({ how, hint }: Decided, { way }: Terms): How {
+  if (how) return how;
   if (hint === "majority") return "counted";
   if (way === "agreed" || hint === "agreed") return "agreed";
   if (hint === "unanimous") return "all";
@@ -41,12 +40,8 @@ export function hasRule(d: Decided, terms: Terms): boolean {
   return terms.way === "agreed" || terms.way === "voted" || d.how === "agreed" || how === "elsewhere";
 }
 
-export const lastWordIn = (d: Decided, terms: Terms): LastWord | undefined => d.lastWord ?? terms.lastWord;
-
-const needsLastWord = (d: Decided): boolean => d.how !== "elsewhere" && d.outcome !== "no_decision";
-
-export const lacksLastWord = (d: Decided, terms: Terms): boolean =>
-  needsLastWord(d) && hasRule(d, terms) && !lastWordIn(d, terms);
-
-export const openSuggestion = (d: Decided, terms: Terms): Decided["suggested"] =>
-  needsLastWord(d) && d.suggested?.lastWord !== lastWordIn(d, terms) ? d.suggested : undefined;
+// lastWordIn returns the last word under which the kind of an outcome is recorded.
+export function lastWordIn({ kind }: Decided, { usual }: Terms): LastWord | undefined {
+  if (kind !== "asked") return kind && "LAST_WORD_GROUP";
+  return usual?.lastWord === "LAST_WORD_MANAGEMENT" ? "LAST_WORD_MANAGEMENT" : "LAST_WORD_ADVICE";
+}

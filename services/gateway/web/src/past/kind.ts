@@ -1,0 +1,27 @@
+// The three kinds of outcome. A person answers the kind for each one, because no wording tells it reliably.
+import { type Key, t } from "../words";
+import type { Answer } from "./guess";
+import { type Decided, hasTotals } from "./meeting";
+
+export type KindAnswer = Partial<Pick<Decided, "kind" | "how" | "hearing">>;
+
+const kinds: [Key, KindAnswer][] = [
+  ["web/past-kind-decided", { kind: "decided" }],
+  ["web/past-kind-asked", { kind: "asked" }],
+  ["web/past-kind-heard", { how: "elsewhere", hearing: "HEARING_HEARD_FIRST" }],
+  ["web/past-kind-told", { how: "elsewhere", hearing: "HEARING_ONLY_TOLD" }],
+];
+
+export const kindAnswers = (run: (answer: KindAnswer) => void): Answer[] =>
+  kinds.map(([says, answer]) => [t(says), () => run(answer)]);
+
+export const lacksKind = (d: Decided): boolean => !d.kind && d.how !== "elsewhere" && d.outcome !== "no_decision";
+
+export const hasVotes = (d: Decided): boolean => hasTotals(d) || d.how === "named";
+
+// withKind also confirms what was read. Where the document has neither an outcome nor votes, the answer means that
+// the proposal passed.
+export function withKind(d: Decided, answer: KindAnswer): Decided {
+  const passes = answer.how === "elsewhere" || (d.line > 0 && !d.outcome && !hasVotes(d));
+  return { ...d, ...answer, outcome: passes ? "adopted" : d.outcome, line: 0 };
+}
