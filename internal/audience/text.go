@@ -36,7 +36,7 @@ func IsVerbatim(field string) bool {
 // WordingWaits reports whether the texts of a decision stay in the group for now. Imported decisions do not wait,
 // because their meeting is over even if the minutes state no end.
 func WordingWaits(vote *decision.State, meeting *session.State) bool {
-	isImported := vote.OpenedSeq > 0 && !vote.HeldLive()
+	isImported := (vote.OpenedSeq > 0 || vote.Phase == decision.Asked) && !vote.HeldLive()
 	return meeting.Phase != session.Closed && !isImported
 }
 

@@ -35,6 +35,7 @@ var unencrypted = map[protoreflect.Name]string{
 	"part_of": "an id", "reports_on": "an id", "kappa": "a number", "low": "a number", "high": "a number",
 	"token": "the id of a program's token", "evidenced": "a role",
 	"paragraph": "an id", "paragraphs": "ids", "after": "an id", "copy_of": "an id",
+	"others": "pseudonyms", "given_back_by": "a pseudonym",
 	"area": "the code of an area of Italy",
 }
 

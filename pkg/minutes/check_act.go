@@ -9,7 +9,7 @@ import (
 // allowedKeysByActKind lists the required and optional YAML keys for each kind of entry in a decision's `acts` list. An
 // entry is an event such as an objection or a ratification. Every entry may also have commonActKeys.
 var allowedKeysByActKind = map[ActKind]struct{ required, optional []string }{
-	ActFinalAct:                {required: []string{"by", "same_as_outcome"}},
+	ActFinalAct:                {required: []string{"same_as_outcome"}, optional: []string{"in_part"}},
 	ActDeferred:                {},
 	ActObjectionRaised:         {required: []string{"objector"}},
 	ActObjectionIntegrated:     {required: []string{"objector"}},
@@ -21,6 +21,9 @@ var allowedKeysByActKind = map[ActKind]struct{ required, optional []string }{
 	ActImplementationRefused:   {optional: []string{"owner"}},
 	ActImplementationExplained: {optional: []string{"owner"}},
 	ActImplementationSeen:      {required: []string{"by"}},
+	ActSent:                    {},
+	ActNotYet:                  {},
+	ActStoppedWaiting:          {},
 }
 
 // commonActKeys are the keys that every kind of act may have.

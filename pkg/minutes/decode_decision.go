@@ -88,6 +88,8 @@ var charterCodec = objectCodec[Charter]{
 		idField("precommitted_by", func(c *Charter) *string { return &c.PrecommittedBy }),
 		enumField("electorate", electorateRules, "", func(c *Charter) *ElectorateRule { return &c.Electorate }),
 		boolField("only_advises", false, func(c *Charter) *bool { return &c.OnlyAdvises }),
+		boolField("to_other_body", false, func(c *Charter) *bool { return &c.ToOtherBody }),
+		boolField("open_question", false, func(c *Charter) *bool { return &c.OpenQuestion }),
 	},
 }
 
@@ -303,6 +305,7 @@ var actCodec = objectCodec[Act]{
 		boolField("allowed_by_rule", false, func(a *Act) *bool { return &a.AllowedByRule }),
 		optionalField("same_as_outcome", func(a *Act) **bool { return &a.SameAsOutcome },
 			readBool, func(same *bool) *node { return newBoolNode(*same) }),
+		boolField("in_part", false, func(a *Act) *bool { return &a.InPart }),
 		idField("owner", func(a *Act) *string { return &a.Owner }),
 		deadlineField("due", func(a *Act) *Deadline { return &a.Due }),
 		dayOrTimeField("at", func(a *Act) (*time.Time, *bool) { return &a.At, &a.WholeDay }),

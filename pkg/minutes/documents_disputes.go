@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"net/url"
 	"time"
 )
@@ -137,19 +138,22 @@ var settlementCodec = objectCodec[Settlement]{
 // maxConfirmDays is the longest deadline, in days, that can be set for ratifying a decision.
 const maxConfirmDays = 365
 
-// checkRatifier allows the keys about the ratifying authority only if the decision requires ratification.
+// checkRatifier allows the keys about the ratifying authority only if the decision expects an answer.
 func (c *checker) checkRatifier(charter *Charter, n *node) {
 	c.checkParticipant(charter.Confirmer, n.get("confirmer"))
 
 	needsRatification := charter.Ratification != RatificationNone
+	expectsAnswer := needsRatification || charter.OnlyAdvises
 	switch {
 	case charter.OnlyAdvises && (needsRatification || charter.PrecommittedBy != ""):
 		c.report(n.get("only_advises"), "minutes/advice-binds-no-one")
-	case !needsRatification && charter.Ratifier != "":
+	case !charter.OnlyAdvises && (charter.ToOtherBody || charter.OpenQuestion):
+		c.report(cmp.Or(n.get("to_other_body"), n.get("open_question")), "minutes/request-without-advice")
+	case !needsRatification && !charter.ToOtherBody && charter.Ratifier != "":
 		c.report(n.get("ratifier"), "minutes/ratifier-without-ratification")
-	case !needsRatification && charter.Confirmer != "":
+	case !expectsAnswer && charter.Confirmer != "":
 		c.report(n.get("confirmer"), "minutes/ratifier-without-ratification")
-	case !needsRatification && charter.ConfirmWithinDays > 0:
+	case !expectsAnswer && charter.ConfirmWithinDays > 0:
 		c.report(n.get("confirm_within_days"), "minutes/ratifier-without-ratification")
 	case charter.ConfirmWithinDays > maxConfirmDays:
 		c.report(n.get("confirm_within_days"), "minutes/number-too-large",

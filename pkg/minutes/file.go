@@ -327,6 +327,10 @@ type Charter struct {
 	Electorate ElectorateRule `json:"electorate,omitempty"`
 	// OnlyAdvises is true if the outcome is advice that binds no one.
 	OnlyAdvises bool `json:"only_advises,omitempty"`
+	// ToOtherBody is true if the advice goes to the body that Ratifier names, and not to the management.
+	ToOtherBody bool `json:"to_other_body,omitempty"`
+	// OpenQuestion is true if the group asks a question, which ends with "answered".
+	OpenQuestion bool `json:"open_question,omitempty"`
 }
 
 // Rule determines when a proposal is adopted. Parse fills in the default values for the voting method, so a rule that
@@ -468,6 +472,8 @@ type Act struct {
 	AllowedByRule bool `json:"allowed_by_rule,omitempty"`
 	// SameAsOutcome is true if the ratifying authority agreed with the vote. It is nil unless this is its ruling.
 	SameAsOutcome *bool `json:"same_as_outcome,omitempty"`
+	// InPart is true if the ruling grants a request only in part.
+	InPart bool `json:"in_part,omitempty"`
 	// Owner is the id of the participant who is responsible for the implementation.
 	Owner string `json:"owner,omitempty"`
 	// Due is the deadline for carrying out the decision, if this event sets one.

@@ -225,7 +225,7 @@ func (p *importPlan) actMessage(act Act) *eventv1.ActRecorded {
 	event := &eventv1.ActRecorded{
 		Kind: toProto[eventv1.ActKind](act.Kind), Owner: p.pseudonyms[act.Owner], Due: act.Due.stringOrEmpty(),
 		Objector: p.pseudonyms[act.Objector], AllowedByRule: act.AllowedByRule, WholeDay: act.WholeDay,
-		SameAsOutcome: act.SameAsOutcome != nil && *act.SameAsOutcome,
+		SameAsOutcome: act.SameAsOutcome != nil && *act.SameAsOutcome, InPart: act.InPart,
 	}
 
 	if act.By == Electorate {

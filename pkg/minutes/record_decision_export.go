@@ -102,7 +102,7 @@ func exportAct(recorded decision.Act, shortIDs map[string]string, decrypt Open, 
 	exported := Act{
 		Kind: fromProto[ActKind](recorded.Kind), By: shortIDs[recorded.By], Objector: shortIDs[recorded.Objector],
 		AllowedByRule: recorded.AllowedByRule, Owner: shortIDs[recorded.Owner], At: exportActTime(recorded, sessionEnd),
-		WholeDay: recorded.WholeDay, Reason: decrypt(recorded.Words),
+		WholeDay: recorded.WholeDay, Reason: decrypt(recorded.Words), InPart: recorded.InPart,
 	}
 
 	if recorded.ByElectorate {
@@ -173,6 +173,7 @@ func exportCharter(c *eventv1.Charter, shortIDs map[string]string) *Charter {
 		PrecommittedBy: shortIDs[c.PrecommittedBy], Electorate: fromProto[ElectorateRule](c.GetElectorate().GetRule()),
 		Confirmer: shortIDs[c.Confirmer], ConfirmWithinDays: int64(c.ConfirmWithinDays),
 		ConfirmFromSending: c.ConfirmFromSending, OnlyAdvises: c.OnlyAdvises,
+		ToOtherBody: c.ToOtherBody, OpenQuestion: c.OpenQuestion,
 	}
 }
 

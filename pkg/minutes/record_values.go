@@ -18,6 +18,7 @@ func (p *importPlan) charterMessage(charter *Charter) *eventv1.Charter {
 		Secret: charter.Secret, PrecommittedBy: p.pseudonyms[charter.PrecommittedBy],
 		Confirmer: p.pseudonyms[charter.Confirmer], ConfirmWithinDays: uint32(charter.ConfirmWithinDays),
 		ConfirmFromSending: charter.ConfirmFromSending, OnlyAdvises: charter.OnlyAdvises,
+		ToOtherBody: charter.ToOtherBody, OpenQuestion: charter.OpenQuestion,
 	}
 	if charter.Electorate != "" {
 		message.Electorate = &eventv1.Electorate{Rule: toProto[eventv1.ElectorateRule](charter.Electorate)}

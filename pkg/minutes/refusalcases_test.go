@@ -208,7 +208,7 @@ var refusals = []refusal{
 	{"parts that the rule asks about", "        tally_by_constituency: {user: {for: 2, against: 1}, professional: {for: 1, against: 1}}\n", "", "tally-part-missing", "items[1].decisions[0].tally_by_constituency", "id: d2"},
 	{"part that the rule asks about", "user: {for: 2, against: 1}, professional: {for: 1, against: 1}", "user: {for: 2, against: 1}", "tally-part-missing", "items[1].decisions[0].tally_by_constituency", "id: d2"},
 	// Acts.
-	{"final act of nobody", "{kind: final_act, by: dir,", "{kind: final_act,", "act-needs", "items[0].decision.acts[0].by", "{kind: final_act"},
+	{"reversal by nobody", "{kind: final_act, by: dir,", "{kind: reversed}\n        - {kind: final_act,", "act-needs", "items[0].decision.acts[0].by", "{kind: reversed"},
 	{"final act that may say anything", "by: dir, same_as_outcome: true", "by: dir", "act-needs", "items[0].decision.acts[0].same_as_outcome", "{kind: final_act"},
 	{"objection of nobody", "{kind: objection_raised, objector: p1,", "{kind: objection_raised,", "act-needs", "items[0].decision.acts[2].objector", "{kind: objection_raised"},
 	{"reversal by nobody", "{kind: reversed, by: electorate,", "{kind: reversed,", "act-needs", "items[0].decision.acts[4].by", "{kind: reversed"},
@@ -331,6 +331,10 @@ var refusals = []refusal{
 	{
 		"advice that needs a ratification", "only_advises: true", "only_advises: true, ratification: merit",
 		"advice-binds-no-one", "items[5].decisions[0].charter.only_advises", "only_advises",
+	},
+	{
+		"another body without advice", "only_advises: true, to_other_body", "to_other_body",
+		"request-without-advice", "items[5].decisions[0].charter.to_other_body", "to_other_body",
 	},
 	{
 		"an outside decision with voters", "u1, standing: consulted}]", "u1, standing: consent}]",

@@ -329,9 +329,12 @@ const (
 	ActImplementationRefused   ActKind = "implementation_refused"
 	ActImplementationExplained ActKind = "implementation_explained"
 	ActImplementationSeen      ActKind = "implementation_seen"
+	ActSent                    ActKind = "sent"
+	ActNotYet                  ActKind = "not_yet"
+	ActStoppedWaiting          ActKind = "stopped_waiting"
 )
 
 // actKinds lists the types of event in a decision's history. ActFinalAct is an authority's ruling on the vote.
 var actKinds = []ActKind{ActFinalAct, ActDeferred, ActObjectionRaised, ActObjectionIntegrated, ActObjectionWithdrawn,
 	ActObjectionDismissed, ActReversed, ActImplementationDue, ActImplemented,
-	ActImplementationRefused, ActImplementationExplained, ActImplementationSeen}
+	ActImplementationRefused, ActImplementationExplained, ActImplementationSeen, ActSent, ActNotYet, ActStoppedWaiting}

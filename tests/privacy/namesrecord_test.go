@@ -165,6 +165,7 @@ func (r *namingRecord) talk() {
 		&commandv1.HideContribution{Item: item, Session: session, Number: 2},
 		&commandv1.TakeNotes{Session: session, Item: item, Edits: []*commandv1.ParagraphEdit{{Paragraph: "p1"}}},
 		&commandv1.TakeTask{Initiative: group, Participant: ada, Session: session, Item: item},
+		&commandv1.ChangeTask{Initiative: group, Number: 1},
 		&commandv1.CreateJointDocument{Jointdocument: document},
 	)
 	r.send("administrator", &commandv1.ForgetContribution{Item: item, Session: session, Number: 2})
@@ -214,6 +215,12 @@ func (r *namingRecord) decide() {
 	r.send("facilitator",
 		&commandv1.RecordAgreement{
 			Decision: agreement, Item: item, Present: people, LastWord: eventv1.LastWord_LAST_WORD_MANAGEMENT,
+			OtherBody: &commandv1.Text{},
+		},
+		&commandv1.RecordAgreement{Decision: agreement + "-town", Item: item, Present: people},
+		&commandv1.RecordMemberRequest{Decision: agreement + "-member", Item: item, By: ada},
+		&commandv1.RecordFollowUp{
+			Decision: agreement + "-town", InSession: exchangeSession, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART,
 		},
 		&commandv1.RequestConfirmation{Decision: agreement, LinkHash: linkHash[:]},
 		&commandv1.RecordOutsideDecision{

@@ -18,6 +18,8 @@ import (
 //
 //	OpenVoting         adds the vote to the session, and lists absent people who wrote on its item in advance
 //	RecordAgreement    does the same, and so does RecordOutsideDecision
+//	TakeBackOutcome    drops the outcome's open tasks
+//	TakeTask           gives the task's decision its due date and its result, like the other commands of tasks
 //	AnswerCircle       notes in the item of a round that the participant spoke on it
 //	CorrectAttendance  takes people who were not there out of the session's agreements and outside decisions
 //	CloseSession       suspends the session's open votes that have no deadline of their own
@@ -75,6 +77,14 @@ func SideEffects(
 		meetingEvents, err := addAbsentAuthors(target, itemBeingDecided(target, cmd), load)
 		meetingEvents = append(meetingEvents, &eventv1.VoteBegun{Decision: target.ID})
 		return []SideEffect{{Key: target.sessionKey(), Events: decider.Events(cmp.Or(cmd.OccurredAt, at), meetingEvents...)}}, err
+	case *commandv1.Command_RecordMemberRequest:
+		begun := decider.Events(cmp.Or(cmd.OccurredAt, at), &eventv1.VoteBegun{Decision: target.ID})
+		return []SideEffect{{Key: target.sessionKey(), Events: begun}}, nil
+	case *commandv1.Command_TakeBackOutcome:
+		return dropOpenTasks(target, load, ownEvents[0].OccurredAt)
+	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
+		*commandv1.Command_ReviewTask:
+		return updateDecisionOfTask(target, cmd, ownEvents, load)
 	case *commandv1.Command_CorrectAttendance:
 		return removeFromAgreements(target, ownEvents, load)
 	case *commandv1.Command_CloseSession, *commandv1.Command_CallOffSession:
@@ -141,11 +151,7 @@ func profileSideEffects(
 func applyDefaultVotingRule(
 	group *Aggregate, c *commandv1.SetStandingRule, ruleEvents []*eventv1.Event, load Load,
 ) (changes []SideEffect, err error) {
-	groupWithRule := group.Clone()
-	for _, e := range ruleEvents {
-		groupWithRule.Evolve(decider.Fact{Event: e})
-	}
-
+	groupWithRule := group.after(ruleEvents)
 	for _, key := range keysWithin(group.Key, Decision, c.Decisions) {
 		vote, err := load(key)
 		if err != nil {
@@ -178,7 +184,12 @@ func InvolvesOtherAggregates(cmd *commandv1.Command) bool {
 		*commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats,
 		*commandv1.Command_EndMembership:
 		return true
-	case *commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision:
+	case *commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision, *commandv1.Command_TakeBackOutcome:
+		return true
+	case *commandv1.Command_RecordMemberRequest:
+		return !isImport(cmd)
+	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
+		*commandv1.Command_ReviewTask:
 		return true
 	case *commandv1.Command_CorrectAttendance:
 		return len(cmd.GetCorrectAttendance().Absent) > 0
@@ -217,8 +228,18 @@ func RelatedKeys(target Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 	case *commandv1.Command_EndMembership:
 		return keysWithin(target, Session, c.EndMembership.Sessions), nil
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting, *commandv1.Command_RecordAgreement,
-		*commandv1.Command_RecordOutsideDecision:
+		*commandv1.Command_RecordOutsideDecision, *commandv1.Command_RecordMemberRequest:
 		return []Key{target.sessionKey()}, nil
+	case *commandv1.Command_TakeBackOutcome:
+		groupKey, _ := target.InitiativeKey()
+		return []Key{groupKey}, nil
+	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
+		*commandv1.Command_ReviewTask:
+		group, err := load(target)
+		if err != nil {
+			return nil, err
+		}
+		return keysWithin(target, Decision, []string{decisionOfTask(group.Initiative, cmd)}), nil
 	case *commandv1.Command_AnswerCircle:
 		meeting, err := load(target)
 		if err != nil {

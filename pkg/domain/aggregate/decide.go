@@ -43,6 +43,9 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 		if err := cmp.Or(checkNotEnded(a, cmd), checkNothingRuns(a, cmd.GetEndInitiative(), load, now)); err != nil {
 			return nil, err
 		}
+		if err := checkTaskReferences(a, cmd, load); err != nil {
+			return nil, err
+		}
 		return initiative.Decide(a.Initiative, cmd, now)
 	}
 
@@ -168,8 +171,14 @@ func decideVoteCommand(
 		return events, err
 	}
 
+	if cmd.GetRecordAgreement().GetReplace() {
+		events = append(events, keepTasks(vote, group.Initiative, events)...)
+	}
+
 	itemID := itemBeingDecided(vote, cmd)
-	if itemID == "" || isImport(cmd) || cmd.GetRecordOutsideDecision().GetHearing() == commandv1.Hearing_HEARING_ONLY_TOLD {
+	asksNoOne := cmd.GetRecordMemberRequest() != nil ||
+		cmd.GetRecordOutsideDecision().GetHearing() == commandv1.Hearing_HEARING_ONLY_TOLD
+	if itemID == "" || isImport(cmd) || asksNoOne {
 		return events, nil
 	}
 

@@ -10,18 +10,40 @@ import (
 )
 
 func outcomeItem(cmd *commandv1.Command) (id string, recordsOutcome bool) {
-	agreement, outside := cmd.GetRecordAgreement(), cmd.GetRecordOutsideDecision()
-	return cmp.Or(agreement.GetItem(), outside.GetItem()), agreement != nil || outside != nil
+	agreement, outside, request := cmd.GetRecordAgreement(), cmd.GetRecordOutsideDecision(), cmd.GetRecordMemberRequest()
+	return cmp.Or(agreement.GetItem(), outside.GetItem(), request.GetItem()),
+		agreement != nil || outside != nil || request != nil
 }
 
-// checkOutcomeInMeeting refuses to record or take back an outcome outside its meeting. One that was written without a
-// connection may arrive after the close, until the minutes are approved.
+// checkOutcomeInMeeting refuses to record or take back an outcome outside its meeting. A minutes file states a member's
+// request after its meeting has closed.
 func checkOutcomeInMeeting(meeting *session.State, cmd *commandv1.Command) error {
 	item, recordsOutcome := outcomeItem(cmd)
-	if !recordsOutcome && cmd.GetTakeBackOutcome() == nil {
+	if !recordsOutcome && cmd.GetTakeBackOutcome() == nil || cmd.GetRecordMemberRequest() != nil && isImport(cmd) {
 		return nil
 	}
 
+	if err := checkWrittenInMeeting(meeting, cmd); err != nil {
+		return err
+	}
+	if recordsOutcome && !slices.Contains(meeting.Items, item) {
+		return decider.Refuse("session/not-on-the-agenda", "item", item)
+	}
+	return nil
+}
+
+// checkReportInMeeting refuses a line about an earlier outcome or task outside the meeting that reports it.
+func checkReportInMeeting(target Key, sessionID string, cmd *commandv1.Command, load Load) error {
+	meeting, err := loadWithin(target, Key{Session, sessionID}, load)
+	if err != nil {
+		return err
+	}
+	return checkWrittenInMeeting(meeting.Session, cmd)
+}
+
+// checkWrittenInMeeting lets what was written without a connection arrive after the close, until the minutes are
+// approved.
+func checkWrittenInMeeting(meeting *session.State, cmd *commandv1.Command) error {
 	happenedBeforeClose := cmd.OccurredAt != nil && !cmd.OccurredAt.AsTime().After(meeting.ClosedAt)
 	switch {
 	case meeting.Phase == session.Unknown:
@@ -30,10 +52,7 @@ func checkOutcomeInMeeting(meeting *session.State, cmd *commandv1.Command) error
 		return decider.Refuse("session/not-open")
 	case meeting.Phase != session.Open && (!happenedBeforeClose || meeting.MinutesApproved()):
 		return decider.Refuse("decision/meeting-over")
-	case recordsOutcome && !slices.Contains(meeting.Items, item):
-		return decider.Refuse("session/not-on-the-agenda", "item", item)
 	}
-
 	return nil
 }
 

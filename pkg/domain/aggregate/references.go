@@ -134,6 +134,10 @@ func (r referenceChecker) checkDecisionCommand(cmd *commandv1.Command) error {
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_PoseDecision:
 		return r.checkNewDecision(c.PoseDecision)
+	case *commandv1.Command_RecordFollowUp:
+		if c.RecordFollowUp.InSession != "" {
+			return checkReportInMeeting(r.target.Key, c.RecordFollowUp.InSession, cmd, r.load)
+		}
 	case *commandv1.Command_AmendProposal:
 		return r.checkCitedContribution(c.AmendProposal.TakesUp)
 	case *commandv1.Command_CorrectDecision: // its steps are the commands that rebuild the decision

@@ -34,8 +34,8 @@ func VoteContext(group, meeting *Aggregate) decision.Room {
 
 	return decision.Room{
 		Roll: group.Initiative.LookUpMember, Members: group.cache.votingMembers, FormerMembers: group.cache.formerMembers,
-		StandingRule: group.Initiative.StandingRuleAt,
-		Merged:       group.Initiative.Merged(), Split: group.Initiative.Split(),
+		StandingRule: group.Initiative.StandingRuleAt, Management: group.Initiative.Management.Management,
+		Merged: group.Initiative.Merged(), Split: group.Initiative.Split(),
 		Seats: meeting.cache.attendance, Places: meeting.cache.indexByParticipant, Chair: meeting.cache.chair,
 		AsOf: meeting.Seq, Over: meeting.Session.Phase == session.Closed, StandIn: meeting.Session.Lead,
 	}

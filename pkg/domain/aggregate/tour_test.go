@@ -38,7 +38,9 @@ var tour = []proto.Message{
 	&commandv1.ReportUnloggedDecision{Workspace: "dsm", Initiative: "csm", By: "u1", Text: reason},
 	&commandv1.ChooseTutor{Workspace: "dsm", Initiative: "csm", Participant: "u1", Tutor: "p1"},
 	&commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Participant: "u1", Text: reason, Due: "2026-04-01"},
+	&commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, Due: new("2026-05-01")},
 	&commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DONE},
+	groupLink("secret"),
 	&commandv1.DescribeSession{Workspace: "dsm", Session: "csm:s1", Minutes: 90},
 	&commandv1.AddDocument{Workspace: "dsm", Session: "csm:s1", By: "u1", Title: reason, Kind: eventv1.DocumentKind_DOCUMENT_KIND_JPEG, Bytes: 1, File: "f", Key: reason},
 	&commandv1.HideDocument{Workspace: "dsm", Session: "csm:s1", Number: 1, Reason: reason},
@@ -264,6 +266,10 @@ var tour = []proto.Message{
 	&commandv1.RecordOutsideDecision{
 		Workspace: "dsm", Decision: d2, Item: "csm:i1", Wording: reason, Hearing: commandv1.Hearing_HEARING_ONLY_TOLD,
 	},
+	&commandv1.RecordMemberRequest{Workspace: "dsm", Decision: d2, Item: "csm:i1", Wording: reason, Replace: true},
+	&commandv1.RecordFollowUp{Workspace: "dsm", Decision: d2, InSession: "csm:s1", Step: yes},
+	&commandv1.RecordFollowUp{Workspace: "dsm", Decision: d2, InSession: "csm:s1", Step: yes, Undo: true},
+	&commandv1.ReviewTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: "csm:s1", Step: notYet},
 	&commandv1.TakeBackOutcome{Workspace: "dsm", Decision: d2},
 	decidertest.Asked(noteTaker, &commandv1.RecordAgreement{
 		Workspace: "dsm", Decision: d2, Item: "csm:i1", Wording: reason, LastWord: eventv1.LastWord_LAST_WORD_GROUP,

@@ -47,6 +47,7 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Ro
 	act := &eventv1.ActRecorded{}
 	proto.Merge(act, c.Act)
 	act.Reason = c.Reason.GetSealed()
+	act.InSession, act.FromTasks, act.Corrected = "", false, false
 	if err := checkEnrolled(roster, act.By, act.Owner, act.Objector); err != nil {
 		return nil, err
 	}
@@ -101,7 +102,7 @@ func (s *State) checkWitness(witness string, actor *eventv1.Actor) error {
 		return decider.Refuse("decision/seen-without-witness")
 	case !isLive(actor):
 		return nil
-	case s.status() != StatusDone:
+	case !s.IsAdopted() || s.adoptedStatus() != StatusDone:
 		return decider.Refuse("decision/seen-before-done")
 	case slices.ContainsFunc(s.Acts, hasSeenIt):
 		return decider.Refuse("decision/seen-already")
@@ -111,10 +112,17 @@ func (s *State) checkWitness(witness string, actor *eventv1.Actor) error {
 
 func (s *State) foldAct(e *eventv1.ActRecorded, at time.Time, f decider.Fact) {
 	encryptedReason := f.SealedText("reason", e.Reason).By(reasonOwner(e))
-	s.Acts = append(s.Acts, Act{
+	act := Act{
 		ActRecorded: e, At: at, Words: encryptedReason, Seq: f.Seq, Actor: f.Actor,
-		Number: len(s.Acts), Round: s.ConsentRound, Late: s.Phase == Closed,
-	})
+		Number: len(s.Acts), Round: s.ConsentRound, Late: s.Phase == Closed || s.Phase == Asked,
+	}
+
+	if !e.Corrected {
+		s.Acts = append(s.Acts, act)
+		return
+	}
+	isSameMeetings := func(a Act) bool { return a.Corrected && a.InSession == e.InSession }
+	s.CorrectedActs = append(slices.DeleteFunc(slices.Clone(s.CorrectedActs), isSameMeetings), act)
 }
 
 // overridesOthersObjection reports whether action a would cancel another person's objection during an open vote. Only
@@ -139,7 +147,7 @@ func (s *State) checkActPhase(kind eventv1.ActKind) error {
 			return decider.Refuse("decision/not-open")
 		}
 	default:
-		if s.Phase != Closed {
+		if s.Phase != Closed && s.Phase != Asked {
 			return decider.Refuse("decision/not-closed")
 		}
 	}

@@ -22,6 +22,9 @@ const (
 	implementationRefused = eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED
 	explained             = eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED
 	seen                  = eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN
+	sent                  = eventv1.ActKind_ACT_KIND_SENT
+	notYet                = eventv1.ActKind_ACT_KIND_NOT_YET
+	stoppedWaiting        = eventv1.ActKind_ACT_KIND_STOPPED_WAITING
 )
 
 func TestRecordAct_RequiresItsDetails(t *testing.T) {
@@ -67,7 +70,7 @@ func TestRecordAct_RequiresTheRightPhase(t *testing.T) {
 		finalAct: {Kind: finalAct}, putOff: {Kind: putOff}, reversed: {Kind: reversed, ByElectorate: true}, due: {Kind: due, Due: "2026-04-01"},
 		raised: {Kind: raised, Objector: "u1"}, integrated: {Kind: integrated, Objector: "u1"}, takenBack: {Kind: takenBack, Objector: "u1"},
 		dismissed: {Kind: dismissed, Objector: "u1"}, implemented: {Kind: implemented}, implementationRefused: {Kind: implementationRefused}, explained: {Kind: explained},
-		seen: {Kind: seen, By: "u1"},
+		seen: {Kind: seen, By: "u1"}, sent: {Kind: sent}, notYet: {Kind: notYet}, stoppedWaiting: {Kind: stoppedWaiting},
 	}
 	if len(actByKind) != len(eventv1.ActKind_name)-1 {
 		t.Fatalf("the test has %d kinds of act, want all %d", len(actByKind), len(eventv1.ActKind_name)-1)

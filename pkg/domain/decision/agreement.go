@@ -48,13 +48,19 @@ func (s *State) way() string {
 	return ""
 }
 
-// outcomeCommand is what RecordAgreement and RecordOutsideDecision have in common.
-type outcomeCommand interface {
+// wordingCommand is a command that records a whole outcome.
+type wordingCommand interface {
+	GetDecision() string
 	GetItem() string
 	GetWording() *commandv1.Text
+	GetReplace() bool
+}
+
+// outcomeCommand is what RecordAgreement and RecordOutsideDecision have in common.
+type outcomeCommand interface {
+	wordingCommand
 	GetPresent() []string
 	GetWithoutSay() []string
-	GetReplace() bool
 }
 
 func recordAgreement(
@@ -62,6 +68,9 @@ func recordAgreement(
 ) ([]*eventv1.Event, error) {
 	usual := cmp.Or(room.defaultRuleAt(at.AsTime()), &StandingRule{})
 	lastWord := cmp.Or(c.LastWord, usual.LastWord)
+	if (hasText(c.OtherBody) || c.OpenQuestion) && c.LastWord != eventv1.LastWord_LAST_WORD_GROUP {
+		lastWord = eventv1.LastWord_LAST_WORD_ADVICE
+	}
 	if lastWord == eventv1.LastWord_LAST_WORD_UNSPECIFIED || lastWord == eventv1.LastWord_LAST_WORD_DEPENDS {
 		return nil, decider.Refuse("decision/last-word-missing")
 	}
@@ -70,9 +79,11 @@ func recordAgreement(
 		Rule:        &eventv1.Rule{Method: eventv1.Method_METHOD_AGREEMENT, Quorum: usual.Rule.GetQuorum()},
 		Electorate:  usualElectorate(usual.Rule),
 		Implementer: c.Implementer, Due: c.Due, Confirmer: c.Confirmer, ConfirmWithinDays: c.ConfirmWithinDays,
+		ToOtherBody: hasText(c.OtherBody), OpenQuestion: c.OpenQuestion,
 	}
 	setLastWord(charter, lastWord)
 	CompleteLastWord(charter)
+	room.addressToManagement(charter)
 
 	isStandIn := room.StandIn != "" && room.StandIn == actor.GetParticipant()
 	if isStandIn && CountsSides(charter.Rule) && room.picksPeople(c, at.AsTime()) {
@@ -87,7 +98,7 @@ func recordAgreement(
 		return nil, err
 	}
 
-	return s.recordOutcome(c, charter, electors, actor, room, at)
+	return s.recordOutcome(c, charter, c.OtherBody, electors, actor, room, at)
 }
 
 func recordOutsideDecision(
@@ -105,14 +116,14 @@ func recordOutsideDecision(
 
 	charter := &eventv1.Charter{
 		Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_ELSEWHERE, ByManagement: c.ByManagement},
-		Electorate: electorate,
+		Electorate: electorate, Followed: c.Followed,
 	}
 	electors, err := electorsPresent(charter, c, room, at.AsTime())
 	if err != nil {
 		return nil, err
 	}
 
-	return s.recordOutcome(c, charter, electors, actor, room, at)
+	return s.recordOutcome(c, charter, nil, electors, actor, room, at)
 }
 
 // setLastWord leaves the charter as it is for a last word that is not definite.
@@ -216,14 +227,14 @@ func checkAgreementQuorum(poll *Poll) error {
 	return nil
 }
 
-func (s *State) recordOutcome(
-	c outcomeCommand, charter *eventv1.Charter, electors []*eventv1.Elector, actor *eventv1.Actor, room Room,
-	at *timestamppb.Timestamp,
-) ([]*eventv1.Event, error) {
+// beginOutcome returns the facts that pose an outcome's question with its terms, after taking back what it replaces.
+func (s *State) beginOutcome(
+	c wordingCommand, charter *eventv1.Charter, otherBody *commandv1.Text, room Room, at time.Time,
+) ([]proto.Message, error) {
 	if !hasText(c.GetWording()) {
 		return nil, decider.Refuse("decision/wording-missing")
 	}
-	if err := checkCharterTerms(charter, room.Roll, at.AsTime()); err != nil {
+	if err := checkCharterTerms(charter, room.Roll, at); err != nil {
 		return nil, err
 	}
 
@@ -232,23 +243,33 @@ func (s *State) recordOutcome(
 		if !c.GetReplace() {
 			return nil, decider.Refuse("decision/outcome-exists")
 		}
-		takenBack, err := takeBackOutcome(s)
+		takenBack, err := takeBackOutcome(s, c.GetDecision())
 		if err != nil {
 			return nil, err
 		}
 		facts = append(facts, takenBack)
 	}
 
+	return append(facts,
+		&eventv1.DecisionPosed{Item: c.GetItem(), Question: c.GetWording().GetSealed()},
+		&eventv1.CharterWritten{Charter: charter, Ratifier: otherBody.GetSealed()},
+	), nil
+}
+
+func (s *State) recordOutcome(
+	c outcomeCommand, charter *eventv1.Charter, otherBody *commandv1.Text, electors []*eventv1.Elector,
+	actor *eventv1.Actor, room Room, at *timestamppb.Timestamp,
+) ([]*eventv1.Event, error) {
+	facts, err := s.beginOutcome(c, charter, otherBody, room, at.AsTime())
+	if err != nil {
+		return nil, err
+	}
+
 	opened := &eventv1.VotingOpened{Electors: electors, SmallCells: room.SmallCells.Numbers()}
 	if isLive(actor) {
 		opened.RoomAsOf, opened.Removed = room.AsOf, room.recentlyRemoved(at.AsTime())
 	}
-	facts = append(facts,
-		&eventv1.DecisionPosed{Item: c.GetItem(), Question: c.GetWording().GetSealed()},
-		&eventv1.CharterWritten{Charter: charter},
-		opened,
-		&eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_ADOPTED},
-	)
+	facts = append(facts, opened, &eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_ADOPTED})
 
 	return append(decider.Events(at, facts...), (&State{Charter: charter}).implementationDueEvents(at)...), nil
 }
@@ -277,7 +298,14 @@ func (s *State) RemoveAbsent(wasAbsent func(participant string) bool) (facts []p
 }
 
 // takeBackOutcome refuses to undo what others have already relied on. A facilitator can still strike it with a reason.
-func takeBackOutcome(s *State) (proto.Message, error) {
+// What the meeting itself wrote down about the outcome, such as an answer on the spot, goes with it.
+func takeBackOutcome(s *State, id string) (proto.Message, error) {
+	_, sessionID, _ := Split(id)
+	isReliedOn := func(a Act) bool {
+		isMeetingsOwn := a.FromTasks || a.InSession != "" && a.InSession == sessionID
+		return reliesOnOutcome(a) && !isMeetingsOwn
+	}
+
 	switch {
 	case s.Phase == Struck:
 		return nil, nil
@@ -285,8 +313,8 @@ func takeBackOutcome(s *State) (proto.Message, error) {
 		return nil, decider.Refuse("decision/unknown")
 	case len(s.Disputes) > 0:
 		return nil, decider.Refuse("decision/contested")
-	case !WithoutVote(s.Charter.GetRule()), s.isImported, s.Corrections > 0, s.AnswersCounted != nil,
-		len(s.Inquiries) > 0, slices.ContainsFunc(s.Acts, reliesOnOutcome):
+	case !WithoutVote(s.Charter.GetRule()) && s.Phase != Asked, s.isImported, s.Corrections > 0, s.AnswersCounted != nil,
+		len(s.Inquiries) > 0, slices.ContainsFunc(s.Acts, isReliedOn):
 		return nil, decider.Refuse("decision/outcome-fixed")
 	}
 

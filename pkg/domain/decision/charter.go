@@ -44,7 +44,7 @@ func writeCharter(
 	if err != nil {
 		return nil, err
 	}
-	if c.Ratifier != nil && !NeedsConfirmation(charter) {
+	if c.Ratifier != nil && !NeedsConfirmation(charter) && !charter.GetToOtherBody() {
 		return nil, decider.Refuse("decision/ratifier-without-ratification")
 	}
 
@@ -67,6 +67,7 @@ func checkCharterTerms(charter *eventv1.Charter, roster Roll, at time.Time) erro
 	err := cmp.Or(
 		checkEnrolled(roster, charter.GetPrecommittedBy(), charter.GetImplementer()),
 		checkConfirmer(charter, roster),
+		checkRequestTerms(charter),
 	)
 	if err != nil || charter.GetDue() == "" {
 		return err

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
-	"slices"
 	"strconv"
 	"time"
 
@@ -15,8 +14,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file handles decisions that the group adopts but the management must still confirm
-// (docs/rules/decision-rules.md, "The management's last word"): who must answer, by when, and the answer itself.
+// This file handles what those who are asked do themselves, by their account or a link, and how they are reached
+// (docs/rules/requests.md).
 
 const (
 	// DefaultConfirmDays is how many days the department's managers have to confirm a decision that the group adopted.
@@ -42,53 +41,36 @@ type ConfirmationRequest struct {
 	SentAt time.Time
 }
 
-// Confirmation is the request that the management confirm an adopted decision, together with their answer.
+// Confirmation is a request to the management or to another body, together with their answer.
 type Confirmation struct {
 	ConfirmationRequest
-	// Answer is the recorded action in which the managers first confirmed or refused the decision. It is nil until
-	// then.
+	// Sending is the act that says that the request was handed over, or nil.
+	Sending *Act
+	// Answer is the act that first granted, refused or answered the request, or nil.
 	Answer *Act
-	// Unsent is true if the management has neither been asked nor answered.
+	// StoppedAt is when the group stopped waiting. It is zero if it has not, or if an answer came after all.
+	StoppedAt time.Time
+	// Unsent is true if the request has neither been sent nor answered.
 	Unsent bool
+	// Dormant is true for an unsent opinion from an earlier version or from imported minutes. Nothing reminds of it.
+	Dormant bool
 }
 
-// Confirmation returns the request for the department's managers to confirm this decision, with their answer if any. It
-// returns nil unless the decision was adopted and its terms (the charter) require a confirmation.
+func (c *Confirmation) hasOwnAnswer() bool {
+	return c != nil && c.Answer != nil && !c.Answer.IsWrittenDown()
+}
+
+// Confirmation is like Request, but returns nil for advice, which needs no confirmation.
 func (s *State) Confirmation() *Confirmation {
-	if s.Phase != Closed || s.Final() != eventv1.Outcome_OUTCOME_ADOPTED || !NeedsConfirmation(s.Charter) {
+	if !NeedsConfirmation(s.Charter) {
 		return nil
 	}
-
-	confirmation := Confirmation{ConfirmationRequest: s.confirmationEdits}
-	confirmation.Confirmer = cmp.Or(confirmation.Confirmer, s.Charter.Confirmer)
-	if s.Charter.Confirmer != "" { // the request reaches a member's start page at the close
-		confirmation.SentAt = s.ClosedAt
-	}
-
-	start := s.ClosedAt
-	if s.Charter.ConfirmFromSending {
-		start = confirmation.SentAt
-	}
-	if days := int(s.Charter.ConfirmWithinDays); days > 0 && !start.IsZero() {
-		confirmation.Due = start.UTC().AddDate(0, 0, days).Format(time.DateOnly)
-	}
-
-	isManagementAnswer := func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT }
-	if i := slices.IndexFunc(s.Acts, isManagementAnswer); i >= 0 {
-		confirmation.Answer = &s.Acts[i]
-	}
-
-	// Older records cannot say that a link was sent, and imported minutes not that anyone was asked.
-	isPresumedSent := !s.Charter.ConfirmFromSending && (s.isImported || confirmation.Links > 0)
-	confirmation.Unsent = confirmation.SentAt.IsZero() && confirmation.Answer == nil && !isPresumedSent
-
-	return &confirmation
+	return s.Request()
 }
 
-// CompleteLastWord gives the terms of a new decision that needs the management the usual time for the answer, which
-// counts from the sending of the request.
+// CompleteLastWord gives the terms of a new request the usual time for the answer, which counts from its sending.
 func CompleteLastWord(c *eventv1.Charter) {
-	if NeedsConfirmation(c) {
+	if ExpectsAnswer(c) {
 		c.ConfirmWithinDays, c.ConfirmFromSending = cmp.Or(c.ConfirmWithinDays, DefaultConfirmDays), true
 	}
 }
@@ -110,7 +92,7 @@ func checkConfirmer(c *eventv1.Charter, roster Roll) error {
 	days := c.GetConfirmWithinDays()
 	hasConfirmationSettings := c.GetConfirmer() != "" || days > 0
 	switch {
-	case hasConfirmationSettings && !NeedsConfirmation(c):
+	case hasConfirmationSettings && !ExpectsAnswer(c):
 		return decider.Refuse("decision/ratifier-without-ratification")
 	case days > maxConfirmDays:
 		return decider.Refuse("decision/confirm-days", "found", strconv.Itoa(int(days)), "most", strconv.Itoa(maxConfirmDays))
@@ -120,11 +102,11 @@ func checkConfirmer(c *eventv1.Charter, roster Roll) error {
 }
 
 func (s *State) awaitedConfirmation() (*Confirmation, error) {
-	confirmation := s.Confirmation()
+	confirmation := s.Request()
 	switch {
 	case confirmation != nil && confirmation.Answer != nil:
 		return nil, decider.Refuse("decision/already-answered")
-	case s.status() != StatusAwaitingManagement:
+	case !s.awaitsAnswer():
 		return nil, decider.Refuse("decision/awaits-no-answer")
 	}
 
@@ -181,34 +163,74 @@ func (s *State) foldConfirmationRequest(e *eventv1.ConfirmationRequested, f deci
 
 // answerConfirmation records the answer as the decision's final act, even after the deadline.
 func answerConfirmation(
-	s *State, c *commandv1.AnswerConfirmation, actor *eventv1.Actor, room Room,
-) (proto.Message, error) {
-	request, err := s.awaitedConfirmation()
+	s *State, c *commandv1.AnswerConfirmation, actor *eventv1.Actor, room Room, at time.Time,
+) ([]proto.Message, error) {
+	step := c.Step
+	if step == eventv1.FollowUpStep_FOLLOW_UP_STEP_UNSPECIFIED {
+		step = s.Step(Act{ActRecorded: &eventv1.ActRecorded{
+			Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: c.Confirmed,
+		}})
+	}
+
+	// Those who were asked replace what was written down for them.
+	isAddressee := s.isAddressee(c.Link, actor, room)
+	remaining, facts := s.takeBack(func(a Act) bool {
+		isSameQuestion := IsAnswer(s.Step(a)) || step == stepSent && s.Step(a) == stepSent
+		return isAddressee && a.IsWrittenDown() && isSameQuestion && !s.isUndone()
+	}, "")
+
+	request, err := remaining.awaitedConfirmation()
+	switch {
+	case err != nil:
+		return nil, err
+	case !isAddressee && (c.Link != "" || isOrdinaryParticipant(actor)):
+		return nil, decider.Refuse("decision/not-yours-to-confirm")
+	case step == stepNo && !hasText(c.Reason):
+		return nil, decider.Refuse("decision/refusal-without-reason")
+	case step == stepStopped, step == stepDone, step == stepSent && !request.Unsent:
+		return nil, decider.Refuse("decision/answer-does-not-fit")
+	case step != stepYes && step != stepSent && !hasText(c.Reason) && c.Step != 0:
+		return nil, decider.Refuse("decision/answer-without-reason")
+	}
+
+	acts, err := s.stepActs(step, c.Reason, c.Due, at)
 	if err != nil {
 		return nil, err
 	}
 
-	confirmerID := request.Confirmer
-	isConfirmer := confirmerID != "" && room.canonicalID(confirmerID) == actor.GetParticipant()
-	mayAnswer := isConfirmer || !isOrdinaryParticipant(actor)
-	if c.Link != "" {
-		mayAnswer = IsLinkSecret(c.Link, request.LinkHash)
-	}
-
+	// A program that states no step was written when reasons stayed in the group.
+	acts[0].ReasonMayLeave = acts[0].ReasonMayLeave && c.Step != 0
 	switch {
-	case !mayAnswer:
-		return nil, decider.Refuse("decision/not-yours-to-confirm")
-	case !c.Confirmed && !hasText(c.Reason):
-		return nil, decider.Refuse("decision/refusal-without-reason")
-	case isConfirmer:
-		confirmerID = actor.Participant // their current id, in case of a merge
-	case c.Link != "":
-		confirmerID = "" // the person who used the link is unknown
+	case !isAddressee:
+		acts[0].By = request.Confirmer
+	case c.Link == "":
+		acts[0].By = actor.Participant
 	}
 
-	return &eventv1.ActRecorded{
-		Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, By: confirmerID, SameAsOutcome: c.Confirmed, Reason: c.Reason.GetSealed(),
-	}, nil
+	for _, act := range acts {
+		facts = append(facts, act)
+	}
+	return facts, nil
+}
+
+// isAddressee reports whether the link, or else the actor, speaks for those who were asked. The group's link and member
+// answer only what was sent to the management.
+func (s *State) isAddressee(link string, actor *eventv1.Actor, room Room) bool {
+	request := s.Request()
+	if request == nil {
+		return false
+	}
+
+	var usual Management
+	if !request.Unsent && !s.Charter.ToOtherBody {
+		usual = room.Management
+	}
+	if link != "" {
+		return IsLinkSecret(link, request.LinkHash) || IsLinkSecret(link, usual.LinkHash)
+	}
+
+	sender := actor.GetParticipant()
+	return sender != "" && (room.canonicalID(request.Confirmer) == sender || room.canonicalID(usual.Participant) == sender)
 }
 
 // ByLink reports whether this action, such as a confirmation, was sent through a secret link by someone without an

@@ -88,6 +88,7 @@ func isCorrectionStep(step *commandv1.Command) bool {
 		*commandv1.Command_MakeInquiry, *commandv1.Command_AnswerInquiry, *commandv1.Command_NoteMissedDeadline,
 		*commandv1.Command_RequestConfirmation, *commandv1.Command_AnswerConfirmation,
 		*commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision, *commandv1.Command_TakeBackOutcome,
+		*commandv1.Command_RecordFollowUp, *commandv1.Command_RecordMemberRequest,
 		*commandv1.Command_AnswerAgreement, *commandv1.Command_CountAgreementAnswers:
 		return false
 	}
@@ -105,7 +106,8 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		FirstSeq: old.FirstSeq, Removed: old.Removed, RemovedMembers: old.RemovedMembers, Settled: old.Settled,
 		PaperCodes: old.PaperCodes, Sources: old.Sources, Inquiries: old.Inquiries, heldInTavolo: old.heldInTavolo,
 		confirmationEdits: old.confirmationEdits, missedDeadline: old.missedDeadline,
-		RecordedBy: old.RecordedBy, Answers: old.Answers, AnswersCounted: old.AnswersCounted,
+		CorrectedActs: old.CorrectedActs,
+		RecordedBy:    old.RecordedBy, Answers: old.Answers, AnswersCounted: old.AnswersCounted,
 		AnswersCountedAt: old.AnswersCountedAt,
 	}
 

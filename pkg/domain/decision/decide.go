@@ -52,7 +52,9 @@ func decide(
 	case *commandv1.Command_RecordOutsideDecision:
 		return recordOutsideDecision(s, c.RecordOutsideDecision, cmd.Actor, room, at)
 	case *commandv1.Command_TakeBackOutcome:
-		return emit(takeBackOutcome(s))
+		return emit(takeBackOutcome(s, c.TakeBackOutcome.Decision))
+	case *commandv1.Command_RecordMemberRequest:
+		return recordMemberRequest(s, c.RecordMemberRequest, room, at)
 	case *commandv1.Command_CountAgreementAnswers:
 		return emit(countAnswers(s, c.CountAgreementAnswers, room))
 	case *commandv1.Command_CorrectDecision:
@@ -84,6 +86,9 @@ func decide(
 	if s.Phase == Cancelled {
 		return nil, decider.Refuse("decision/cancelled")
 	}
+	if s.Phase == Asked && !concernsMemberRequest(cmd) {
+		return nil, decider.Refuse("decision/not-a-vote")
+	}
 	if WithoutVote(s.Charter.GetRule()) && (cmd.GetCastBallots() != nil || cmd.GetReportTally() != nil) {
 		return nil, decider.Refuse("decision/not-a-vote")
 	}
@@ -91,12 +96,28 @@ func decide(
 	return dispatchCommand(s, cmd, room, at)
 }
 
+func concernsMemberRequest(cmd *commandv1.Command) bool {
+	switch c := cmd.Of.(type) {
+	case *commandv1.Command_RequestConfirmation, *commandv1.Command_AnswerConfirmation,
+		*commandv1.Command_RecordFollowUp, *commandv1.Command_NoteMissedDeadline:
+		return true
+	case *commandv1.Command_RecordAct:
+		kind := c.RecordAct.GetAct().GetKind()
+		return !IsObjection(kind) && kind != eventv1.ActKind_ACT_KIND_DEFERRED
+	}
+	return false
+}
+
 // dispatchCommand requires a decision that exists and is not cancelled.
 func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	emit := decider.Emitter(at)
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_WriteCharter:
-		return emit(writeCharter(s, withGroupTerms(c.WriteCharter, room, at.AsTime()), cmd.Actor, room.Roll, at.AsTime()))
+		terms := proto.CloneOf(withGroupTerms(c.WriteCharter, room, at.AsTime()))
+		if isLive(cmd.Actor) && terms.Ratifier == nil {
+			room.addressToManagement(terms.Charter)
+		}
+		return emit(writeCharter(s, terms, cmd.Actor, room.Roll, at.AsTime()))
 	case *commandv1.Command_BeginRound:
 		return emit(beginRound(s, c.BeginRound, at.AsTime()))
 	case *commandv1.Command_AmendProposal:
@@ -143,7 +164,11 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 	case *commandv1.Command_RequestConfirmation:
 		return emit(requestConfirmation(s, c.RequestConfirmation, room, at.AsTime()))
 	case *commandv1.Command_AnswerConfirmation:
-		return emit(answerConfirmation(s, c.AnswerConfirmation, cmd.Actor, room))
+		facts, err := answerConfirmation(s, c.AnswerConfirmation, cmd.Actor, room, at.AsTime())
+		return decider.Events(at, facts...), err
+	case *commandv1.Command_RecordFollowUp:
+		facts, err := recordFollowUp(s, c.RecordFollowUp)
+		return decider.Events(at, facts...), err
 	case *commandv1.Command_NoteMissedDeadline:
 		return emit(noteMissedDeadline(s, at.AsTime()), nil)
 	case *commandv1.Command_ContestMinutes:

@@ -7,6 +7,7 @@
 //	any of them ──StrikeDecision──► struck ──PoseDecision──► posed
 //	open ──CancelVoting──► cancelled
 //	unknown, struck ──RecordAgreement, RecordOutsideDecision──► closed ──TakeBackOutcome──► struck
+//	unknown, struck ──RecordMemberRequest──► asked ──TakeBackOutcome──► struck
 //
 // A question can be deferred in any phase. Objections are possible from the opening on, every other act only after
 // the close. Decisions by consent have rounds.
@@ -50,6 +51,7 @@ const (
 	Closed    // there is an outcome
 	Struck    // withdrawn from the minutes
 	Cancelled // opened by mistake, without an outcome
+	Asked     // one member's request, on which the group was not asked
 )
 
 // State is the result of folding a decision's events. It must be changed only through Evolve.
@@ -90,7 +92,7 @@ type State struct {
 	Winners, Tied []string
 	// Lot is the random tie-breaking draw (as in "drawing lots"), if the terms of the vote provide for one.
 	Lot Lot
-	// Ratifier is the name of the authority that must confirm the decision, if any.
+	// Ratifier names the authority that must confirm the decision, or the other body that is asked.
 	Ratifier decider.Words
 	// Planned is the provisional list of voters that is shown before voting opens.
 	Planned []*eventv1.Elector
@@ -170,6 +172,10 @@ type State struct {
 	ClosedSeq uint64
 	// Acts lists the actions taken on the decision, oldest first: objections, confirmation, implementation and so on.
 	Acts []Act
+	// CorrectedActs lists the steps that were written down and later replaced, oldest first. They count for nothing.
+	CorrectedActs []Act
+	// AskedBy is the member whose request this is, or empty.
+	AskedBy string
 	// Disputed is true while any dispute about the minutes of this decision is open.
 	Disputed bool
 	// DisputedSeq is the log sequence of the commit that raised the oldest open dispute.

@@ -52,6 +52,8 @@ type Room struct {
 	Chair string
 	// StandIn is the member who leads the meeting in place of a facilitator, or empty.
 	StandIn string
+	// Management is who answers the group's requests.
+	Management Management
 	// SmallCells holds the privacy thresholds. A count of fewer people (a "small cell" in statistics) is not published.
 	SmallCells disclosure.Thresholds
 }

@@ -89,6 +89,10 @@ func evolve(s *State, f decider.Fact) {
 		s.foldCancellation(e.VotingCancelled, f)
 	case *eventv1.Event_ActRecorded:
 		s.foldAct(e.ActRecorded, at, f)
+	case *eventv1.Event_ActTakenBack:
+		s.foldTakenBack(e.ActTakenBack)
+	case *eventv1.Event_MemberAsked:
+		s.foldMemberRequest(e.MemberAsked, f)
 	case *eventv1.Event_ConfirmationRequested:
 		s.foldConfirmationRequest(e.ConfirmationRequested, f)
 	case *eventv1.Event_DeadlineMissed:

@@ -210,6 +210,9 @@ func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact)
 		proto.Merge(s.Charter, s.WrittenCharter())
 		s.Charter.Rule, s.Charter.StandingRule = e.Rule, true
 		setLastWord(s.Charter, e.LastWord)
+		if e.AwaitsAnswer {
+			CompleteLastWord(s.Charter)
+		}
 		s.StandingSince = e.Since
 	}
 

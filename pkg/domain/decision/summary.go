@@ -57,6 +57,10 @@ type Summary struct {
 	// none.
 	Amendment decider.Words
 	Status    Status
+	Kind      Kind
+	Label     Label
+	// Due is the last day for carrying it out, or empty.
+	Due string
 	// Way is WayAgreement, WayElsewhere, or empty for a vote.
 	Way string
 	// DecidedAt is when the vote closed.
@@ -73,7 +77,10 @@ type Summary struct {
 // Summary returns the decision's status and the next step that it is waiting for. The result does not depend on the
 // current time, so it can be stored. Call Summary.At to find out whether the decision is overdue.
 func (s *State) Summary() Summary {
-	summary := Summary{Status: s.status(), Way: s.way(), DecidedAt: s.ClosedAt}
+	summary := Summary{Status: s.status(), Kind: s.Kind(), Label: s.label(), Way: s.way(), DecidedAt: s.ClosedAt}
+	if s.IsAdopted() {
+		_, summary.Due = s.Implementation()
+	}
 	if s.questionReplaced {
 		summary.Amendment = s.Proposal
 	}
@@ -107,6 +114,7 @@ func (s Summary) At(now time.Time) Summary {
 	if s.Late && s.WaitsFor == NextStepImplementation {
 		s.Status = StatusOverdue
 	}
+	s.Label = s.Label.At(now, s.Due)
 	return s
 }
 
@@ -147,7 +155,7 @@ func (s *State) adoptedStatus() Status {
 	switch {
 	case reversedByVoters:
 		return StatusReplaced
-	case lastAnswerOverrules && !everConfirmed && NeedsConfirmation(s.Charter): // it never took effect
+	case lastAnswerOverrules && !everConfirmed && ExpectsAnswer(s.Charter): // it never took effect
 		return StatusRefused
 	case lastAnswerOverrules, hasActionOfKind[eventv1.ActKind_ACT_KIND_REVERSED]: // it was undone afterwards
 		return StatusReversed

@@ -103,6 +103,10 @@ func (s *State) prepareOpening(
 		return nil, nil, err
 	}
 
+	if defaultRuleEvent.GetLastWord() == eventv1.LastWord_LAST_WORD_ADVICE {
+		defaultRuleEvent.AwaitsAnswer = isLive(actor)
+	}
+
 	hasElectorList := len(requested) > 0 || len(s.Planned) > 0
 	if defaultRuleEvent != nil && followsAttendance && !hasElectorList {
 		// Default voting rights depend on the rule, which was not known when the electorate was built.

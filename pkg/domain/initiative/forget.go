@@ -66,13 +66,17 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 	member.Ref, member.Name = decider.Words{}, decider.Words{}
 	member.keysMarkedForDestruction = destroyedKeys
 	s.anyForgotten = true
-	s.endTutoring(e.Participant)
+	s.releaseDuties(e.Participant)
 
 	s.Tasks = slices.Clone(s.Tasks)
 	for i := range s.Tasks {
 		task := &s.Tasks[i]
-		if task.Participant == e.Participant && task.Open() {
+		switch {
+		case !task.Open():
+		case task.Participant == e.Participant && len(task.Others) == 0:
 			task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_DROPPED, f.Event.OccurredAt.AsTime()
+		case slices.Contains(task.People(), e.Participant):
+			s.evolveTaskEnded(s.givenBack(task, e.Participant), f)
 		}
 	}
 }

@@ -64,7 +64,8 @@ type State struct {
 	// StandingRules is the history of the group's default voting rule, sorted by the date from which each rule applies.
 	StandingRules []StandingRule
 	// Tasks lists the tasks that members took on. Task number n is at index n-1.
-	Tasks []Task
+	Tasks      []Task
+	Management Management
 	// tutors maps each member to the tutor (support person) whom they chose. It is kept outside Members, so that a list
 	// of members cannot reveal it.
 	tutors map[string]string
@@ -157,6 +158,13 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		return emit(s.saveTask(c.TakeTask, cmd.Actor))
 	case *commandv1.Command_EndTask:
 		return emit(s.endTask(c.EndTask, cmd.Actor))
+	case *commandv1.Command_ChangeTask:
+		return emit(s.changeTask(c.ChangeTask, cmd.Actor))
+	case *commandv1.Command_ReviewTask:
+		facts, err := s.reviewTask(c.ReviewTask, cmd.Actor)
+		return decider.Events(at, facts...), err
+	case *commandv1.Command_NameManagement:
+		return emit(s.nameManagement(c.NameManagement))
 	}
 
 	return nil, decider.Refuse("initiative/not-its-command")
@@ -231,6 +239,10 @@ func Evolve(s *State, f decider.Fact) {
 		s.evolveTaskTaken(e.TaskTaken, f)
 	case *eventv1.Event_TaskEnded:
 		s.evolveTaskEnded(e.TaskEnded, f)
+	case *eventv1.Event_TaskReviewed:
+		s.evolveTaskReviewed(e.TaskReviewed)
+	case *eventv1.Event_ManagementNamed:
+		s.evolveManagementNamed(e.ManagementNamed)
 	case *eventv1.Event_SeatsMerged:
 		s.evolveMerged(e.SeatsMerged)
 	case *eventv1.Event_SeatsSplit:

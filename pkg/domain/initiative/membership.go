@@ -85,10 +85,10 @@ func (s *State) evolveMembershipEnded(e *eventv1.MembershipEnded, f decider.Fact
 	}
 
 	s.Members[i].Ending = Ending{How: e.End, At: f.Event.OccurredAt.AsTime(), Reason: f.SealedText("reason", e.Reason)}
-	s.endTutoring(e.Participant)
+	s.releaseDuties(e.Participant)
 	for _, task := range s.Tasks {
-		if s.CanonicalID(task.Participant) == e.Participant && task.Open() {
-			s.evolveTaskEnded(&eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK}, f)
+		if s.DoesTask(&task, e.Participant) && task.Open() {
+			s.evolveTaskEnded(s.givenBack(&task, e.Participant), f)
 		}
 	}
 }

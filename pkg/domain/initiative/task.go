@@ -1,6 +1,8 @@
 package initiative
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -23,6 +25,10 @@ type Task struct {
 	Text   decider.Words
 	// Participant is the person to whom the task is assigned. It is empty for an unassigned task.
 	Participant string
+	// Others do the task together with Participant.
+	Others []string
+	// Decision is the id of the decision or request that the task belongs to, or empty.
+	Decision string
 	// Due is the due date in the form yyyy-mm-dd, or empty.
 	Due string
 	// Session and Item are the ids of the meeting and the agenda item from which the task arose. Either may be empty.
@@ -34,10 +40,24 @@ type Task struct {
 	// ChangedAt and ChangedSeq mark the last change of what the minutes say about the task. Doing it is no such change.
 	ChangedAt  time.Time
 	ChangedSeq uint64
+	Reviews    []TaskReview
 }
 
 // Open reports whether the task is still to be done.
 func (t *Task) Open() bool { return t.End == eventv1.TaskEnd_TASK_END_UNSPECIFIED }
+
+// People returns everyone who does the task.
+func (t *Task) People() []string {
+	if t.Participant == "" {
+		return nil
+	}
+	return append([]string{t.Participant}, t.Others...)
+}
+
+// DoesTask reports whether a participant does a task, also under the id of a merged duplicate.
+func (s *State) DoesTask(task *Task, participant string) bool {
+	return slices.ContainsFunc(task.People(), func(id string) bool { return s.CanonicalID(id) == participant })
+}
 
 // maxOpenTasks limits the open tasks of a group. It is about ten times what a group can keep track of.
 const maxOpenTasks = 200
@@ -48,30 +68,28 @@ func (s *State) editableTask(number uint32, actor *eventv1.Actor) (*Task, error)
 	}
 
 	task := &s.Tasks[number-1]
-	byParticipant := actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT
-	if byParticipant && task.Participant != "" && s.CanonicalID(task.Participant) != actor.Participant {
+	if isParticipant(actor) && task.Participant != "" && !s.DoesTask(task, actor.Participant) {
 		return nil, decider.Refuse("initiative/task-of-another")
 	}
 
 	return task, nil
 }
 
-// saveTask creates a task (if c.Number is 0) or changes an existing task, and returns the resulting event. The TakeTask
-// command is used for both. Changing an ended task reopens it.
+func isParticipant(actor *eventv1.Actor) bool {
+	return actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT
+}
+
+// saveTask creates a task, or replaces the first person and the day of an existing one, which it reopens.
 func (s *State) saveTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Message, error) {
-	if c.Participant != "" {
-		if err := s.checkMember(c.Participant); err != nil {
-			return nil, err
-		}
-	}
-	if c.Due != "" {
-		if _, err := time.Parse(time.DateOnly, c.Due); err != nil {
-			return nil, decider.Refuse("initiative/task-day")
-		}
+	if isParticipant(actor) && (len(c.Others) > 0 || c.Decision != "") {
+		return nil, decider.Refuse("initiative/task-of-another")
 	}
 
 	event := &eventv1.TaskTaken{
-		Number: c.Number, Text: c.Text.GetSealed(), Participant: c.Participant, Due: c.Due, Session: c.Session, Item: c.Item,
+		Number: c.Number, Text: c.Text.GetSealed(), Due: c.Due, Session: c.Session, Item: c.Item, Decision: c.Decision,
+	}
+	if err := cmp.Or(s.assign(event, append([]string{c.Participant}, c.Others...)), checkTaskDay(c.Due)); err != nil {
+		return nil, err
 	}
 	if c.Number == 0 {
 		return s.addTask(event)
@@ -82,17 +100,91 @@ func (s *State) saveTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Mes
 		return nil, err
 	}
 
+	event.Decision = task.Decision
 	if event.Session == "" && event.Item == "" { // keep the original meeting and item
 		event.Session, event.Item = task.Session, task.Item
 	}
-	sameAssignment := task.Participant == event.Participant && task.Due == event.Due
-	sameOrigin := task.Session == event.Session && task.Item == event.Item
-	isUnchanged := event.Text == nil && sameAssignment && sameOrigin // a nil Text keeps the old text
-	if task.Open() && isUnchanged {
+	if len(task.Others) > 0 && len(c.Others) == 0 && s.DoesTask(task, c.Participant) {
+		event.Participant, event.Others = task.Participant, task.Others // the sender may not know that tasks can be shared
+	}
+	if task.Open() && task.equals(event) {
 		return nil, nil
 	}
 
 	return event, nil
+}
+
+func (s *State) changeTask(c *commandv1.ChangeTask, actor *eventv1.Actor) (proto.Message, error) {
+	task, err := s.editableTask(c.Number, actor)
+	if err != nil {
+		return nil, err
+	}
+
+	event := &eventv1.TaskTaken{
+		Number: c.Number, Text: c.Text.GetSealed(), Participant: task.Participant, Others: task.Others, Due: task.Due,
+		Session: task.Session, Item: task.Item, Decision: task.Decision, KeepsEnd: true,
+	}
+	if c.Due != nil {
+		event.Due = *c.Due
+	}
+	if c.People != nil {
+		if isParticipant(actor) && !s.differOnlyIn(task.People(), c.People.Participants, actor.Participant) {
+			return nil, decider.Refuse("initiative/task-of-another")
+		}
+		err = s.assign(event, c.People.Participants)
+	}
+
+	if err := cmp.Or(err, checkTaskDay(event.Due)); err != nil || task.equals(event) {
+		return nil, err
+	}
+	return event, nil
+}
+
+func (s *State) differOnlyIn(before, after []string, participant string) bool {
+	others := func(people []string) (ids []string) {
+		for _, id := range people {
+			if id = s.CanonicalID(id); id != participant {
+				ids = append(ids, id)
+			}
+		}
+		slices.Sort(ids)
+		return slices.Compact(ids)
+	}
+	return slices.Equal(others(before), others(after))
+}
+
+// equals reports whether an event would leave the task as it is. An event without a text keeps the task's.
+func (t *Task) equals(e *eventv1.TaskTaken) bool {
+	return e.Text == nil && t.Participant == e.Participant && slices.Equal(t.Others, e.Others) && t.Due == e.Due &&
+		t.Session == e.Session && t.Item == e.Item
+}
+
+func (s *State) assign(event *eventv1.TaskTaken, people []string) error {
+	event.Participant, event.Others = "", nil
+	isAssigned := map[string]bool{"": true}
+	for _, id := range people {
+		if isAssigned[id] {
+			continue
+		}
+		if err := s.checkMember(id); err != nil {
+			return err
+		}
+
+		isAssigned[id] = true
+		if event.Participant == "" {
+			event.Participant = id
+		} else {
+			event.Others = append(event.Others, id)
+		}
+	}
+	return nil
+}
+
+func checkTaskDay(due string) error {
+	if _, err := time.Parse(time.DateOnly, due); due != "" && err != nil {
+		return decider.Refuse("initiative/task-day")
+	}
+	return nil
 }
 
 func (s *State) addTask(event *eventv1.TaskTaken) (proto.Message, error) {
@@ -128,9 +220,20 @@ func (s *State) endTask(c *commandv1.EndTask, actor *eventv1.Actor) (proto.Messa
 		return nil, nil
 	case c.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK && isUnassigned:
 		return nil, nil
+	case c.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK && isParticipant(actor):
+		return s.givenBack(task, actor.Participant), nil
 	}
 
 	return &eventv1.TaskEnded{Number: c.Number, End: c.End}, nil
+}
+
+// givenBack returns the event by which one person leaves a task. The others keep it.
+func (s *State) givenBack(task *Task, participant string) *eventv1.TaskEnded {
+	event := &eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK}
+	if len(task.Others) > 0 {
+		event.GivenBackBy = s.CanonicalID(participant)
+	}
+	return event
 }
 
 func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
@@ -143,13 +246,16 @@ func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
 	task := &s.Tasks[i]
 	task.Participant, task.Due, task.Session, task.Item = e.Participant, e.Due, e.Session, e.Item
 	task.ChangedAt, task.ChangedSeq = f.Event.OccurredAt.AsTime(), f.Seq
-	task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
+	task.Others, task.Decision = e.Others, e.Decision
+	if !e.KeepsEnd {
+		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
+	}
 	if e.Text != nil {
 		task.Text = f.SealedText("text", e.Text)
 	}
 }
 
-// A task that was given back stays open and becomes unassigned.
+// A task that was given back stays open, for its other people or unassigned.
 func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 	if int(e.Number) > len(s.Tasks) || e.Number == 0 {
 		return
@@ -160,7 +266,13 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 		task.ChangedAt, task.ChangedSeq = at, f.Seq
 	}
 	if e.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK {
-		task.Participant = ""
+		remaining := slices.DeleteFunc(task.People(), func(id string) bool {
+			return e.GivenBackBy == "" || s.CanonicalID(id) == e.GivenBackBy
+		})
+		task.Participant, task.Others = "", nil
+		if len(remaining) > 0 {
+			task.Participant, task.Others = remaining[0], remaining[1:]
+		}
 		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 		return
 	}

@@ -105,3 +105,6 @@ func (s *State) AdoptMinutes(laterID string, later *State, now time.Time) (proto
 // ReviewsPreviousMinutes reports whether this session should begin by approving the minutes of the previous session. It
 // is false for a cancelled session, and for a breakout session within a larger meeting.
 func (s *State) ReviewsPreviousMinutes() bool { return s.PartOf == "" && s.Phase != CalledOff }
+
+// HeldLive reports whether the session was opened in Tavolo, and not by imported minutes.
+func (s *State) HeldLive() bool { return !s.OpenedAt.IsZero() && !s.isImported }

@@ -122,7 +122,8 @@ type State struct {
 	Groups map[string]string
 	// Dates is the poll in which people say on which dates they can come to the meeting, or nil if there was no such
 	// poll.
-	Dates *Dates
+	Dates      *Dates
+	isImported bool
 }
 
 // Approval records that a participant approved the minutes.
@@ -414,6 +415,7 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 	case *eventv1.Event_SessionOpened:
 		s.Phase, s.OpenedAt, s.OpenedSeq = Open, at, f.Seq
 		s.WholeDay, s.Unnamed = e.SessionOpened.WholeDay, e.SessionOpened.Unnamed
+		s.isImported = isImport(f.Actor)
 	case *eventv1.Event_ParticipantSeated:
 		s.applyAttendance(e.ParticipantSeated, f.Seq, at)
 	case *eventv1.Event_CapacityNoted:

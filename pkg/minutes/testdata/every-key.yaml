@@ -200,8 +200,9 @@ items:
     decisions:
       - id: d20
         question: Comprarla nuova
-        charter: {rule: {method: agreement}, only_advises: true}
+        charter: {rule: {method: agreement}, only_advises: true, to_other_body: true, ratifier: Comune, open_question: true}
         electorate: [{participant: u1, standing: consent}]
+        acts: [{kind: sent}, {kind: not_yet}, {kind: stopped_waiting}, {kind: final_act, by: p1, same_as_outcome: true, in_part: true}]
       - id: d21
         question: Non si ripara
         charter: {rule: {method: elsewhere, by_management: true}}

@@ -17,6 +17,7 @@ import (
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // This file redacts responses for evaluators. An evaluator has read access to a department but is not a member of its
@@ -85,6 +86,10 @@ func clearTextForEvaluator(message protoreflect.Message) {
 		}
 	}
 
+	if request, ok := message.Interface().(*feedv1.RequestSummary); ok {
+		request.Reason = ""
+	}
+
 	for nested := range NestedMessages(message) {
 		clearTextForEvaluator(nested)
 	}
@@ -118,7 +123,7 @@ func hideVoters(decision *apiv1.DecisionView) {
 
 	removeObjections(decision)
 	removeDisputedBallots(decision)
-	decision.LapsedProxies = nil
+	decision.LapsedProxies, decision.Tasks = nil, nil
 
 	for _, elector := range slices.Concat(decision.Electors, decision.PlannedElectors) {
 		elector.Mandate = ""

@@ -21,6 +21,7 @@ func fill(message protoreflect.Message, depth int) {
 		text := protoreflect.ValueOfString("words in " + string(field.Name()))
 		switch {
 		case field.IsMap() || field.ContainingOneof() != nil && field.Message() != nil:
+		case field.FullName() == "tavolo.feed.v1.RequestSummary.answer": // a code, unlike the other answers
 		case field.IsList() && field.Message() != nil && depth > 0:
 			line := message.Mutable(field).List().AppendMutable().Message()
 			fill(line, depth-1)

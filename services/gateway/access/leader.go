@@ -25,9 +25,9 @@ import (
 // meeting, and give no access to participants' private data.
 
 func referencedSessions(message protoreflect.Message) (sessions []string) {
-	// A session's minutes are adopted in a later session. Return only the later one, in which the command happens.
-	if adoption, ok := message.Interface().(*commandv1.AdoptMinutes); ok {
-		return []string{adoption.InSession}
+	// Minutes are adopted, and earlier outcomes followed up, in a later session. Only that one must be led.
+	if later, ok := message.Interface().(interface{ GetInSession() string }); ok {
+		return []string{later.GetInSession()}
 	}
 
 	for _, name := range []protoreflect.Name{"session", "decision"} {

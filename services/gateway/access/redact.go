@@ -61,7 +61,7 @@ func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
 func (r Reader) RedactSession(view *apiv1.SessionView) {
 	if r.IsEvaluator {
 		view.Tasks, view.Documents, view.MinutesFrame = nil, nil, nil
-		view.Waiting, view.Dates = nil, nil
+		view.Waiting, view.Dates, view.OpenPoints, view.Management = nil, nil, nil, nil
 		for _, item := range view.Items {
 			item.Attachments, item.Sources = nil, nil
 			clearContributions(item.Contributions)

@@ -144,6 +144,7 @@ var (
 		api.SessionServiceListWorkingGroupsProcedure, api.SessionServicePauseSessionProcedure,
 		api.SessionServiceAskClarityProcedure, api.SessionServiceWriteNoteProcedure,
 		api.SessionServiceWithdrawDocumentProcedure, api.ItemServiceWithdrawItemProcedure,
+		api.InitiativeServiceChangeTaskProcedure,
 		api.InitiativeServiceEndTaskProcedure, api.DecisionServiceGetBallotPapersProcedure,
 		api.DecisionServiceAnswerConfirmationProcedure, api.SessionServiceListProposalsProcedure,
 	}

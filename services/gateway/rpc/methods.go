@@ -176,6 +176,8 @@ var (
 	_ = command[*commandv1.ResumeMembership](afterCommit((*API).restoreAccess)).preparedBy((*API).checkMayReadmit)
 	_ = command[*commandv1.TakeTask](onBehalfOf("participant"), writtenOffline).allowTempLeaderIf(isMeetingTask)
 	_ = command[*commandv1.EndTask](allowParticipants, writtenOffline) // the ledger checks who owns the task
+	_ = command[*commandv1.ChangeTask](allowParticipants, writtenOffline).allowTempLeaderIf(isInSession)
+	_ = command[*commandv1.ReviewTask](writtenOffline).allowTempLeaderIf(isInSession)
 )
 
 // Commands of sessions.
@@ -254,6 +256,8 @@ var (
 	_ = command[*commandv1.ClaimConsensus](allowTempLeader)
 	_ = command[*commandv1.RecordAgreement](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.RecordOutsideDecision](allowTempLeader, writtenOffline)
+	_ = command[*commandv1.RecordMemberRequest](allowTempLeader, writtenOffline)
+	_ = command[*commandv1.RecordFollowUp](writtenOffline).allowTempLeaderIf(isInSession)
 	_ = command[*commandv1.TakeBackOutcome](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.AnswerAgreement](onBehalfOf("participant"), selfOnly, withoutAuthor).
 		preparedBy((*API).prepareAnswer)

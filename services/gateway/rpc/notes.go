@@ -83,3 +83,7 @@ func (*API) nameStandIn(_ context.Context, req *access.Request, query *apiv1.Get
 }
 
 func isMeetingTask(cmd *commandv1.TakeTask) bool { return cmd.Session != "" }
+
+func isInSession[Command interface{ GetInSession() string }](cmd Command) bool {
+	return cmd.GetInSession() != ""
+}

@@ -159,9 +159,13 @@ type ConfirmationView struct {
 	// When the request was first sent. Unset: it has not been, or the record does not say.
 	SentAt *timestamppb.Timestamp `protobuf:"bytes,125,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`
 	// Number of links that were made, including ended ones. Only in a DecisionView.
-	Links         uint32 `protobuf:"varint,126,opt,name=links,proto3" json:"links,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Links uint32 `protobuf:"varint,126,opt,name=links,proto3" json:"links,omitempty"`
+	// Pseudonym of the participant who wrote down the answer. Empty: no one did, or the record does not say.
+	AnswerRecordedBy string `protobuf:"bytes,800,opt,name=answer_recorded_by,json=answerRecordedBy,proto3" json:"answer_recorded_by,omitempty"`
+	// Pseudonym of the participant who wrote down that the request was handed over. Empty: no one did.
+	SendingRecordedBy string `protobuf:"bytes,801,opt,name=sending_recorded_by,json=sendingRecordedBy,proto3" json:"sending_recorded_by,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *ConfirmationView) Reset() {
@@ -255,6 +259,20 @@ func (x *ConfirmationView) GetLinks() uint32 {
 		return x.Links
 	}
 	return 0
+}
+
+func (x *ConfirmationView) GetAnswerRecordedBy() string {
+	if x != nil {
+		return x.AnswerRecordedBy
+	}
+	return ""
+}
+
+func (x *ConfirmationView) GetSendingRecordedBy() string {
+	if x != nil {
+		return x.SendingRecordedBy
+	}
+	return ""
 }
 
 // MinutesView is the state of the minutes of a closed session.
@@ -454,7 +472,7 @@ var File_tavolo_api_v1_commitments_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_commitments_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/api/v1/commitments.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\"\xd2\x02\n" +
+	"\x1ftavolo/api/v1/commitments.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\"\xb2\x03\n" +
 	"\x10ConfirmationView\x12\x1c\n" +
 	"\tconfirmer\x18\x01 \x01(\tR\tconfirmer\x12\x10\n" +
 	"\x03due\x18\x02 \x01(\tR\x03due\x12;\n" +
@@ -465,7 +483,9 @@ const file_tavolo_api_v1_commitments_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x1b\n" +
 	"\tlink_hash\x18\a \x01(\fR\blinkHash\x123\n" +
 	"\asent_at\x18} \x01(\v2\x1a.google.protobuf.TimestampR\x06sentAt\x12\x14\n" +
-	"\x05links\x18~ \x01(\rR\x05links\"\x9e\x01\n" +
+	"\x05links\x18~ \x01(\rR\x05links\x12-\n" +
+	"\x12answer_recorded_by\x18\xa0\x06 \x01(\tR\x10answerRecordedBy\x12/\n" +
+	"\x13sending_recorded_by\x18\xa1\x06 \x01(\tR\x11sendingRecordedBy\"\x9e\x01\n" +
 	"\vMinutesView\x121\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1b.tavolo.api.v1.MinutesStateR\x05state\x12;\n" +
 	"\vapproved_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\n" +

@@ -302,6 +302,8 @@ const (
 	DecisionPhase_DECISION_PHASE_STRUCK DecisionPhase = 4
 	// The vote was opened by mistake and cancelled before its result was known.
 	DecisionPhase_DECISION_PHASE_CANCELLED DecisionPhase = 5
+	// One member asked for something. The group decided nothing.
+	DecisionPhase_DECISION_PHASE_ASKED DecisionPhase = 6
 )
 
 // Enum value maps for DecisionPhase.
@@ -313,6 +315,7 @@ var (
 		3: "DECISION_PHASE_CLOSED",
 		4: "DECISION_PHASE_STRUCK",
 		5: "DECISION_PHASE_CANCELLED",
+		6: "DECISION_PHASE_ASKED",
 	}
 	DecisionPhase_value = map[string]int32{
 		"DECISION_PHASE_UNSPECIFIED": 0,
@@ -321,6 +324,7 @@ var (
 		"DECISION_PHASE_CLOSED":      3,
 		"DECISION_PHASE_STRUCK":      4,
 		"DECISION_PHASE_CANCELLED":   5,
+		"DECISION_PHASE_ASKED":       6,
 	}
 )
 
@@ -1422,7 +1426,11 @@ type TaskView struct {
 	// When the task ended. Unset: it is open.
 	EndedAt *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`
 	// When its text, day or owner last changed, or it was agreed.
-	ChangedAt     *timestamppb.Timestamp `protobuf:"bytes,105,opt,name=changed_at,json=changedAt,proto3" json:"changed_at,omitempty"`
+	ChangedAt *timestamppb.Timestamp `protobuf:"bytes,105,opt,name=changed_at,json=changedAt,proto3" json:"changed_at,omitempty"`
+	// Pseudonyms of those who do the task together with `participant`.
+	Others []string `protobuf:"bytes,800,rep,name=others,proto3" json:"others,omitempty"`
+	// Full id of the decision or request that the task belongs to. Empty: none.
+	Decision      string `protobuf:"bytes,801,opt,name=decision,proto3" json:"decision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1525,6 +1533,20 @@ func (x *TaskView) GetChangedAt() *timestamppb.Timestamp {
 		return x.ChangedAt
 	}
 	return nil
+}
+
+func (x *TaskView) GetOthers() []string {
+	if x != nil {
+		return x.Others
+	}
+	return nil
+}
+
+func (x *TaskView) GetDecision() string {
+	if x != nil {
+		return x.Decision
+	}
+	return ""
 }
 
 // StandingRuleView is how a group decides when a decision has no rule of its own.
@@ -2525,7 +2547,14 @@ type SessionView struct {
 	// The changes of the attendance list after the close, oldest first.
 	AttendanceCorrections []*AttendanceCorrection `protobuf:"bytes,120,rep,name=attendance_corrections,json=attendanceCorrections,proto3" json:"attendance_corrections,omitempty"`
 	// Only with `for_minutes`: what the minutes say beside the session.
-	MinutesFrame  *MinutesFrame `protobuf:"bytes,105,opt,name=minutes_frame,json=minutesFrame,proto3" json:"minutes_frame,omitempty"`
+	MinutesFrame *MinutesFrame `protobuf:"bytes,105,opt,name=minutes_frame,json=minutesFrame,proto3" json:"minutes_frame,omitempty"`
+	// What is open from earlier meetings, most urgent first, and what this session wrote down about it. Once the session
+	// has closed, only the latter, and the answers that had arrived since the meeting before.
+	OpenPoints []*OpenPoint `protobuf:"bytes,800,rep,name=open_points,json=openPoints,proto3" json:"open_points,omitempty"`
+	// Meetings before `previous_minutes` whose minutes await approval, or which this session approved. Oldest first.
+	EarlierMinutes []*SessionSummary `protobuf:"bytes,801,rep,name=earlier_minutes,json=earlierMinutes,proto3" json:"earlier_minutes,omitempty"`
+	// Who answers for the management.
+	Management    *ManagementView `protobuf:"bytes,802,opt,name=management,proto3" json:"management,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2780,6 +2809,27 @@ func (x *SessionView) GetAttendanceCorrections() []*AttendanceCorrection {
 func (x *SessionView) GetMinutesFrame() *MinutesFrame {
 	if x != nil {
 		return x.MinutesFrame
+	}
+	return nil
+}
+
+func (x *SessionView) GetOpenPoints() []*OpenPoint {
+	if x != nil {
+		return x.OpenPoints
+	}
+	return nil
+}
+
+func (x *SessionView) GetEarlierMinutes() []*SessionSummary {
+	if x != nil {
+		return x.EarlierMinutes
+	}
+	return nil
+}
+
+func (x *SessionView) GetManagement() *ManagementView {
+	if x != nil {
+		return x.Management
 	}
 	return nil
 }
@@ -4562,8 +4612,16 @@ type DecisionView struct {
 	// Only some constituencies will vote, and the caller may not read who represents them. Until voting opens,
 	// `planned_electors` is empty and `turnout` counts only the caller.
 	VotersWithheld bool `protobuf:"varint,115,opt,name=voters_withheld,json=votersWithheld,proto3" json:"voters_withheld,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Like `confirmation`, but also for advice and for a member's request. Absent: no answer is expected.
+	Request *ConfirmationView `protobuf:"bytes,800,opt,name=request,proto3" json:"request,omitempty"`
+	// Only for a member's request: pseudonym of that member. Empty: not recorded, or the reader is an evaluator.
+	AskedBy string `protobuf:"bytes,801,opt,name=asked_by,json=askedBy,proto3" json:"asked_by,omitempty"`
+	// The tasks that belong to it, without dropped ones.
+	Tasks []*TaskView `protobuf:"bytes,802,rep,name=tasks,proto3" json:"tasks,omitempty"`
+	// Answers that were written down and later replaced, oldest first.
+	CorrectedActs []*ActView `protobuf:"bytes,803,rep,name=corrected_acts,json=correctedActs,proto3" json:"corrected_acts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DecisionView) Reset() {
@@ -5035,6 +5093,34 @@ func (x *DecisionView) GetVotersWithheld() bool {
 		return x.VotersWithheld
 	}
 	return false
+}
+
+func (x *DecisionView) GetRequest() *ConfirmationView {
+	if x != nil {
+		return x.Request
+	}
+	return nil
+}
+
+func (x *DecisionView) GetAskedBy() string {
+	if x != nil {
+		return x.AskedBy
+	}
+	return ""
+}
+
+func (x *DecisionView) GetTasks() []*TaskView {
+	if x != nil {
+		return x.Tasks
+	}
+	return nil
+}
+
+func (x *DecisionView) GetCorrectedActs() []*ActView {
+	if x != nil {
+		return x.CorrectedActs
+	}
+	return nil
 }
 
 // InquiryView is a question of an evaluator about the record of a decision, with the department's answer.
@@ -6380,6 +6466,97 @@ func (x *DisputeView) GetEnd() v1.DisputeEnd {
 	return v1.DisputeEnd(0)
 }
 
+// OpenPoint is an earlier outcome or task at the beginning of a meeting.
+type OpenPoint struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// What the meeting asks about it.
+	Kind OpenPointKind `protobuf:"varint,1,opt,name=kind,proto3,enum=tavolo.api.v1.OpenPointKind" json:"kind,omitempty"`
+	// Full id of the decision or request. Empty: a task that stands alone.
+	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
+	// Its wording and state. Absent: a task that stands alone.
+	Summary *v11.Summary `protobuf:"bytes,3,opt,name=summary,proto3" json:"summary,omitempty"`
+	// Only for OPEN_POINT_KIND_TASK.
+	Task *TaskView `protobuf:"bytes,4,opt,name=task,proto3" json:"task,omitempty"`
+	// What this session wrote down, in order.
+	Steps []*ReportedStep `protobuf:"bytes,5,rep,name=steps,proto3" json:"steps,omitempty"`
+	// Its last day had passed when the session began.
+	Late          bool `protobuf:"varint,6,opt,name=late,proto3" json:"late,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OpenPoint) Reset() {
+	*x = OpenPoint{}
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OpenPoint) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OpenPoint) ProtoMessage() {}
+
+func (x *OpenPoint) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OpenPoint.ProtoReflect.Descriptor instead.
+func (*OpenPoint) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *OpenPoint) GetKind() OpenPointKind {
+	if x != nil {
+		return x.Kind
+	}
+	return OpenPointKind_OPEN_POINT_KIND_UNSPECIFIED
+}
+
+func (x *OpenPoint) GetDecision() string {
+	if x != nil {
+		return x.Decision
+	}
+	return ""
+}
+
+func (x *OpenPoint) GetSummary() *v11.Summary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
+}
+
+func (x *OpenPoint) GetTask() *TaskView {
+	if x != nil {
+		return x.Task
+	}
+	return nil
+}
+
+func (x *OpenPoint) GetSteps() []*ReportedStep {
+	if x != nil {
+		return x.Steps
+	}
+	return nil
+}
+
+func (x *OpenPoint) GetLate() bool {
+	if x != nil {
+		return x.Late
+	}
+	return false
+}
+
 // ActView is a follow-up to a decision.
 type ActView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -6390,14 +6567,18 @@ type ActView struct {
 	// The reason given.
 	Reason string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Sequence number of the commit that proves it.
-	Sequence      uint64 `protobuf:"varint,4,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	Sequence uint64 `protobuf:"varint,4,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	// Pseudonym of the participant who recorded it. Empty: not known.
+	RecordedBy string `protobuf:"bytes,800,opt,name=recorded_by,json=recordedBy,proto3" json:"recorded_by,omitempty"`
+	// Only for a follow-up of a request or a task: its step.
+	Step          v1.FollowUpStep `protobuf:"varint,801,opt,name=step,proto3,enum=tavolo.event.v1.FollowUpStep" json:"step,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ActView) Reset() {
 	*x = ActView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6409,7 +6590,7 @@ func (x *ActView) String() string {
 func (*ActView) ProtoMessage() {}
 
 func (x *ActView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6422,7 +6603,7 @@ func (x *ActView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActView.ProtoReflect.Descriptor instead.
 func (*ActView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{52}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ActView) GetAct() *v1.ActRecorded {
@@ -6453,6 +6634,20 @@ func (x *ActView) GetSequence() uint64 {
 	return 0
 }
 
+func (x *ActView) GetRecordedBy() string {
+	if x != nil {
+		return x.RecordedBy
+	}
+	return ""
+}
+
+func (x *ActView) GetStep() v1.FollowUpStep {
+	if x != nil {
+		return x.Step
+	}
+	return v1.FollowUpStep(0)
+}
+
 // ImportMinutesRequest records the session described in a minutes file.
 type ImportMinutesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -6475,7 +6670,7 @@ type ImportMinutesRequest struct {
 
 func (x *ImportMinutesRequest) Reset() {
 	*x = ImportMinutesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6487,7 +6682,7 @@ func (x *ImportMinutesRequest) String() string {
 func (*ImportMinutesRequest) ProtoMessage() {}
 
 func (x *ImportMinutesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6500,7 +6695,7 @@ func (x *ImportMinutesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportMinutesRequest.ProtoReflect.Descriptor instead.
 func (*ImportMinutesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{53}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ImportMinutesRequest) GetName() string {
@@ -6558,7 +6753,7 @@ type ExportMinutesRequest struct {
 
 func (x *ExportMinutesRequest) Reset() {
 	*x = ExportMinutesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6570,7 +6765,7 @@ func (x *ExportMinutesRequest) String() string {
 func (*ExportMinutesRequest) ProtoMessage() {}
 
 func (x *ExportMinutesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6583,7 +6778,7 @@ func (x *ExportMinutesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportMinutesRequest.ProtoReflect.Descriptor instead.
 func (*ExportMinutesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{54}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ExportMinutesRequest) GetWorkspace() string {
@@ -6634,7 +6829,7 @@ type ExportMinutesResponse struct {
 
 func (x *ExportMinutesResponse) Reset() {
 	*x = ExportMinutesResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6646,7 +6841,7 @@ func (x *ExportMinutesResponse) String() string {
 func (*ExportMinutesResponse) ProtoMessage() {}
 
 func (x *ExportMinutesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6659,7 +6854,7 @@ func (x *ExportMinutesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportMinutesResponse.ProtoReflect.Descriptor instead.
 func (*ExportMinutesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{55}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ExportMinutesResponse) GetFile() []byte {
@@ -6691,7 +6886,7 @@ type DocumentRequest struct {
 
 func (x *DocumentRequest) Reset() {
 	*x = DocumentRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6703,7 +6898,7 @@ func (x *DocumentRequest) String() string {
 func (*DocumentRequest) ProtoMessage() {}
 
 func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6716,7 +6911,7 @@ func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentRequest.ProtoReflect.Descriptor instead.
 func (*DocumentRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{56}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *DocumentRequest) GetWorkspace() string {
@@ -6761,7 +6956,7 @@ type DocumentResponse struct {
 
 func (x *DocumentResponse) Reset() {
 	*x = DocumentResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6773,7 +6968,7 @@ func (x *DocumentResponse) String() string {
 func (*DocumentResponse) ProtoMessage() {}
 
 func (x *DocumentResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6786,7 +6981,7 @@ func (x *DocumentResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentResponse.ProtoReflect.Descriptor instead.
 func (*DocumentResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{57}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *DocumentResponse) GetKind() v1.DocumentKind {
@@ -6847,7 +7042,7 @@ type DatesRequest struct {
 
 func (x *DatesRequest) Reset() {
 	*x = DatesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6859,7 +7054,7 @@ func (x *DatesRequest) String() string {
 func (*DatesRequest) ProtoMessage() {}
 
 func (x *DatesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6872,7 +7067,7 @@ func (x *DatesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesRequest.ProtoReflect.Descriptor instead.
 func (*DatesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{58}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *DatesRequest) GetWorkspace() string {
@@ -6909,7 +7104,7 @@ type DatesResponse struct {
 
 func (x *DatesResponse) Reset() {
 	*x = DatesResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6921,7 +7116,7 @@ func (x *DatesResponse) String() string {
 func (*DatesResponse) ProtoMessage() {}
 
 func (x *DatesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6934,7 +7129,7 @@ func (x *DatesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesResponse.ProtoReflect.Descriptor instead.
 func (*DatesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{59}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *DatesResponse) GetSession() *SessionSummary {
@@ -6969,7 +7164,7 @@ type WordsOfRequest struct {
 
 func (x *WordsOfRequest) Reset() {
 	*x = WordsOfRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6981,7 +7176,7 @@ func (x *WordsOfRequest) String() string {
 func (*WordsOfRequest) ProtoMessage() {}
 
 func (x *WordsOfRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6994,7 +7189,7 @@ func (x *WordsOfRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordsOfRequest.ProtoReflect.Descriptor instead.
 func (*WordsOfRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{60}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *WordsOfRequest) GetWorkspace() string {
@@ -7038,7 +7233,7 @@ type WordsOfResponse struct {
 
 func (x *WordsOfResponse) Reset() {
 	*x = WordsOfResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7050,7 +7245,7 @@ func (x *WordsOfResponse) String() string {
 func (*WordsOfResponse) ProtoMessage() {}
 
 func (x *WordsOfResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7063,7 +7258,7 @@ func (x *WordsOfResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordsOfResponse.ProtoReflect.Descriptor instead.
 func (*WordsOfResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{61}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *WordsOfResponse) GetKeys() [][]byte {
@@ -7096,7 +7291,7 @@ type OfOneRequest struct {
 
 func (x *OfOneRequest) Reset() {
 	*x = OfOneRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7108,7 +7303,7 @@ func (x *OfOneRequest) String() string {
 func (*OfOneRequest) ProtoMessage() {}
 
 func (x *OfOneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7121,7 +7316,7 @@ func (x *OfOneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneRequest.ProtoReflect.Descriptor instead.
 func (*OfOneRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{62}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *OfOneRequest) GetWorkspace() string {
@@ -7158,7 +7353,7 @@ type OfOneResponse struct {
 
 func (x *OfOneResponse) Reset() {
 	*x = OfOneResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7170,7 +7365,7 @@ func (x *OfOneResponse) String() string {
 func (*OfOneResponse) ProtoMessage() {}
 
 func (x *OfOneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7183,7 +7378,7 @@ func (x *OfOneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneResponse.ProtoReflect.Descriptor instead.
 func (*OfOneResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{63}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *OfOneResponse) GetTitle() string {
@@ -7223,7 +7418,7 @@ type OfOneEntry struct {
 
 func (x *OfOneEntry) Reset() {
 	*x = OfOneEntry{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7235,7 +7430,7 @@ func (x *OfOneEntry) String() string {
 func (*OfOneEntry) ProtoMessage() {}
 
 func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7248,7 +7443,7 @@ func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneEntry.ProtoReflect.Descriptor instead.
 func (*OfOneEntry) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{64}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *OfOneEntry) GetAt() *timestamppb.Timestamp {
@@ -7313,7 +7508,7 @@ type OfOneText struct {
 
 func (x *OfOneText) Reset() {
 	*x = OfOneText{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7325,7 +7520,7 @@ func (x *OfOneText) String() string {
 func (*OfOneText) ProtoMessage() {}
 
 func (x *OfOneText) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7338,7 +7533,7 @@ func (x *OfOneText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneText.ProtoReflect.Descriptor instead.
 func (*OfOneText) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *OfOneText) GetField() string {
@@ -7371,7 +7566,7 @@ type LotRequest struct {
 
 func (x *LotRequest) Reset() {
 	*x = LotRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7383,7 +7578,7 @@ func (x *LotRequest) String() string {
 func (*LotRequest) ProtoMessage() {}
 
 func (x *LotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7396,7 +7591,7 @@ func (x *LotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotRequest.ProtoReflect.Descriptor instead.
 func (*LotRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *LotRequest) GetWorkspace() string {
@@ -7431,7 +7626,7 @@ type LotResponse struct {
 
 func (x *LotResponse) Reset() {
 	*x = LotResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7443,7 +7638,7 @@ func (x *LotResponse) String() string {
 func (*LotResponse) ProtoMessage() {}
 
 func (x *LotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7456,7 +7651,7 @@ func (x *LotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotResponse.ProtoReflect.Descriptor instead.
 func (*LotResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *LotResponse) GetSeed() string {
@@ -7481,7 +7676,7 @@ type LeadsRequest struct {
 
 func (x *LeadsRequest) Reset() {
 	*x = LeadsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7493,7 +7688,7 @@ func (x *LeadsRequest) String() string {
 func (*LeadsRequest) ProtoMessage() {}
 
 func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7506,7 +7701,7 @@ func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsRequest.ProtoReflect.Descriptor instead.
 func (*LeadsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *LeadsRequest) GetWorkspace() string {
@@ -7543,7 +7738,7 @@ type LeadsResponse struct {
 
 func (x *LeadsResponse) Reset() {
 	*x = LeadsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7555,7 +7750,7 @@ func (x *LeadsResponse) String() string {
 func (*LeadsResponse) ProtoMessage() {}
 
 func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7568,7 +7763,7 @@ func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsResponse.ProtoReflect.Descriptor instead.
 func (*LeadsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *LeadsResponse) GetSessions() []string {
@@ -7609,7 +7804,7 @@ type RecordedRequest struct {
 
 func (x *RecordedRequest) Reset() {
 	*x = RecordedRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7621,7 +7816,7 @@ func (x *RecordedRequest) String() string {
 func (*RecordedRequest) ProtoMessage() {}
 
 func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7634,7 +7829,7 @@ func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedRequest.ProtoReflect.Descriptor instead.
 func (*RecordedRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *RecordedRequest) GetWorkspace() string {
@@ -7699,7 +7894,7 @@ type RecordedResponse struct {
 
 func (x *RecordedResponse) Reset() {
 	*x = RecordedResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7711,7 +7906,7 @@ func (x *RecordedResponse) String() string {
 func (*RecordedResponse) ProtoMessage() {}
 
 func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7724,7 +7919,7 @@ func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedResponse.ProtoReflect.Descriptor instead.
 func (*RecordedResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *RecordedResponse) GetRecorded() []byte {
@@ -7808,7 +8003,7 @@ type DecisionSummary struct {
 
 func (x *DecisionSummary) Reset() {
 	*x = DecisionSummary{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7820,7 +8015,7 @@ func (x *DecisionSummary) String() string {
 func (*DecisionSummary) ProtoMessage() {}
 
 func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7833,7 +8028,7 @@ func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionSummary.ProtoReflect.Descriptor instead.
 func (*DecisionSummary) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *DecisionSummary) GetId() string {
@@ -8049,7 +8244,7 @@ type LapsedProxy struct {
 
 func (x *LapsedProxy) Reset() {
 	*x = LapsedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8061,7 +8256,7 @@ func (x *LapsedProxy) String() string {
 func (*LapsedProxy) ProtoMessage() {}
 
 func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8074,7 +8269,7 @@ func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapsedProxy.ProtoReflect.Descriptor instead.
 func (*LapsedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *LapsedProxy) GetParticipant() string {
@@ -8118,7 +8313,7 @@ type RecordedProxy struct {
 
 func (x *RecordedProxy) Reset() {
 	*x = RecordedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8130,7 +8325,7 @@ func (x *RecordedProxy) String() string {
 func (*RecordedProxy) ProtoMessage() {}
 
 func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8143,7 +8338,7 @@ func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedProxy.ProtoReflect.Descriptor instead.
 func (*RecordedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *RecordedProxy) GetParticipant() string {
@@ -8173,7 +8368,7 @@ type WordingView struct {
 
 func (x *WordingView) Reset() {
 	*x = WordingView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8185,7 +8380,7 @@ func (x *WordingView) String() string {
 func (*WordingView) ProtoMessage() {}
 
 func (x *WordingView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8198,7 +8393,7 @@ func (x *WordingView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordingView.ProtoReflect.Descriptor instead.
 func (*WordingView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *WordingView) GetTitle() string {
@@ -8232,7 +8427,7 @@ type AttachmentView struct {
 
 func (x *AttachmentView) Reset() {
 	*x = AttachmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8244,7 +8439,7 @@ func (x *AttachmentView) String() string {
 func (*AttachmentView) ProtoMessage() {}
 
 func (x *AttachmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8257,7 +8452,7 @@ func (x *AttachmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachmentView.ProtoReflect.Descriptor instead.
 func (*AttachmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *AttachmentView) GetNumber() uint32 {
@@ -8305,7 +8500,7 @@ type CircleView struct {
 
 func (x *CircleView) Reset() {
 	*x = CircleView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8317,7 +8512,7 @@ func (x *CircleView) String() string {
 func (*CircleView) ProtoMessage() {}
 
 func (x *CircleView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8330,7 +8525,7 @@ func (x *CircleView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CircleView.ProtoReflect.Descriptor instead.
 func (*CircleView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *CircleView) GetForm() v1.CircleForm {
@@ -8382,7 +8577,7 @@ type FloorView struct {
 
 func (x *FloorView) Reset() {
 	*x = FloorView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8394,7 +8589,7 @@ func (x *FloorView) String() string {
 func (*FloorView) ProtoMessage() {}
 
 func (x *FloorView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8407,7 +8602,7 @@ func (x *FloorView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorView.ProtoReflect.Descriptor instead.
 func (*FloorView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *FloorView) GetSpeaking() string {
@@ -8464,7 +8659,7 @@ type TalkTime struct {
 
 func (x *TalkTime) Reset() {
 	*x = TalkTime{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8476,7 +8671,7 @@ func (x *TalkTime) String() string {
 func (*TalkTime) ProtoMessage() {}
 
 func (x *TalkTime) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8489,7 +8684,7 @@ func (x *TalkTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TalkTime.ProtoReflect.Descriptor instead.
 func (*TalkTime) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *TalkTime) GetWho() string {
@@ -8546,7 +8741,7 @@ type AmendmentView struct {
 
 func (x *AmendmentView) Reset() {
 	*x = AmendmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8558,7 +8753,7 @@ func (x *AmendmentView) String() string {
 func (*AmendmentView) ProtoMessage() {}
 
 func (x *AmendmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8571,7 +8766,7 @@ func (x *AmendmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendmentView.ProtoReflect.Descriptor instead.
 func (*AmendmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *AmendmentView) GetText() string {
@@ -8633,7 +8828,7 @@ type CountView struct {
 
 func (x *CountView) Reset() {
 	*x = CountView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8645,7 +8840,7 @@ func (x *CountView) String() string {
 func (*CountView) ProtoMessage() {}
 
 func (x *CountView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8658,7 +8853,7 @@ func (x *CountView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountView.ProtoReflect.Descriptor instead.
 func (*CountView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *CountView) GetQuorumNeeded() uint32 {
@@ -8725,7 +8920,7 @@ type QuorumView struct {
 
 func (x *QuorumView) Reset() {
 	*x = QuorumView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8737,7 +8932,7 @@ func (x *QuorumView) String() string {
 func (*QuorumView) ProtoMessage() {}
 
 func (x *QuorumView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8750,7 +8945,7 @@ func (x *QuorumView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumView.ProtoReflect.Descriptor instead.
 func (*QuorumView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *QuorumView) GetConstituency() string {
@@ -8790,7 +8985,7 @@ type QuorumNowView struct {
 
 func (x *QuorumNowView) Reset() {
 	*x = QuorumNowView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8802,7 +8997,7 @@ func (x *QuorumNowView) String() string {
 func (*QuorumNowView) ProtoMessage() {}
 
 func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8815,7 +9010,7 @@ func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumNowView.ProtoReflect.Descriptor instead.
 func (*QuorumNowView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *QuorumNowView) GetConstituency() string {
@@ -8863,7 +9058,7 @@ type ConditionView struct {
 
 func (x *ConditionView) Reset() {
 	*x = ConditionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8875,7 +9070,7 @@ func (x *ConditionView) String() string {
 func (*ConditionView) ProtoMessage() {}
 
 func (x *ConditionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8888,7 +9083,7 @@ func (x *ConditionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConditionView.ProtoReflect.Descriptor instead.
 func (*ConditionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *ConditionView) GetOf() []string {
@@ -8962,7 +9157,7 @@ type GetTutoringRequest struct {
 
 func (x *GetTutoringRequest) Reset() {
 	*x = GetTutoringRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8974,7 +9169,7 @@ func (x *GetTutoringRequest) String() string {
 func (*GetTutoringRequest) ProtoMessage() {}
 
 func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8987,7 +9182,7 @@ func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringRequest.ProtoReflect.Descriptor instead.
 func (*GetTutoringRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *GetTutoringRequest) GetWorkspace() string {
@@ -9049,7 +9244,7 @@ type GetTutoringResponse struct {
 
 func (x *GetTutoringResponse) Reset() {
 	*x = GetTutoringResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9061,7 +9256,7 @@ func (x *GetTutoringResponse) String() string {
 func (*GetTutoringResponse) ProtoMessage() {}
 
 func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9074,7 +9269,7 @@ func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringResponse.ProtoReflect.Descriptor instead.
 func (*GetTutoringResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *GetTutoringResponse) GetTutor() string {
@@ -9123,7 +9318,7 @@ type GetOwnBallotsRequest struct {
 
 func (x *GetOwnBallotsRequest) Reset() {
 	*x = GetOwnBallotsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9135,7 +9330,7 @@ func (x *GetOwnBallotsRequest) String() string {
 func (*GetOwnBallotsRequest) ProtoMessage() {}
 
 func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9148,7 +9343,7 @@ func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsRequest.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *GetOwnBallotsRequest) GetWorkspace() string {
@@ -9196,7 +9391,7 @@ type GetOwnBallotsResponse struct {
 
 func (x *GetOwnBallotsResponse) Reset() {
 	*x = GetOwnBallotsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9208,7 +9403,7 @@ func (x *GetOwnBallotsResponse) String() string {
 func (*GetOwnBallotsResponse) ProtoMessage() {}
 
 func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9221,7 +9416,7 @@ func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsResponse.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *GetOwnBallotsResponse) GetBallots() []*OwnBallot {
@@ -9269,7 +9464,7 @@ type OwnLines struct {
 
 func (x *OwnLines) Reset() {
 	*x = OwnLines{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9281,7 +9476,7 @@ func (x *OwnLines) String() string {
 func (*OwnLines) ProtoMessage() {}
 
 func (x *OwnLines) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9294,7 +9489,7 @@ func (x *OwnLines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnLines.ProtoReflect.Descriptor instead.
 func (*OwnLines) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *OwnLines) GetDecision() string {
@@ -9365,7 +9560,7 @@ type OwnBallot struct {
 
 func (x *OwnBallot) Reset() {
 	*x = OwnBallot{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9377,7 +9572,7 @@ func (x *OwnBallot) String() string {
 func (*OwnBallot) ProtoMessage() {}
 
 func (x *OwnBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9390,7 +9585,7 @@ func (x *OwnBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnBallot.ProtoReflect.Descriptor instead.
 func (*OwnBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *OwnBallot) GetDecision() string {
@@ -9488,7 +9683,7 @@ var File_tavolo_api_v1_record_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd0\x01\n" +
+	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x1btavolo/api/v1/request.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd0\x01\n" +
 	"\x15ListWorkspacesRequest\x12'\n" +
 	"\x0fwith_partitions\x18\x01 \x01(\bR\x0ewithPartitions\x125\n" +
 	"\bknown_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12/\n" +
@@ -9581,7 +9776,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x05tasks\x18\f \x03(\v2\x17.tavolo.api.v1.TaskViewR\x05tasks\x123\n" +
 	"\x15minutes_without_names\x18\xbf\x01 \x01(\bR\x13minutesWithoutNames\x12\x19\n" +
 	"\bended_by\x18} \x01(\tR\aendedBy\x12#\n" +
-	"\rended_because\x18~ \x01(\tR\fendedBecause\"\xed\x02\n" +
+	"\rended_because\x18~ \x01(\tR\fendedBecause\"\xa3\x03\n" +
 	"\bTaskView\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12 \n" +
@@ -9593,7 +9788,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\btaken_at\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\atakenAt\x125\n" +
 	"\bended_at\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\aendedAt\x129\n" +
 	"\n" +
-	"changed_at\x18i \x01(\v2\x1a.google.protobuf.TimestampR\tchangedAt\"\xdb\x01\n" +
+	"changed_at\x18i \x01(\v2\x1a.google.protobuf.TimestampR\tchangedAt\x12\x17\n" +
+	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
+	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\"\xdb\x01\n" +
 	"\x10StandingRuleView\x12)\n" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x12\x16\n" +
 	"\x06source\x18\x02 \x01(\tR\x06source\x120\n" +
@@ -9690,7 +9887,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"initiative\x121\n" +
 	"\x04next\x18\x03 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\x04next\x128\n" +
 	"\vlater_tasks\x18\x04 \x03(\v2\x17.tavolo.api.v1.TaskViewR\n" +
-	"laterTasks\"\xa1\r\n" +
+	"laterTasks\"\xe6\x0e\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +
@@ -9727,7 +9924,13 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x06themes\x18\x86\x03 \x01(\v2\x19.tavolo.api.v1.ThemesViewR\x06themes\x12$\n" +
 	"\rseats_omitted\x18\xec\x04 \x01(\bR\fseatsOmitted\x12Z\n" +
 	"\x16attendance_corrections\x18x \x03(\v2#.tavolo.api.v1.AttendanceCorrectionR\x15attendanceCorrections\x12@\n" +
-	"\rminutes_frame\x18i \x01(\v2\x1b.tavolo.api.v1.MinutesFrameR\fminutesFrame\x1a:\n" +
+	"\rminutes_frame\x18i \x01(\v2\x1b.tavolo.api.v1.MinutesFrameR\fminutesFrame\x12:\n" +
+	"\vopen_points\x18\xa0\x06 \x03(\v2\x18.tavolo.api.v1.OpenPointR\n" +
+	"openPoints\x12G\n" +
+	"\x0fearlier_minutes\x18\xa1\x06 \x03(\v2\x1d.tavolo.api.v1.SessionSummaryR\x0eearlierMinutes\x12>\n" +
+	"\n" +
+	"management\x18\xa2\x06 \x01(\v2\x1d.tavolo.api.v1.ManagementViewR\n" +
+	"management\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xec\x01\n" +
@@ -9873,7 +10076,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xf2\x17\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xba\x19\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -9947,7 +10150,11 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"smallCells\x124\n" +
 	"\asources\x18\x89\x03 \x03(\v2\x19.tavolo.api.v1.ItemSourceR\asources\x122\n" +
 	"\asummary\x18\xb8\x03 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12'\n" +
-	"\x0fvoters_withheld\x18s \x01(\bR\x0evotersWithheld\x1a:\n" +
+	"\x0fvoters_withheld\x18s \x01(\bR\x0evotersWithheld\x12:\n" +
+	"\arequest\x18\xa0\x06 \x01(\v2\x1f.tavolo.api.v1.ConfirmationViewR\arequest\x12\x1a\n" +
+	"\basked_by\x18\xa1\x06 \x01(\tR\aaskedBy\x12.\n" +
+	"\x05tasks\x18\xa2\x06 \x03(\v2\x17.tavolo.api.v1.TaskViewR\x05tasks\x12>\n" +
+	"\x0ecorrected_acts\x18\xa3\x06 \x03(\v2\x16.tavolo.api.v1.ActViewR\rcorrectedActs\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
@@ -10073,12 +10280,22 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"settled_by\x18\x03 \x01(\tR\tsettledBy\x12\x10\n" +
 	"\x03how\x18\x04 \x01(\tR\x03how\x12*\n" +
 	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12-\n" +
-	"\x03end\x18\x06 \x01(\x0e2\x1b.tavolo.event.v1.DisputeEndR\x03end\"\x99\x01\n" +
+	"\x03end\x18\x06 \x01(\x0e2\x1b.tavolo.event.v1.DisputeEndR\x03end\"\x80\x02\n" +
+	"\tOpenPoint\x120\n" +
+	"\x04kind\x18\x01 \x01(\x0e2\x1c.tavolo.api.v1.OpenPointKindR\x04kind\x12\x1a\n" +
+	"\bdecision\x18\x02 \x01(\tR\bdecision\x121\n" +
+	"\asummary\x18\x03 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12+\n" +
+	"\x04task\x18\x04 \x01(\v2\x17.tavolo.api.v1.TaskViewR\x04task\x121\n" +
+	"\x05steps\x18\x05 \x03(\v2\x1b.tavolo.api.v1.ReportedStepR\x05steps\x12\x12\n" +
+	"\x04late\x18\x06 \x01(\bR\x04late\"\xef\x01\n" +
 	"\aActView\x12.\n" +
 	"\x03act\x18\x01 \x01(\v2\x1c.tavolo.event.v1.ActRecordedR\x03act\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x1a\n" +
-	"\bsequence\x18\x04 \x01(\x04R\bsequence\"\x94\x01\n" +
+	"\bsequence\x18\x04 \x01(\x04R\bsequence\x12 \n" +
+	"\vrecorded_by\x18\xa0\x06 \x01(\tR\n" +
+	"recordedBy\x122\n" +
+	"\x04step\x18\xa1\x06 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\"\x94\x01\n" +
 	"\x14ImportMinutesRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04file\x18\x02 \x01(\fR\x04file\x12\x1f\n" +
@@ -10352,14 +10569,15 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x11WORDS_GONE_HIDDEN\x10\x02\x12\x17\n" +
 	"\x13WORDS_GONE_WITHHELD\x10\x03\x12\x17\n" +
 	"\x13WORDS_GONE_OF_GROUP\x10\x05\x12\x18\n" +
-	"\x14WORDS_GONE_FORGOTTEN\x10\x10*\xb6\x01\n" +
+	"\x14WORDS_GONE_FORGOTTEN\x10\x10*\xd0\x01\n" +
 	"\rDecisionPhase\x12\x1e\n" +
 	"\x1aDECISION_PHASE_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14DECISION_PHASE_POSED\x10\x01\x12\x17\n" +
 	"\x13DECISION_PHASE_OPEN\x10\x02\x12\x19\n" +
 	"\x15DECISION_PHASE_CLOSED\x10\x03\x12\x19\n" +
 	"\x15DECISION_PHASE_STRUCK\x10\x04\x12\x1c\n" +
-	"\x18DECISION_PHASE_CANCELLED\x10\x05*\x94\x01\n" +
+	"\x18DECISION_PHASE_CANCELLED\x10\x05\x12\x18\n" +
+	"\x14DECISION_PHASE_ASKED\x10\x06*\x94\x01\n" +
 	"\bFollowUp\x12\x19\n" +
 	"\x15FOLLOW_UP_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rFOLLOW_UP_DUE\x10\x01\x12\x12\n" +
@@ -10381,7 +10599,7 @@ func file_tavolo_api_v1_record_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_api_v1_record_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 95)
+var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 96)
 var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(SessionPhase)(0),                 // 0: tavolo.api.v1.SessionPhase
 	(WaitingKind)(0),                  // 1: tavolo.api.v1.WaitingKind
@@ -10441,318 +10659,334 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(*BallotClaimView)(nil),           // 55: tavolo.api.v1.BallotClaimView
 	(*CorrectedBallotView)(nil),       // 56: tavolo.api.v1.CorrectedBallotView
 	(*DisputeView)(nil),               // 57: tavolo.api.v1.DisputeView
-	(*ActView)(nil),                   // 58: tavolo.api.v1.ActView
-	(*ImportMinutesRequest)(nil),      // 59: tavolo.api.v1.ImportMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 60: tavolo.api.v1.ExportMinutesRequest
-	(*ExportMinutesResponse)(nil),     // 61: tavolo.api.v1.ExportMinutesResponse
-	(*DocumentRequest)(nil),           // 62: tavolo.api.v1.DocumentRequest
-	(*DocumentResponse)(nil),          // 63: tavolo.api.v1.DocumentResponse
-	(*DatesRequest)(nil),              // 64: tavolo.api.v1.DatesRequest
-	(*DatesResponse)(nil),             // 65: tavolo.api.v1.DatesResponse
-	(*WordsOfRequest)(nil),            // 66: tavolo.api.v1.WordsOfRequest
-	(*WordsOfResponse)(nil),           // 67: tavolo.api.v1.WordsOfResponse
-	(*OfOneRequest)(nil),              // 68: tavolo.api.v1.OfOneRequest
-	(*OfOneResponse)(nil),             // 69: tavolo.api.v1.OfOneResponse
-	(*OfOneEntry)(nil),                // 70: tavolo.api.v1.OfOneEntry
-	(*OfOneText)(nil),                 // 71: tavolo.api.v1.OfOneText
-	(*LotRequest)(nil),                // 72: tavolo.api.v1.LotRequest
-	(*LotResponse)(nil),               // 73: tavolo.api.v1.LotResponse
-	(*LeadsRequest)(nil),              // 74: tavolo.api.v1.LeadsRequest
-	(*LeadsResponse)(nil),             // 75: tavolo.api.v1.LeadsResponse
-	(*RecordedRequest)(nil),           // 76: tavolo.api.v1.RecordedRequest
-	(*RecordedResponse)(nil),          // 77: tavolo.api.v1.RecordedResponse
-	(*DecisionSummary)(nil),           // 78: tavolo.api.v1.DecisionSummary
-	(*LapsedProxy)(nil),               // 79: tavolo.api.v1.LapsedProxy
-	(*RecordedProxy)(nil),             // 80: tavolo.api.v1.RecordedProxy
-	(*WordingView)(nil),               // 81: tavolo.api.v1.WordingView
-	(*AttachmentView)(nil),            // 82: tavolo.api.v1.AttachmentView
-	(*CircleView)(nil),                // 83: tavolo.api.v1.CircleView
-	(*FloorView)(nil),                 // 84: tavolo.api.v1.FloorView
-	(*TalkTime)(nil),                  // 85: tavolo.api.v1.TalkTime
-	(*AmendmentView)(nil),             // 86: tavolo.api.v1.AmendmentView
-	(*CountView)(nil),                 // 87: tavolo.api.v1.CountView
-	(*QuorumView)(nil),                // 88: tavolo.api.v1.QuorumView
-	(*QuorumNowView)(nil),             // 89: tavolo.api.v1.QuorumNowView
-	(*ConditionView)(nil),             // 90: tavolo.api.v1.ConditionView
-	(*GetTutoringRequest)(nil),        // 91: tavolo.api.v1.GetTutoringRequest
-	(*GetTutoringResponse)(nil),       // 92: tavolo.api.v1.GetTutoringResponse
-	(*GetOwnBallotsRequest)(nil),      // 93: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetOwnBallotsResponse)(nil),     // 94: tavolo.api.v1.GetOwnBallotsResponse
-	(*OwnLines)(nil),                  // 95: tavolo.api.v1.OwnLines
-	(*OwnBallot)(nil),                 // 96: tavolo.api.v1.OwnBallot
-	nil,                               // 97: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	nil,                               // 98: tavolo.api.v1.SessionView.UnnamedEntry
-	nil,                               // 99: tavolo.api.v1.DecisionView.UnnamedEntry
-	nil,                               // 100: tavolo.api.v1.RecordedRequest.KnownAsEntry
-	(*timestamppb.Timestamp)(nil),     // 101: google.protobuf.Timestamp
-	(v1.Scope)(0),                     // 102: tavolo.event.v1.Scope
-	(v1.Area)(0),                      // 103: tavolo.event.v1.Area
-	(v1.Stage)(0),                     // 104: tavolo.event.v1.Stage
-	(v1.TaskEnd)(0),                   // 105: tavolo.event.v1.TaskEnd
-	(*v1.Rule)(nil),                   // 106: tavolo.event.v1.Rule
-	(v1.LastWord)(0),                  // 107: tavolo.event.v1.LastWord
-	(v1.Office)(0),                    // 108: tavolo.event.v1.Office
-	(*v1.ConsentStated)(nil),          // 109: tavolo.event.v1.ConsentStated
-	(*MembershipEndView)(nil),         // 110: tavolo.api.v1.MembershipEndView
-	(*AnswerSource)(nil),              // 111: tavolo.api.v1.AnswerSource
-	(v1.SessionKind)(0),               // 112: tavolo.event.v1.SessionKind
-	(*MinutesView)(nil),               // 113: tavolo.api.v1.MinutesView
-	(*PreviousAgreement)(nil),         // 114: tavolo.api.v1.PreviousAgreement
-	(*ThemesView)(nil),                // 115: tavolo.api.v1.ThemesView
-	(*AttendanceCorrection)(nil),      // 116: tavolo.api.v1.AttendanceCorrection
-	(v1.DocumentKind)(0),              // 117: tavolo.event.v1.DocumentKind
-	(v1.ItemPurpose)(0),               // 118: tavolo.event.v1.ItemPurpose
-	(*QuestionnaireView)(nil),         // 119: tavolo.api.v1.QuestionnaireView
-	(v1.ContributionKind)(0),          // 120: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                     // 121: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),                // 122: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),                // 123: tavolo.event.v1.Elector
-	(*v1.BallotCast)(nil),             // 124: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),            // 125: tavolo.event.v1.AdviceGiven
-	(v1.Outcome)(0),                   // 126: tavolo.event.v1.Outcome
-	(v1.OutcomeReason)(0),             // 127: tavolo.event.v1.OutcomeReason
-	(*v1.Tally)(nil),                  // 128: tavolo.event.v1.Tally
-	(v1.Round)(0),                     // 129: tavolo.event.v1.Round
-	(*v1.AgreementAnswers)(nil),       // 130: tavolo.event.v1.AgreementAnswers
-	(*ConfirmationView)(nil),          // 131: tavolo.api.v1.ConfirmationView
-	(*v11.Summary)(nil),               // 132: tavolo.feed.v1.Summary
-	(v1.Capacity)(0),                  // 133: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 134: tavolo.event.v1.Ratification
-	(v1.Telling)(0),                   // 135: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 136: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 137: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 138: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 139: tavolo.event.v1.DisputeEnd
-	(*v1.ActRecorded)(nil),            // 140: tavolo.event.v1.ActRecorded
-	(v1.CircleForm)(0),                // 141: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 142: tavolo.event.v1.BallotOrigin
+	(*OpenPoint)(nil),                 // 58: tavolo.api.v1.OpenPoint
+	(*ActView)(nil),                   // 59: tavolo.api.v1.ActView
+	(*ImportMinutesRequest)(nil),      // 60: tavolo.api.v1.ImportMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 61: tavolo.api.v1.ExportMinutesRequest
+	(*ExportMinutesResponse)(nil),     // 62: tavolo.api.v1.ExportMinutesResponse
+	(*DocumentRequest)(nil),           // 63: tavolo.api.v1.DocumentRequest
+	(*DocumentResponse)(nil),          // 64: tavolo.api.v1.DocumentResponse
+	(*DatesRequest)(nil),              // 65: tavolo.api.v1.DatesRequest
+	(*DatesResponse)(nil),             // 66: tavolo.api.v1.DatesResponse
+	(*WordsOfRequest)(nil),            // 67: tavolo.api.v1.WordsOfRequest
+	(*WordsOfResponse)(nil),           // 68: tavolo.api.v1.WordsOfResponse
+	(*OfOneRequest)(nil),              // 69: tavolo.api.v1.OfOneRequest
+	(*OfOneResponse)(nil),             // 70: tavolo.api.v1.OfOneResponse
+	(*OfOneEntry)(nil),                // 71: tavolo.api.v1.OfOneEntry
+	(*OfOneText)(nil),                 // 72: tavolo.api.v1.OfOneText
+	(*LotRequest)(nil),                // 73: tavolo.api.v1.LotRequest
+	(*LotResponse)(nil),               // 74: tavolo.api.v1.LotResponse
+	(*LeadsRequest)(nil),              // 75: tavolo.api.v1.LeadsRequest
+	(*LeadsResponse)(nil),             // 76: tavolo.api.v1.LeadsResponse
+	(*RecordedRequest)(nil),           // 77: tavolo.api.v1.RecordedRequest
+	(*RecordedResponse)(nil),          // 78: tavolo.api.v1.RecordedResponse
+	(*DecisionSummary)(nil),           // 79: tavolo.api.v1.DecisionSummary
+	(*LapsedProxy)(nil),               // 80: tavolo.api.v1.LapsedProxy
+	(*RecordedProxy)(nil),             // 81: tavolo.api.v1.RecordedProxy
+	(*WordingView)(nil),               // 82: tavolo.api.v1.WordingView
+	(*AttachmentView)(nil),            // 83: tavolo.api.v1.AttachmentView
+	(*CircleView)(nil),                // 84: tavolo.api.v1.CircleView
+	(*FloorView)(nil),                 // 85: tavolo.api.v1.FloorView
+	(*TalkTime)(nil),                  // 86: tavolo.api.v1.TalkTime
+	(*AmendmentView)(nil),             // 87: tavolo.api.v1.AmendmentView
+	(*CountView)(nil),                 // 88: tavolo.api.v1.CountView
+	(*QuorumView)(nil),                // 89: tavolo.api.v1.QuorumView
+	(*QuorumNowView)(nil),             // 90: tavolo.api.v1.QuorumNowView
+	(*ConditionView)(nil),             // 91: tavolo.api.v1.ConditionView
+	(*GetTutoringRequest)(nil),        // 92: tavolo.api.v1.GetTutoringRequest
+	(*GetTutoringResponse)(nil),       // 93: tavolo.api.v1.GetTutoringResponse
+	(*GetOwnBallotsRequest)(nil),      // 94: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetOwnBallotsResponse)(nil),     // 95: tavolo.api.v1.GetOwnBallotsResponse
+	(*OwnLines)(nil),                  // 96: tavolo.api.v1.OwnLines
+	(*OwnBallot)(nil),                 // 97: tavolo.api.v1.OwnBallot
+	nil,                               // 98: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	nil,                               // 99: tavolo.api.v1.SessionView.UnnamedEntry
+	nil,                               // 100: tavolo.api.v1.DecisionView.UnnamedEntry
+	nil,                               // 101: tavolo.api.v1.RecordedRequest.KnownAsEntry
+	(*timestamppb.Timestamp)(nil),     // 102: google.protobuf.Timestamp
+	(v1.Scope)(0),                     // 103: tavolo.event.v1.Scope
+	(v1.Area)(0),                      // 104: tavolo.event.v1.Area
+	(v1.Stage)(0),                     // 105: tavolo.event.v1.Stage
+	(v1.TaskEnd)(0),                   // 106: tavolo.event.v1.TaskEnd
+	(*v1.Rule)(nil),                   // 107: tavolo.event.v1.Rule
+	(v1.LastWord)(0),                  // 108: tavolo.event.v1.LastWord
+	(v1.Office)(0),                    // 109: tavolo.event.v1.Office
+	(*v1.ConsentStated)(nil),          // 110: tavolo.event.v1.ConsentStated
+	(*MembershipEndView)(nil),         // 111: tavolo.api.v1.MembershipEndView
+	(*AnswerSource)(nil),              // 112: tavolo.api.v1.AnswerSource
+	(v1.SessionKind)(0),               // 113: tavolo.event.v1.SessionKind
+	(*MinutesView)(nil),               // 114: tavolo.api.v1.MinutesView
+	(*PreviousAgreement)(nil),         // 115: tavolo.api.v1.PreviousAgreement
+	(*ThemesView)(nil),                // 116: tavolo.api.v1.ThemesView
+	(*AttendanceCorrection)(nil),      // 117: tavolo.api.v1.AttendanceCorrection
+	(*ManagementView)(nil),            // 118: tavolo.api.v1.ManagementView
+	(v1.DocumentKind)(0),              // 119: tavolo.event.v1.DocumentKind
+	(v1.ItemPurpose)(0),               // 120: tavolo.event.v1.ItemPurpose
+	(*QuestionnaireView)(nil),         // 121: tavolo.api.v1.QuestionnaireView
+	(v1.ContributionKind)(0),          // 122: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                     // 123: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),                // 124: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),                // 125: tavolo.event.v1.Elector
+	(*v1.BallotCast)(nil),             // 126: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),            // 127: tavolo.event.v1.AdviceGiven
+	(v1.Outcome)(0),                   // 128: tavolo.event.v1.Outcome
+	(v1.OutcomeReason)(0),             // 129: tavolo.event.v1.OutcomeReason
+	(*v1.Tally)(nil),                  // 130: tavolo.event.v1.Tally
+	(v1.Round)(0),                     // 131: tavolo.event.v1.Round
+	(*v1.AgreementAnswers)(nil),       // 132: tavolo.event.v1.AgreementAnswers
+	(*ConfirmationView)(nil),          // 133: tavolo.api.v1.ConfirmationView
+	(*v11.Summary)(nil),               // 134: tavolo.feed.v1.Summary
+	(v1.Capacity)(0),                  // 135: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 136: tavolo.event.v1.Ratification
+	(v1.Telling)(0),                   // 137: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 138: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 139: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 140: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 141: tavolo.event.v1.DisputeEnd
+	(OpenPointKind)(0),                // 142: tavolo.api.v1.OpenPointKind
+	(*ReportedStep)(nil),              // 143: tavolo.api.v1.ReportedStep
+	(*v1.ActRecorded)(nil),            // 144: tavolo.event.v1.ActRecorded
+	(v1.FollowUpStep)(0),              // 145: tavolo.event.v1.FollowUpStep
+	(v1.CircleForm)(0),                // 146: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 147: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
-	101, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
-	101, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
+	102, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
+	102, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
 	10,  // 2: tavolo.api.v1.ListWorkspacesResponse.workspaces:type_name -> tavolo.api.v1.WorkspaceView
 	8,   // 3: tavolo.api.v1.ListWorkspacesResponse.partitions:type_name -> tavolo.api.v1.PartitionView
 	9,   // 4: tavolo.api.v1.PartitionView.areas:type_name -> tavolo.api.v1.MacroAreaView
 	14,  // 5: tavolo.api.v1.WorkspaceView.initiatives:type_name -> tavolo.api.v1.InitiativeSummary
-	101, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
-	101, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
-	101, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
+	102, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
+	102, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
+	102, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
 	13,  // 9: tavolo.api.v1.StandingResponse.standings:type_name -> tavolo.api.v1.Standing
-	101, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
-	102, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
-	103, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
-	104, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
-	101, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
+	102, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
+	103, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
+	104, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
+	105, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
+	102, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
 	14,  // 15: tavolo.api.v1.InitiativeView.initiative:type_name -> tavolo.api.v1.InitiativeSummary
 	21,  // 16: tavolo.api.v1.InitiativeView.participants:type_name -> tavolo.api.v1.ParticipantView
 	23,  // 17: tavolo.api.v1.InitiativeView.sessions:type_name -> tavolo.api.v1.SessionSummary
 	37,  // 18: tavolo.api.v1.InitiativeView.items:type_name -> tavolo.api.v1.ItemView
-	78,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
+	79,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
 	20,  // 20: tavolo.api.v1.InitiativeView.unlogged:type_name -> tavolo.api.v1.UnloggedView
 	19,  // 21: tavolo.api.v1.InitiativeView.sides:type_name -> tavolo.api.v1.SideView
 	18,  // 22: tavolo.api.v1.InitiativeView.standing_rules:type_name -> tavolo.api.v1.StandingRuleView
 	17,  // 23: tavolo.api.v1.InitiativeView.tasks:type_name -> tavolo.api.v1.TaskView
-	105, // 24: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
-	101, // 25: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
-	101, // 26: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
-	101, // 27: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
-	106, // 28: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
-	101, // 29: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
-	107, // 30: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
-	101, // 31: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
-	108, // 32: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
-	109, // 33: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
-	101, // 34: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
-	101, // 35: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
+	106, // 24: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
+	102, // 25: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
+	102, // 26: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
+	102, // 27: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
+	107, // 28: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
+	102, // 29: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
+	108, // 30: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
+	102, // 31: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
+	109, // 32: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
+	110, // 33: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
+	102, // 34: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
+	102, // 35: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
 	22,  // 36: tavolo.api.v1.ParticipantView.delegation:type_name -> tavolo.api.v1.DelegationView
-	101, // 37: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
-	110, // 38: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
-	111, // 39: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
-	97,  // 40: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	112, // 41: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
+	102, // 37: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
+	111, // 38: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
+	112, // 39: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
+	98,  // 40: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	113, // 41: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
 	0,   // 42: tavolo.api.v1.SessionSummary.phase:type_name -> tavolo.api.v1.SessionPhase
-	101, // 43: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
-	101, // 44: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
-	101, // 45: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	101, // 46: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
-	101, // 47: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
-	113, // 48: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
+	102, // 43: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
+	102, // 44: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
+	102, // 45: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	102, // 46: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
+	102, // 47: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
+	114, // 48: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
 	23,  // 49: tavolo.api.v1.MinutesFrame.next:type_name -> tavolo.api.v1.SessionSummary
 	17,  // 50: tavolo.api.v1.MinutesFrame.later_tasks:type_name -> tavolo.api.v1.TaskView
 	23,  // 51: tavolo.api.v1.SessionView.session:type_name -> tavolo.api.v1.SessionSummary
 	21,  // 52: tavolo.api.v1.SessionView.seats:type_name -> tavolo.api.v1.ParticipantView
 	37,  // 53: tavolo.api.v1.SessionView.items:type_name -> tavolo.api.v1.ItemView
-	84,  // 54: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
-	85,  // 55: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
+	85,  // 54: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
+	86,  // 55: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
 	19,  // 56: tavolo.api.v1.SessionView.sides:type_name -> tavolo.api.v1.SideView
 	33,  // 57: tavolo.api.v1.SessionView.lead:type_name -> tavolo.api.v1.LeadView
 	36,  // 58: tavolo.api.v1.SessionView.waiting:type_name -> tavolo.api.v1.Waiting
-	98,  // 59: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
+	99,  // 59: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
 	17,  // 60: tavolo.api.v1.SessionView.tasks:type_name -> tavolo.api.v1.TaskView
-	83,  // 61: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
-	101, // 62: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
+	84,  // 61: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
+	102, // 62: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
 	30,  // 63: tavolo.api.v1.SessionView.writing:type_name -> tavolo.api.v1.WritingView
 	31,  // 64: tavolo.api.v1.SessionView.forms:type_name -> tavolo.api.v1.FormView
 	32,  // 65: tavolo.api.v1.SessionView.documents:type_name -> tavolo.api.v1.DocumentView
 	27,  // 66: tavolo.api.v1.SessionView.dates:type_name -> tavolo.api.v1.DatesView
 	23,  // 67: tavolo.api.v1.SessionView.previous_minutes:type_name -> tavolo.api.v1.SessionSummary
-	114, // 68: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
+	115, // 68: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
 	18,  // 69: tavolo.api.v1.SessionView.usual_rule:type_name -> tavolo.api.v1.StandingRuleView
 	38,  // 70: tavolo.api.v1.SessionView.questionnaires:type_name -> tavolo.api.v1.ItemSource
-	115, // 71: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
-	116, // 72: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
+	116, // 71: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
+	117, // 72: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
 	25,  // 73: tavolo.api.v1.SessionView.minutes_frame:type_name -> tavolo.api.v1.MinutesFrame
-	28,  // 74: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
-	101, // 75: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
-	29,  // 76: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
-	101, // 77: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
-	101, // 78: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
-	101, // 79: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
-	101, // 80: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
-	117, // 81: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
-	101, // 82: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
-	3,   // 83: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
-	34,  // 84: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
-	35,  // 85: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
-	101, // 86: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
-	1,   // 87: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
-	101, // 88: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
-	2,   // 89: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
-	40,  // 90: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
-	44,  // 91: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
-	81,  // 92: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
-	82,  // 93: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
-	118, // 94: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	101, // 95: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
-	101, // 96: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
-	39,  // 97: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
-	38,  // 98: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
-	119, // 99: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
-	101, // 100: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
-	120, // 101: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
-	121, // 102: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
-	101, // 103: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
-	101, // 104: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
-	3,   // 105: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
-	40,  // 106: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
-	101, // 107: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
-	4,   // 108: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
-	122, // 109: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
-	123, // 110: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
-	124, // 111: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
-	125, // 112: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
-	126, // 113: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
-	127, // 114: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	128, // 115: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
-	101, // 116: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
-	101, // 117: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
-	101, // 118: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
-	58,  // 119: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
-	123, // 120: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
-	129, // 121: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
-	86,  // 122: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
-	87,  // 123: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
-	57,  // 124: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
-	54,  // 125: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
-	101, // 126: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
-	19,  // 127: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
-	18,  // 128: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	130, // 129: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	126, // 130: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	99,  // 131: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
-	53,  // 132: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
-	51,  // 133: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
-	52,  // 134: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
-	50,  // 135: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
-	89,  // 136: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
-	49,  // 137: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
-	56,  // 138: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
-	47,  // 139: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
-	45,  // 140: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
-	46,  // 141: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
-	131, // 142: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	79,  // 143: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
-	38,  // 144: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
-	132, // 145: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
-	101, // 146: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	101, // 147: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	101, // 148: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	133, // 149: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	126, // 150: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	126, // 151: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	128, // 152: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	128, // 153: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	106, // 154: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	106, // 155: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	134, // 156: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	134, // 157: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	48,  // 158: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	101, // 159: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	135, // 160: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	136, // 161: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	101, // 162: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	101, // 163: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	101, // 164: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	55,  // 165: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	137, // 166: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	138, // 167: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	137, // 168: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	138, // 169: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	126, // 170: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	137, // 171: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	138, // 172: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	137, // 173: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	138, // 174: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	126, // 175: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	126, // 176: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	128, // 177: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	128, // 178: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	101, // 179: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	101, // 180: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	139, // 181: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	140, // 182: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	101, // 183: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	117, // 184: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	23,  // 185: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	27,  // 186: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	70,  // 187: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	101, // 188: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	71,  // 189: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	100, // 190: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 191: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	126, // 192: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	101, // 193: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	101, // 194: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 195: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	101, // 196: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	101, // 197: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	80,  // 198: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	131, // 199: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	132, // 200: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	101, // 201: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	101, // 202: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	101, // 203: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	141, // 204: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	101, // 205: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	101, // 206: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	88,  // 207: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	90,  // 208: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	96,  // 209: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	95,  // 210: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	123, // 211: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	124, // 212: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	125, // 213: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	137, // 214: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	142, // 215: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	138, // 216: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	137, // 217: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	138, // 218: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	111, // 219: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	220, // [220:220] is the sub-list for method output_type
-	220, // [220:220] is the sub-list for method input_type
-	220, // [220:220] is the sub-list for extension type_name
-	220, // [220:220] is the sub-list for extension extendee
-	0,   // [0:220] is the sub-list for field type_name
+	58,  // 74: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
+	23,  // 75: tavolo.api.v1.SessionView.earlier_minutes:type_name -> tavolo.api.v1.SessionSummary
+	118, // 76: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
+	28,  // 77: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
+	102, // 78: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
+	29,  // 79: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
+	102, // 80: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
+	102, // 81: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
+	102, // 82: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
+	102, // 83: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
+	119, // 84: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
+	102, // 85: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
+	3,   // 86: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
+	34,  // 87: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
+	35,  // 88: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
+	102, // 89: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
+	1,   // 90: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
+	102, // 91: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
+	2,   // 92: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
+	40,  // 93: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
+	44,  // 94: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
+	82,  // 95: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
+	83,  // 96: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
+	120, // 97: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	102, // 98: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
+	102, // 99: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
+	39,  // 100: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
+	38,  // 101: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
+	121, // 102: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
+	102, // 103: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
+	122, // 104: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
+	123, // 105: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
+	102, // 106: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
+	102, // 107: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
+	3,   // 108: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
+	40,  // 109: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
+	102, // 110: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
+	4,   // 111: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
+	124, // 112: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
+	125, // 113: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
+	126, // 114: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
+	127, // 115: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
+	128, // 116: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
+	129, // 117: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	130, // 118: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
+	102, // 119: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
+	102, // 120: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
+	102, // 121: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
+	59,  // 122: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
+	125, // 123: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
+	131, // 124: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
+	87,  // 125: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
+	88,  // 126: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
+	57,  // 127: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
+	54,  // 128: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
+	102, // 129: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
+	19,  // 130: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
+	18,  // 131: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
+	132, // 132: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
+	128, // 133: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	100, // 134: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
+	53,  // 135: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
+	51,  // 136: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
+	52,  // 137: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
+	50,  // 138: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
+	90,  // 139: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
+	49,  // 140: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
+	56,  // 141: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
+	47,  // 142: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
+	45,  // 143: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
+	46,  // 144: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
+	133, // 145: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	80,  // 146: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
+	38,  // 147: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
+	134, // 148: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
+	133, // 149: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
+	17,  // 150: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
+	59,  // 151: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
+	102, // 152: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	102, // 153: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	102, // 154: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	135, // 155: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	128, // 156: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	128, // 157: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	130, // 158: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	130, // 159: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	107, // 160: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	107, // 161: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	136, // 162: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	136, // 163: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	48,  // 164: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	102, // 165: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	137, // 166: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	138, // 167: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	102, // 168: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	102, // 169: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	102, // 170: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	55,  // 171: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	139, // 172: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	140, // 173: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	139, // 174: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	140, // 175: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	128, // 176: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	139, // 177: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	140, // 178: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	139, // 179: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	140, // 180: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	128, // 181: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	128, // 182: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	130, // 183: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	130, // 184: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	102, // 185: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	102, // 186: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	141, // 187: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	142, // 188: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	134, // 189: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	17,  // 190: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	143, // 191: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	144, // 192: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	102, // 193: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	145, // 194: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	119, // 195: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	23,  // 196: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	27,  // 197: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	71,  // 198: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	102, // 199: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	72,  // 200: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	101, // 201: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 202: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	128, // 203: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	102, // 204: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	102, // 205: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 206: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	102, // 207: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	102, // 208: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	81,  // 209: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	133, // 210: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	134, // 211: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	102, // 212: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	102, // 213: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	102, // 214: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	146, // 215: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	102, // 216: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	102, // 217: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	89,  // 218: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	91,  // 219: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	97,  // 220: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	96,  // 221: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	125, // 222: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	126, // 223: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	127, // 224: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	139, // 225: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	147, // 226: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	140, // 227: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	139, // 228: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	140, // 229: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	112, // 230: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	231, // [231:231] is the sub-list for method output_type
+	231, // [231:231] is the sub-list for method input_type
+	231, // [231:231] is the sub-list for extension type_name
+	231, // [231:231] is the sub-list for extension extendee
+	0,   // [0:231] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }
@@ -10765,17 +10999,18 @@ func file_tavolo_api_v1_record_proto_init() {
 	file_tavolo_api_v1_blind_proto_init()
 	file_tavolo_api_v1_commitments_proto_init()
 	file_tavolo_api_v1_person_proto_init()
+	file_tavolo_api_v1_request_proto_init()
 	file_tavolo_api_v1_themes_proto_init()
 	file_tavolo_api_v1_record_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_api_v1_record_proto_msgTypes[17].OneofWrappers = []any{}
-	file_tavolo_api_v1_record_proto_msgTypes[83].OneofWrappers = []any{}
+	file_tavolo_api_v1_record_proto_msgTypes[84].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_record_proto_rawDesc), len(file_tavolo_api_v1_record_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   95,
+			NumMessages:   96,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -99,12 +99,16 @@ type RecordAgreement struct {
 	Implementer string `protobuf:"bytes,8,opt,name=implementer,proto3" json:"implementer,omitempty"`
 	// The last day for the implementation, as yyyy-mm-dd. Empty: not fixed.
 	Due string `protobuf:"bytes,9,opt,name=due,proto3" json:"due,omitempty"`
-	// Only if the management has the last word: pseudonym of the participant who answers for it.
+	// Only for a request to the management: pseudonym of the participant who answers for it.
 	Confirmer string `protobuf:"bytes,10,opt,name=confirmer,proto3" json:"confirmer,omitempty"`
-	// Only if the management has the last word: the days within which it answers, at most 365. 0: 30.
+	// Only for a request: the days within which the answer is expected, at most 365. 0: 30.
 	ConfirmWithinDays uint32 `protobuf:"varint,11,opt,name=confirm_within_days,json=confirmWithinDays,proto3" json:"confirm_within_days,omitempty"`
 	// Replaces the outcome with this id, because the group was asked again. See TakeBackOutcome for the conditions.
-	Replace       bool `protobuf:"varint,12,opt,name=replace,proto3" json:"replace,omitempty"`
+	Replace bool `protobuf:"varint,12,opt,name=replace,proto3" json:"replace,omitempty"`
+	// The group asks this body, not the management. The last word is then advice.
+	OtherBody *Text `protobuf:"bytes,800,opt,name=other_body,json=otherBody,proto3" json:"other_body,omitempty"`
+	// The group asks a question, which ends with "answered". The last word is then advice.
+	OpenQuestion  bool `protobuf:"varint,801,opt,name=open_question,json=openQuestion,proto3" json:"open_question,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -223,6 +227,20 @@ func (x *RecordAgreement) GetReplace() bool {
 	return false
 }
 
+func (x *RecordAgreement) GetOtherBody() *Text {
+	if x != nil {
+		return x.OtherBody
+	}
+	return nil
+}
+
+func (x *RecordAgreement) GetOpenQuestion() bool {
+	if x != nil {
+		return x.OpenQuestion
+	}
+	return false
+}
+
 // RecordOutsideDecision records a whole decision that someone outside the group took.
 type RecordOutsideDecision struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -243,7 +261,9 @@ type RecordOutsideDecision struct {
 	// Pseudonyms of guests, who were not heard.
 	WithoutSay []string `protobuf:"bytes,8,rep,name=without_say,json=withoutSay,proto3" json:"without_say,omitempty"`
 	// See RecordAgreement.
-	Replace       bool `protobuf:"varint,9,opt,name=replace,proto3" json:"replace,omitempty"`
+	Replace bool `protobuf:"varint,9,opt,name=replace,proto3" json:"replace,omitempty"`
+	// Only if the group was heard first: whether the decision followed it.
+	Followed      v1.Followed `protobuf:"varint,800,opt,name=followed,proto3,enum=tavolo.event.v1.Followed" json:"followed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -341,8 +361,15 @@ func (x *RecordOutsideDecision) GetReplace() bool {
 	return false
 }
 
-// TakeBackOutcome undoes RecordAgreement or RecordOutsideDecision during the meeting, unless the decision is contested
-// or was acted on.
+func (x *RecordOutsideDecision) GetFollowed() v1.Followed {
+	if x != nil {
+		return x.Followed
+	}
+	return v1.Followed(0)
+}
+
+// TakeBackOutcome undoes RecordAgreement, RecordOutsideDecision or RecordMemberRequest during the meeting, unless the
+// decision is contested or was acted on afterwards. Its open tasks are dropped.
 type TakeBackOutcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
@@ -558,7 +585,7 @@ var File_tavolo_command_v1_agreement_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\n" +
-	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xb3\x03\n" +
+	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xa4\x04\n" +
 	"\x0fRecordAgreement\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -573,7 +600,10 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\tconfirmer\x18\n" +
 	" \x01(\tR\tconfirmer\x12.\n" +
 	"\x13confirm_within_days\x18\v \x01(\rR\x11confirmWithinDays\x12\x18\n" +
-	"\areplace\x18\f \x01(\bR\areplace\"\xda\x02\n" +
+	"\areplace\x18\f \x01(\bR\areplace\x12I\n" +
+	"\n" +
+	"other_body\x18\xa0\x06 \x01(\v2\x17.tavolo.command.v1.TextB\x10\x9a\xf4\x18\bratifier\xf0\xfc\x18\x01R\totherBody\x12$\n" +
+	"\ropen_question\x18\xa1\x06 \x01(\bR\fopenQuestion\"\x92\x03\n" +
 	"\x15RecordOutsideDecision\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -584,7 +614,8 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\apresent\x18\a \x03(\tR\apresent\x12\x1f\n" +
 	"\vwithout_say\x18\b \x03(\tR\n" +
 	"withoutSay\x12\x18\n" +
-	"\areplace\x18\t \x01(\bR\areplace\"K\n" +
+	"\areplace\x18\t \x01(\bR\areplace\x126\n" +
+	"\bfollowed\x18\xa0\x06 \x01(\x0e2\x19.tavolo.event.v1.FollowedR\bfollowed\"K\n" +
 	"\x0fTakeBackOutcome\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\"\xe7\x01\n" +
@@ -627,18 +658,21 @@ var file_tavolo_command_v1_agreement_proto_goTypes = []any{
 	(*CountAgreementAnswers)(nil), // 5: tavolo.command.v1.CountAgreementAnswers
 	(*Text)(nil),                  // 6: tavolo.command.v1.Text
 	(v1.LastWord)(0),              // 7: tavolo.event.v1.LastWord
+	(v1.Followed)(0),              // 8: tavolo.event.v1.Followed
 }
 var file_tavolo_command_v1_agreement_proto_depIdxs = []int32{
 	6, // 0: tavolo.command.v1.RecordAgreement.wording:type_name -> tavolo.command.v1.Text
 	7, // 1: tavolo.command.v1.RecordAgreement.last_word:type_name -> tavolo.event.v1.LastWord
-	6, // 2: tavolo.command.v1.RecordOutsideDecision.wording:type_name -> tavolo.command.v1.Text
-	0, // 3: tavolo.command.v1.RecordOutsideDecision.hearing:type_name -> tavolo.command.v1.Hearing
-	6, // 4: tavolo.command.v1.AnswerAgreement.answer:type_name -> tavolo.command.v1.Text
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	6, // 2: tavolo.command.v1.RecordAgreement.other_body:type_name -> tavolo.command.v1.Text
+	6, // 3: tavolo.command.v1.RecordOutsideDecision.wording:type_name -> tavolo.command.v1.Text
+	0, // 4: tavolo.command.v1.RecordOutsideDecision.hearing:type_name -> tavolo.command.v1.Hearing
+	8, // 5: tavolo.command.v1.RecordOutsideDecision.followed:type_name -> tavolo.event.v1.Followed
+	6, // 6: tavolo.command.v1.AnswerAgreement.answer:type_name -> tavolo.command.v1.Text
+	7, // [7:7] is the sub-list for method output_type
+	7, // [7:7] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_agreement_proto_init() }

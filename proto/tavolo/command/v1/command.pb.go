@@ -202,6 +202,11 @@ type Command struct {
 	//	*Command_RequestConfirmation
 	//	*Command_AnswerConfirmation
 	//	*Command_NoteMissedDeadline
+	//	*Command_RecordMemberRequest
+	//	*Command_RecordFollowUp
+	//	*Command_NameManagement
+	//	*Command_ChangeTask
+	//	*Command_ReviewTask
 	//	*Command_AdoptMinutes
 	//	*Command_EndInitiative
 	//	*Command_ReopenInitiative
@@ -1670,6 +1675,51 @@ func (x *Command) GetNoteMissedDeadline() *NoteMissedDeadline {
 	return nil
 }
 
+func (x *Command) GetRecordMemberRequest() *RecordMemberRequest {
+	if x != nil {
+		if x, ok := x.Of.(*Command_RecordMemberRequest); ok {
+			return x.RecordMemberRequest
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRecordFollowUp() *RecordFollowUp {
+	if x != nil {
+		if x, ok := x.Of.(*Command_RecordFollowUp); ok {
+			return x.RecordFollowUp
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetNameManagement() *NameManagement {
+	if x != nil {
+		if x, ok := x.Of.(*Command_NameManagement); ok {
+			return x.NameManagement
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetChangeTask() *ChangeTask {
+	if x != nil {
+		if x, ok := x.Of.(*Command_ChangeTask); ok {
+			return x.ChangeTask
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetReviewTask() *ReviewTask {
+	if x != nil {
+		if x, ok := x.Of.(*Command_ReviewTask); ok {
+			return x.ReviewTask
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetAdoptMinutes() *AdoptMinutes {
 	if x != nil {
 		if x, ok := x.Of.(*Command_AdoptMinutes); ok {
@@ -2515,6 +2565,31 @@ type Command_NoteMissedDeadline struct {
 	NoteMissedDeadline *NoteMissedDeadline `protobuf:"bytes,532,opt,name=note_missed_deadline,json=noteMissedDeadline,proto3,oneof"`
 }
 
+type Command_RecordMemberRequest struct {
+	// See RecordMemberRequest.
+	RecordMemberRequest *RecordMemberRequest `protobuf:"bytes,800,opt,name=record_member_request,json=recordMemberRequest,proto3,oneof"`
+}
+
+type Command_RecordFollowUp struct {
+	// See RecordFollowUp.
+	RecordFollowUp *RecordFollowUp `protobuf:"bytes,801,opt,name=record_follow_up,json=recordFollowUp,proto3,oneof"`
+}
+
+type Command_NameManagement struct {
+	// See NameManagement.
+	NameManagement *NameManagement `protobuf:"bytes,803,opt,name=name_management,json=nameManagement,proto3,oneof"`
+}
+
+type Command_ChangeTask struct {
+	// See ChangeTask.
+	ChangeTask *ChangeTask `protobuf:"bytes,804,opt,name=change_task,json=changeTask,proto3,oneof"`
+}
+
+type Command_ReviewTask struct {
+	// See ReviewTask.
+	ReviewTask *ReviewTask `protobuf:"bytes,805,opt,name=review_task,json=reviewTask,proto3,oneof"`
+}
+
 type Command_AdoptMinutes struct {
 	// See AdoptMinutes.
 	AdoptMinutes *AdoptMinutes `protobuf:"bytes,533,opt,name=adopt_minutes,json=adoptMinutes,proto3,oneof"`
@@ -2863,6 +2938,16 @@ func (*Command_RequestConfirmation) isCommand_Of() {}
 func (*Command_AnswerConfirmation) isCommand_Of() {}
 
 func (*Command_NoteMissedDeadline) isCommand_Of() {}
+
+func (*Command_RecordMemberRequest) isCommand_Of() {}
+
+func (*Command_RecordFollowUp) isCommand_Of() {}
+
+func (*Command_NameManagement) isCommand_Of() {}
+
+func (*Command_ChangeTask) isCommand_Of() {}
+
+func (*Command_ReviewTask) isCommand_Of() {}
 
 func (*Command_AdoptMinutes) isCommand_Of() {}
 
@@ -9676,7 +9761,11 @@ type TakeTask struct {
 	// Full id of the session in which the task was agreed. Empty: between sessions.
 	Session string `protobuf:"bytes,7,opt,name=session,proto3" json:"session,omitempty"`
 	// Full id of the item that the task belongs to. Empty: none.
-	Item          string `protobuf:"bytes,8,opt,name=item,proto3" json:"item,omitempty"`
+	Item string `protobuf:"bytes,8,opt,name=item,proto3" json:"item,omitempty"`
+	// Pseudonyms of those who do the task together with `participant`. Only facilitators and stand-ins name them.
+	Others []string `protobuf:"bytes,800,rep,name=others,proto3" json:"others,omitempty"`
+	// Full id of the decision or request that a new task belongs to. Only facilitators and stand-ins name it. Empty: none.
+	Decision      string `protobuf:"bytes,801,opt,name=decision,proto3" json:"decision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9763,6 +9852,20 @@ func (x *TakeTask) GetSession() string {
 func (x *TakeTask) GetItem() string {
 	if x != nil {
 		return x.Item
+	}
+	return ""
+}
+
+func (x *TakeTask) GetOthers() []string {
+	if x != nil {
+		return x.Others
+	}
+	return nil
+}
+
+func (x *TakeTask) GetDecision() string {
+	if x != nil {
+		return x.Decision
 	}
 	return ""
 }
@@ -12087,7 +12190,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xd4c\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xd8f\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -12271,7 +12374,14 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x0eset_delegation\x18\x96\x03 \x01(\v2 .tavolo.command.v1.SetDelegationH\x00R\rsetDelegation\x12\\\n" +
 	"\x14request_confirmation\x18\x92\x04 \x01(\v2&.tavolo.command.v1.RequestConfirmationH\x00R\x13requestConfirmation\x12Y\n" +
 	"\x13answer_confirmation\x18\x93\x04 \x01(\v2%.tavolo.command.v1.AnswerConfirmationH\x00R\x12answerConfirmation\x12Z\n" +
-	"\x14note_missed_deadline\x18\x94\x04 \x01(\v2%.tavolo.command.v1.NoteMissedDeadlineH\x00R\x12noteMissedDeadline\x12G\n" +
+	"\x14note_missed_deadline\x18\x94\x04 \x01(\v2%.tavolo.command.v1.NoteMissedDeadlineH\x00R\x12noteMissedDeadline\x12]\n" +
+	"\x15record_member_request\x18\xa0\x06 \x01(\v2&.tavolo.command.v1.RecordMemberRequestH\x00R\x13recordMemberRequest\x12N\n" +
+	"\x10record_follow_up\x18\xa1\x06 \x01(\v2!.tavolo.command.v1.RecordFollowUpH\x00R\x0erecordFollowUp\x12M\n" +
+	"\x0fname_management\x18\xa3\x06 \x01(\v2!.tavolo.command.v1.NameManagementH\x00R\x0enameManagement\x12A\n" +
+	"\vchange_task\x18\xa4\x06 \x01(\v2\x1d.tavolo.command.v1.ChangeTaskH\x00R\n" +
+	"changeTask\x12A\n" +
+	"\vreview_task\x18\xa5\x06 \x01(\v2\x1d.tavolo.command.v1.ReviewTaskH\x00R\n" +
+	"reviewTask\x12G\n" +
 	"\radopt_minutes\x18\x95\x04 \x01(\v2\x1f.tavolo.command.v1.AdoptMinutesH\x00R\fadoptMinutes\x12J\n" +
 	"\x0eend_initiative\x18\xa8\x05 \x01(\v2 .tavolo.command.v1.EndInitiativeH\x00R\rendInitiative\x12S\n" +
 	"\x11reopen_initiative\x18\xa9\x05 \x01(\v2#.tavolo.command.v1.ReopenInitiativeH\x00R\x10reopenInitiative\x12J\n" +
@@ -12828,7 +12938,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x14\n" +
-	"\x05tutor\x18\x04 \x01(\tR\x05tutor\"\xf5\x01\n" +
+	"\x05tutor\x18\x04 \x01(\tR\x05tutor\"\xab\x02\n" +
 	"\bTakeTask\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -12839,7 +12949,9 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\vparticipant\x18\x05 \x01(\tR\vparticipant\x12\x10\n" +
 	"\x03due\x18\x06 \x01(\tR\x03due\x12\x18\n" +
 	"\asession\x18\a \x01(\tR\asession\x12\x12\n" +
-	"\x04item\x18\b \x01(\tR\x04item\"\x8b\x01\n" +
+	"\x04item\x18\b \x01(\tR\x04item\x12\x17\n" +
+	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
+	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\"\x8b\x01\n" +
 	"\aEndTask\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -13201,44 +13313,49 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*RequestConfirmation)(nil),    // 171: tavolo.command.v1.RequestConfirmation
 	(*AnswerConfirmation)(nil),     // 172: tavolo.command.v1.AnswerConfirmation
 	(*NoteMissedDeadline)(nil),     // 173: tavolo.command.v1.NoteMissedDeadline
-	(*AdoptMinutes)(nil),           // 174: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 175: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 176: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 177: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 178: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 179: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 180: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 181: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 182: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 183: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 184: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 185: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 186: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 187: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 188: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 189: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 190: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 191: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 192: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 193: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 194: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 195: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 196: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 197: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 198: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 199: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 200: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 201: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 202: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 203: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 204: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 205: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 206: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 207: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 208: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 209: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 210: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 211: tavolo.event.v1.Round
+	(*RecordMemberRequest)(nil),    // 174: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 175: tavolo.command.v1.RecordFollowUp
+	(*NameManagement)(nil),         // 176: tavolo.command.v1.NameManagement
+	(*ChangeTask)(nil),             // 177: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 178: tavolo.command.v1.ReviewTask
+	(*AdoptMinutes)(nil),           // 179: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 180: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 181: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 182: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 183: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 184: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 185: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 186: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 187: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 188: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 189: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 190: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 191: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 192: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 193: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 194: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 195: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 196: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 197: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 198: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 199: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 200: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 201: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 202: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 203: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 204: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 205: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 206: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 207: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 208: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 209: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 210: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 211: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 212: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 213: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 214: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 215: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 216: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	126, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -13396,145 +13513,150 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	171, // 152: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
 	172, // 153: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
 	173, // 154: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	174, // 155: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	175, // 156: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	176, // 157: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	177, // 158: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	178, // 159: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	74,  // 160: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	75,  // 161: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	24,  // 162: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	25,  // 163: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 164: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 165: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 166: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 167: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	121, // 168: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	179, // 169: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	6,   // 170: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	180, // 171: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	181, // 172: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	7,   // 173: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	182, // 174: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	122, // 175: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	183, // 176: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	184, // 177: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	185, // 178: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	185, // 179: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	127, // 180: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	186, // 181: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	187, // 182: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	185, // 183: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	187, // 184: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	185, // 185: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	188, // 186: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	189, // 187: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	190, // 188: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	185, // 189: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	188, // 190: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	189, // 191: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	190, // 192: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	18,  // 193: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	185, // 194: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	185, // 195: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	191, // 196: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	185, // 197: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	192, // 198: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	185, // 199: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	127, // 200: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	193, // 201: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	185, // 202: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	194, // 203: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	127, // 204: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	185, // 205: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	123, // 206: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	195, // 207: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	127, // 208: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	185, // 209: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	185, // 210: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	194, // 211: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	127, // 212: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	127, // 213: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	195, // 214: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	124, // 215: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	185, // 216: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	196, // 217: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	185, // 218: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	197, // 219: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	185, // 220: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	185, // 221: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	185, // 222: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	197, // 223: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	57,  // 224: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	57,  // 225: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	198, // 226: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	185, // 227: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	199, // 228: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	185, // 229: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	200, // 230: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	201, // 231: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	185, // 232: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	61,  // 233: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	185, // 234: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	185, // 235: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	201, // 236: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	127, // 237: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	125, // 238: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	202, // 239: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	203, // 240: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	183, // 241: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	184, // 242: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	204, // 243: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	205, // 244: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	206, // 245: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	206, // 246: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	207, // 247: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	185, // 248: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	185, // 249: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	185, // 250: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	185, // 251: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 252: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	185, // 253: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	185, // 254: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	185, // 255: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	208, // 256: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	185, // 257: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	185, // 258: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	185, // 259: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	191, // 260: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	185, // 261: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	185, // 262: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	209, // 263: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	185, // 264: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	194, // 265: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	127, // 266: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	185, // 267: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	185, // 268: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	210, // 269: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	185, // 270: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	185, // 271: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	127, // 272: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	185, // 273: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	185, // 274: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	127, // 275: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	127, // 276: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	185, // 277: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	185, // 278: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	198, // 279: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	185, // 280: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	185, // 281: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	198, // 282: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	185, // 283: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	211, // 284: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	185, // 285: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	185, // 286: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	185, // 287: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	185, // 288: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	289, // [289:289] is the sub-list for method output_type
-	289, // [289:289] is the sub-list for method input_type
-	289, // [289:289] is the sub-list for extension type_name
-	289, // [289:289] is the sub-list for extension extendee
-	0,   // [0:289] is the sub-list for field type_name
+	174, // 155: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	175, // 156: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	176, // 157: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	177, // 158: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	178, // 159: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	179, // 160: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	180, // 161: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	181, // 162: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	182, // 163: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	183, // 164: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	74,  // 165: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	75,  // 166: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	24,  // 167: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	25,  // 168: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 169: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 170: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 171: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 172: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	121, // 173: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	184, // 174: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	6,   // 175: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	185, // 176: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	186, // 177: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	7,   // 178: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	187, // 179: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	122, // 180: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	188, // 181: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	189, // 182: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	190, // 183: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	190, // 184: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	127, // 185: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	191, // 186: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	192, // 187: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	190, // 188: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	192, // 189: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	190, // 190: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	193, // 191: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	194, // 192: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	195, // 193: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	190, // 194: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	193, // 195: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	194, // 196: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	195, // 197: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	18,  // 198: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	190, // 199: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	190, // 200: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	196, // 201: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	190, // 202: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	197, // 203: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	190, // 204: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	127, // 205: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	198, // 206: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	190, // 207: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	199, // 208: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	127, // 209: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	190, // 210: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	123, // 211: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	200, // 212: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	127, // 213: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	190, // 214: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	190, // 215: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	199, // 216: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	127, // 217: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	127, // 218: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	200, // 219: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	124, // 220: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	190, // 221: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	201, // 222: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	190, // 223: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	202, // 224: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	190, // 225: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	190, // 226: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	190, // 227: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	202, // 228: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	57,  // 229: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	57,  // 230: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	203, // 231: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	190, // 232: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	204, // 233: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	190, // 234: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	205, // 235: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	206, // 236: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	190, // 237: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	61,  // 238: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	190, // 239: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	190, // 240: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	206, // 241: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	127, // 242: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	125, // 243: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	207, // 244: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	208, // 245: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	188, // 246: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	189, // 247: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	209, // 248: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	210, // 249: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	211, // 250: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	211, // 251: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	212, // 252: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	190, // 253: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	190, // 254: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	190, // 255: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	190, // 256: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 257: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	190, // 258: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	190, // 259: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	190, // 260: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	213, // 261: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	190, // 262: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	190, // 263: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	190, // 264: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	196, // 265: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	190, // 266: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	190, // 267: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	214, // 268: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	190, // 269: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	199, // 270: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	127, // 271: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	190, // 272: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	190, // 273: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	215, // 274: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	190, // 275: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	190, // 276: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	127, // 277: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	190, // 278: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	190, // 279: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	127, // 280: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	127, // 281: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	190, // 282: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	190, // 283: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	203, // 284: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	190, // 285: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	190, // 286: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	203, // 287: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	190, // 288: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	216, // 289: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	190, // 290: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	190, // 291: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	190, // 292: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	190, // 293: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	294, // [294:294] is the sub-list for method output_type
+	294, // [294:294] is the sub-list for method input_type
+	294, // [294:294] is the sub-list for extension type_name
+	294, // [294:294] is the sub-list for extension extendee
+	0,   // [0:294] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -13552,6 +13674,7 @@ func file_tavolo_command_v1_command_proto_init() {
 	file_tavolo_command_v1_jointdocument_proto_init()
 	file_tavolo_command_v1_notes_proto_init()
 	file_tavolo_command_v1_questionnaire_proto_init()
+	file_tavolo_command_v1_request_proto_init()
 	file_tavolo_command_v1_source_proto_init()
 	file_tavolo_command_v1_text_proto_init()
 	file_tavolo_command_v1_command_proto_msgTypes[0].OneofWrappers = []any{
@@ -13707,6 +13830,11 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_RequestConfirmation)(nil),
 		(*Command_AnswerConfirmation)(nil),
 		(*Command_NoteMissedDeadline)(nil),
+		(*Command_RecordMemberRequest)(nil),
+		(*Command_RecordFollowUp)(nil),
+		(*Command_NameManagement)(nil),
+		(*Command_ChangeTask)(nil),
+		(*Command_ReviewTask)(nil),
 		(*Command_AdoptMinutes)(nil),
 		(*Command_EndInitiative)(nil),
 		(*Command_ReopenInitiative)(nil),

@@ -13,6 +13,7 @@ import (
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
+	v1 "tavolo/proto/tavolo/event/v1"
 	unsafe "unsafe"
 )
 
@@ -114,8 +115,8 @@ func (x *RequestConfirmation) GetSent() bool {
 	return false
 }
 
-// AnswerConfirmation confirms or refuses a decision that waits for the management. The participant whom the rule names
-// sends it, or the holder of the link; a facilitator records an answer that was given elsewhere.
+// AnswerConfirmation answers a request. The participant who answers for the management sends it, or the holder of a
+// link, and it then replaces an answer that was written down. A facilitator records an answer that was given elsewhere.
 type AnswerConfirmation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
@@ -127,7 +128,12 @@ type AnswerConfirmation struct {
 	// The reason, which a refusal requires.
 	Reason *Text `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The secret of the link. Empty: the sender is signed in.
-	Link          string `protobuf:"bytes,5,opt,name=link,proto3" json:"link,omitempty"`
+	Link string `protobuf:"bytes,5,opt,name=link,proto3" json:"link,omitempty"`
+	// Yes, in part, no, answered or not yet, in place of `confirmed`. All but yes need a reason, which outsiders can then
+	// read without names. FOLLOW_UP_STEP_SENT: the request arrived only now, contrary to what was written down.
+	Step v1.FollowUpStep `protobuf:"varint,800,opt,name=step,proto3,enum=tavolo.event.v1.FollowUpStep" json:"step,omitempty"`
+	// Only with yes and in part: the last day for carrying it out, as yyyy-mm-dd. Empty: not fixed.
+	Due           string `protobuf:"bytes,801,opt,name=due,proto3" json:"due,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -193,6 +199,20 @@ func (x *AnswerConfirmation) GetReason() *Text {
 func (x *AnswerConfirmation) GetLink() string {
 	if x != nil {
 		return x.Link
+	}
+	return ""
+}
+
+func (x *AnswerConfirmation) GetStep() v1.FollowUpStep {
+	if x != nil {
+		return x.Step
+	}
+	return v1.FollowUpStep(0)
+}
+
+func (x *AnswerConfirmation) GetDue() string {
+	if x != nil {
+		return x.Due
 	}
 	return ""
 }
@@ -476,20 +496,22 @@ var File_tavolo_command_v1_commitments_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\n" +
-	"#tavolo/command/v1/commitments.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\"\xb0\x01\n" +
+	"#tavolo/command/v1/commitments.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/event/v1/request.proto\"\xb0\x01\n" +
 	"\x13RequestConfirmation\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +
 	"\tconfirmer\x18\x03 \x01(\tR\tconfirmer\x12\x10\n" +
 	"\x03due\x18\x04 \x01(\tR\x03due\x12\x1b\n" +
 	"\tlink_hash\x18\x05 \x01(\fR\blinkHash\x12\x12\n" +
-	"\x04sent\x18} \x01(\bR\x04sent\"\xb1\x01\n" +
+	"\x04sent\x18} \x01(\bR\x04sent\"\xfe\x01\n" +
 	"\x12AnswerConfirmation\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +
-	"\tconfirmed\x18\x03 \x01(\bR\tconfirmed\x12/\n" +
-	"\x06reason\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\x12\x12\n" +
-	"\x04link\x18\x05 \x01(\tR\x04link\"N\n" +
+	"\tconfirmed\x18\x03 \x01(\bR\tconfirmed\x125\n" +
+	"\x06reason\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextB\x04\xf0\xfc\x18\x01R\x06reason\x12\x12\n" +
+	"\x04link\x18\x05 \x01(\tR\x04link\x122\n" +
+	"\x04step\x18\xa0\x06 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x11\n" +
+	"\x03due\x18\xa1\x06 \x01(\tR\x03due\"N\n" +
 	"\x12NoteMissedDeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\"e\n" +
@@ -535,15 +557,17 @@ var file_tavolo_command_v1_commitments_proto_goTypes = []any{
 	(*EndMembership)(nil),       // 4: tavolo.command.v1.EndMembership
 	(*ResumeMembership)(nil),    // 5: tavolo.command.v1.ResumeMembership
 	(*Text)(nil),                // 6: tavolo.command.v1.Text
+	(v1.FollowUpStep)(0),        // 7: tavolo.event.v1.FollowUpStep
 }
 var file_tavolo_command_v1_commitments_proto_depIdxs = []int32{
 	6, // 0: tavolo.command.v1.AnswerConfirmation.reason:type_name -> tavolo.command.v1.Text
-	6, // 1: tavolo.command.v1.EndMembership.reason:type_name -> tavolo.command.v1.Text
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	7, // 1: tavolo.command.v1.AnswerConfirmation.step:type_name -> tavolo.event.v1.FollowUpStep
+	6, // 2: tavolo.command.v1.EndMembership.reason:type_name -> tavolo.command.v1.Text
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_commitments_proto_init() }

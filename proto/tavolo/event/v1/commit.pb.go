@@ -458,6 +458,10 @@ type Event struct {
 	//	*Event_DelegationSet
 	//	*Event_ConfirmationRequested
 	//	*Event_DeadlineMissed
+	//	*Event_MemberAsked
+	//	*Event_ActTakenBack
+	//	*Event_ManagementNamed
+	//	*Event_TaskReviewed
 	//	*Event_MinutesAdopted
 	//	*Event_InitiativeEnded
 	//	*Event_InitiativeReopened
@@ -1937,6 +1941,42 @@ func (x *Event) GetDeadlineMissed() *DeadlineMissed {
 	return nil
 }
 
+func (x *Event) GetMemberAsked() *MemberAsked {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_MemberAsked); ok {
+			return x.MemberAsked
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetActTakenBack() *ActTakenBack {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_ActTakenBack); ok {
+			return x.ActTakenBack
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetManagementNamed() *ManagementNamed {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_ManagementNamed); ok {
+			return x.ManagementNamed
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetTaskReviewed() *TaskReviewed {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_TaskReviewed); ok {
+			return x.TaskReviewed
+		}
+	}
+	return nil
+}
+
 func (x *Event) GetMinutesAdopted() *MinutesAdopted {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_MinutesAdopted); ok {
@@ -2804,6 +2844,26 @@ type Event_DeadlineMissed struct {
 	DeadlineMissed *DeadlineMissed `protobuf:"bytes,531,opt,name=deadline_missed,json=deadlineMissed,proto3,oneof"`
 }
 
+type Event_MemberAsked struct {
+	// See MemberAsked.
+	MemberAsked *MemberAsked `protobuf:"bytes,800,opt,name=member_asked,json=memberAsked,proto3,oneof"`
+}
+
+type Event_ActTakenBack struct {
+	// See ActTakenBack.
+	ActTakenBack *ActTakenBack `protobuf:"bytes,801,opt,name=act_taken_back,json=actTakenBack,proto3,oneof"`
+}
+
+type Event_ManagementNamed struct {
+	// See ManagementNamed.
+	ManagementNamed *ManagementNamed `protobuf:"bytes,803,opt,name=management_named,json=managementNamed,proto3,oneof"`
+}
+
+type Event_TaskReviewed struct {
+	// See TaskReviewed.
+	TaskReviewed *TaskReviewed `protobuf:"bytes,804,opt,name=task_reviewed,json=taskReviewed,proto3,oneof"`
+}
+
 type Event_MinutesAdopted struct {
 	// See MinutesAdopted.
 	MinutesAdopted *MinutesAdopted `protobuf:"bytes,532,opt,name=minutes_adopted,json=minutesAdopted,proto3,oneof"`
@@ -3160,6 +3220,14 @@ func (*Event_ConfirmationRequested) isEvent_Fact() {}
 
 func (*Event_DeadlineMissed) isEvent_Fact() {}
 
+func (*Event_MemberAsked) isEvent_Fact() {}
+
+func (*Event_ActTakenBack) isEvent_Fact() {}
+
+func (*Event_ManagementNamed) isEvent_Fact() {}
+
+func (*Event_TaskReviewed) isEvent_Fact() {}
+
 func (*Event_MinutesAdopted) isEvent_Fact() {}
 
 func (*Event_InitiativeEnded) isEvent_Fact() {}
@@ -3180,7 +3248,7 @@ var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1btavolo/event/v1/notes.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1btavolo/event/v1/notes.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -3198,7 +3266,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xd0f\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\xf3h\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12P\n" +
@@ -3377,7 +3445,11 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x12endorsement_stated\x18\x95\x03 \x01(\v2\".tavolo.event.v1.EndorsementStatedH\x00R\x11endorsementStated\x12H\n" +
 	"\x0edelegation_set\x18\x96\x03 \x01(\v2\x1e.tavolo.event.v1.DelegationSetH\x00R\rdelegationSet\x12`\n" +
 	"\x16confirmation_requested\x18\x92\x04 \x01(\v2&.tavolo.event.v1.ConfirmationRequestedH\x00R\x15confirmationRequested\x12K\n" +
-	"\x0fdeadline_missed\x18\x93\x04 \x01(\v2\x1f.tavolo.event.v1.DeadlineMissedH\x00R\x0edeadlineMissed\x12K\n" +
+	"\x0fdeadline_missed\x18\x93\x04 \x01(\v2\x1f.tavolo.event.v1.DeadlineMissedH\x00R\x0edeadlineMissed\x12B\n" +
+	"\fmember_asked\x18\xa0\x06 \x01(\v2\x1c.tavolo.event.v1.MemberAskedH\x00R\vmemberAsked\x12F\n" +
+	"\x0eact_taken_back\x18\xa1\x06 \x01(\v2\x1d.tavolo.event.v1.ActTakenBackH\x00R\factTakenBack\x12N\n" +
+	"\x10management_named\x18\xa3\x06 \x01(\v2 .tavolo.event.v1.ManagementNamedH\x00R\x0fmanagementNamed\x12E\n" +
+	"\rtask_reviewed\x18\xa4\x06 \x01(\v2\x1d.tavolo.event.v1.TaskReviewedH\x00R\ftaskReviewed\x12K\n" +
 	"\x0fminutes_adopted\x18\x94\x04 \x01(\v2\x1f.tavolo.event.v1.MinutesAdoptedH\x00R\x0eminutesAdopted\x12N\n" +
 	"\x10initiative_ended\x18\xa8\x05 \x01(\v2 .tavolo.event.v1.InitiativeEndedH\x00R\x0finitiativeEnded\x12W\n" +
 	"\x13initiative_reopened\x18\xa9\x05 \x01(\v2#.tavolo.event.v1.InitiativeReopenedH\x00R\x12initiativeReopened\x12N\n" +
@@ -3573,14 +3645,18 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*DelegationSet)(nil),            // 160: tavolo.event.v1.DelegationSet
 	(*ConfirmationRequested)(nil),    // 161: tavolo.event.v1.ConfirmationRequested
 	(*DeadlineMissed)(nil),           // 162: tavolo.event.v1.DeadlineMissed
-	(*MinutesAdopted)(nil),           // 163: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 164: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 165: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 166: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 167: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 168: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 169: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 170: tavolo.event.v1.WorkingGroupsAssigned
+	(*MemberAsked)(nil),              // 163: tavolo.event.v1.MemberAsked
+	(*ActTakenBack)(nil),             // 164: tavolo.event.v1.ActTakenBack
+	(*ManagementNamed)(nil),          // 165: tavolo.event.v1.ManagementNamed
+	(*TaskReviewed)(nil),             // 166: tavolo.event.v1.TaskReviewed
+	(*MinutesAdopted)(nil),           // 167: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 168: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 169: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 170: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 171: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 172: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 173: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 174: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -3746,19 +3822,23 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	160, // 160: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
 	161, // 161: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
 	162, // 162: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	163, // 163: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	164, // 164: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	165, // 165: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	166, // 166: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	167, // 167: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	168, // 168: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	169, // 169: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	170, // 170: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	171, // [171:171] is the sub-list for method output_type
-	171, // [171:171] is the sub-list for method input_type
-	171, // [171:171] is the sub-list for extension type_name
-	171, // [171:171] is the sub-list for extension extendee
-	0,   // [0:171] is the sub-list for field type_name
+	163, // 163: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	164, // 164: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	165, // 165: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	166, // 166: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	167, // 167: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	168, // 168: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	169, // 169: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	170, // 170: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	171, // 171: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	172, // 172: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	173, // 173: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	174, // 174: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	175, // [175:175] is the sub-list for method output_type
+	175, // [175:175] is the sub-list for method input_type
+	175, // [175:175] is the sub-list for extension type_name
+	175, // [175:175] is the sub-list for extension extendee
+	0,   // [0:175] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -3779,6 +3859,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 	file_tavolo_event_v1_jointdocument_proto_init()
 	file_tavolo_event_v1_notes_proto_init()
 	file_tavolo_event_v1_questionnaire_proto_init()
+	file_tavolo_event_v1_request_proto_init()
 	file_tavolo_event_v1_session_proto_init()
 	file_tavolo_event_v1_source_proto_init()
 	file_tavolo_event_v1_workspace_proto_init()
@@ -3941,6 +4022,10 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_DelegationSet)(nil),
 		(*Event_ConfirmationRequested)(nil),
 		(*Event_DeadlineMissed)(nil),
+		(*Event_MemberAsked)(nil),
+		(*Event_ActTakenBack)(nil),
+		(*Event_ManagementNamed)(nil),
+		(*Event_TaskReviewed)(nil),
 		(*Event_MinutesAdopted)(nil),
 		(*Event_InitiativeEnded)(nil),
 		(*Event_InitiativeReopened)(nil),

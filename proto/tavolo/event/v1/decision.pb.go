@@ -592,6 +592,63 @@ func (LastWord) EnumDescriptor() ([]byte, []int) {
 	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{8}
 }
 
+// Followed says whether an outside decision followed the opinion of the group.
+type Followed int32
+
+const (
+	// Not known.
+	Followed_FOLLOWED_UNSPECIFIED Followed = 0
+	// It did.
+	Followed_FOLLOWED_YES Followed = 1
+	// It did in part.
+	Followed_FOLLOWED_IN_PART Followed = 2
+	// It did not.
+	Followed_FOLLOWED_NO Followed = 3
+)
+
+// Enum value maps for Followed.
+var (
+	Followed_name = map[int32]string{
+		0: "FOLLOWED_UNSPECIFIED",
+		1: "FOLLOWED_YES",
+		2: "FOLLOWED_IN_PART",
+		3: "FOLLOWED_NO",
+	}
+	Followed_value = map[string]int32{
+		"FOLLOWED_UNSPECIFIED": 0,
+		"FOLLOWED_YES":         1,
+		"FOLLOWED_IN_PART":     2,
+		"FOLLOWED_NO":          3,
+	}
+)
+
+func (x Followed) Enum() *Followed {
+	p := new(Followed)
+	*p = x
+	return p
+}
+
+func (x Followed) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Followed) Descriptor() protoreflect.EnumDescriptor {
+	return file_tavolo_event_v1_decision_proto_enumTypes[9].Descriptor()
+}
+
+func (Followed) Type() protoreflect.EnumType {
+	return &file_tavolo_event_v1_decision_proto_enumTypes[9]
+}
+
+func (x Followed) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Followed.Descriptor instead.
+func (Followed) EnumDescriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{9}
+}
+
 // Standing is what the charter entitles a participant to in one decision.
 type Standing int32
 
@@ -649,11 +706,11 @@ func (x Standing) String() string {
 }
 
 func (Standing) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[9].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[10].Descriptor()
 }
 
 func (Standing) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[9]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[10]
 }
 
 func (x Standing) Number() protoreflect.EnumNumber {
@@ -662,7 +719,7 @@ func (x Standing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Standing.Descriptor instead.
 func (Standing) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{10}
 }
 
 // ElectorateRule says who has a vote.
@@ -706,11 +763,11 @@ func (x ElectorateRule) String() string {
 }
 
 func (ElectorateRule) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[10].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[11].Descriptor()
 }
 
 func (ElectorateRule) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[10]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[11]
 }
 
 func (x ElectorateRule) Number() protoreflect.EnumNumber {
@@ -719,7 +776,7 @@ func (x ElectorateRule) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ElectorateRule.Descriptor instead.
 func (ElectorateRule) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{11}
 }
 
 // BallotOrigin is how a ballot was recorded.
@@ -767,11 +824,11 @@ func (x BallotOrigin) String() string {
 }
 
 func (BallotOrigin) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[11].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[12].Descriptor()
 }
 
 func (BallotOrigin) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[11]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[12]
 }
 
 func (x BallotOrigin) Number() protoreflect.EnumNumber {
@@ -780,7 +837,7 @@ func (x BallotOrigin) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use BallotOrigin.Descriptor instead.
 func (BallotOrigin) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{12}
 }
 
 // Choice on a ballot.
@@ -824,11 +881,11 @@ func (x Choice) String() string {
 }
 
 func (Choice) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[12].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[13].Descriptor()
 }
 
 func (Choice) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[12]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[13]
 }
 
 func (x Choice) Number() protoreflect.EnumNumber {
@@ -837,7 +894,7 @@ func (x Choice) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Choice.Descriptor instead.
 func (Choice) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{13}
 }
 
 // Outcome of a decision.
@@ -881,11 +938,11 @@ func (x Outcome) String() string {
 }
 
 func (Outcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[13].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[14].Descriptor()
 }
 
 func (Outcome) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[13]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[14]
 }
 
 func (x Outcome) Number() protoreflect.EnumNumber {
@@ -894,7 +951,7 @@ func (x Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Outcome.Descriptor instead.
 func (Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{14}
 }
 
 // OutcomeReason says why there is no decision, or what determined the outcome.
@@ -966,11 +1023,11 @@ func (x OutcomeReason) String() string {
 }
 
 func (OutcomeReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[14].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[15].Descriptor()
 }
 
 func (OutcomeReason) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[14]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[15]
 }
 
 func (x OutcomeReason) Number() protoreflect.EnumNumber {
@@ -979,7 +1036,7 @@ func (x OutcomeReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use OutcomeReason.Descriptor instead.
 func (OutcomeReason) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{15}
 }
 
 // ActKind is the kind of a follow-up to a decision.
@@ -1012,6 +1069,12 @@ const (
 	ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED ActKind = 11
 	// The member in `by` has seen that the decision was implemented.
 	ActKind_ACT_KIND_IMPLEMENTATION_SEEN ActKind = 12
+	// The request was handed over.
+	ActKind_ACT_KIND_SENT ActKind = 13
+	// There is no answer yet, or it is not done yet. The reason is a line of news.
+	ActKind_ACT_KIND_NOT_YET ActKind = 14
+	// The group no longer waits for an answer.
+	ActKind_ACT_KIND_STOPPED_WAITING ActKind = 15
 )
 
 // Enum value maps for ActKind.
@@ -1030,6 +1093,9 @@ var (
 		10: "ACT_KIND_IMPLEMENTATION_REFUSED",
 		11: "ACT_KIND_IMPLEMENTATION_EXPLAINED",
 		12: "ACT_KIND_IMPLEMENTATION_SEEN",
+		13: "ACT_KIND_SENT",
+		14: "ACT_KIND_NOT_YET",
+		15: "ACT_KIND_STOPPED_WAITING",
 	}
 	ActKind_value = map[string]int32{
 		"ACT_KIND_UNSPECIFIED":              0,
@@ -1045,6 +1111,9 @@ var (
 		"ACT_KIND_IMPLEMENTATION_REFUSED":   10,
 		"ACT_KIND_IMPLEMENTATION_EXPLAINED": 11,
 		"ACT_KIND_IMPLEMENTATION_SEEN":      12,
+		"ACT_KIND_SENT":                     13,
+		"ACT_KIND_NOT_YET":                  14,
+		"ACT_KIND_STOPPED_WAITING":          15,
 	}
 )
 
@@ -1059,11 +1128,11 @@ func (x ActKind) String() string {
 }
 
 func (ActKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[15].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[16].Descriptor()
 }
 
 func (ActKind) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[15]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[16]
 }
 
 func (x ActKind) Number() protoreflect.EnumNumber {
@@ -1072,7 +1141,7 @@ func (x ActKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ActKind.Descriptor instead.
 func (ActKind) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{16}
 }
 
 // Round is one step of a decision by consent.
@@ -1124,11 +1193,11 @@ func (x Round) String() string {
 }
 
 func (Round) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[16].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[17].Descriptor()
 }
 
 func (Round) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[16]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[17]
 }
 
 func (x Round) Number() protoreflect.EnumNumber {
@@ -1137,7 +1206,7 @@ func (x Round) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Round.Descriptor instead.
 func (Round) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{17}
 }
 
 // DecisionPosed puts a question to the group, on an agenda item.
@@ -2450,7 +2519,18 @@ type ActRecorded struct {
 	// Reason or explanation.
 	Reason *Sealed `protobuf:"bytes,9,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Only the day is known, as in imported minutes. The event is then dated at noon in Italy.
-	WholeDay      bool `protobuf:"varint,10,opt,name=whole_day,json=wholeDay,proto3" json:"whole_day,omitempty"`
+	WholeDay bool `protobuf:"varint,10,opt,name=whole_day,json=wholeDay,proto3" json:"whole_day,omitempty"`
+	// Only for a final act that matches the outcome: the request is granted only in part.
+	InPart bool `protobuf:"varint,800,opt,name=in_part,json=inPart,proto3" json:"in_part,omitempty"`
+	// Id of the session in which it was reported. Empty: none. RecordAct does not set it.
+	InSession string `protobuf:"bytes,801,opt,name=in_session,json=inSession,proto3" json:"in_session,omitempty"`
+	// The author of the reason was told that outsiders can read it, without names.
+	ReasonMayLeave bool `protobuf:"varint,802,opt,name=reason_may_leave,json=reasonMayLeave,proto3" json:"reason_may_leave,omitempty"`
+	// It follows from the decision's tasks, and changes with them. RecordAct does not set it.
+	FromTasks bool `protobuf:"varint,803,opt,name=from_tasks,json=fromTasks,proto3" json:"from_tasks,omitempty"`
+	// It was written down without a connection, and the management had answered when it arrived. It counts for nothing.
+	// RecordAct does not set it.
+	Corrected     bool `protobuf:"varint,804,opt,name=corrected,proto3" json:"corrected,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2551,6 +2631,41 @@ func (x *ActRecorded) GetReason() *Sealed {
 func (x *ActRecorded) GetWholeDay() bool {
 	if x != nil {
 		return x.WholeDay
+	}
+	return false
+}
+
+func (x *ActRecorded) GetInPart() bool {
+	if x != nil {
+		return x.InPart
+	}
+	return false
+}
+
+func (x *ActRecorded) GetInSession() string {
+	if x != nil {
+		return x.InSession
+	}
+	return ""
+}
+
+func (x *ActRecorded) GetReasonMayLeave() bool {
+	if x != nil {
+		return x.ReasonMayLeave
+	}
+	return false
+}
+
+func (x *ActRecorded) GetFromTasks() bool {
+	if x != nil {
+		return x.FromTasks
+	}
+	return false
+}
+
+func (x *ActRecorded) GetCorrected() bool {
+	if x != nil {
+		return x.Corrected
 	}
 	return false
 }
@@ -3731,7 +3846,9 @@ type StandingRuleApplied struct {
 	// Start of the first day on which the standing rule applies, which identifies it.
 	Since *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=since,proto3" json:"since,omitempty"`
 	// The group's usual last word. It applies if the charter states none.
-	LastWord      LastWord `protobuf:"varint,100,opt,name=last_word,json=lastWord,proto3,enum=tavolo.event.v1.LastWord" json:"last_word,omitempty"`
+	LastWord LastWord `protobuf:"varint,100,opt,name=last_word,json=lastWord,proto3,enum=tavolo.event.v1.LastWord" json:"last_word,omitempty"`
+	// The last word is advice, and the vote is held in Tavolo, so an answer is awaited.
+	AwaitsAnswer  bool `protobuf:"varint,800,opt,name=awaits_answer,json=awaitsAnswer,proto3" json:"awaits_answer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3787,6 +3904,13 @@ func (x *StandingRuleApplied) GetLastWord() LastWord {
 	return LastWord_LAST_WORD_UNSPECIFIED
 }
 
+func (x *StandingRuleApplied) GetAwaitsAnswer() bool {
+	if x != nil {
+		return x.AwaitsAnswer
+	}
+	return false
+}
+
 // Charter holds the conditions of a decision. It is fixed when voting opens.
 type Charter struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3815,17 +3939,23 @@ type Charter struct {
 	// Only for a secret vote: it is held in Tavolo, which encrypts the ballots until the count. Otherwise the vote is
 	// counted elsewhere.
 	Boxed bool `protobuf:"varint,11,opt,name=boxed,proto3" json:"boxed,omitempty"`
-	// Only with a ratification: pseudonym of the participant who answers for the management. Empty: a person without a
-	// seat, whom CharterWritten.ratifier names.
+	// Only with a ratification or advice: pseudonym of the participant who answers for the management. Empty: a person
+	// without a seat, whom CharterWritten.ratifier names.
 	Confirmer string `protobuf:"bytes,530,opt,name=confirmer,proto3" json:"confirmer,omitempty"`
-	// Only with a ratification: the days within which the management answers, at most 365. 0: not fixed; the gateway
-	// then sets 30.
+	// Only with a ratification or advice: the days within which the answer is expected, at most 365. 0: not fixed; the
+	// gateway then sets 30.
 	ConfirmWithinDays uint32 `protobuf:"varint,531,opt,name=confirm_within_days,json=confirmWithinDays,proto3" json:"confirm_within_days,omitempty"`
 	// `confirm_within_days` counts from the day on which the request is sent, not from the close. The gateway sets it.
+	// Advice without it awaits no answer until it is sent.
 	ConfirmFromSending bool `protobuf:"varint,125,opt,name=confirm_from_sending,json=confirmFromSending,proto3" json:"confirm_from_sending,omitempty"`
-	// The group only advises: its outcome binds no one, and no answer is awaited. It excludes a ratification and a
-	// commitment in advance.
-	OnlyAdvises   bool `protobuf:"varint,100,opt,name=only_advises,json=onlyAdvises,proto3" json:"only_advises,omitempty"`
+	// The group only asks or advises: its outcome binds no one. It excludes a ratification and a commitment in advance.
+	OnlyAdvises bool `protobuf:"varint,100,opt,name=only_advises,json=onlyAdvises,proto3" json:"only_advises,omitempty"`
+	// Only with `only_advises`: the request goes to the body that CharterWritten.ratifier names, not to the management.
+	ToOtherBody bool `protobuf:"varint,800,opt,name=to_other_body,json=toOtherBody,proto3" json:"to_other_body,omitempty"`
+	// Only with `only_advises`: the request is a question, which ends with "answered".
+	OpenQuestion bool `protobuf:"varint,801,opt,name=open_question,json=openQuestion,proto3" json:"open_question,omitempty"`
+	// Only for an outside decision after a hearing: whether it followed the group.
+	Followed      Followed `protobuf:"varint,802,opt,name=followed,proto3,enum=tavolo.event.v1.Followed" json:"followed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3963,6 +4093,27 @@ func (x *Charter) GetOnlyAdvises() bool {
 		return x.OnlyAdvises
 	}
 	return false
+}
+
+func (x *Charter) GetToOtherBody() bool {
+	if x != nil {
+		return x.ToOtherBody
+	}
+	return false
+}
+
+func (x *Charter) GetOpenQuestion() bool {
+	if x != nil {
+		return x.OpenQuestion
+	}
+	return false
+}
+
+func (x *Charter) GetFollowed() Followed {
+	if x != nil {
+		return x.Followed
+	}
+	return Followed_FOLLOWED_UNSPECIFIED
 }
 
 // Electorate is the rule that says who votes. It is frozen when voting opens; the voters follow from the record of
@@ -5017,7 +5168,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\"8\n" +
 	"\bLotDrawn\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x18\n" +
-	"\awinners\x18\x02 \x03(\tR\awinners\"\xd2\x02\n" +
+	"\awinners\x18\x02 \x03(\tR\awinners\"\xf6\x03\n" +
 	"\vActRecorded\x12,\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x18.tavolo.event.v1.ActKindR\x04kind\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12#\n" +
@@ -5029,7 +5180,14 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x0fallowed_by_rule\x18\b \x01(\bR\rallowedByRule\x12/\n" +
 	"\x06reason\x18\t \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12\x1b\n" +
 	"\twhole_day\x18\n" +
-	" \x01(\bR\bwholeDay\"k\n" +
+	" \x01(\bR\bwholeDay\x12\x18\n" +
+	"\ain_part\x18\xa0\x06 \x01(\bR\x06inPart\x12\x1e\n" +
+	"\n" +
+	"in_session\x18\xa1\x06 \x01(\tR\tinSession\x12)\n" +
+	"\x10reason_may_leave\x18\xa2\x06 \x01(\bR\x0ereasonMayLeave\x12\x1e\n" +
+	"\n" +
+	"from_tasks\x18\xa3\x06 \x01(\bR\tfromTasks\x12\x1d\n" +
+	"\tcorrected\x18\xa4\x06 \x01(\bR\tcorrected\"k\n" +
 	"\x11DecisionCorrected\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12%\n" +
 	"\x0ekeeps_disputes\x18\x02 \x01(\bR\rkeepsDisputes\"R\n" +
@@ -5100,11 +5258,12 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\aelector\x18\x01 \x01(\v2\x18.tavolo.event.v1.ElectorR\aelector\"V\n" +
 	"\x0eProxyTakenBack\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\"\n" +
-	"\fwithout_vote\x18\xb6\x02 \x01(\bR\vwithoutVote\"\xaa\x01\n" +
+	"\fwithout_vote\x18\xb6\x02 \x01(\bR\vwithoutVote\"\xd0\x01\n" +
 	"\x13StandingRuleApplied\x12)\n" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x120\n" +
 	"\x05since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x126\n" +
-	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\"\xfb\x04\n" +
+	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\x12$\n" +
+	"\rawaits_answer\x18\xa0\x06 \x01(\bR\fawaitsAnswer\"\xfe\x05\n" +
 	"\aCharter\x12)\n" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x12A\n" +
 	"\fratification\x18\x02 \x01(\x0e2\x1d.tavolo.event.v1.RatificationR\fratification\x12\x16\n" +
@@ -5124,7 +5283,10 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\tconfirmer\x18\x92\x04 \x01(\tR\tconfirmer\x12/\n" +
 	"\x13confirm_within_days\x18\x93\x04 \x01(\rR\x11confirmWithinDays\x120\n" +
 	"\x14confirm_from_sending\x18} \x01(\bR\x12confirmFromSending\x12!\n" +
-	"\fonly_advises\x18d \x01(\bR\vonlyAdvises\"\xc5\x01\n" +
+	"\fonly_advises\x18d \x01(\bR\vonlyAdvises\x12#\n" +
+	"\rto_other_body\x18\xa0\x06 \x01(\bR\vtoOtherBody\x12$\n" +
+	"\ropen_question\x18\xa1\x06 \x01(\bR\fopenQuestion\x126\n" +
+	"\bfollowed\x18\xa2\x06 \x01(\x0e2\x19.tavolo.event.v1.FollowedR\bfollowed\"\xc5\x01\n" +
 	"\n" +
 	"Electorate\x123\n" +
 	"\x04rule\x18\x01 \x01(\x0e2\x1f.tavolo.event.v1.ElectorateRuleR\x04rule\x125\n" +
@@ -5272,7 +5434,12 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x0fLAST_WORD_GROUP\x10\x01\x12\x18\n" +
 	"\x14LAST_WORD_MANAGEMENT\x10\x02\x12\x14\n" +
 	"\x10LAST_WORD_ADVICE\x10\x03\x12\x15\n" +
-	"\x11LAST_WORD_DEPENDS\x10\x04*\xc2\x01\n" +
+	"\x11LAST_WORD_DEPENDS\x10\x04*]\n" +
+	"\bFollowed\x12\x18\n" +
+	"\x14FOLLOWED_UNSPECIFIED\x10\x00\x12\x10\n" +
+	"\fFOLLOWED_YES\x10\x01\x12\x14\n" +
+	"\x10FOLLOWED_IN_PART\x10\x02\x12\x0f\n" +
+	"\vFOLLOWED_NO\x10\x03*\xc2\x01\n" +
 	"\bStanding\x12\x18\n" +
 	"\x14STANDING_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rSTANDING_NONE\x10\x01\x12\x15\n" +
@@ -5316,7 +5483,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x13OUTCOME_REASON_VETO\x10\b\x12\x19\n" +
 	"\x15OUTCOME_REASON_STATED\x10\t\x12\x1a\n" +
 	"\x16OUTCOME_REASON_TIE_LOT\x10\n" +
-	"*\x98\x03\n" +
+	"*\xdf\x03\n" +
 	"\aActKind\x12\x18\n" +
 	"\x14ACT_KIND_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12ACT_KIND_FINAL_ACT\x10\x01\x12\x15\n" +
@@ -5331,7 +5498,10 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x1fACT_KIND_IMPLEMENTATION_REFUSED\x10\n" +
 	"\x12%\n" +
 	"!ACT_KIND_IMPLEMENTATION_EXPLAINED\x10\v\x12 \n" +
-	"\x1cACT_KIND_IMPLEMENTATION_SEEN\x10\f*y\n" +
+	"\x1cACT_KIND_IMPLEMENTATION_SEEN\x10\f\x12\x11\n" +
+	"\rACT_KIND_SENT\x10\r\x12\x14\n" +
+	"\x10ACT_KIND_NOT_YET\x10\x0e\x12\x1c\n" +
+	"\x18ACT_KIND_STOPPED_WAITING\x10\x0f*y\n" +
 	"\x05Round\x12\x15\n" +
 	"\x11ROUND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rROUND_PRESENT\x10\x01\x12\x11\n" +
@@ -5352,7 +5522,7 @@ func file_tavolo_event_v1_decision_proto_rawDescGZIP() []byte {
 	return file_tavolo_event_v1_decision_proto_rawDescData
 }
 
-var file_tavolo_event_v1_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 17)
+var file_tavolo_event_v1_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 18)
 var file_tavolo_event_v1_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 56)
 var file_tavolo_event_v1_decision_proto_goTypes = []any{
 	(Telling)(0),                  // 0: tavolo.event.v1.Telling
@@ -5364,167 +5534,169 @@ var file_tavolo_event_v1_decision_proto_goTypes = []any{
 	(Tie)(0),                      // 6: tavolo.event.v1.Tie
 	(Ratification)(0),             // 7: tavolo.event.v1.Ratification
 	(LastWord)(0),                 // 8: tavolo.event.v1.LastWord
-	(Standing)(0),                 // 9: tavolo.event.v1.Standing
-	(ElectorateRule)(0),           // 10: tavolo.event.v1.ElectorateRule
-	(BallotOrigin)(0),             // 11: tavolo.event.v1.BallotOrigin
-	(Choice)(0),                   // 12: tavolo.event.v1.Choice
-	(Outcome)(0),                  // 13: tavolo.event.v1.Outcome
-	(OutcomeReason)(0),            // 14: tavolo.event.v1.OutcomeReason
-	(ActKind)(0),                  // 15: tavolo.event.v1.ActKind
-	(Round)(0),                    // 16: tavolo.event.v1.Round
-	(*DecisionPosed)(nil),         // 17: tavolo.event.v1.DecisionPosed
-	(*CharterWritten)(nil),        // 18: tavolo.event.v1.CharterWritten
-	(*Option)(nil),                // 19: tavolo.event.v1.Option
-	(*Selection)(nil),             // 20: tavolo.event.v1.Selection
-	(*Mark)(nil),                  // 21: tavolo.event.v1.Mark
-	(*RoundBegun)(nil),            // 22: tavolo.event.v1.RoundBegun
-	(*ProposalAmended)(nil),       // 23: tavolo.event.v1.ProposalAmended
-	(*VotingOpened)(nil),          // 24: tavolo.event.v1.VotingOpened
-	(*Box)(nil),                   // 25: tavolo.event.v1.Box
-	(*BoxOpened)(nil),             // 26: tavolo.event.v1.BoxOpened
-	(*OptionFigure)(nil),          // 27: tavolo.event.v1.OptionFigure
-	(*BallotCast)(nil),            // 28: tavolo.event.v1.BallotCast
-	(*AdviceGiven)(nil),           // 29: tavolo.event.v1.AdviceGiven
-	(*TallyReported)(nil),         // 30: tavolo.event.v1.TallyReported
-	(*ConsensusClaimed)(nil),      // 31: tavolo.event.v1.ConsensusClaimed
-	(*VotingClosed)(nil),          // 32: tavolo.event.v1.VotingClosed
-	(*PaperCodeGiven)(nil),        // 33: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),    // 34: tavolo.event.v1.PaperCodeTakenBack
-	(*LotDrawn)(nil),              // 35: tavolo.event.v1.LotDrawn
-	(*ActRecorded)(nil),           // 36: tavolo.event.v1.ActRecorded
-	(*DecisionCorrected)(nil),     // 37: tavolo.event.v1.DecisionCorrected
-	(*InquiryMade)(nil),           // 38: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),       // 39: tavolo.event.v1.InquiryAnswered
-	(*DecisionStruck)(nil),        // 40: tavolo.event.v1.DecisionStruck
-	(*VotingCancelled)(nil),       // 41: tavolo.event.v1.VotingCancelled
-	(*VotingStopped)(nil),         // 42: tavolo.event.v1.VotingStopped
-	(*VotingResumed)(nil),         // 43: tavolo.event.v1.VotingResumed
-	(*MinutesContested)(nil),      // 44: tavolo.event.v1.MinutesContested
-	(*BallotClaim)(nil),           // 45: tavolo.event.v1.BallotClaim
-	(*BallotClaimAnswered)(nil),   // 46: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),       // 47: tavolo.event.v1.BallotCorrected
-	(*SettlementProposed)(nil),    // 48: tavolo.event.v1.SettlementProposed
-	(*SettlementDeclined)(nil),    // 49: tavolo.event.v1.SettlementDeclined
-	(*DisputeSettled)(nil),        // 50: tavolo.event.v1.DisputeSettled
-	(*PresenceNoted)(nil),         // 51: tavolo.event.v1.PresenceNoted
-	(*ElectorJoined)(nil),         // 52: tavolo.event.v1.ElectorJoined
-	(*ElectorMerged)(nil),         // 53: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),          // 54: tavolo.event.v1.ElectorSplit
-	(*ProxyGiven)(nil),            // 55: tavolo.event.v1.ProxyGiven
-	(*ProxyTakenBack)(nil),        // 56: tavolo.event.v1.ProxyTakenBack
-	(*StandingRuleApplied)(nil),   // 57: tavolo.event.v1.StandingRuleApplied
-	(*Charter)(nil),               // 58: tavolo.event.v1.Charter
-	(*Electorate)(nil),            // 59: tavolo.event.v1.Electorate
-	(*Rule)(nil),                  // 60: tavolo.event.v1.Rule
-	(*SecondCall)(nil),            // 61: tavolo.event.v1.SecondCall
-	(*Threshold)(nil),             // 62: tavolo.event.v1.Threshold
-	(*Fraction)(nil),              // 63: tavolo.event.v1.Fraction
-	(*Quorum)(nil),                // 64: tavolo.event.v1.Quorum
-	(*ConstituencyRule)(nil),      // 65: tavolo.event.v1.ConstituencyRule
-	(*Elector)(nil),               // 66: tavolo.event.v1.Elector
-	(*Proxy)(nil),                 // 67: tavolo.event.v1.Proxy
-	(*Tally)(nil),                 // 68: tavolo.event.v1.Tally
-	nil,                           // 69: tavolo.event.v1.VotingOpened.UnnamedEntry
-	nil,                           // 70: tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	nil,                           // 71: tavolo.event.v1.TallyReported.ByConstituencyEntry
-	nil,                           // 72: tavolo.event.v1.Quorum.ConstituenciesEntry
-	(*Sealed)(nil),                // 73: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil), // 74: google.protobuf.Timestamp
-	(*PaperKey)(nil),              // 75: tavolo.event.v1.PaperKey
-	(*BallotPaper)(nil),           // 76: tavolo.event.v1.BallotPaper
+	(Followed)(0),                 // 9: tavolo.event.v1.Followed
+	(Standing)(0),                 // 10: tavolo.event.v1.Standing
+	(ElectorateRule)(0),           // 11: tavolo.event.v1.ElectorateRule
+	(BallotOrigin)(0),             // 12: tavolo.event.v1.BallotOrigin
+	(Choice)(0),                   // 13: tavolo.event.v1.Choice
+	(Outcome)(0),                  // 14: tavolo.event.v1.Outcome
+	(OutcomeReason)(0),            // 15: tavolo.event.v1.OutcomeReason
+	(ActKind)(0),                  // 16: tavolo.event.v1.ActKind
+	(Round)(0),                    // 17: tavolo.event.v1.Round
+	(*DecisionPosed)(nil),         // 18: tavolo.event.v1.DecisionPosed
+	(*CharterWritten)(nil),        // 19: tavolo.event.v1.CharterWritten
+	(*Option)(nil),                // 20: tavolo.event.v1.Option
+	(*Selection)(nil),             // 21: tavolo.event.v1.Selection
+	(*Mark)(nil),                  // 22: tavolo.event.v1.Mark
+	(*RoundBegun)(nil),            // 23: tavolo.event.v1.RoundBegun
+	(*ProposalAmended)(nil),       // 24: tavolo.event.v1.ProposalAmended
+	(*VotingOpened)(nil),          // 25: tavolo.event.v1.VotingOpened
+	(*Box)(nil),                   // 26: tavolo.event.v1.Box
+	(*BoxOpened)(nil),             // 27: tavolo.event.v1.BoxOpened
+	(*OptionFigure)(nil),          // 28: tavolo.event.v1.OptionFigure
+	(*BallotCast)(nil),            // 29: tavolo.event.v1.BallotCast
+	(*AdviceGiven)(nil),           // 30: tavolo.event.v1.AdviceGiven
+	(*TallyReported)(nil),         // 31: tavolo.event.v1.TallyReported
+	(*ConsensusClaimed)(nil),      // 32: tavolo.event.v1.ConsensusClaimed
+	(*VotingClosed)(nil),          // 33: tavolo.event.v1.VotingClosed
+	(*PaperCodeGiven)(nil),        // 34: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),    // 35: tavolo.event.v1.PaperCodeTakenBack
+	(*LotDrawn)(nil),              // 36: tavolo.event.v1.LotDrawn
+	(*ActRecorded)(nil),           // 37: tavolo.event.v1.ActRecorded
+	(*DecisionCorrected)(nil),     // 38: tavolo.event.v1.DecisionCorrected
+	(*InquiryMade)(nil),           // 39: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),       // 40: tavolo.event.v1.InquiryAnswered
+	(*DecisionStruck)(nil),        // 41: tavolo.event.v1.DecisionStruck
+	(*VotingCancelled)(nil),       // 42: tavolo.event.v1.VotingCancelled
+	(*VotingStopped)(nil),         // 43: tavolo.event.v1.VotingStopped
+	(*VotingResumed)(nil),         // 44: tavolo.event.v1.VotingResumed
+	(*MinutesContested)(nil),      // 45: tavolo.event.v1.MinutesContested
+	(*BallotClaim)(nil),           // 46: tavolo.event.v1.BallotClaim
+	(*BallotClaimAnswered)(nil),   // 47: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),       // 48: tavolo.event.v1.BallotCorrected
+	(*SettlementProposed)(nil),    // 49: tavolo.event.v1.SettlementProposed
+	(*SettlementDeclined)(nil),    // 50: tavolo.event.v1.SettlementDeclined
+	(*DisputeSettled)(nil),        // 51: tavolo.event.v1.DisputeSettled
+	(*PresenceNoted)(nil),         // 52: tavolo.event.v1.PresenceNoted
+	(*ElectorJoined)(nil),         // 53: tavolo.event.v1.ElectorJoined
+	(*ElectorMerged)(nil),         // 54: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),          // 55: tavolo.event.v1.ElectorSplit
+	(*ProxyGiven)(nil),            // 56: tavolo.event.v1.ProxyGiven
+	(*ProxyTakenBack)(nil),        // 57: tavolo.event.v1.ProxyTakenBack
+	(*StandingRuleApplied)(nil),   // 58: tavolo.event.v1.StandingRuleApplied
+	(*Charter)(nil),               // 59: tavolo.event.v1.Charter
+	(*Electorate)(nil),            // 60: tavolo.event.v1.Electorate
+	(*Rule)(nil),                  // 61: tavolo.event.v1.Rule
+	(*SecondCall)(nil),            // 62: tavolo.event.v1.SecondCall
+	(*Threshold)(nil),             // 63: tavolo.event.v1.Threshold
+	(*Fraction)(nil),              // 64: tavolo.event.v1.Fraction
+	(*Quorum)(nil),                // 65: tavolo.event.v1.Quorum
+	(*ConstituencyRule)(nil),      // 66: tavolo.event.v1.ConstituencyRule
+	(*Elector)(nil),               // 67: tavolo.event.v1.Elector
+	(*Proxy)(nil),                 // 68: tavolo.event.v1.Proxy
+	(*Tally)(nil),                 // 69: tavolo.event.v1.Tally
+	nil,                           // 70: tavolo.event.v1.VotingOpened.UnnamedEntry
+	nil,                           // 71: tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	nil,                           // 72: tavolo.event.v1.TallyReported.ByConstituencyEntry
+	nil,                           // 73: tavolo.event.v1.Quorum.ConstituenciesEntry
+	(*Sealed)(nil),                // 74: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil), // 75: google.protobuf.Timestamp
+	(*PaperKey)(nil),              // 76: tavolo.event.v1.PaperKey
+	(*BallotPaper)(nil),           // 77: tavolo.event.v1.BallotPaper
 }
 var file_tavolo_event_v1_decision_proto_depIdxs = []int32{
-	73, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
-	58, // 1: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
-	66, // 2: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
-	73, // 3: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
-	19, // 4: tavolo.event.v1.CharterWritten.options:type_name -> tavolo.event.v1.Option
-	73, // 5: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
-	73, // 6: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
-	21, // 7: tavolo.event.v1.Selection.marks:type_name -> tavolo.event.v1.Mark
-	16, // 8: tavolo.event.v1.RoundBegun.round:type_name -> tavolo.event.v1.Round
-	73, // 9: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
-	66, // 10: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
-	74, // 11: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
-	69, // 12: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
-	25, // 13: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
-	75, // 14: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
+	74, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
+	59, // 1: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
+	67, // 2: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
+	74, // 3: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
+	20, // 4: tavolo.event.v1.CharterWritten.options:type_name -> tavolo.event.v1.Option
+	74, // 5: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
+	74, // 6: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
+	22, // 7: tavolo.event.v1.Selection.marks:type_name -> tavolo.event.v1.Mark
+	17, // 8: tavolo.event.v1.RoundBegun.round:type_name -> tavolo.event.v1.Round
+	74, // 9: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
+	67, // 10: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
+	75, // 11: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
+	70, // 12: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
+	26, // 13: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
+	76, // 14: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
 	0,  // 15: tavolo.event.v1.BoxOpened.telling:type_name -> tavolo.event.v1.Telling
-	70, // 16: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	27, // 17: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
-	76, // 18: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
-	12, // 19: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
-	11, // 20: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
-	20, // 21: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
-	12, // 22: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
-	20, // 23: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
-	68, // 24: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
-	71, // 25: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
-	27, // 26: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
-	13, // 27: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
-	13, // 28: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
-	14, // 29: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
-	68, // 30: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
-	13, // 31: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
-	26, // 32: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
-	35, // 33: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
-	15, // 34: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
-	73, // 35: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
-	73, // 36: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
-	73, // 37: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
-	73, // 38: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
-	73, // 39: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
-	73, // 40: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
-	73, // 41: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
-	45, // 42: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
-	12, // 43: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
-	20, // 44: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
-	12, // 45: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
-	20, // 46: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
-	32, // 47: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
-	74, // 48: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
-	73, // 49: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
-	73, // 50: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
-	73, // 51: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
+	71, // 16: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	28, // 17: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
+	77, // 18: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
+	13, // 19: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
+	12, // 20: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
+	21, // 21: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
+	13, // 22: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
+	21, // 23: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
+	69, // 24: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
+	72, // 25: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
+	28, // 26: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
+	14, // 27: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
+	14, // 28: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
+	15, // 29: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
+	69, // 30: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
+	14, // 31: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
+	27, // 32: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
+	36, // 33: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
+	16, // 34: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
+	74, // 35: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
+	74, // 36: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
+	74, // 37: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
+	74, // 38: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
+	74, // 39: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
+	74, // 40: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	74, // 41: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
+	46, // 42: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
+	13, // 43: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
+	21, // 44: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
+	13, // 45: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
+	21, // 46: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
+	33, // 47: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
+	75, // 48: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
+	74, // 49: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
+	74, // 50: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
+	74, // 51: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
 	1,  // 52: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
-	66, // 53: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
-	66, // 54: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
-	66, // 55: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
-	60, // 56: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
-	74, // 57: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
+	67, // 53: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
+	67, // 54: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
+	67, // 55: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
+	61, // 56: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
+	75, // 57: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
 	8,  // 58: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
-	60, // 59: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
+	61, // 59: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
 	7,  // 60: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
 	3,  // 61: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
 	3,  // 62: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
-	59, // 63: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
-	10, // 64: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
-	9,  // 65: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
-	4,  // 66: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
-	62, // 67: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
-	5,  // 68: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
-	6,  // 69: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
-	64, // 70: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
-	65, // 71: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	63, // 72: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
-	2,  // 73: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
-	61, // 74: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
-	64, // 75: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
-	63, // 76: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
-	63, // 77: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
-	72, // 78: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
-	62, // 79: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
-	5,  // 80: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
-	9,  // 81: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
-	67, // 82: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
-	74, // 83: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
-	68, // 84: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	68, // 85: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	86, // [86:86] is the sub-list for method output_type
-	86, // [86:86] is the sub-list for method input_type
-	86, // [86:86] is the sub-list for extension type_name
-	86, // [86:86] is the sub-list for extension extendee
-	0,  // [0:86] is the sub-list for field type_name
+	60, // 63: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
+	9,  // 64: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
+	11, // 65: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
+	10, // 66: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
+	4,  // 67: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
+	63, // 68: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
+	5,  // 69: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
+	6,  // 70: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
+	65, // 71: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
+	66, // 72: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	64, // 73: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
+	2,  // 74: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
+	62, // 75: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
+	65, // 76: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
+	64, // 77: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
+	64, // 78: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
+	73, // 79: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
+	63, // 80: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
+	5,  // 81: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
+	10, // 82: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
+	68, // 83: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
+	75, // 84: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
+	69, // 85: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	69, // 86: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	87, // [87:87] is the sub-list for method output_type
+	87, // [87:87] is the sub-list for method input_type
+	87, // [87:87] is the sub-list for extension type_name
+	87, // [87:87] is the sub-list for extension extendee
+	0,  // [0:87] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_decision_proto_init() }
@@ -5544,7 +5716,7 @@ func file_tavolo_event_v1_decision_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_decision_proto_rawDesc), len(file_tavolo_event_v1_decision_proto_rawDesc)),
-			NumEnums:      17,
+			NumEnums:      18,
 			NumMessages:   56,
 			NumExtensions: 0,
 			NumServices:   0,

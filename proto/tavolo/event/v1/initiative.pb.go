@@ -1316,7 +1316,13 @@ type TaskTaken struct {
 	// Id of the session in which the task was agreed. Empty: between sessions.
 	Session string `protobuf:"bytes,5,opt,name=session,proto3" json:"session,omitempty"`
 	// Id of the item that the task belongs to. Empty: none.
-	Item          string `protobuf:"bytes,6,opt,name=item,proto3" json:"item,omitempty"`
+	Item string `protobuf:"bytes,6,opt,name=item,proto3" json:"item,omitempty"`
+	// Pseudonyms of those who do the task together with `participant`.
+	Others []string `protobuf:"bytes,800,rep,name=others,proto3" json:"others,omitempty"`
+	// Id of the decision or request that the task belongs to. Empty: none.
+	Decision string `protobuf:"bytes,801,opt,name=decision,proto3" json:"decision,omitempty"`
+	// A task that has ended is not reopened.
+	KeepsEnd      bool `protobuf:"varint,802,opt,name=keeps_end,json=keepsEnd,proto3" json:"keeps_end,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1393,13 +1399,36 @@ func (x *TaskTaken) GetItem() string {
 	return ""
 }
 
+func (x *TaskTaken) GetOthers() []string {
+	if x != nil {
+		return x.Others
+	}
+	return nil
+}
+
+func (x *TaskTaken) GetDecision() string {
+	if x != nil {
+		return x.Decision
+	}
+	return ""
+}
+
+func (x *TaskTaken) GetKeepsEnd() bool {
+	if x != nil {
+		return x.KeepsEnd
+	}
+	return false
+}
+
 // TaskEnded says that the task is done or dropped, or that the participant returned it.
 type TaskEnded struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Number of the task.
 	Number uint32 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	// How the task ended.
-	End           TaskEnd `protobuf:"varint,2,opt,name=end,proto3,enum=tavolo.event.v1.TaskEnd" json:"end,omitempty"`
+	End TaskEnd `protobuf:"varint,2,opt,name=end,proto3,enum=tavolo.event.v1.TaskEnd" json:"end,omitempty"`
+	// Only with TASK_END_GIVEN_BACK: pseudonym of the one participant who leaves a task of several. Empty: all do.
+	GivenBackBy   string `protobuf:"bytes,800,opt,name=given_back_by,json=givenBackBy,proto3" json:"given_back_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1446,6 +1475,13 @@ func (x *TaskEnded) GetEnd() TaskEnd {
 		return x.End
 	}
 	return TaskEnd_TASK_END_UNSPECIFIED
+}
+
+func (x *TaskEnded) GetGivenBackBy() string {
+	if x != nil {
+		return x.GivenBackBy
+	}
+	return ""
 }
 
 // DelegationSet sets who represents an organisation in the initiative. It replaces the earlier delegation.
@@ -1587,17 +1623,21 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x12/\n" +
 	"\x06source\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x06source\x120\n" +
 	"\x05since\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x126\n" +
-	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\"\xb2\x01\n" +
+	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\"\x86\x02\n" +
 	"\tTaskTaken\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12+\n" +
 	"\x04text\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x10\n" +
 	"\x03due\x18\x04 \x01(\tR\x03due\x12\x18\n" +
 	"\asession\x18\x05 \x01(\tR\asession\x12\x12\n" +
-	"\x04item\x18\x06 \x01(\tR\x04item\"O\n" +
+	"\x04item\x18\x06 \x01(\tR\x04item\x12\x17\n" +
+	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
+	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\x12\x1c\n" +
+	"\tkeeps_end\x18\xa2\x06 \x01(\bR\bkeepsEnd\"t\n" +
 	"\tTaskEnded\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12*\n" +
-	"\x03end\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.TaskEndR\x03end\"g\n" +
+	"\x03end\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.TaskEndR\x03end\x12#\n" +
+	"\rgiven_back_by\x18\xa0\x06 \x01(\tR\vgivenBackBy\"g\n" +
 	"\rDelegationSet\x12\"\n" +
 	"\forganisation\x18\x01 \x01(\tR\forganisation\x12\x14\n" +
 	"\x05seats\x18\x02 \x01(\rR\x05seats\x12\x1c\n" +

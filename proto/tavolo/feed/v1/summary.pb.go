@@ -49,7 +49,22 @@ type Summary struct {
 	Unsent bool `protobuf:"varint,125,opt,name=unsent,proto3" json:"unsent,omitempty"`
 	// How it was decided if there was no vote, as a stable code: agreement, or elsewhere (someone outside the group
 	// decided). Empty: by a vote.
-	Way           string `protobuf:"bytes,100,opt,name=way,proto3" json:"way,omitempty"`
+	Way string `protobuf:"bytes,100,opt,name=way,proto3" json:"way,omitempty"`
+	// Whose outcome it is, as a stable code: decision (of the group), request (or opinion, of the group), member_request
+	// (of one member), outside (someone else decided). Only a decision is the group's own, whatever `state` says.
+	Kind string `protobuf:"bytes,800,opt,name=kind,proto3" json:"kind,omitempty"`
+	// The one label that screens show, as a stable code: preparing, voting, no_decision, rejected, replaced, questioned,
+	// refused, reversed, not_done, unsent, waiting, unanswered, answered, done, overdue, in_progress, accepted,
+	// accepted_in_part, decided_by_others, decided, struck.
+	Label string `protobuf:"bytes,801,opt,name=label,proto3" json:"label,omitempty"`
+	// The request and its answer. Absent: no answer is expected.
+	Request *RequestSummary `protobuf:"bytes,802,opt,name=request,proto3" json:"request,omitempty"`
+	// Only for the kind outside.
+	Outside *OutsideSummary `protobuf:"bytes,803,opt,name=outside,proto3" json:"outside,omitempty"`
+	// The last day for carrying it out, as yyyy-mm-dd or as a date-time. Empty: not fixed.
+	Due string `protobuf:"bytes,804,opt,name=due,proto3" json:"due,omitempty"`
+	// When it was carried out. Unset: it has not been.
+	DoneAt        *timestamppb.Timestamp `protobuf:"bytes,805,opt,name=done_at,json=doneAt,proto3" json:"done_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -154,11 +169,253 @@ func (x *Summary) GetWay() string {
 	return ""
 }
 
+func (x *Summary) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *Summary) GetLabel() string {
+	if x != nil {
+		return x.Label
+	}
+	return ""
+}
+
+func (x *Summary) GetRequest() *RequestSummary {
+	if x != nil {
+		return x.Request
+	}
+	return nil
+}
+
+func (x *Summary) GetOutside() *OutsideSummary {
+	if x != nil {
+		return x.Outside
+	}
+	return nil
+}
+
+func (x *Summary) GetDue() string {
+	if x != nil {
+		return x.Due
+	}
+	return ""
+}
+
+func (x *Summary) GetDoneAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.DoneAt
+	}
+	return nil
+}
+
+// RequestSummary says whom a request went to, and what came of it.
+type RequestSummary struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// It goes to another body than the management.
+	ToOtherBody bool `protobuf:"varint,1,opt,name=to_other_body,json=toOtherBody,proto3" json:"to_other_body,omitempty"`
+	// The name of that body. Empty: the management, or the name is not included.
+	Body string `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
+	// It is a question, which ends with "answered".
+	OpenQuestion bool `protobuf:"varint,3,opt,name=open_question,json=openQuestion,proto3" json:"open_question,omitempty"`
+	// When it was sent. Unset: it has not been, or the record does not say.
+	SentAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`
+	// The last day for the answer, as yyyy-mm-dd. Empty: not fixed.
+	AnswerDue string `protobuf:"bytes,5,opt,name=answer_due,json=answerDue,proto3" json:"answer_due,omitempty"`
+	// The answer, as a stable code: yes, in_part, no, answered. Empty: there is none.
+	Answer string `protobuf:"bytes,6,opt,name=answer,proto3" json:"answer,omitempty"`
+	// When it was given or written down.
+	AnsweredAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=answered_at,json=answeredAt,proto3" json:"answered_at,omitempty"`
+	// The group wrote the answer down. false: those who were asked gave it in Tavolo.
+	WrittenDown bool `protobuf:"varint,8,opt,name=written_down,json=writtenDown,proto3" json:"written_down,omitempty"`
+	// The reason of the answer or, without an answer, the latest news. Empty: there is none that may leave the group.
+	Reason string `protobuf:"bytes,9,opt,name=reason,proto3" json:"reason,omitempty"`
+	// When the group stopped waiting. Unset: it has not, or an answer came after all.
+	StoppedAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=stopped_at,json=stoppedAt,proto3" json:"stopped_at,omitempty"`
+	// It is an opinion from an earlier version or from imported minutes, and no one has sent it. Nothing reminds of it.
+	Dormant       bool `protobuf:"varint,11,opt,name=dormant,proto3" json:"dormant,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RequestSummary) Reset() {
+	*x = RequestSummary{}
+	mi := &file_tavolo_feed_v1_summary_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RequestSummary) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RequestSummary) ProtoMessage() {}
+
+func (x *RequestSummary) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_feed_v1_summary_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RequestSummary.ProtoReflect.Descriptor instead.
+func (*RequestSummary) Descriptor() ([]byte, []int) {
+	return file_tavolo_feed_v1_summary_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *RequestSummary) GetToOtherBody() bool {
+	if x != nil {
+		return x.ToOtherBody
+	}
+	return false
+}
+
+func (x *RequestSummary) GetBody() string {
+	if x != nil {
+		return x.Body
+	}
+	return ""
+}
+
+func (x *RequestSummary) GetOpenQuestion() bool {
+	if x != nil {
+		return x.OpenQuestion
+	}
+	return false
+}
+
+func (x *RequestSummary) GetSentAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.SentAt
+	}
+	return nil
+}
+
+func (x *RequestSummary) GetAnswerDue() string {
+	if x != nil {
+		return x.AnswerDue
+	}
+	return ""
+}
+
+func (x *RequestSummary) GetAnswer() string {
+	if x != nil {
+		return x.Answer
+	}
+	return ""
+}
+
+func (x *RequestSummary) GetAnsweredAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.AnsweredAt
+	}
+	return nil
+}
+
+func (x *RequestSummary) GetWrittenDown() bool {
+	if x != nil {
+		return x.WrittenDown
+	}
+	return false
+}
+
+func (x *RequestSummary) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *RequestSummary) GetStoppedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.StoppedAt
+	}
+	return nil
+}
+
+func (x *RequestSummary) GetDormant() bool {
+	if x != nil {
+		return x.Dormant
+	}
+	return false
+}
+
+// OutsideSummary describes a decision that someone else took.
+type OutsideSummary struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The management decided, not others.
+	ByManagement bool `protobuf:"varint,1,opt,name=by_management,json=byManagement,proto3" json:"by_management,omitempty"`
+	// The group was heard first.
+	Heard bool `protobuf:"varint,2,opt,name=heard,proto3" json:"heard,omitempty"`
+	// Only if it was heard: whether the decision followed it.
+	Followed      v1.Followed `protobuf:"varint,3,opt,name=followed,proto3,enum=tavolo.event.v1.Followed" json:"followed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OutsideSummary) Reset() {
+	*x = OutsideSummary{}
+	mi := &file_tavolo_feed_v1_summary_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OutsideSummary) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OutsideSummary) ProtoMessage() {}
+
+func (x *OutsideSummary) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_feed_v1_summary_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OutsideSummary.ProtoReflect.Descriptor instead.
+func (*OutsideSummary) Descriptor() ([]byte, []int) {
+	return file_tavolo_feed_v1_summary_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *OutsideSummary) GetByManagement() bool {
+	if x != nil {
+		return x.ByManagement
+	}
+	return false
+}
+
+func (x *OutsideSummary) GetHeard() bool {
+	if x != nil {
+		return x.Heard
+	}
+	return false
+}
+
+func (x *OutsideSummary) GetFollowed() v1.Followed {
+	if x != nil {
+		return x.Followed
+	}
+	return v1.Followed(0)
+}
+
 var File_tavolo_feed_v1_summary_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xad\x02\n" +
+	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\x98\x04\n" +
 	"\aSummary\x12\x18\n" +
 	"\awording\x18\x01 \x01(\tR\awording\x12\x18\n" +
 	"\aamended\x18\x02 \x01(\bR\aamended\x12\x14\n" +
@@ -170,7 +427,33 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\x05tally\x18\a \x01(\v2\x16.tavolo.event.v1.TallyR\x05tally\x12\x12\n" +
 	"\x04late\x18\b \x01(\bR\x04late\x12\x16\n" +
 	"\x06unsent\x18} \x01(\bR\x06unsent\x12\x10\n" +
-	"\x03way\x18d \x01(\tR\x03wayB$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
+	"\x03way\x18d \x01(\tR\x03way\x12\x13\n" +
+	"\x04kind\x18\xa0\x06 \x01(\tR\x04kind\x12\x15\n" +
+	"\x05label\x18\xa1\x06 \x01(\tR\x05label\x129\n" +
+	"\arequest\x18\xa2\x06 \x01(\v2\x1e.tavolo.feed.v1.RequestSummaryR\arequest\x129\n" +
+	"\aoutside\x18\xa3\x06 \x01(\v2\x1e.tavolo.feed.v1.OutsideSummaryR\aoutside\x12\x11\n" +
+	"\x03due\x18\xa4\x06 \x01(\tR\x03due\x124\n" +
+	"\adone_at\x18\xa5\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x06doneAt\"\xa6\x03\n" +
+	"\x0eRequestSummary\x12\"\n" +
+	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12\x12\n" +
+	"\x04body\x18\x02 \x01(\tR\x04body\x12#\n" +
+	"\ropen_question\x18\x03 \x01(\bR\fopenQuestion\x123\n" +
+	"\asent_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x06sentAt\x12\x1d\n" +
+	"\n" +
+	"answer_due\x18\x05 \x01(\tR\tanswerDue\x12\x16\n" +
+	"\x06answer\x18\x06 \x01(\tR\x06answer\x12;\n" +
+	"\vanswered_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"answeredAt\x12!\n" +
+	"\fwritten_down\x18\b \x01(\bR\vwrittenDown\x12\x16\n" +
+	"\x06reason\x18\t \x01(\tR\x06reason\x129\n" +
+	"\n" +
+	"stopped_at\x18\n" +
+	" \x01(\v2\x1a.google.protobuf.TimestampR\tstoppedAt\x12\x18\n" +
+	"\adormant\x18\v \x01(\bR\adormant\"\x82\x01\n" +
+	"\x0eOutsideSummary\x12#\n" +
+	"\rby_management\x18\x01 \x01(\bR\fbyManagement\x12\x14\n" +
+	"\x05heard\x18\x02 \x01(\bR\x05heard\x125\n" +
+	"\bfollowed\x18\x03 \x01(\x0e2\x19.tavolo.event.v1.FollowedR\bfollowedB$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
 
 var (
 	file_tavolo_feed_v1_summary_proto_rawDescOnce sync.Once
@@ -184,20 +467,30 @@ func file_tavolo_feed_v1_summary_proto_rawDescGZIP() []byte {
 	return file_tavolo_feed_v1_summary_proto_rawDescData
 }
 
-var file_tavolo_feed_v1_summary_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
+var file_tavolo_feed_v1_summary_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_tavolo_feed_v1_summary_proto_goTypes = []any{
 	(*Summary)(nil),               // 0: tavolo.feed.v1.Summary
-	(*timestamppb.Timestamp)(nil), // 1: google.protobuf.Timestamp
-	(*v1.Tally)(nil),              // 2: tavolo.event.v1.Tally
+	(*RequestSummary)(nil),        // 1: tavolo.feed.v1.RequestSummary
+	(*OutsideSummary)(nil),        // 2: tavolo.feed.v1.OutsideSummary
+	(*timestamppb.Timestamp)(nil), // 3: google.protobuf.Timestamp
+	(*v1.Tally)(nil),              // 4: tavolo.event.v1.Tally
+	(v1.Followed)(0),              // 5: tavolo.event.v1.Followed
 }
 var file_tavolo_feed_v1_summary_proto_depIdxs = []int32{
-	1, // 0: tavolo.feed.v1.Summary.decided_at:type_name -> google.protobuf.Timestamp
-	2, // 1: tavolo.feed.v1.Summary.tally:type_name -> tavolo.event.v1.Tally
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	3, // 0: tavolo.feed.v1.Summary.decided_at:type_name -> google.protobuf.Timestamp
+	4, // 1: tavolo.feed.v1.Summary.tally:type_name -> tavolo.event.v1.Tally
+	1, // 2: tavolo.feed.v1.Summary.request:type_name -> tavolo.feed.v1.RequestSummary
+	2, // 3: tavolo.feed.v1.Summary.outside:type_name -> tavolo.feed.v1.OutsideSummary
+	3, // 4: tavolo.feed.v1.Summary.done_at:type_name -> google.protobuf.Timestamp
+	3, // 5: tavolo.feed.v1.RequestSummary.sent_at:type_name -> google.protobuf.Timestamp
+	3, // 6: tavolo.feed.v1.RequestSummary.answered_at:type_name -> google.protobuf.Timestamp
+	3, // 7: tavolo.feed.v1.RequestSummary.stopped_at:type_name -> google.protobuf.Timestamp
+	5, // 8: tavolo.feed.v1.OutsideSummary.followed:type_name -> tavolo.event.v1.Followed
+	9, // [9:9] is the sub-list for method output_type
+	9, // [9:9] is the sub-list for method input_type
+	9, // [9:9] is the sub-list for extension type_name
+	9, // [9:9] is the sub-list for extension extendee
+	0, // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_summary_proto_init() }
@@ -211,7 +504,7 @@ func file_tavolo_feed_v1_summary_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_feed_v1_summary_proto_rawDesc), len(file_tavolo_feed_v1_summary_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   1,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

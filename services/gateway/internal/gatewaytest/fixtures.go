@@ -61,7 +61,8 @@ func SessionJSON(title string, sequence int) string {
 		`"forgotten":false,"wholeDay":false,"dateFound":false,"datesOpen":false},"seats":[],"items":[],"sequence":"%d",`+
 		`"currentItem":"","paused":false,"approvedBy":[],"talk":[],"minutesSequence":"0","sides":[],"waiting":[],`+
 		`"unnamed":{},"tasks":[],"unclear":0,"calls":0,"forms":[],"documents":[],"previousAgreements":[],`+
-		`"questionnaires":[],"smallCells":0,"seatsOmitted":false,"attendanceCorrections":[]}`,
+		`"questionnaires":[],"smallCells":0,"seatsOmitted":false,"attendanceCorrections":[],`+
+		`"openPoints":[],"earlierMinutes":[]}`,
 		title, sequence)
 }
 

@@ -43,7 +43,7 @@ func (r decisionLister) list(
 	now := ws.Now()
 	return resp, ws.Decrypter().ForGroupWithLimit(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, row := range page.rows {
-			listing := encryptedListing(row)
+			listing := present.NewListing(row.ID, row.Decision)
 			listing.Summary.Awaited = nil // who has yet to vote depends on attendance, which lists do not load
 			resp.Decisions[i].Decision = listing.Decrypt(now, decrypt)
 		}
@@ -63,14 +63,6 @@ func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listEntry) (
 	const query = `SELECT coalesce((SELECT role FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?), '')`
 	err = sqlq.On(ctx, ws.DB).Query(query, serviceUsers, row.Decision.ClosedAt.UnixMilli(), row.rowID).Scan(&role)
 	return role, err
-}
-
-func encryptedListing(row listEntry) present.Listing {
-	state := row.Decision
-	return present.Listing{
-		Summary:  present.DecisionSummary(row.ID, state),
-		Question: state.Question, Amendment: state.Summary().Amendment, Titles: present.SealedTitles(state),
-	}
 }
 
 // selectDecisions returns the SQL conditions for the requested state and search words. If no state is requested, it

@@ -278,7 +278,7 @@ func publicRole(ctx context.Context, ws *store.Workspace, row listEntry) (string
 }
 
 func publicSummary(row listEntry, now time.Time, decrypt present.Decrypt) *apiv1.DecisionSummary {
-	unredacted := encryptedListing(row).Decrypt(now, decrypt)
+	unredacted := present.NewListing(row.ID, row.Decision).Decrypt(now, decrypt)
 	return &apiv1.DecisionSummary{
 		Id: unredacted.Id, Phase: unredacted.Phase, Outcome: unredacted.Outcome, Summary: unredacted.Summary,
 		Options: unredacted.Options, Winners: unredacted.Winners, WinnerTitles: unredacted.WinnerTitles,

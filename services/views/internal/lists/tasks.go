@@ -9,7 +9,6 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/views/internal/meeting"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 )
@@ -51,7 +50,7 @@ func listTasks(
 	})
 
 	return resp, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		resp.Tasks = meeting.TaskViews(group.Initiative, tasks, decrypt)
+		resp.Tasks = present.Tasks(group.Initiative, tasks, decrypt)
 	})
 }
 

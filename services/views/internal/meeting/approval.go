@@ -3,10 +3,12 @@ package meeting
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -47,22 +49,42 @@ func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Works
 		r.contestedSessionIDs[sessionID] = r.contestedSessionIDs[sessionID] || vote.Decision.Disputed
 	}
 
-	// If this meeting has already approved an earlier meeting's minutes, use that meeting. Otherwise use the last
-	// meeting that closed before this one.
-	earlierMeetings, err := ws.Linked(ctx, tables.SessionToLaterSession, r.meeting.ID)
-	if err == nil && len(earlierMeetings) == 0 && r.meeting.Session.ReviewsPreviousMinutes() {
-		start := cmp.Or(r.meeting.Session.OpenedAt, r.now)
-		earlierMeetings, err = ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, start)
+	earlierMeetings, err := r.earlierMeetings(ctx, ws)
+	for _, earlier := range earlierMeetings {
+		if !earlier.Session.MinutesApproved() || earlier.Session.Adoption.BySession == r.meeting.ID {
+			r.earlierSessions = append(r.earlierSessions, earlier)
+		}
+	}
+	if last := len(r.earlierSessions) - 1; last >= 0 {
+		r.previousSession, r.earlierSessions = r.earlierSessions[last], r.earlierSessions[:last]
 	}
 
 	for _, earlier := range earlierMeetings {
-		if !earlier.Session.MinutesApproved() || earlier.Session.Adoption.BySession == r.meeting.ID {
-			r.previousSession = earlier
-		}
 		err = cmp.Or(err, r.loadPreviousAgreements(ctx, ws, earlier))
 	}
-
 	return err
+}
+
+// earlierMeetings returns, oldest first, the meetings whose minutes this one has approved, the last one that closed
+// before it and, until it closes itself, all others of the past year with a draft.
+func (r *sessionRecord) earlierMeetings(ctx context.Context, ws *store.Workspace) ([]*aggregate.Aggregate, error) {
+	meeting := r.meeting.Session
+	start, isClosed := cmp.Or(meeting.OpenedAt, r.now), meeting.Phase == session.Closed
+	approved, err := ws.Linked(ctx, tables.SessionToLaterSession, r.meeting.ID)
+
+	var last, drafts []*aggregate.Aggregate
+	if err == nil && meeting.ReviewsPreviousMinutes() && (!isClosed || len(approved) == 0) {
+		last, err = ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, start)
+	}
+	if err == nil && meeting.ReviewsPreviousMinutes() && !isClosed {
+		drafts, err = ws.LinkedDuring(ctx, tables.DraftMinutesToGroup, r.group.ID, start.AddDate(-1, 0, 0), start)
+	}
+
+	meetings := store.Union(approved, last, drafts)
+	slices.SortStableFunc(meetings, func(a, b *aggregate.Aggregate) int {
+		return a.Session.OpenedAt.Compare(b.Session.OpenedAt)
+	})
+	return meetings, err
 }
 
 // loadPreviousAgreements brings a denied agreement back even if a majority has approved its minutes in the meantime.

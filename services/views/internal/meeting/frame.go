@@ -91,7 +91,7 @@ func (f *minutesFrame) view(decrypt present.Decrypt, now time.Time) *apiv1.Minut
 
 	view := &apiv1.MinutesFrame{
 		Department: decrypt(f.department), Initiative: decrypt(f.groupTitle),
-		LaterTasks: taskViews(f.groupNow, f.laterTasks, decrypt),
+		LaterTasks: present.Tasks(f.groupNow, f.laterTasks, decrypt),
 	}
 	if f.next != nil {
 		view.Next = sessionSummary(f.next.ID, f.next.Session, decrypt, now)

@@ -93,7 +93,7 @@ func getInitiative(
 			view.StandingRules = append(view.StandingRules, present.StandingRule(&rule, decrypt))
 		}
 
-		view.Tasks = taskViews(group, history.tasks, decrypt)
+		view.Tasks = present.Tasks(group, history.tasks, decrypt)
 		for _, report := range history.unrecordedDecisions {
 			view.Unlogged = append(view.Unlogged, &apiv1.UnloggedView{
 				By: report.By, Text: decrypt(report.Text), TakenOn: report.TakenOn, At: present.Time(report.At),
@@ -178,18 +178,6 @@ func wordingViews(topic *item.State, decrypt present.Decrypt) (views []*apiv1.Wo
 	}
 
 	slices.Reverse(views)
-	return views
-}
-
-func taskViews(group *initiative.State, tasks []initiative.Task, decrypt present.Decrypt) (views []*apiv1.TaskView) {
-	for _, task := range tasks {
-		views = append(views, &apiv1.TaskView{
-			Number: task.Number, Text: decrypt(task.Text), Participant: group.CanonicalID(task.Participant),
-			Due: task.Due, Session: task.Session, Item: task.Item, TakenAt: present.Time(task.TakenAt),
-			End: task.End, EndedAt: present.Time(task.EndedAt), ChangedAt: present.Time(task.ChangedAt),
-		})
-	}
-
 	return views
 }
 

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 )
@@ -38,9 +37,4 @@ func Outline(agg *aggregate.Aggregate, decrypt present.Decrypt) *apiv1.Initiativ
 // SessionSummary returns the list entry of a session as of now.
 func SessionSummary(agg *aggregate.Aggregate, now time.Time, decrypt present.Decrypt) *apiv1.SessionSummary {
 	return sessionSummary(agg.ID, agg.Session, decrypt, now)
-}
-
-// TaskViews returns the API views of the given tasks of a group.
-func TaskViews(group *initiative.State, tasks []initiative.Task, decrypt present.Decrypt) []*apiv1.TaskView {
-	return taskViews(group, tasks, decrypt)
 }

@@ -39,6 +39,9 @@ type sessionRecord struct {
 	previousSession *aggregate.Aggregate
 	// previousAgreements holds the agreements that come up with those minutes.
 	previousAgreements []*aggregate.Aggregate
+	// earlierSessions holds the sessions before previousSession whose minutes come up too, oldest first.
+	earlierSessions []*aggregate.Aggregate
+	openPoints      []openPoint
 	// contestedSessionIDs is the set of sessions that have a disputed decision.
 	contestedSessionIDs map[string]bool
 
@@ -79,7 +82,7 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 		r.proposals, errs[4] = ws.UndecidedProposals(ctx, r.group.ID)
 		r.disputedDecisions, errs[5] = ws.Linked(ctx, tables.DisputedDecisionToGroup, r.group.ID)
 	}
-	errs[6] = r.loadMinutesApproval(ctx, ws)
+	errs[6] = cmp.Or(r.loadMinutesApproval(ctx, ws), r.loadOpenPoints(ctx, ws))
 
 	return r, cmp.Or(errs[:]...)
 }
@@ -126,9 +129,14 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 		if record.previousSession != nil {
 			view.PreviousMinutes = summaryWithApproval(record.previousSession, record.contestedSessionIDs, decrypt, now)
 		}
+		view.EarlierMinutes, view.OpenPoints = nil, record.openPointViews(decrypt)
+		for _, earlier := range record.earlierSessions {
+			view.EarlierMinutes = append(view.EarlierMinutes,
+				summaryWithApproval(earlier, record.contestedSessionIDs, decrypt, now))
+		}
 		view.PreviousAgreements = previousAgreementViews(record.previousAgreements, decrypt)
 		view.UsualRule = present.StandingRule(usualRule(group, cmp.Or(meeting.OpenedAt, now)), decrypt)
-		view.Tasks = taskViews(group, meetingTasks(record.meeting, group), decrypt)
+		view.Tasks = present.Tasks(group, meetingTasks(record.meeting, group), decrypt)
 		view.Documents, view.Dates = documentViews(meeting, group, decrypt), datesView(meeting, group, decrypt)
 		view.Themes = survey.Themes(meeting.Themes, decrypt)
 		view.AttendanceCorrections = attendanceCorrections(meeting, decrypt)
@@ -172,7 +180,7 @@ func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 		Sequence: r.seq, Sides: attendeesBySide(r.meeting), Lead: leadView(meeting),
 		CurrentItem: meeting.CurrentItem, Paused: meeting.Paused, Floor: r.floorView(speaking), Talk: r.talkTimes(speaking),
 		SmallCells: r.privacyThreshold, WithoutBreakSince: present.Time(meeting.WithoutBreakSince()),
-		MinutesSequence: r.minutesSequence(),
+		MinutesSequence: r.minutesSequence(), Management: present.Management(r.group.Initiative),
 
 		Unnamed: meeting.Unnamed,
 		Unclear: meeting.Unclear,

@@ -11,7 +11,10 @@ import (
 // such request. The view includes the management's answer, if any. It is meant for lists, so it omits the reason for
 // the answer and the secret link.
 func Confirmation(vote *decision.State) *apiv1.ConfirmationView {
-	confirmationRequest := vote.Confirmation()
+	return confirmationView(vote.Confirmation())
+}
+
+func confirmationView(confirmationRequest *decision.Confirmation) *apiv1.ConfirmationView {
 	if confirmationRequest == nil {
 		return nil
 	}
@@ -19,6 +22,10 @@ func Confirmation(vote *decision.State) *apiv1.ConfirmationView {
 	view := &apiv1.ConfirmationView{
 		Confirmer: confirmationRequest.Confirmer, Due: confirmationRequest.Due, SentAt: Time(confirmationRequest.SentAt),
 	}
+	if sending := confirmationRequest.Sending; sending != nil && sending.IsWrittenDown() {
+		view.SendingRecordedBy = sending.Actor.GetParticipant()
+	}
+
 	answer := confirmationRequest.Answer
 	if answer == nil {
 		return view
@@ -32,22 +39,24 @@ func Confirmation(vote *decision.State) *apiv1.ConfirmationView {
 	case answer.ByLink():
 		view.Origin = apiv1.AnswerOrigin_ANSWER_ORIGIN_LINK
 	default:
-		view.Origin = apiv1.AnswerOrigin_ANSWER_ORIGIN_RECORDED
+		view.Origin, view.AnswerRecordedBy = apiv1.AnswerOrigin_ANSWER_ORIGIN_RECORDED, answer.Actor.GetParticipant()
 	}
 
 	return view
 }
 
-// DetailedConfirmationView returns the view of the request that asks the management to confirm a decision, or nil.
-// Unlike Confirmation, it includes the reason for the answer and the hash of the secret link for answering.
-func DetailedConfirmationView(vote *decision.State, group *initiative.State, decrypt Decrypt) *apiv1.ConfirmationView {
-	view := Confirmation(vote)
-	if view == nil {
+// Request returns the view of a request or an opinion, or nil if no answer is expected. Unlike Confirmation, it
+// includes the reason for the answer and the hash of the secret link for answering.
+func Request(vote *decision.State, group *initiative.State, decrypt Decrypt) *apiv1.ConfirmationView {
+	request := vote.Request()
+	if request == nil {
 		return nil
 	}
 
-	request := vote.Confirmation()
+	view := confirmationView(request)
 	view.Confirmer, view.LinkHash = group.CanonicalID(view.Confirmer), request.LinkHash
+	view.AnswerRecordedBy = group.CanonicalID(view.AnswerRecordedBy)
+	view.SendingRecordedBy = group.CanonicalID(view.SendingRecordedBy)
 	view.Links = uint32(request.Links)
 	if request.Answer != nil {
 		view.Reason = decrypt(request.Answer.Words)

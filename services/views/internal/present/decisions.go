@@ -22,6 +22,15 @@ type Listing struct {
 	Question  decider.Words
 	Amendment decider.Words
 	Titles    OptionTitles
+	Request   RequestTexts
+}
+
+// NewListing returns the list entry of a decision.
+func NewListing(id string, vote *decision.State) Listing {
+	return Listing{
+		Summary: DecisionSummary(id, vote), Question: vote.Question, Amendment: vote.Summary().Amendment,
+		Titles: SealedTitles(vote), Request: SealedRequestTexts(vote),
+	}
 }
 
 // StoredListing is a decision's list entry (a Listing), serialized as columns of the table "decision".
@@ -41,14 +50,16 @@ func (l Listing) Encode() (stored StoredListing, err error) {
 		}
 	}
 
-	// The column Titles holds the titles of the vote's options, followed by the amended question if there is one.
-	titlesAndAmendment := l.Titles
-	if l.Amendment.Sealed != nil {
-		titlesAndAmendment = append(slices.Clone(titlesAndAmendment), l.Amendment)
+	// The column Titles holds the titles of the vote's options, followed by the other texts that exist.
+	texts := slices.Clone(l.Titles)
+	for _, text := range []decider.Words{l.Amendment, l.Request.Body, l.Request.Reason} {
+		if text.Sealed != nil {
+			texts = append(texts, text)
+		}
 	}
-	if len(titlesAndAmendment) > 0 {
+	if len(texts) > 0 {
 		encryptedTexts := &peoplev1.OpenRequest{} // this message type serves only as a list of encrypted texts
-		for _, t := range titlesAndAmendment {
+		for _, t := range texts {
 			encryptedTexts.Words = append(encryptedTexts.Words,
 				&peoplev1.SealedWords{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
 		}
@@ -70,7 +81,14 @@ func (s StoredListing) Decode() (Listing, error) {
 	err := errors.Join(proto.Unmarshal(s.Summary, listing.Summary), proto.Unmarshal(s.Titles, titles))
 
 	for _, t := range titles.Words {
-		listing.Titles = append(listing.Titles, decider.Words{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
+		switch text := (decider.Words{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed}); t.Field {
+		case "ratifier":
+			listing.Request.Body = text
+		case "reason":
+			listing.Request.Reason = text
+		default:
+			listing.Titles = append(listing.Titles, text)
+		}
 	}
 	isAmended := listing.Summary.Summary.GetAmended()
 	if last := len(listing.Titles) - 1; last >= 0 && isAmended { // Encode appended the amendment to the titles
@@ -89,6 +107,7 @@ func (s StoredListing) Decode() (Listing, error) {
 func (l Listing) Decrypt(now time.Time, decrypt Decrypt) *apiv1.DecisionSummary {
 	decisionSummary := l.Summary
 	CompleteSummary(decisionSummary.Summary, l.Question, l.Amendment, now, decrypt)
+	l.Request.fill(decisionSummary.Summary, decrypt)
 	decisionSummary.Question = decrypt(l.Question)
 	decisionSummary.WinnerTitles, decisionSummary.TiedTitles = l.Titles.Decrypt(len(decisionSummary.Winners), decrypt)
 	return decisionSummary
@@ -102,7 +121,7 @@ func DecisionSummary(id string, vote *decision.State) *apiv1.DecisionSummary {
 		Options: uint32(len(vote.Options)), Winners: Winners(vote), Tied: vote.Tied,
 		Awaited: vote.Awaited(), RecordedProxies: recordedProxies(vote),
 		FollowUp: followUp(vote), Contested: vote.Disputed, InquiryOpen: vote.InquiryOpen(),
-		Summary: WithTally(StoredSummary(vote.Summary()), vote), Confirmation: Confirmation(vote),
+		Summary: WithTally(StoredSummary(vote), vote), Confirmation: Confirmation(vote),
 		CountsSides: decision.CountsSides(vote.Charter.GetRule()),
 	}
 	entry.Implementer, entry.Due = vote.Implementation()

@@ -11,8 +11,9 @@ import (
 // Summary returns a decision's wording and its status at the time now, as an API message. It first converts the stored
 // status, and then adds the decrypted wording and whether a deadline has passed.
 func Summary(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summary {
-	statusSummary := vote.Summary()
-	return CompleteSummary(StoredSummary(statusSummary), vote.Question, statusSummary.Amendment, now, decrypt)
+	summary := CompleteSummary(StoredSummary(vote), vote.Question, vote.Summary().Amendment, now, decrypt)
+	SealedRequestTexts(vote).fill(summary, decrypt)
+	return summary
 }
 
 // WithTally adds the totals of a closed yes-or-no vote to summary, and returns summary. The gateway redacts the totals
@@ -26,10 +27,13 @@ func WithTally(summary *feedv1.Summary, vote *decision.State) *feedv1.Summary {
 
 // StoredSummary converts a decision's status to an API message that can be stored: it has no decrypted text and does
 // not depend on the current time. CompleteSummary adds those parts later.
-func StoredSummary(summary decision.Summary) *feedv1.Summary {
+func StoredSummary(vote *decision.State) *feedv1.Summary {
+	summary := vote.Summary()
 	return &feedv1.Summary{
 		Amended: summary.Amendment.Sealed != nil, State: string(summary.Status), DecidedAt: Time(summary.DecidedAt),
 		WaitsFor: summary.WaitsFor, Until: summary.Until, Unsent: summary.Unsent, Way: summary.Way,
+		Kind: string(summary.Kind), Label: string(summary.Label), Due: summary.Due, DoneAt: Time(vote.DoneAt()),
+		Request: requestSummary(vote), Outside: outsideSummary(vote),
 	}
 }
 
@@ -49,9 +53,12 @@ func CompleteSummary(
 }
 
 // SetLateness updates a decision's stored summary for the time now. If the deadline for the decision's next step has
-// passed, it sets Late and adjusts State.
+// passed, it sets Late and adjusts State and Label.
 func SetLateness(summary *feedv1.Summary, now time.Time) {
-	stored := decision.Summary{Status: decision.Status(summary.State), WaitsFor: summary.WaitsFor, Until: summary.Until}
+	stored := decision.Summary{
+		Status: decision.Status(summary.State), WaitsFor: summary.WaitsFor, Until: summary.Until,
+		Label: decision.Label(summary.Label), Due: summary.Due,
+	}
 	current := stored.At(now)
-	summary.State, summary.Late = string(current.Status), current.Late
+	summary.State, summary.Label, summary.Late = string(current.Status), string(current.Label), current.Late
 }

@@ -185,10 +185,7 @@ func (b *batch) changesBeforeVote(
 func (d *outdatedDecision) computeRows() {
 	vote := d.agg.Decision
 	d.lastEventAt = d.lastRelevantEvent()
-	d.listing, d.err = present.Listing{
-		Summary:  present.DecisionSummary(d.agg.ID, d.withAttendance),
-		Question: vote.Question, Amendment: vote.Summary().Amendment, Titles: present.SealedTitles(vote),
-	}.Encode()
+	d.listing, d.err = present.NewListing(d.agg.ID, d.withAttendance).Encode()
 
 	if vote.Phase == decision.Closed {
 		roleFacts := role.NewCase(vote, d.agendaItem.Item, d.meeting.Session, vote.ClosedAt)

@@ -180,8 +180,7 @@ func (q *Queries) recomputeRoles(
 	vote := decisionFacts.Decision
 	d.Outcome, d.StatedOutcome = vote.Final(), vote.StatedOutcome
 	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
-	statusSummary := vote.Summary()
-	d.Summary, d.amendment = present.StoredSummary(statusSummary), statusSummary.Amendment
+	d.Summary, d.amendment = present.StoredSummary(vote), vote.Summary().Amendment
 	d.Roles, d.countsSides = present.Judgements(role.Judge(decisionFacts)), decision.CountsSides(vote.Charter.GetRule())
 
 	return q.votingPowerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, history, powerDeadline)

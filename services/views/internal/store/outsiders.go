@@ -106,6 +106,12 @@ func (w *Workspace) sourceOf(
 		return source, err
 	}
 	_, sessionID, _ := decision.Split(key.ID)
+	for _, act := range slices.Concat(vote.Decision.Acts, vote.Decision.CorrectedActs) {
+		if act.InSession != "" && act.Words.Commit == text.Commit {
+			return w.sourceOfReport(ctx, source, act.InSession)
+		}
+	}
+
 	meeting, err := w.Loader(ctx)(aggregate.Key{Kind: aggregate.Session, ID: sessionID})
 	if err != nil {
 		return source, err
@@ -115,6 +121,19 @@ func (w *Workspace) sourceOf(
 	source.Option = 1 + slices.IndexFunc(vote.Decision.Options, func(option decision.Option) bool {
 		return bytes.Equal(option.Title.Sealed.GetKeyId(), text.Sealed.KeyId)
 	})
+	return source, nil
+}
+
+// sourceOfReport lets the reason of an answer wait for the meeting that wrote it down.
+func (w *Workspace) sourceOfReport(
+	ctx context.Context, source audience.Source, sessionID string,
+) (audience.Source, error) {
+	meeting, err := w.Loader(ctx)(aggregate.Key{Kind: aggregate.Session, ID: sessionID})
+	if err != nil {
+		return source, err
+	}
+
+	source.Waits = meeting.Session.Phase != session.Closed
 	return source, nil
 }
 

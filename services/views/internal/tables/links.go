@@ -39,6 +39,10 @@ const (
 	OpenQuestionnaireToGroup  Relation = "open"
 	DocumentToItem            Relation = "tabled" // a passage is discussed under the agenda item
 	ItemToProposer            Relation = "raised"
+	DraftMinutesToGroup       Relation = "draft"      // a plenary session held in Tavolo whose minutes await approval
+	UnfinishedOutcomeToGroup  Relation = "unfinished" // see decision.Pending; Link.At is the time of its last step
+	OutcomeToReportingSession Relation = "reported"   // the session wrote down one of its steps
+	AnsweredRequestToGroup    Relation = "answered"   // Link.At is the time of the answer
 )
 
 // Link is a reference from an aggregate to a target, as stored in the "link" table.
@@ -95,6 +99,9 @@ func Links(agg *aggregate.Aggregate) []Link {
 			if meeting.PartOf == "" {
 				addWithTime(ClosedSessionToGroup, initiativeID, meeting.OpenedAt)
 			}
+			if meeting.PartOf == "" && meeting.HeldLive() && !meeting.MinutesApproved() {
+				addWithTime(DraftMinutesToGroup, initiativeID, meeting.OpenedAt)
+			}
 			for _, itemID := range meeting.Items {
 				addWithTime(ClosedSessionToItem, itemID, meeting.ClosedAt)
 			}
@@ -112,6 +119,9 @@ func Links(agg *aggregate.Aggregate) []Link {
 		if agg.Decision.TakesAnswers() {
 			add(UncountedAgreementToGroup, initiativeID)
 		}
+		for _, link := range outcomeLinks(agg.Decision, initiativeID) {
+			links[link] = true
+		}
 	case aggregate.Questionnaire:
 		add(QuestionnaireToItem, agg.Questionnaire.Item)
 		add(QuestionnaireToSession, agg.Questionnaire.Session)
@@ -127,4 +137,29 @@ func Links(agg *aggregate.Aggregate) []Link {
 	}
 
 	return slices.Collect(maps.Keys(links))
+}
+
+func outcomeLinks(vote *decision.State, initiativeID string) []Link {
+	if !vote.IsAdopted() {
+		return nil
+	}
+
+	var links []Link
+	if vote.Pending() != decision.NothingPending {
+		lastStepAt := vote.ClosedAt.UnixMilli()
+		for _, act := range vote.Acts {
+			lastStepAt = max(lastStepAt, act.At.UnixMilli())
+		}
+		links = append(links, Link{UnfinishedOutcomeToGroup, initiativeID, lastStepAt})
+	}
+	if request := vote.Request(); request != nil && request.Answer != nil {
+		links = append(links, Link{AnsweredRequestToGroup, initiativeID, request.Answer.At.UnixMilli()})
+	}
+	for _, act := range slices.Concat(vote.Acts, vote.CorrectedActs) {
+		if act.InSession != "" {
+			links = append(links, Link{Relation: OutcomeToReportingSession, Target: act.InSession})
+		}
+	}
+
+	return links
 }

@@ -65,9 +65,10 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		Question: decrypt(vote.Question), Proposal: d.votedText(decrypt), Options: present.Options(counted, decrypt),
 		Reworded: vote.Phase == decision.Open && vote.Reworded, Repeats: vote.Repeats,
 		RecordedBy: vote.RecordedBy, Answers: vote.AnswersCounted.GetAnswers(),
-		Summary:      present.WithTally(present.Summary(counted, d.now, decrypt), counted),
-		Removed:      vote.RemovedMembers,
-		Confirmation: present.DetailedConfirmationView(vote, d.group, decrypt),
+		Summary: present.WithTally(present.Summary(counted, d.now, decrypt), counted),
+		Removed: vote.RemovedMembers,
+		Request: present.Request(vote, d.group, decrypt), AskedBy: d.group.CanonicalID(vote.AskedBy),
+		Tasks: present.Tasks(d.group, d.group.TasksOf(d.ID), decrypt),
 
 		// The terms of the vote (Charter), the privacy thresholds (SmallCells), and the group's default voting rule.
 		Charter: vote.Charter, Ratifier: decrypt(vote.Ratifier), SmallCells: vote.SmallCells.Numbers(),
@@ -84,6 +85,10 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		Box:     ballotBoxView(vote), KeyLost: vote.KeyLost,
 		// Whether someone disputes how the decision was recorded, who does, and their objection.
 		Contested: vote.Disputed, ContestedBy: vote.DisputedBy, Contest: decrypt(vote.Dispute),
+	}
+
+	if vote.Confirmation() != nil {
+		view.Confirmation = present.Request(vote, d.group, decrypt)
 	}
 
 	for _, proxy := range vote.LapsedProxies(d.group.Former()) {
@@ -142,7 +147,7 @@ func (d ViewInput) Size(detail Detail) (size int) {
 	for _, amendment := range vote.Amendments {
 		size += encryptedSize(amendment.Text) + bytesPerEntry
 	}
-	for _, act := range vote.Acts {
+	for _, act := range slices.Concat(vote.Acts, vote.CorrectedActs) {
 		size += proto.Size(act.ActRecorded) + bytesPerEntry
 	}
 	for _, dispute := range slices.Concat(vote.Disputes, vote.Settled) {

@@ -60,11 +60,7 @@ func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.
 		})
 	}
 
-	for _, act := range vote.Acts {
-		view.Acts = append(view.Acts, &apiv1.ActView{
-			Act: act.ActRecorded, At: present.Time(act.At), Reason: decrypt(act.Words), Sequence: act.Seq,
-		})
-	}
+	view.Acts, view.CorrectedActs = present.Acts(vote, vote.Acts, decrypt), present.Acts(vote, vote.CorrectedActs, decrypt)
 }
 
 func ballotClaimView(vote *decision.State, dispute decision.Dispute) *apiv1.BallotClaimView {

@@ -131,6 +131,15 @@ const (
 	// InitiativeServiceTakeTaskProcedure is the fully-qualified name of the InitiativeService's
 	// TakeTask RPC.
 	InitiativeServiceTakeTaskProcedure = "/tavolo.api.v1.InitiativeService/TakeTask"
+	// InitiativeServiceChangeTaskProcedure is the fully-qualified name of the InitiativeService's
+	// ChangeTask RPC.
+	InitiativeServiceChangeTaskProcedure = "/tavolo.api.v1.InitiativeService/ChangeTask"
+	// InitiativeServiceReviewTaskProcedure is the fully-qualified name of the InitiativeService's
+	// ReviewTask RPC.
+	InitiativeServiceReviewTaskProcedure = "/tavolo.api.v1.InitiativeService/ReviewTask"
+	// InitiativeServiceNameManagementProcedure is the fully-qualified name of the InitiativeService's
+	// NameManagement RPC.
+	InitiativeServiceNameManagementProcedure = "/tavolo.api.v1.InitiativeService/NameManagement"
 	// InitiativeServiceEndTaskProcedure is the fully-qualified name of the InitiativeService's EndTask
 	// RPC.
 	InitiativeServiceEndTaskProcedure = "/tavolo.api.v1.InitiativeService/EndTask"
@@ -381,6 +390,12 @@ const (
 	// DecisionServiceRecordAgreementProcedure is the fully-qualified name of the DecisionService's
 	// RecordAgreement RPC.
 	DecisionServiceRecordAgreementProcedure = "/tavolo.api.v1.DecisionService/RecordAgreement"
+	// DecisionServiceRecordMemberRequestProcedure is the fully-qualified name of the DecisionService's
+	// RecordMemberRequest RPC.
+	DecisionServiceRecordMemberRequestProcedure = "/tavolo.api.v1.DecisionService/RecordMemberRequest"
+	// DecisionServiceRecordFollowUpProcedure is the fully-qualified name of the DecisionService's
+	// RecordFollowUp RPC.
+	DecisionServiceRecordFollowUpProcedure = "/tavolo.api.v1.DecisionService/RecordFollowUp"
 	// DecisionServiceRecordOutsideDecisionProcedure is the fully-qualified name of the
 	// DecisionService's RecordOutsideDecision RPC.
 	DecisionServiceRecordOutsideDecisionProcedure = "/tavolo.api.v1.DecisionService/RecordOutsideDecision"
@@ -883,6 +898,12 @@ type InitiativeServiceClient interface {
 	SetStandingRule(context.Context, *v1.SetStandingRule) (*v1.Receipt, error)
 	// TakeTask creates or changes a task.
 	TakeTask(context.Context, *v1.TakeTask) (*v1.Receipt, error)
+	// ChangeTask changes the fields of a task that it names.
+	ChangeTask(context.Context, *v1.ChangeTask) (*v1.Receipt, error)
+	// ReviewTask writes down what a meeting heard about a task.
+	ReviewTask(context.Context, *v1.ReviewTask) (*v1.Receipt, error)
+	// NameManagement says who answers the group's requests for the management.
+	NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error)
 	// EndTask ends a task, or makes it unassigned again.
 	EndTask(context.Context, *v1.EndTask) (*v1.Receipt, error)
 	// GetOwnYear returns a participant's roles and proposals in one year.
@@ -1006,6 +1027,24 @@ func NewInitiativeServiceClient(httpClient connect.HTTPClient, baseURL string, o
 			connect.WithSchema(initiativeServiceMethods.ByName("TakeTask")),
 			connect.WithClientOptions(opts...),
 		),
+		changeTask: connect.NewClient[v1.ChangeTask, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceChangeTaskProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("ChangeTask")),
+			connect.WithClientOptions(opts...),
+		),
+		reviewTask: connect.NewClient[v1.ReviewTask, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceReviewTaskProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("ReviewTask")),
+			connect.WithClientOptions(opts...),
+		),
+		nameManagement: connect.NewClient[v1.NameManagement, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceNameManagementProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("NameManagement")),
+			connect.WithClientOptions(opts...),
+		),
 		endTask: connect.NewClient[v1.EndTask, v1.Receipt](
 			httpClient,
 			baseURL+InitiativeServiceEndTaskProcedure,
@@ -1055,6 +1094,9 @@ type initiativeServiceClient struct {
 	setDelegation          *connect.Client[v1.SetDelegation, v1.Receipt]
 	setStandingRule        *connect.Client[v1.SetStandingRule, v1.Receipt]
 	takeTask               *connect.Client[v1.TakeTask, v1.Receipt]
+	changeTask             *connect.Client[v1.ChangeTask, v1.Receipt]
+	reviewTask             *connect.Client[v1.ReviewTask, v1.Receipt]
+	nameManagement         *connect.Client[v1.NameManagement, v1.Receipt]
 	endTask                *connect.Client[v1.EndTask, v1.Receipt]
 	getOwnYear             *connect.Client[v11.GetOwnYearRequest, v11.OwnYear]
 	getTutoring            *connect.Client[v11.GetTutoringRequest, v11.GetTutoringResponse]
@@ -1214,6 +1256,33 @@ func (c *initiativeServiceClient) TakeTask(ctx context.Context, req *v1.TakeTask
 	return nil, err
 }
 
+// ChangeTask calls tavolo.api.v1.InitiativeService.ChangeTask.
+func (c *initiativeServiceClient) ChangeTask(ctx context.Context, req *v1.ChangeTask) (*v1.Receipt, error) {
+	response, err := c.changeTask.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// ReviewTask calls tavolo.api.v1.InitiativeService.ReviewTask.
+func (c *initiativeServiceClient) ReviewTask(ctx context.Context, req *v1.ReviewTask) (*v1.Receipt, error) {
+	response, err := c.reviewTask.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// NameManagement calls tavolo.api.v1.InitiativeService.NameManagement.
+func (c *initiativeServiceClient) NameManagement(ctx context.Context, req *v1.NameManagement) (*v1.Receipt, error) {
+	response, err := c.nameManagement.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
 // EndTask calls tavolo.api.v1.InitiativeService.EndTask.
 func (c *initiativeServiceClient) EndTask(ctx context.Context, req *v1.EndTask) (*v1.Receipt, error) {
 	response, err := c.endTask.CallUnary(ctx, connect.NewRequest(req))
@@ -1286,6 +1355,12 @@ type InitiativeServiceHandler interface {
 	SetStandingRule(context.Context, *v1.SetStandingRule) (*v1.Receipt, error)
 	// TakeTask creates or changes a task.
 	TakeTask(context.Context, *v1.TakeTask) (*v1.Receipt, error)
+	// ChangeTask changes the fields of a task that it names.
+	ChangeTask(context.Context, *v1.ChangeTask) (*v1.Receipt, error)
+	// ReviewTask writes down what a meeting heard about a task.
+	ReviewTask(context.Context, *v1.ReviewTask) (*v1.Receipt, error)
+	// NameManagement says who answers the group's requests for the management.
+	NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error)
 	// EndTask ends a task, or makes it unassigned again.
 	EndTask(context.Context, *v1.EndTask) (*v1.Receipt, error)
 	// GetOwnYear returns a participant's roles and proposals in one year.
@@ -1405,6 +1480,24 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 		connect.WithSchema(initiativeServiceMethods.ByName("TakeTask")),
 		connect.WithHandlerOptions(opts...),
 	)
+	initiativeServiceChangeTaskHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceChangeTaskProcedure,
+		svc.ChangeTask,
+		connect.WithSchema(initiativeServiceMethods.ByName("ChangeTask")),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceReviewTaskHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceReviewTaskProcedure,
+		svc.ReviewTask,
+		connect.WithSchema(initiativeServiceMethods.ByName("ReviewTask")),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceNameManagementHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceNameManagementProcedure,
+		svc.NameManagement,
+		connect.WithSchema(initiativeServiceMethods.ByName("NameManagement")),
+		connect.WithHandlerOptions(opts...),
+	)
 	initiativeServiceEndTaskHandler := connect.NewUnaryHandlerSimple(
 		InitiativeServiceEndTaskProcedure,
 		svc.EndTask,
@@ -1468,6 +1561,12 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 			initiativeServiceSetStandingRuleHandler.ServeHTTP(w, r)
 		case InitiativeServiceTakeTaskProcedure:
 			initiativeServiceTakeTaskHandler.ServeHTTP(w, r)
+		case InitiativeServiceChangeTaskProcedure:
+			initiativeServiceChangeTaskHandler.ServeHTTP(w, r)
+		case InitiativeServiceReviewTaskProcedure:
+			initiativeServiceReviewTaskHandler.ServeHTTP(w, r)
+		case InitiativeServiceNameManagementProcedure:
+			initiativeServiceNameManagementHandler.ServeHTTP(w, r)
 		case InitiativeServiceEndTaskProcedure:
 			initiativeServiceEndTaskHandler.ServeHTTP(w, r)
 		case InitiativeServiceGetOwnYearProcedure:
@@ -1551,6 +1650,18 @@ func (UnimplementedInitiativeServiceHandler) SetStandingRule(context.Context, *v
 
 func (UnimplementedInitiativeServiceHandler) TakeTask(context.Context, *v1.TakeTask) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.TakeTask is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) ChangeTask(context.Context, *v1.ChangeTask) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.ChangeTask is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) ReviewTask(context.Context, *v1.ReviewTask) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.ReviewTask is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.NameManagement is not implemented"))
 }
 
 func (UnimplementedInitiativeServiceHandler) EndTask(context.Context, *v1.EndTask) (*v1.Receipt, error) {
@@ -3883,6 +3994,10 @@ type DecisionServiceClient interface {
 	ClaimConsensus(context.Context, *v1.ClaimConsensus) (*v1.Receipt, error)
 	// RecordAgreement records that those present agreed, without a vote.
 	RecordAgreement(context.Context, *v1.RecordAgreement) (*v1.Receipt, error)
+	// RecordMemberRequest records what one member asks.
+	RecordMemberRequest(context.Context, *v1.RecordMemberRequest) (*v1.Receipt, error)
+	// RecordFollowUp writes down what became of a request or a decision.
+	RecordFollowUp(context.Context, *v1.RecordFollowUp) (*v1.Receipt, error)
 	// RecordOutsideDecision records that someone outside the group decided.
 	RecordOutsideDecision(context.Context, *v1.RecordOutsideDecision) (*v1.Receipt, error)
 	// TakeBackOutcome undoes either of the two during the meeting.
@@ -3897,7 +4012,7 @@ type DecisionServiceClient interface {
 	CancelVoting(context.Context, *v1.CancelVoting) (*v1.Receipt, error)
 	// RequestConfirmation names who answers for the management, fixes the day, or sets a link for answering.
 	RequestConfirmation(context.Context, *v1.RequestConfirmation) (*v1.Receipt, error)
-	// AnswerConfirmation confirms or refuses a decision that waits for the management.
+	// AnswerConfirmation answers a request.
 	AnswerConfirmation(context.Context, *v1.AnswerConfirmation) (*v1.Receipt, error)
 	// RecordAct records a follow-up to the decision, such as its final act or its implementation.
 	RecordAct(context.Context, *v1.RecordAct) (*v1.Receipt, error)
@@ -4030,6 +4145,18 @@ func NewDecisionServiceClient(httpClient connect.HTTPClient, baseURL string, opt
 			httpClient,
 			baseURL+DecisionServiceRecordAgreementProcedure,
 			connect.WithSchema(decisionServiceMethods.ByName("RecordAgreement")),
+			connect.WithClientOptions(opts...),
+		),
+		recordMemberRequest: connect.NewClient[v1.RecordMemberRequest, v1.Receipt](
+			httpClient,
+			baseURL+DecisionServiceRecordMemberRequestProcedure,
+			connect.WithSchema(decisionServiceMethods.ByName("RecordMemberRequest")),
+			connect.WithClientOptions(opts...),
+		),
+		recordFollowUp: connect.NewClient[v1.RecordFollowUp, v1.Receipt](
+			httpClient,
+			baseURL+DecisionServiceRecordFollowUpProcedure,
+			connect.WithSchema(decisionServiceMethods.ByName("RecordFollowUp")),
 			connect.WithClientOptions(opts...),
 		),
 		recordOutsideDecision: connect.NewClient[v1.RecordOutsideDecision, v1.Receipt](
@@ -4187,6 +4314,8 @@ type decisionServiceClient struct {
 	reportTally           *connect.Client[v1.ReportTally, v1.Receipt]
 	claimConsensus        *connect.Client[v1.ClaimConsensus, v1.Receipt]
 	recordAgreement       *connect.Client[v1.RecordAgreement, v1.Receipt]
+	recordMemberRequest   *connect.Client[v1.RecordMemberRequest, v1.Receipt]
+	recordFollowUp        *connect.Client[v1.RecordFollowUp, v1.Receipt]
 	recordOutsideDecision *connect.Client[v1.RecordOutsideDecision, v1.Receipt]
 	takeBackOutcome       *connect.Client[v1.TakeBackOutcome, v1.Receipt]
 	answerAgreement       *connect.Client[v1.AnswerAgreement, v1.Receipt]
@@ -4340,6 +4469,24 @@ func (c *decisionServiceClient) ClaimConsensus(ctx context.Context, req *v1.Clai
 // RecordAgreement calls tavolo.api.v1.DecisionService.RecordAgreement.
 func (c *decisionServiceClient) RecordAgreement(ctx context.Context, req *v1.RecordAgreement) (*v1.Receipt, error) {
 	response, err := c.recordAgreement.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// RecordMemberRequest calls tavolo.api.v1.DecisionService.RecordMemberRequest.
+func (c *decisionServiceClient) RecordMemberRequest(ctx context.Context, req *v1.RecordMemberRequest) (*v1.Receipt, error) {
+	response, err := c.recordMemberRequest.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// RecordFollowUp calls tavolo.api.v1.DecisionService.RecordFollowUp.
+func (c *decisionServiceClient) RecordFollowUp(ctx context.Context, req *v1.RecordFollowUp) (*v1.Receipt, error) {
+	response, err := c.recordFollowUp.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -4578,6 +4725,10 @@ type DecisionServiceHandler interface {
 	ClaimConsensus(context.Context, *v1.ClaimConsensus) (*v1.Receipt, error)
 	// RecordAgreement records that those present agreed, without a vote.
 	RecordAgreement(context.Context, *v1.RecordAgreement) (*v1.Receipt, error)
+	// RecordMemberRequest records what one member asks.
+	RecordMemberRequest(context.Context, *v1.RecordMemberRequest) (*v1.Receipt, error)
+	// RecordFollowUp writes down what became of a request or a decision.
+	RecordFollowUp(context.Context, *v1.RecordFollowUp) (*v1.Receipt, error)
 	// RecordOutsideDecision records that someone outside the group decided.
 	RecordOutsideDecision(context.Context, *v1.RecordOutsideDecision) (*v1.Receipt, error)
 	// TakeBackOutcome undoes either of the two during the meeting.
@@ -4592,7 +4743,7 @@ type DecisionServiceHandler interface {
 	CancelVoting(context.Context, *v1.CancelVoting) (*v1.Receipt, error)
 	// RequestConfirmation names who answers for the management, fixes the day, or sets a link for answering.
 	RequestConfirmation(context.Context, *v1.RequestConfirmation) (*v1.Receipt, error)
-	// AnswerConfirmation confirms or refuses a decision that waits for the management.
+	// AnswerConfirmation answers a request.
 	AnswerConfirmation(context.Context, *v1.AnswerConfirmation) (*v1.Receipt, error)
 	// RecordAct records a follow-up to the decision, such as its final act or its implementation.
 	RecordAct(context.Context, *v1.RecordAct) (*v1.Receipt, error)
@@ -4721,6 +4872,18 @@ func NewDecisionServiceHandler(svc DecisionServiceHandler, opts ...connect.Handl
 		DecisionServiceRecordAgreementProcedure,
 		svc.RecordAgreement,
 		connect.WithSchema(decisionServiceMethods.ByName("RecordAgreement")),
+		connect.WithHandlerOptions(opts...),
+	)
+	decisionServiceRecordMemberRequestHandler := connect.NewUnaryHandlerSimple(
+		DecisionServiceRecordMemberRequestProcedure,
+		svc.RecordMemberRequest,
+		connect.WithSchema(decisionServiceMethods.ByName("RecordMemberRequest")),
+		connect.WithHandlerOptions(opts...),
+	)
+	decisionServiceRecordFollowUpHandler := connect.NewUnaryHandlerSimple(
+		DecisionServiceRecordFollowUpProcedure,
+		svc.RecordFollowUp,
+		connect.WithSchema(decisionServiceMethods.ByName("RecordFollowUp")),
 		connect.WithHandlerOptions(opts...),
 	)
 	decisionServiceRecordOutsideDecisionHandler := connect.NewUnaryHandlerSimple(
@@ -4890,6 +5053,10 @@ func NewDecisionServiceHandler(svc DecisionServiceHandler, opts ...connect.Handl
 			decisionServiceClaimConsensusHandler.ServeHTTP(w, r)
 		case DecisionServiceRecordAgreementProcedure:
 			decisionServiceRecordAgreementHandler.ServeHTTP(w, r)
+		case DecisionServiceRecordMemberRequestProcedure:
+			decisionServiceRecordMemberRequestHandler.ServeHTTP(w, r)
+		case DecisionServiceRecordFollowUpProcedure:
+			decisionServiceRecordFollowUpHandler.ServeHTTP(w, r)
 		case DecisionServiceRecordOutsideDecisionProcedure:
 			decisionServiceRecordOutsideDecisionHandler.ServeHTTP(w, r)
 		case DecisionServiceTakeBackOutcomeProcedure:
@@ -5001,6 +5168,14 @@ func (UnimplementedDecisionServiceHandler) ClaimConsensus(context.Context, *v1.C
 
 func (UnimplementedDecisionServiceHandler) RecordAgreement(context.Context, *v1.RecordAgreement) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.RecordAgreement is not implemented"))
+}
+
+func (UnimplementedDecisionServiceHandler) RecordMemberRequest(context.Context, *v1.RecordMemberRequest) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.RecordMemberRequest is not implemented"))
+}
+
+func (UnimplementedDecisionServiceHandler) RecordFollowUp(context.Context, *v1.RecordFollowUp) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.RecordFollowUp is not implemented"))
 }
 
 func (UnimplementedDecisionServiceHandler) RecordOutsideDecision(context.Context, *v1.RecordOutsideDecision) (*v1.Receipt, error) {

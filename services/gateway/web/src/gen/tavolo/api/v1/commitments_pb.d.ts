@@ -76,6 +76,20 @@ export declare type ConfirmationViewJson = {
    * @generated from field: uint32 links = 126;
    */
   links?: number;
+
+  /**
+   * Pseudonym of the participant who wrote down the answer. Empty: no one did, or the record does not say.
+   *
+   * @generated from field: string answer_recorded_by = 800;
+   */
+  answerRecordedBy?: string;
+
+  /**
+   * Pseudonym of the participant who wrote down that the request was handed over. Empty: no one did.
+   *
+   * @generated from field: string sending_recorded_by = 801;
+   */
+  sendingRecordedBy?: string;
 };
 
 /**

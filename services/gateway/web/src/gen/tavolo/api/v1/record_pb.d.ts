@@ -12,12 +12,14 @@ import type { ConfirmationViewJson, MembershipEndViewJson, MinutesViewJson } fro
 import type { AnswerSourceJson, AttendanceCorrectionJson } from "./person_pb";
 import type { PreviousAgreementJson } from "./agreement_pb";
 import type { ThemesViewJson } from "./themes_pb";
+import type { ManagementViewJson, OpenPointKindJson, ReportedStepJson } from "./request_pb";
 import type { ContributionKindJson, ItemPurposeJson, ReplyJson } from "../../event/v1/item_pb";
 import type { QuestionnaireViewJson } from "./asking_pb";
 import type { AgreementAnswersJson } from "../../event/v1/agreement_pb";
 import type { SummaryJson } from "../../feed/v1/summary_pb";
 import type { CapacityJson } from "../../event/v1/commit_pb";
 import type { BlindViewJson } from "./blind_pb";
+import type { FollowUpStepJson } from "../../event/v1/request_pb";
 
 /**
  * ListWorkspacesRequest asks for the workspaces that the caller may read.
@@ -623,6 +625,20 @@ export declare type TaskViewJson = {
    * @generated from field: google.protobuf.Timestamp changed_at = 105;
    */
   changedAt?: TimestampJson;
+
+  /**
+   * Pseudonyms of those who do the task together with `participant`.
+   *
+   * @generated from field: repeated string others = 800;
+   */
+  others?: string[];
+
+  /**
+   * Full id of the decision or request that the task belongs to. Empty: none.
+   *
+   * @generated from field: string decision = 801;
+   */
+  decision?: string;
 };
 
 /**
@@ -1408,6 +1424,28 @@ export declare type SessionViewJson = {
    * @generated from field: tavolo.api.v1.MinutesFrame minutes_frame = 105;
    */
   minutesFrame?: MinutesFrameJson;
+
+  /**
+   * What is open from earlier meetings, most urgent first, and what this session wrote down about it. Once the session
+   * has closed, only the latter, and the answers that had arrived since the meeting before.
+   *
+   * @generated from field: repeated tavolo.api.v1.OpenPoint open_points = 800;
+   */
+  openPoints?: OpenPointJson[];
+
+  /**
+   * Meetings before `previous_minutes` whose minutes await approval, or which this session approved. Oldest first.
+   *
+   * @generated from field: repeated tavolo.api.v1.SessionSummary earlier_minutes = 801;
+   */
+  earlierMinutes?: SessionSummaryJson[];
+
+  /**
+   * Who answers for the management.
+   *
+   * @generated from field: tavolo.api.v1.ManagementView management = 802;
+   */
+  management?: ManagementViewJson;
 };
 
 /**
@@ -2771,6 +2809,34 @@ export declare type DecisionViewJson = {
    * @generated from field: bool voters_withheld = 115;
    */
   votersWithheld?: boolean;
+
+  /**
+   * Like `confirmation`, but also for advice and for a member's request. Absent: no answer is expected.
+   *
+   * @generated from field: tavolo.api.v1.ConfirmationView request = 800;
+   */
+  request?: ConfirmationViewJson;
+
+  /**
+   * Only for a member's request: pseudonym of that member. Empty: not recorded, or the reader is an evaluator.
+   *
+   * @generated from field: string asked_by = 801;
+   */
+  askedBy?: string;
+
+  /**
+   * The tasks that belong to it, without dropped ones.
+   *
+   * @generated from field: repeated tavolo.api.v1.TaskView tasks = 802;
+   */
+  tasks?: TaskViewJson[];
+
+  /**
+   * Answers that were written down and later replaced, oldest first.
+   *
+   * @generated from field: repeated tavolo.api.v1.ActView corrected_acts = 803;
+   */
+  correctedActs?: ActViewJson[];
 };
 
 /**
@@ -3537,6 +3603,55 @@ export declare type DisputeViewJson = {
 };
 
 /**
+ * OpenPoint is an earlier outcome or task at the beginning of a meeting.
+ *
+ * @generated from message tavolo.api.v1.OpenPoint
+ */
+export declare type OpenPointJson = {
+  /**
+   * What the meeting asks about it.
+   *
+   * @generated from field: tavolo.api.v1.OpenPointKind kind = 1;
+   */
+  kind?: OpenPointKindJson;
+
+  /**
+   * Full id of the decision or request. Empty: a task that stands alone.
+   *
+   * @generated from field: string decision = 2;
+   */
+  decision?: string;
+
+  /**
+   * Its wording and state. Absent: a task that stands alone.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 3;
+   */
+  summary?: SummaryJson;
+
+  /**
+   * Only for OPEN_POINT_KIND_TASK.
+   *
+   * @generated from field: tavolo.api.v1.TaskView task = 4;
+   */
+  task?: TaskViewJson;
+
+  /**
+   * What this session wrote down, in order.
+   *
+   * @generated from field: repeated tavolo.api.v1.ReportedStep steps = 5;
+   */
+  steps?: ReportedStepJson[];
+
+  /**
+   * Its last day had passed when the session began.
+   *
+   * @generated from field: bool late = 6;
+   */
+  late?: boolean;
+};
+
+/**
  * ActView is a follow-up to a decision.
  *
  * @generated from message tavolo.api.v1.ActView
@@ -3569,6 +3684,20 @@ export declare type ActViewJson = {
    * @generated from field: uint64 sequence = 4;
    */
   sequence?: string;
+
+  /**
+   * Pseudonym of the participant who recorded it. Empty: not known.
+   *
+   * @generated from field: string recorded_by = 800;
+   */
+  recordedBy?: string;
+
+  /**
+   * Only for a follow-up of a request or a task: its step.
+   *
+   * @generated from field: tavolo.event.v1.FollowUpStep step = 801;
+   */
+  step?: FollowUpStepJson;
 };
 
 /**
@@ -5139,7 +5268,7 @@ export declare type WordsGoneJson = "WORDS_GONE_UNSPECIFIED" | "WORDS_GONE_WITHD
  *
  * @generated from enum tavolo.api.v1.DecisionPhase
  */
-export declare type DecisionPhaseJson = "DECISION_PHASE_UNSPECIFIED" | "DECISION_PHASE_POSED" | "DECISION_PHASE_OPEN" | "DECISION_PHASE_CLOSED" | "DECISION_PHASE_STRUCK" | "DECISION_PHASE_CANCELLED";
+export declare type DecisionPhaseJson = "DECISION_PHASE_UNSPECIFIED" | "DECISION_PHASE_POSED" | "DECISION_PHASE_OPEN" | "DECISION_PHASE_CLOSED" | "DECISION_PHASE_STRUCK" | "DECISION_PHASE_CANCELLED" | "DECISION_PHASE_ASKED";
 
 /**
  * FollowUp is the state of an adopted decision's implementation.

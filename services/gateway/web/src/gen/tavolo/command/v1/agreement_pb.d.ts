@@ -5,7 +5,7 @@
 /* eslint-disable */
 
 import type { TextJson } from "./text_pb";
-import type { LastWordJson } from "../../event/v1/decision_pb";
+import type { FollowedJson, LastWordJson } from "../../event/v1/decision_pb";
 
 /**
  * RecordAgreement records a whole decision: the wording was read out, those present were asked for objections, and no
@@ -78,14 +78,14 @@ export declare type RecordAgreementJson = {
   due?: string;
 
   /**
-   * Only if the management has the last word: pseudonym of the participant who answers for it.
+   * Only for a request to the management: pseudonym of the participant who answers for it.
    *
    * @generated from field: string confirmer = 10;
    */
   confirmer?: string;
 
   /**
-   * Only if the management has the last word: the days within which it answers, at most 365. 0: 30.
+   * Only for a request: the days within which the answer is expected, at most 365. 0: 30.
    *
    * @generated from field: uint32 confirm_within_days = 11;
    */
@@ -97,6 +97,20 @@ export declare type RecordAgreementJson = {
    * @generated from field: bool replace = 12;
    */
   replace?: boolean;
+
+  /**
+   * The group asks this body, not the management. The last word is then advice.
+   *
+   * @generated from field: tavolo.command.v1.Text other_body = 800;
+   */
+  otherBody?: TextJson;
+
+  /**
+   * The group asks a question, which ends with "answered". The last word is then advice.
+   *
+   * @generated from field: bool open_question = 801;
+   */
+  openQuestion?: boolean;
 };
 
 /**
@@ -167,11 +181,18 @@ export declare type RecordOutsideDecisionJson = {
    * @generated from field: bool replace = 9;
    */
   replace?: boolean;
+
+  /**
+   * Only if the group was heard first: whether the decision followed it.
+   *
+   * @generated from field: tavolo.event.v1.Followed followed = 800;
+   */
+  followed?: FollowedJson;
 };
 
 /**
- * TakeBackOutcome undoes RecordAgreement or RecordOutsideDecision during the meeting, unless the decision is contested
- * or was acted on.
+ * TakeBackOutcome undoes RecordAgreement, RecordOutsideDecision or RecordMemberRequest during the meeting, unless the
+ * decision is contested or was acted on afterwards. Its open tasks are dropped.
  *
  * @generated from message tavolo.command.v1.TakeBackOutcome
  */

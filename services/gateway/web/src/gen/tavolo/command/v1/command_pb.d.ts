@@ -17,6 +17,7 @@ import type { CreateJointDocumentJson, MovePassageJson, PublishVersionJson, Remo
 import type { CloseInfluencePeriodJson, DrawnInfluenceJson, OpenInfluencePeriodJson, SubmitInfluenceJson, SwitchInfluenceJson } from "./influence_pb";
 import type { StateSourcesJson } from "./source_pb";
 import type { AdoptMinutesJson, AnswerConfirmationJson, EndMembershipJson, NoteMissedDeadlineJson, RequestConfirmationJson, ResumeMembershipJson } from "./commitments_pb";
+import type { ChangeTaskJson, NameManagementJson, RecordFollowUpJson, RecordMemberRequestJson, ReviewTaskJson } from "./request_pb";
 import type { EndInitiativeJson, ReopenInitiativeJson } from "./ending_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimJson, BoxJson, CharterJson, ChoiceJson, ElectorJson, LastWordJson, OutcomeJson, RoundJson, RuleJson, SelectionJson, TallyReportedJson } from "../../event/v1/decision_pb";
 import type { BallotPaperJson } from "../../event/v1/blind_pb";
@@ -1148,6 +1149,41 @@ export declare type CommandJson = {
    * @generated from field: tavolo.command.v1.NoteMissedDeadline note_missed_deadline = 532;
    */
   noteMissedDeadline?: NoteMissedDeadlineJson;
+
+  /**
+   * See RecordMemberRequest.
+   *
+   * @generated from field: tavolo.command.v1.RecordMemberRequest record_member_request = 800;
+   */
+  recordMemberRequest?: RecordMemberRequestJson;
+
+  /**
+   * See RecordFollowUp.
+   *
+   * @generated from field: tavolo.command.v1.RecordFollowUp record_follow_up = 801;
+   */
+  recordFollowUp?: RecordFollowUpJson;
+
+  /**
+   * See NameManagement.
+   *
+   * @generated from field: tavolo.command.v1.NameManagement name_management = 803;
+   */
+  nameManagement?: NameManagementJson;
+
+  /**
+   * See ChangeTask.
+   *
+   * @generated from field: tavolo.command.v1.ChangeTask change_task = 804;
+   */
+  changeTask?: ChangeTaskJson;
+
+  /**
+   * See ReviewTask.
+   *
+   * @generated from field: tavolo.command.v1.ReviewTask review_task = 805;
+   */
+  reviewTask?: ReviewTaskJson;
 
   /**
    * See AdoptMinutes.
@@ -4618,6 +4654,20 @@ export declare type TakeTaskJson = {
    * @generated from field: string item = 8;
    */
   item?: string;
+
+  /**
+   * Pseudonyms of those who do the task together with `participant`. Only facilitators and stand-ins name them.
+   *
+   * @generated from field: repeated string others = 800;
+   */
+  others?: string[];
+
+  /**
+   * Full id of the decision or request that a new task belongs to. Only facilitators and stand-ins name it. Empty: none.
+   *
+   * @generated from field: string decision = 801;
+   */
+  decision?: string;
 };
 
 /**

@@ -5,6 +5,7 @@
 /* eslint-disable */
 
 import type { TextJson } from "./text_pb";
+import type { FollowUpStepJson } from "../../event/v1/request_pb";
 
 /**
  * RequestConfirmation completes the request to the management, while a decision waits for its answer.
@@ -56,8 +57,8 @@ export declare type RequestConfirmationJson = {
 };
 
 /**
- * AnswerConfirmation confirms or refuses a decision that waits for the management. The participant whom the rule names
- * sends it, or the holder of the link; a facilitator records an answer that was given elsewhere.
+ * AnswerConfirmation answers a request. The participant who answers for the management sends it, or the holder of a
+ * link, and it then replaces an answer that was written down. A facilitator records an answer that was given elsewhere.
  *
  * @generated from message tavolo.command.v1.AnswerConfirmation
  */
@@ -96,6 +97,21 @@ export declare type AnswerConfirmationJson = {
    * @generated from field: string link = 5;
    */
   link?: string;
+
+  /**
+   * Yes, in part, no, answered or not yet, in place of `confirmed`. All but yes need a reason, which outsiders can then
+   * read without names. FOLLOW_UP_STEP_SENT: the request arrived only now, contrary to what was written down.
+   *
+   * @generated from field: tavolo.event.v1.FollowUpStep step = 800;
+   */
+  step?: FollowUpStepJson;
+
+  /**
+   * Only with yes and in part: the last day for carrying it out, as yyyy-mm-dd. Empty: not fixed.
+   *
+   * @generated from field: string due = 801;
+   */
+  due?: string;
 };
 
 /**

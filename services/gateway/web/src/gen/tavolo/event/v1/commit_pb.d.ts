@@ -21,6 +21,7 @@ import type { CautionAnsweredJson, ItemMarkedJson, PlacesPublishedJson } from ".
 import type { InfluencePeriodClosedJson, InfluencePeriodOpenedJson, InfluenceSwitchedJson } from "./influence_pb";
 import type { SourcesStatedJson } from "./source_pb";
 import type { ConfirmationRequestedJson, DeadlineMissedJson, MembershipEndedJson, MembershipResumedJson, MinutesAdoptedJson } from "./commitments_pb";
+import type { ActTakenBackJson, ManagementNamedJson, MemberAskedJson, TaskReviewedJson } from "./request_pb";
 import type { InitiativeEndedJson, InitiativeReopenedJson } from "./ending_pb";
 
 /**
@@ -1255,6 +1256,34 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.DeadlineMissed deadline_missed = 531;
    */
   deadlineMissed?: DeadlineMissedJson;
+
+  /**
+   * See MemberAsked.
+   *
+   * @generated from field: tavolo.event.v1.MemberAsked member_asked = 800;
+   */
+  memberAsked?: MemberAskedJson;
+
+  /**
+   * See ActTakenBack.
+   *
+   * @generated from field: tavolo.event.v1.ActTakenBack act_taken_back = 801;
+   */
+  actTakenBack?: ActTakenBackJson;
+
+  /**
+   * See ManagementNamed.
+   *
+   * @generated from field: tavolo.event.v1.ManagementNamed management_named = 803;
+   */
+  managementNamed?: ManagementNamedJson;
+
+  /**
+   * See TaskReviewed.
+   *
+   * @generated from field: tavolo.event.v1.TaskReviewed task_reviewed = 804;
+   */
+  taskReviewed?: TaskReviewedJson;
 
   /**
    * See MinutesAdopted.

@@ -675,6 +675,42 @@ export declare type ActRecordedJson = {
    * @generated from field: bool whole_day = 10;
    */
   wholeDay?: boolean;
+
+  /**
+   * Only for a final act that matches the outcome: the request is granted only in part.
+   *
+   * @generated from field: bool in_part = 800;
+   */
+  inPart?: boolean;
+
+  /**
+   * Id of the session in which it was reported. Empty: none. RecordAct does not set it.
+   *
+   * @generated from field: string in_session = 801;
+   */
+  inSession?: string;
+
+  /**
+   * The author of the reason was told that outsiders can read it, without names.
+   *
+   * @generated from field: bool reason_may_leave = 802;
+   */
+  reasonMayLeave?: boolean;
+
+  /**
+   * It follows from the decision's tasks, and changes with them. RecordAct does not set it.
+   *
+   * @generated from field: bool from_tasks = 803;
+   */
+  fromTasks?: boolean;
+
+  /**
+   * It was written down without a connection, and the management had answered when it arrived. It counts for nothing.
+   * RecordAct does not set it.
+   *
+   * @generated from field: bool corrected = 804;
+   */
+  corrected?: boolean;
 };
 
 /**
@@ -1181,6 +1217,13 @@ export declare type StandingRuleAppliedJson = {
    * @generated from field: tavolo.event.v1.LastWord last_word = 100;
    */
   lastWord?: LastWordJson;
+
+  /**
+   * The last word is advice, and the vote is held in Tavolo, so an answer is awaited.
+   *
+   * @generated from field: bool awaits_answer = 800;
+   */
+  awaitsAnswer?: boolean;
 };
 
 /**
@@ -1270,16 +1313,16 @@ export declare type CharterJson = {
   boxed?: boolean;
 
   /**
-   * Only with a ratification: pseudonym of the participant who answers for the management. Empty: a person without a
-   * seat, whom CharterWritten.ratifier names.
+   * Only with a ratification or advice: pseudonym of the participant who answers for the management. Empty: a person
+   * without a seat, whom CharterWritten.ratifier names.
    *
    * @generated from field: string confirmer = 530;
    */
   confirmer?: string;
 
   /**
-   * Only with a ratification: the days within which the management answers, at most 365. 0: not fixed; the gateway
-   * then sets 30.
+   * Only with a ratification or advice: the days within which the answer is expected, at most 365. 0: not fixed; the
+   * gateway then sets 30.
    *
    * @generated from field: uint32 confirm_within_days = 531;
    */
@@ -1287,18 +1330,39 @@ export declare type CharterJson = {
 
   /**
    * `confirm_within_days` counts from the day on which the request is sent, not from the close. The gateway sets it.
+   * Advice without it awaits no answer until it is sent.
    *
    * @generated from field: bool confirm_from_sending = 125;
    */
   confirmFromSending?: boolean;
 
   /**
-   * The group only advises: its outcome binds no one, and no answer is awaited. It excludes a ratification and a
-   * commitment in advance.
+   * The group only asks or advises: its outcome binds no one. It excludes a ratification and a commitment in advance.
    *
    * @generated from field: bool only_advises = 100;
    */
   onlyAdvises?: boolean;
+
+  /**
+   * Only with `only_advises`: the request goes to the body that CharterWritten.ratifier names, not to the management.
+   *
+   * @generated from field: bool to_other_body = 800;
+   */
+  toOtherBody?: boolean;
+
+  /**
+   * Only with `only_advises`: the request is a question, which ends with "answered".
+   *
+   * @generated from field: bool open_question = 801;
+   */
+  openQuestion?: boolean;
+
+  /**
+   * Only for an outside decision after a hearing: whether it followed the group.
+   *
+   * @generated from field: tavolo.event.v1.Followed followed = 802;
+   */
+  followed?: FollowedJson;
 };
 
 /**
@@ -1860,6 +1924,13 @@ export declare type RatificationJson = "RATIFICATION_UNSPECIFIED" | "RATIFICATIO
 export declare type LastWordJson = "LAST_WORD_UNSPECIFIED" | "LAST_WORD_GROUP" | "LAST_WORD_MANAGEMENT" | "LAST_WORD_ADVICE" | "LAST_WORD_DEPENDS";
 
 /**
+ * Followed says whether an outside decision followed the opinion of the group.
+ *
+ * @generated from enum tavolo.event.v1.Followed
+ */
+export declare type FollowedJson = "FOLLOWED_UNSPECIFIED" | "FOLLOWED_YES" | "FOLLOWED_IN_PART" | "FOLLOWED_NO";
+
+/**
  * Standing is what the charter entitles a participant to in one decision.
  *
  * @generated from enum tavolo.event.v1.Standing
@@ -1906,7 +1977,7 @@ export declare type OutcomeReasonJson = "OUTCOME_REASON_UNSPECIFIED" | "OUTCOME_
  *
  * @generated from enum tavolo.event.v1.ActKind
  */
-export declare type ActKindJson = "ACT_KIND_UNSPECIFIED" | "ACT_KIND_FINAL_ACT" | "ACT_KIND_DEFERRED" | "ACT_KIND_OBJECTION_RAISED" | "ACT_KIND_OBJECTION_INTEGRATED" | "ACT_KIND_OBJECTION_WITHDRAWN" | "ACT_KIND_OBJECTION_DISMISSED" | "ACT_KIND_REVERSED" | "ACT_KIND_IMPLEMENTATION_DUE" | "ACT_KIND_IMPLEMENTED" | "ACT_KIND_IMPLEMENTATION_REFUSED" | "ACT_KIND_IMPLEMENTATION_EXPLAINED" | "ACT_KIND_IMPLEMENTATION_SEEN";
+export declare type ActKindJson = "ACT_KIND_UNSPECIFIED" | "ACT_KIND_FINAL_ACT" | "ACT_KIND_DEFERRED" | "ACT_KIND_OBJECTION_RAISED" | "ACT_KIND_OBJECTION_INTEGRATED" | "ACT_KIND_OBJECTION_WITHDRAWN" | "ACT_KIND_OBJECTION_DISMISSED" | "ACT_KIND_REVERSED" | "ACT_KIND_IMPLEMENTATION_DUE" | "ACT_KIND_IMPLEMENTED" | "ACT_KIND_IMPLEMENTATION_REFUSED" | "ACT_KIND_IMPLEMENTATION_EXPLAINED" | "ACT_KIND_IMPLEMENTATION_SEEN" | "ACT_KIND_SENT" | "ACT_KIND_NOT_YET" | "ACT_KIND_STOPPED_WAITING";
 
 /**
  * Round is one step of a decision by consent.

@@ -543,6 +543,27 @@ export declare type TaskTakenJson = {
    * @generated from field: string item = 6;
    */
   item?: string;
+
+  /**
+   * Pseudonyms of those who do the task together with `participant`.
+   *
+   * @generated from field: repeated string others = 800;
+   */
+  others?: string[];
+
+  /**
+   * Id of the decision or request that the task belongs to. Empty: none.
+   *
+   * @generated from field: string decision = 801;
+   */
+  decision?: string;
+
+  /**
+   * A task that has ended is not reopened.
+   *
+   * @generated from field: bool keeps_end = 802;
+   */
+  keepsEnd?: boolean;
 };
 
 /**
@@ -564,6 +585,13 @@ export declare type TaskEndedJson = {
    * @generated from field: tavolo.event.v1.TaskEnd end = 2;
    */
   end?: TaskEndJson;
+
+  /**
+   * Only with TASK_END_GIVEN_BACK: pseudonym of the one participant who leaves a task of several. Empty: all do.
+   *
+   * @generated from field: string given_back_by = 800;
+   */
+  givenBackBy?: string;
 };
 
 /**

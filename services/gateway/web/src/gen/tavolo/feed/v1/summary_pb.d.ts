@@ -5,7 +5,7 @@
 /* eslint-disable */
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
-import type { TallyJson } from "../../event/v1/decision_pb";
+import type { FollowedJson, TallyJson } from "../../event/v1/decision_pb";
 
 /**
  * Summary is what every list, page and feed says about a decision. It contains nothing about a person.
@@ -84,5 +84,162 @@ export declare type SummaryJson = {
    * @generated from field: string way = 100;
    */
   way?: string;
+
+  /**
+   * Whose outcome it is, as a stable code: decision (of the group), request (or opinion, of the group), member_request
+   * (of one member), outside (someone else decided). Only a decision is the group's own, whatever `state` says.
+   *
+   * @generated from field: string kind = 800;
+   */
+  kind?: string;
+
+  /**
+   * The one label that screens show, as a stable code: preparing, voting, no_decision, rejected, replaced, questioned,
+   * refused, reversed, not_done, unsent, waiting, unanswered, answered, done, overdue, in_progress, accepted,
+   * accepted_in_part, decided_by_others, decided, struck.
+   *
+   * @generated from field: string label = 801;
+   */
+  label?: string;
+
+  /**
+   * The request and its answer. Absent: no answer is expected.
+   *
+   * @generated from field: tavolo.feed.v1.RequestSummary request = 802;
+   */
+  request?: RequestSummaryJson;
+
+  /**
+   * Only for the kind outside.
+   *
+   * @generated from field: tavolo.feed.v1.OutsideSummary outside = 803;
+   */
+  outside?: OutsideSummaryJson;
+
+  /**
+   * The last day for carrying it out, as yyyy-mm-dd or as a date-time. Empty: not fixed.
+   *
+   * @generated from field: string due = 804;
+   */
+  due?: string;
+
+  /**
+   * When it was carried out. Unset: it has not been.
+   *
+   * @generated from field: google.protobuf.Timestamp done_at = 805;
+   */
+  doneAt?: TimestampJson;
+};
+
+/**
+ * RequestSummary says whom a request went to, and what came of it.
+ *
+ * @generated from message tavolo.feed.v1.RequestSummary
+ */
+export declare type RequestSummaryJson = {
+  /**
+   * It goes to another body than the management.
+   *
+   * @generated from field: bool to_other_body = 1;
+   */
+  toOtherBody?: boolean;
+
+  /**
+   * The name of that body. Empty: the management, or the name is not included.
+   *
+   * @generated from field: string body = 2;
+   */
+  body?: string;
+
+  /**
+   * It is a question, which ends with "answered".
+   *
+   * @generated from field: bool open_question = 3;
+   */
+  openQuestion?: boolean;
+
+  /**
+   * When it was sent. Unset: it has not been, or the record does not say.
+   *
+   * @generated from field: google.protobuf.Timestamp sent_at = 4;
+   */
+  sentAt?: TimestampJson;
+
+  /**
+   * The last day for the answer, as yyyy-mm-dd. Empty: not fixed.
+   *
+   * @generated from field: string answer_due = 5;
+   */
+  answerDue?: string;
+
+  /**
+   * The answer, as a stable code: yes, in_part, no, answered. Empty: there is none.
+   *
+   * @generated from field: string answer = 6;
+   */
+  answer?: string;
+
+  /**
+   * When it was given or written down.
+   *
+   * @generated from field: google.protobuf.Timestamp answered_at = 7;
+   */
+  answeredAt?: TimestampJson;
+
+  /**
+   * The group wrote the answer down. false: those who were asked gave it in Tavolo.
+   *
+   * @generated from field: bool written_down = 8;
+   */
+  writtenDown?: boolean;
+
+  /**
+   * The reason of the answer or, without an answer, the latest news. Empty: there is none that may leave the group.
+   *
+   * @generated from field: string reason = 9;
+   */
+  reason?: string;
+
+  /**
+   * When the group stopped waiting. Unset: it has not, or an answer came after all.
+   *
+   * @generated from field: google.protobuf.Timestamp stopped_at = 10;
+   */
+  stoppedAt?: TimestampJson;
+
+  /**
+   * It is an opinion from an earlier version or from imported minutes, and no one has sent it. Nothing reminds of it.
+   *
+   * @generated from field: bool dormant = 11;
+   */
+  dormant?: boolean;
+};
+
+/**
+ * OutsideSummary describes a decision that someone else took.
+ *
+ * @generated from message tavolo.feed.v1.OutsideSummary
+ */
+export declare type OutsideSummaryJson = {
+  /**
+   * The management decided, not others.
+   *
+   * @generated from field: bool by_management = 1;
+   */
+  byManagement?: boolean;
+
+  /**
+   * The group was heard first.
+   *
+   * @generated from field: bool heard = 2;
+   */
+  heard?: boolean;
+
+  /**
+   * Only if it was heard: whether the decision followed it.
+   *
+   * @generated from field: tavolo.event.v1.Followed followed = 3;
+   */
+  followed?: FollowedJson;
 };
 

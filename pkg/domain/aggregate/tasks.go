@@ -1,0 +1,92 @@
+package aggregate
+
+import (
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/initiative"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file keeps a decision and its tasks consistent. The tasks are part of the group's aggregate.
+
+// decisionOfTask returns the id of the decision whose task a command adds or changes, or "".
+func decisionOfTask(group *initiative.State, cmd *commandv1.Command) string {
+	number := max(cmd.GetTakeTask().GetNumber(), cmd.GetChangeTask().GetNumber(), cmd.GetEndTask().GetNumber(),
+		cmd.GetReviewTask().GetNumber())
+	if number > 0 && int(number) <= len(group.Tasks) {
+		return group.Tasks[number-1].Decision
+	}
+	return cmd.GetTakeTask().GetDecision()
+}
+
+func checkTaskReferences(group *Aggregate, cmd *commandv1.Command, load Load) error {
+	if review := cmd.GetReviewTask(); review != nil {
+		return checkReportInMeeting(group.Key, review.InSession, cmd, load)
+	}
+
+	id := cmd.GetTakeTask().GetDecision()
+	if id == "" {
+		return nil
+	}
+	vote, err := loadWithin(group.Key, Key{Decision, id}, load)
+	if err == nil && !vote.Decision.IsAdopted() {
+		return decider.Refuse("decision/nothing-to-follow")
+	}
+	return err
+}
+
+func updateDecisionOfTask(
+	group *Aggregate, cmd *commandv1.Command, taskEvents []*eventv1.Event, load Load,
+) ([]SideEffect, error) {
+	id := decisionOfTask(group.Initiative, cmd)
+	if id == "" {
+		return nil, nil
+	}
+	vote, err := load(Key{Decision, id})
+	if err != nil {
+		return nil, err
+	}
+
+	facts := vote.Decision.FollowTasks(group.after(taskEvents).Initiative.TaskProgress(id))
+	if len(facts) == 0 {
+		return nil, nil
+	}
+	return []SideEffect{{Key: vote.Key, Events: decider.Events(taskEvents[0].OccurredAt, facts...)}}, nil
+}
+
+// keepTasks returns the events that give a replaced outcome the due date and the result of its tasks again.
+func keepTasks(vote *Aggregate, group *initiative.State, replacement []*eventv1.Event) []*eventv1.Event {
+	facts := vote.after(replacement).Decision.FollowTasks(group.TaskProgress(vote.ID))
+	return decider.Events(replacement[0].OccurredAt, facts...)
+}
+
+func dropOpenTasks(vote *Aggregate, load Load, at *timestamppb.Timestamp) ([]SideEffect, error) {
+	groupKey, _ := vote.InitiativeKey()
+	group, err := load(groupKey)
+	if err != nil {
+		return nil, err
+	}
+
+	var facts []proto.Message
+	for _, task := range group.Initiative.TasksOf(vote.ID) {
+		if task.Open() {
+			facts = append(facts, &eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_DROPPED})
+		}
+	}
+	if len(facts) == 0 {
+		return nil, nil
+	}
+	return []SideEffect{{Key: groupKey, Events: decider.Events(at, facts...)}}, nil
+}
+
+// after returns a copy of the aggregate with events that are not stored yet.
+func (a *Aggregate) after(events []*eventv1.Event) *Aggregate {
+	changed := a.Clone()
+	for _, event := range events {
+		changed.Evolve(decider.Fact{Event: event})
+	}
+	return changed
+}

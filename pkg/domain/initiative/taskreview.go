@@ -1,0 +1,87 @@
+package initiative
+
+import (
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// TaskReview is what one meeting heard about a task.
+type TaskReview struct {
+	Session string
+	Step    eventv1.FollowUpStep
+	// endedTask is false if the task had ended before, so that taking the review back does not reopen it.
+	endedTask bool
+}
+
+// ReviewIn returns what a session heard about the task. Its Step is 0 if the session has not reviewed it.
+func (t *Task) ReviewIn(sessionID string) TaskReview {
+	for _, review := range t.Reviews {
+		if review.Session == sessionID {
+			return review
+		}
+	}
+	return TaskReview{}
+}
+
+func (s *State) reviewTask(c *commandv1.ReviewTask, actor *eventv1.Actor) ([]proto.Message, error) {
+	task, err := s.editableTask(c.Number, actor)
+	isDone := c.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE
+	switch {
+	case err != nil:
+		return nil, err
+	case c.Step != 0 && c.Step != eventv1.FollowUpStep_FOLLOW_UP_STEP_NOT_YET && !isDone:
+		return nil, decider.Refuse("initiative/task-end")
+	case task.ReviewIn(c.InSession).Step == c.Step:
+		return nil, nil
+	}
+
+	facts := []proto.Message{&eventv1.TaskReviewed{Number: c.Number, InSession: c.InSession, Step: c.Step}}
+	if isDone && task.Open() {
+		facts = append(facts, &eventv1.TaskEnded{Number: c.Number, End: eventv1.TaskEnd_TASK_END_DONE})
+	}
+	return facts, nil
+}
+
+func (s *State) evolveTaskReviewed(e *eventv1.TaskReviewed) {
+	if int(e.Number) > len(s.Tasks) || e.Number == 0 {
+		return
+	}
+
+	task := &s.Tasks[e.Number-1]
+	if task.ReviewIn(e.InSession).endedTask && task.End == eventv1.TaskEnd_TASK_END_DONE {
+		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
+	}
+
+	task.Reviews = slices.DeleteFunc(slices.Clone(task.Reviews), func(r TaskReview) bool { return r.Session == e.InSession })
+	if e.Step != 0 {
+		endsTask := e.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE && task.Open()
+		task.Reviews = append(task.Reviews, TaskReview{Session: e.InSession, Step: e.Step, endedTask: endsTask})
+	}
+}
+
+// TasksOf returns the tasks that belong to a decision or a request, without dropped ones.
+func (s *State) TasksOf(decisionID string) (tasks []Task) {
+	for _, task := range s.Tasks {
+		if task.Decision == decisionID && task.End != eventv1.TaskEnd_TASK_END_DROPPED {
+			tasks = append(tasks, task)
+		}
+	}
+	return tasks
+}
+
+// TaskProgress returns what the tasks of a decision say about it.
+func (s *State) TaskProgress(decisionID string) decision.TaskProgress {
+	tasks := s.TasksOf(decisionID)
+	progress := decision.TaskProgress{AllDone: len(tasks) > 0}
+	for _, task := range tasks {
+		progress.Due, progress.AllDone = max(progress.Due, task.Due), progress.AllDone && !task.Open()
+	}
+	return progress
+}

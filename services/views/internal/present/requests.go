@@ -1,0 +1,107 @@
+package present
+
+import (
+	"strings"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// RequestTexts are the encrypted texts of a request's summary.
+type RequestTexts struct {
+	Body, Reason decider.Words
+}
+
+// SealedRequestTexts returns the name of the body that was asked, and the reason or the news that may leave the group.
+func SealedRequestTexts(vote *decision.State) (texts RequestTexts) {
+	request := vote.Request()
+	if request == nil {
+		return texts
+	}
+	if vote.Charter.ToOtherBody {
+		texts.Body = vote.Ratifier
+	}
+
+	for _, act := range vote.Acts {
+		isNews := request.Answer == nil && act.Kind == eventv1.ActKind_ACT_KIND_NOT_YET
+		isAnswer := request.Answer != nil && act.Number == request.Answer.Number
+		if act.ReasonMayLeave && (isNews || isAnswer) {
+			texts.Reason = act.Words
+		}
+	}
+	return texts
+}
+
+func (t RequestTexts) fill(summary *feedv1.Summary, decrypt Decrypt) {
+	if request := summary.Request; request != nil {
+		request.Body, request.Reason = decrypt(t.Body), decrypt(t.Reason)
+	}
+}
+
+func requestSummary(vote *decision.State) *feedv1.RequestSummary {
+	request := vote.Request()
+	if request == nil {
+		return nil
+	}
+
+	summary := &feedv1.RequestSummary{
+		ToOtherBody: vote.Charter.ToOtherBody, OpenQuestion: vote.Charter.OpenQuestion, Dormant: request.Dormant,
+		SentAt: Time(request.SentAt), AnswerDue: request.Due, StoppedAt: Time(request.StoppedAt),
+	}
+	if answer := request.Answer; answer != nil {
+		summary.Answer = strings.ToLower(strings.TrimPrefix(vote.Step(*answer).String(), "FOLLOW_UP_STEP_"))
+		summary.AnsweredAt, summary.WrittenDown = Time(answer.At), answer.IsWrittenDown()
+	}
+	return summary
+}
+
+func outsideSummary(vote *decision.State) *feedv1.OutsideSummary {
+	if vote.Kind() != decision.KindOutside {
+		return nil
+	}
+	return &feedv1.OutsideSummary{
+		ByManagement: vote.Charter.GetRule().GetByManagement(), Heard: vote.WasHeard(), Followed: vote.Followed(),
+	}
+}
+
+// Management returns who answers a group's requests.
+func Management(group *initiative.State) *apiv1.ManagementView {
+	named := group.Management
+	return &apiv1.ManagementView{
+		Participant: group.CanonicalID(named.Participant), LinkHash: named.LinkHash, Links: uint32(named.Links),
+	}
+}
+
+// Acts returns the views of some of a decision's follow-ups.
+func Acts(vote *decision.State, acts []decision.Act, decrypt Decrypt) (views []*apiv1.ActView) {
+	for _, act := range acts {
+		views = append(views, &apiv1.ActView{
+			Act: act.ActRecorded, At: Time(act.At), Reason: decrypt(act.Words), Sequence: act.Seq, Step: vote.Step(act),
+		})
+		if !decision.IsObjection(act.Kind) {
+			views[len(views)-1].RecordedBy = act.Actor.GetParticipant()
+		}
+	}
+	return views
+}
+
+// Tasks returns the views of some of a group's tasks.
+func Tasks(group *initiative.State, tasks []initiative.Task, decrypt Decrypt) (views []*apiv1.TaskView) {
+	for _, task := range tasks {
+		view := &apiv1.TaskView{
+			Number: task.Number, Text: decrypt(task.Text), Participant: group.CanonicalID(task.Participant),
+			Due: task.Due, Session: task.Session, Item: task.Item, Decision: task.Decision, TakenAt: Time(task.TakenAt),
+			End: task.End, EndedAt: Time(task.EndedAt), ChangedAt: Time(task.ChangedAt),
+		}
+		for _, other := range task.Others {
+			view.Others = append(view.Others, group.CanonicalID(other))
+		}
+		views = append(views, view)
+	}
+
+	return views
+}
