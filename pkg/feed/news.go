@@ -42,11 +42,7 @@ func (l translator) whoDecided(entry *feedv1.Entry) string {
 		return ""
 	}
 
-	day := daywords.Day(string(l), entry.ClosedAt.AsTime())
-	sentence := l.text("feed/closed-on", "day", day)
-	if origin := groupAndDepartment(entry); origin != "" {
-		sentence = l.text("feed/closed-by", "group", origin, "day", day)
-	}
+	sentence := l.origin(entry, daywords.Day(string(l), entry.ClosedAt.AsTime()))
 	if entry.Rule.GetHolder() != "" {
 		sentence += " " + l.text("feed/decided-holder", "who", l.constituencyName(entry.Rule.Holder))
 	}

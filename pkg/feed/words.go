@@ -65,6 +65,8 @@ func (l translator) result(e *feedv1.Entry) string {
 		return typed.Isolate(strings.Join(e.Chosen, ", "))
 	case e.Outcome == eventv1.Outcome_OUTCOME_REJECTED && slices.Contains(optionMethods, e.Rule.GetMethod()):
 		return l.text("feed/chosen-nothing")
+	case IsOthersToDecide(e):
+		return l.inPlaceOfApproved(e)
 	}
 	return l.label(e.Outcome)
 }
@@ -151,7 +153,7 @@ func Decided(lang string, entry *feedv1.Entry) string {
 func (l translator) outcomeSentence(e *feedv1.Entry) string {
 	sentence := l.text("feed/outcome", "outcome", l.result(e))
 	wonYesNoVote := e.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && len(e.Chosen) == 0
-	if wonYesNoVote && l.stateAfterVote(e) != "" {
+	if wonYesNoVote && l.stateAfterVote(e) != "" && !isOutside(e) {
 		sentence = l.text("feed/group-said-yes")
 	}
 

@@ -40,6 +40,7 @@ type News struct {
 // The sections of a summary, as keys of their headings.
 const (
 	decided    = "feed/summary-decided"
+	byOthers   = "feed/summary-by-others"
 	refused    = "feed/summary-refused"
 	overdue    = "feed/summary-overdue"
 	carriedOut = "feed/summary-done"
@@ -64,7 +65,7 @@ func (n News) Write(lang, stopLink string) (subject, text string) {
 	for _, entry := range restores {
 		paragraphs = append(paragraphs, feed.Title(lang, entry)+"\n"+strings.Join(feed.Lines(lang, entry), "\n"))
 	}
-	for _, section := range []string{decided, refused, overdue, carriedOut} {
+	for _, section := range []string{decided, byOthers, refused, overdue, carriedOut} {
 		paragraphs = appendSection(paragraphs, lang, section, items[section], maxDecisionsPerSection)
 	}
 	paragraphs = appendSection(paragraphs, lang, "feed/summary-meetings", n.meetingItems(lang), maxMeetings)
@@ -114,6 +115,9 @@ func (n News) itemsBySection(lang string) map[string][]string {
 
 		told[entry.Page] = true
 		section := sectionOf(decision.Status(feedv1.State(entry)))
+		if section == decided && feed.IsOthersToDecide(entry) {
+			section = byOthers
+		}
 		if isOverdue[entry.Page] {
 			section = overdue
 		}
