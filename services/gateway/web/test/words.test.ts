@@ -82,6 +82,7 @@ test("Every code of the contract has a word in every language", () => {
   for (const [, name, body] of text.matchAll(/^enum (\w+) \{([^}]*)\}/gm)) {
     if (name === "TaskEnd" || name === "DocumentKind") continue; // the buttons of a task say it, each as what whoever presses it does; what sort a document is one sees
     if (name === "FollowUp") continue; // the screens show the state of the summary instead
+    if (name === "Followed") continue; // no screen of the client shows it
     if (name === "LastWord") continue; // each form has its own sentences for it
     const list = lists[name!];
     assert.ok(list, `enum ${name} has no words`);
