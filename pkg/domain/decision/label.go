@@ -38,15 +38,6 @@ const (
 	LabelInProgress = Label(StatusInProgress)
 )
 
-// Labels returns all values of Label, in the order in which they apply.
-func Labels() []Label {
-	return []Label{
-		LabelStruck, LabelPreparing, LabelVoting, LabelNoDecision, LabelRejected, LabelReplaced, LabelQuestioned,
-		LabelRefused, LabelReversed, LabelNotDone, LabelUnanswered, LabelUnsent, LabelWaiting, LabelDone, LabelOverdue,
-		LabelInProgress, LabelAnswered, LabelAcceptedInPart, LabelAccepted, LabelDecidedByOthers, LabelDecided,
-	}
-}
-
 // CanBeOverdue reports whether the label becomes LabelOverdue once a due date has passed.
 func (l Label) CanBeOverdue() bool {
 	return slices.Contains([]Label{
