@@ -544,7 +544,9 @@ type ListGroupDecisionsRequest struct {
 	// Only decisions in this state; see tavolo.feed.v1.Summary.state. Empty: all.
 	State string `protobuf:"bytes,5,opt,name=state,proto3" json:"state,omitempty"`
 	// Only decisions with all these words; see SearchGroupRequest.words. Empty: all.
-	Words         string `protobuf:"bytes,6,opt,name=words,proto3" json:"words,omitempty"`
+	Words string `protobuf:"bytes,6,opt,name=words,proto3" json:"words,omitempty"`
+	// Only decisions with this label; see tavolo.feed.v1.Summary.label. Empty: all.
+	Label         string `protobuf:"bytes,800,opt,name=label,proto3" json:"label,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -617,6 +619,13 @@ func (x *ListGroupDecisionsRequest) GetState() string {
 func (x *ListGroupDecisionsRequest) GetWords() string {
 	if x != nil {
 		return x.Words
+	}
+	return ""
+}
+
+func (x *ListGroupDecisionsRequest) GetLabel() string {
+	if x != nil {
+		return x.Label
 	}
 	return ""
 }
@@ -2075,7 +2084,7 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"usersRoles\x1a=\n" +
 	"\x0fUsersRolesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xde\x01\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xf5\x01\n" +
 	"\x19ListGroupDecisionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2084,7 +2093,8 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x12+\n" +
 	"\x04page\x18\x04 \x01(\v2\x17.tavolo.api.v1.ListPageR\x04page\x12\x14\n" +
 	"\x05state\x18\x05 \x01(\tR\x05state\x12\x14\n" +
-	"\x05words\x18\x06 \x01(\tR\x05words\"\x8b\x01\n" +
+	"\x05words\x18\x06 \x01(\tR\x05words\x12\x15\n" +
+	"\x05label\x18\xa0\x06 \x01(\tR\x05label\"\x8b\x01\n" +
 	"\x1aListGroupDecisionsResponse\x12:\n" +
 	"\tdecisions\x18\x01 \x03(\v2\x1c.tavolo.api.v1.GroupDecisionR\tdecisions\x121\n" +
 	"\x06extent\x18\x02 \x01(\v2\x19.tavolo.api.v1.ListExtentR\x06extent\"\xb5\x01\n" +

@@ -65,6 +65,8 @@ const (
 	// The person attended a meeting with a decision, and can say how much influence service users had. The answers are
 	// secret, so the entry stays after them.
 	HomeEntryKind_HOME_ENTRY_KIND_INFLUENCE HomeEntryKind = 125
+	// News for the member who answers for the management: the group wrote down an answer of theirs, which they can correct.
+	HomeEntryKind_HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT HomeEntryKind = 800
 	// News: a decision was taken, or still waits for the management or its implementation.
 	HomeEntryKind_HOME_ENTRY_KIND_DECIDED HomeEntryKind = 15
 	// News: a vote was cancelled.
@@ -104,6 +106,7 @@ var (
 		14:  "HOME_ENTRY_KIND_COUNT",
 		40:  "HOME_ENTRY_KIND_REQUEST",
 		125: "HOME_ENTRY_KIND_INFLUENCE",
+		800: "HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT",
 		15:  "HOME_ENTRY_KIND_DECIDED",
 		16:  "HOME_ENTRY_KIND_VOTE_CANCELLED",
 		17:  "HOME_ENTRY_KIND_BALLOT_CORRECTED",
@@ -114,32 +117,33 @@ var (
 		22:  "HOME_ENTRY_KIND_PROPOSAL_REFUSED",
 	}
 	HomeEntryKind_value = map[string]int32{
-		"HOME_ENTRY_KIND_UNSPECIFIED":       0,
-		"HOME_ENTRY_KIND_VOTE":              1,
-		"HOME_ENTRY_KIND_MINUTES":           2,
-		"HOME_ENTRY_KIND_DATES":             3,
-		"HOME_ENTRY_KIND_QUESTIONNAIRE":     4,
-		"HOME_ENTRY_KIND_TASK":              5,
-		"HOME_ENTRY_KIND_IMPLEMENTATION":    6,
-		"HOME_ENTRY_KIND_CONFIRMATION":      7,
-		"HOME_ENTRY_KIND_ENDORSEMENT":       8,
-		"HOME_ENTRY_KIND_SETTLEMENT":        9,
-		"HOME_ENTRY_KIND_BALLOT_CLAIM":      10,
-		"HOME_ENTRY_KIND_AGREEMENT":         100,
-		"HOME_ENTRY_KIND_DISPUTE":           11,
-		"HOME_ENTRY_KIND_INQUIRY":           12,
-		"HOME_ENTRY_KIND_FORGOTTEN_MEETING": 13,
-		"HOME_ENTRY_KIND_COUNT":             14,
-		"HOME_ENTRY_KIND_REQUEST":           40,
-		"HOME_ENTRY_KIND_INFLUENCE":         125,
-		"HOME_ENTRY_KIND_DECIDED":           15,
-		"HOME_ENTRY_KIND_VOTE_CANCELLED":    16,
-		"HOME_ENTRY_KIND_BALLOT_CORRECTED":  17,
-		"HOME_ENTRY_KIND_ANSWERED":          18,
-		"HOME_ENTRY_KIND_RESULT":            19,
-		"HOME_ENTRY_KIND_PROPOSAL_WAITS":    20,
-		"HOME_ENTRY_KIND_PROPOSAL_ACCEPTED": 21,
-		"HOME_ENTRY_KIND_PROPOSAL_REFUSED":  22,
+		"HOME_ENTRY_KIND_UNSPECIFIED":            0,
+		"HOME_ENTRY_KIND_VOTE":                   1,
+		"HOME_ENTRY_KIND_MINUTES":                2,
+		"HOME_ENTRY_KIND_DATES":                  3,
+		"HOME_ENTRY_KIND_QUESTIONNAIRE":          4,
+		"HOME_ENTRY_KIND_TASK":                   5,
+		"HOME_ENTRY_KIND_IMPLEMENTATION":         6,
+		"HOME_ENTRY_KIND_CONFIRMATION":           7,
+		"HOME_ENTRY_KIND_ENDORSEMENT":            8,
+		"HOME_ENTRY_KIND_SETTLEMENT":             9,
+		"HOME_ENTRY_KIND_BALLOT_CLAIM":           10,
+		"HOME_ENTRY_KIND_AGREEMENT":              100,
+		"HOME_ENTRY_KIND_DISPUTE":                11,
+		"HOME_ENTRY_KIND_INQUIRY":                12,
+		"HOME_ENTRY_KIND_FORGOTTEN_MEETING":      13,
+		"HOME_ENTRY_KIND_COUNT":                  14,
+		"HOME_ENTRY_KIND_REQUEST":                40,
+		"HOME_ENTRY_KIND_INFLUENCE":              125,
+		"HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT": 800,
+		"HOME_ENTRY_KIND_DECIDED":                15,
+		"HOME_ENTRY_KIND_VOTE_CANCELLED":         16,
+		"HOME_ENTRY_KIND_BALLOT_CORRECTED":       17,
+		"HOME_ENTRY_KIND_ANSWERED":               18,
+		"HOME_ENTRY_KIND_RESULT":                 19,
+		"HOME_ENTRY_KIND_PROPOSAL_WAITS":         20,
+		"HOME_ENTRY_KIND_PROPOSAL_ACCEPTED":      21,
+		"HOME_ENTRY_KIND_PROPOSAL_REFUSED":       22,
 	}
 )
 
@@ -770,7 +774,7 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\n" +
 	"HomeChange\x12\x18\n" +
 	"\achanged\x18\x01 \x01(\x04R\achanged\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence*\xd1\x06\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence*\xfe\x06\n" +
 	"\rHomeEntryKind\x12\x1f\n" +
 	"\x1bHOME_ENTRY_KIND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14HOME_ENTRY_KIND_VOTE\x10\x01\x12\x1b\n" +
@@ -790,7 +794,8 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"!HOME_ENTRY_KIND_FORGOTTEN_MEETING\x10\r\x12\x19\n" +
 	"\x15HOME_ENTRY_KIND_COUNT\x10\x0e\x12\x1b\n" +
 	"\x17HOME_ENTRY_KIND_REQUEST\x10(\x12\x1d\n" +
-	"\x19HOME_ENTRY_KIND_INFLUENCE\x10}\x12\x1b\n" +
+	"\x19HOME_ENTRY_KIND_INFLUENCE\x10}\x12+\n" +
+	"&HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT\x10\xa0\x06\x12\x1b\n" +
 	"\x17HOME_ENTRY_KIND_DECIDED\x10\x0f\x12\"\n" +
 	"\x1eHOME_ENTRY_KIND_VOTE_CANCELLED\x10\x10\x12$\n" +
 	" HOME_ENTRY_KIND_BALLOT_CORRECTED\x10\x11\x12\x1c\n" +

@@ -14,6 +14,7 @@ import (
 	reflect "reflect"
 	sync "sync"
 	v1 "tavolo/proto/tavolo/event/v1"
+	v11 "tavolo/proto/tavolo/feed/v1"
 	unsafe "unsafe"
 )
 
@@ -227,11 +228,204 @@ func (x *ReportedStep) GetCorrected() bool {
 	return false
 }
 
+// ListOutcomesRequest asks for what a group decided, asked or was told. Only the gateway's pages send it.
+type ListOutcomesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Id of the initiative.
+	Initiative string `protobuf:"bytes,2,opt,name=initiative,proto3" json:"initiative,omitempty"`
+	// Sequence number from a receipt: the server waits up to 10 seconds until the response includes that commit.
+	AtLeastSequence uint64 `protobuf:"varint,3,opt,name=at_least_sequence,json=atLeastSequence,proto3" json:"at_least_sequence,omitempty"`
+	// The outcomes of this year, and the earlier requests that waited or were answered in it. 0: the requests that wait
+	// now, and those that were answered in the last 90 days.
+	Year          uint32 `protobuf:"varint,4,opt,name=year,proto3" json:"year,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListOutcomesRequest) Reset() {
+	*x = ListOutcomesRequest{}
+	mi := &file_tavolo_api_v1_request_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListOutcomesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListOutcomesRequest) ProtoMessage() {}
+
+func (x *ListOutcomesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_request_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListOutcomesRequest.ProtoReflect.Descriptor instead.
+func (*ListOutcomesRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_request_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *ListOutcomesRequest) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *ListOutcomesRequest) GetInitiative() string {
+	if x != nil {
+		return x.Initiative
+	}
+	return ""
+}
+
+func (x *ListOutcomesRequest) GetAtLeastSequence() uint64 {
+	if x != nil {
+		return x.AtLeastSequence
+	}
+	return 0
+}
+
+func (x *ListOutcomesRequest) GetYear() uint32 {
+	if x != nil {
+		return x.Year
+	}
+	return 0
+}
+
+// ListOutcomesResponse lists adopted outcomes.
+type ListOutcomesResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The outcomes, oldest first.
+	Outcomes []*ListedOutcome `protobuf:"bytes,1,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
+	// Who answers for the management.
+	Management    *ManagementView `protobuf:"bytes,2,opt,name=management,proto3" json:"management,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListOutcomesResponse) Reset() {
+	*x = ListOutcomesResponse{}
+	mi := &file_tavolo_api_v1_request_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListOutcomesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListOutcomesResponse) ProtoMessage() {}
+
+func (x *ListOutcomesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_request_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListOutcomesResponse.ProtoReflect.Descriptor instead.
+func (*ListOutcomesResponse) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_request_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *ListOutcomesResponse) GetOutcomes() []*ListedOutcome {
+	if x != nil {
+		return x.Outcomes
+	}
+	return nil
+}
+
+func (x *ListOutcomesResponse) GetManagement() *ManagementView {
+	if x != nil {
+		return x.Management
+	}
+	return nil
+}
+
+// ListedOutcome is a decision, a request or an outside decision.
+type ListedOutcome struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Full id of the decision.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Its wording and state.
+	Summary *v11.Summary `protobuf:"bytes,2,opt,name=summary,proto3" json:"summary,omitempty"`
+	// Whom it waits for, and their answer. Absent: no answer is expected.
+	Request       *ConfirmationView `protobuf:"bytes,3,opt,name=request,proto3" json:"request,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListedOutcome) Reset() {
+	*x = ListedOutcome{}
+	mi := &file_tavolo_api_v1_request_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListedOutcome) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListedOutcome) ProtoMessage() {}
+
+func (x *ListedOutcome) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_request_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListedOutcome.ProtoReflect.Descriptor instead.
+func (*ListedOutcome) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_request_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *ListedOutcome) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ListedOutcome) GetSummary() *v11.Summary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
+}
+
+func (x *ListedOutcome) GetRequest() *ConfirmationView {
+	if x != nil {
+		return x.Request
+	}
+	return nil
+}
+
 var File_tavolo_api_v1_request_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_request_proto_rawDesc = "" +
 	"\n" +
-	"\x1btavolo/api/v1/request.proto\x12\rtavolo.api.v1\x1a\x1dtavolo/event/v1/request.proto\"e\n" +
+	"\x1btavolo/api/v1/request.proto\x12\rtavolo.api.v1\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1ctavolo/feed/v1/summary.proto\"e\n" +
 	"\x0eManagementView\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x1b\n" +
 	"\tlink_hash\x18\x02 \x01(\fR\blinkHash\x12\x14\n" +
@@ -240,7 +434,23 @@ const file_tavolo_api_v1_request_proto_rawDesc = "" +
 	"\x04step\x18\x01 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x10\n" +
 	"\x03due\x18\x03 \x01(\tR\x03due\x12\x1c\n" +
-	"\tcorrected\x18\x04 \x01(\bR\tcorrected*\xbc\x01\n" +
+	"\tcorrected\x18\x04 \x01(\bR\tcorrected\"\x93\x01\n" +
+	"\x13ListOutcomesRequest\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
+	"\n" +
+	"initiative\x18\x02 \x01(\tR\n" +
+	"initiative\x12*\n" +
+	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x12\x12\n" +
+	"\x04year\x18\x04 \x01(\rR\x04year\"\x8f\x01\n" +
+	"\x14ListOutcomesResponse\x128\n" +
+	"\boutcomes\x18\x01 \x03(\v2\x1c.tavolo.api.v1.ListedOutcomeR\boutcomes\x12=\n" +
+	"\n" +
+	"management\x18\x02 \x01(\v2\x1d.tavolo.api.v1.ManagementViewR\n" +
+	"management\"\x8d\x01\n" +
+	"\rListedOutcome\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x121\n" +
+	"\asummary\x18\x02 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x129\n" +
+	"\arequest\x18\x03 \x01(\v2\x1f.tavolo.api.v1.ConfirmationViewR\arequest*\xbc\x01\n" +
 	"\rOpenPointKind\x12\x1f\n" +
 	"\x1bOPEN_POINT_KIND_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16OPEN_POINT_KIND_UNSENT\x10\x01\x12\x1b\n" +
@@ -262,20 +472,29 @@ func file_tavolo_api_v1_request_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_api_v1_request_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_tavolo_api_v1_request_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_tavolo_api_v1_request_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
 var file_tavolo_api_v1_request_proto_goTypes = []any{
-	(OpenPointKind)(0),     // 0: tavolo.api.v1.OpenPointKind
-	(*ManagementView)(nil), // 1: tavolo.api.v1.ManagementView
-	(*ReportedStep)(nil),   // 2: tavolo.api.v1.ReportedStep
-	(v1.FollowUpStep)(0),   // 3: tavolo.event.v1.FollowUpStep
+	(OpenPointKind)(0),           // 0: tavolo.api.v1.OpenPointKind
+	(*ManagementView)(nil),       // 1: tavolo.api.v1.ManagementView
+	(*ReportedStep)(nil),         // 2: tavolo.api.v1.ReportedStep
+	(*ListOutcomesRequest)(nil),  // 3: tavolo.api.v1.ListOutcomesRequest
+	(*ListOutcomesResponse)(nil), // 4: tavolo.api.v1.ListOutcomesResponse
+	(*ListedOutcome)(nil),        // 5: tavolo.api.v1.ListedOutcome
+	(v1.FollowUpStep)(0),         // 6: tavolo.event.v1.FollowUpStep
+	(*v11.Summary)(nil),          // 7: tavolo.feed.v1.Summary
+	(*ConfirmationView)(nil),     // 8: tavolo.api.v1.ConfirmationView
 }
 var file_tavolo_api_v1_request_proto_depIdxs = []int32{
-	3, // 0: tavolo.api.v1.ReportedStep.step:type_name -> tavolo.event.v1.FollowUpStep
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	6, // 0: tavolo.api.v1.ReportedStep.step:type_name -> tavolo.event.v1.FollowUpStep
+	5, // 1: tavolo.api.v1.ListOutcomesResponse.outcomes:type_name -> tavolo.api.v1.ListedOutcome
+	1, // 2: tavolo.api.v1.ListOutcomesResponse.management:type_name -> tavolo.api.v1.ManagementView
+	7, // 3: tavolo.api.v1.ListedOutcome.summary:type_name -> tavolo.feed.v1.Summary
+	8, // 4: tavolo.api.v1.ListedOutcome.request:type_name -> tavolo.api.v1.ConfirmationView
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_request_proto_init() }
@@ -283,13 +502,14 @@ func file_tavolo_api_v1_request_proto_init() {
 	if File_tavolo_api_v1_request_proto != nil {
 		return
 	}
+	file_tavolo_api_v1_commitments_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_request_proto_rawDesc), len(file_tavolo_api_v1_request_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   2,
+			NumMessages:   5,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

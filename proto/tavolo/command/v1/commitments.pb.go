@@ -223,7 +223,9 @@ type NoteMissedDeadline struct {
 	// Id of the workspace.
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
 	// Full id of the decision.
-	Decision      string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
+	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
+	// Records instead that a request has waited 90 days for its answer.
+	LongWait      bool `protobuf:"varint,800,opt,name=long_wait,json=longWait,proto3" json:"long_wait,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -270,6 +272,13 @@ func (x *NoteMissedDeadline) GetDecision() string {
 		return x.Decision
 	}
 	return ""
+}
+
+func (x *NoteMissedDeadline) GetLongWait() bool {
+	if x != nil {
+		return x.LongWait
+	}
+	return false
 }
 
 // AdoptMinutes records that a later session approved the minutes of a session.
@@ -511,10 +520,11 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\x06reason\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextB\x04\xf0\xfc\x18\x01R\x06reason\x12\x12\n" +
 	"\x04link\x18\x05 \x01(\tR\x04link\x122\n" +
 	"\x04step\x18\xa0\x06 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x11\n" +
-	"\x03due\x18\xa1\x06 \x01(\tR\x03due\"N\n" +
+	"\x03due\x18\xa1\x06 \x01(\tR\x03due\"l\n" +
 	"\x12NoteMissedDeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
-	"\bdecision\x18\x02 \x01(\tR\bdecision\"e\n" +
+	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +
+	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"e\n" +
 	"\fAdoptMinutes\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12\x1d\n" +

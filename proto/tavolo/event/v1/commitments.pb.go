@@ -160,7 +160,9 @@ func (x *ConfirmationRequested) GetSent() bool {
 type DeadlineMissed struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The deadline, as in ActRecorded.due.
-	Due           string `protobuf:"bytes,1,opt,name=due,proto3" json:"due,omitempty"`
+	Due string `protobuf:"bytes,1,opt,name=due,proto3" json:"due,omitempty"`
+	// A request has waited 90 days for its answer. `due` is the last of them.
+	LongWait      bool `protobuf:"varint,800,opt,name=long_wait,json=longWait,proto3" json:"long_wait,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -200,6 +202,13 @@ func (x *DeadlineMissed) GetDue() string {
 		return x.Due
 	}
 	return ""
+}
+
+func (x *DeadlineMissed) GetLongWait() bool {
+	if x != nil {
+		return x.LongWait
+	}
+	return false
 }
 
 // MinutesAdopted says that the group approved the minutes of this session.
@@ -376,9 +385,10 @@ const file_tavolo_event_v1_commitments_proto_rawDesc = "" +
 	"\tconfirmer\x18\x01 \x01(\tR\tconfirmer\x12\x10\n" +
 	"\x03due\x18\x02 \x01(\tR\x03due\x12\x1b\n" +
 	"\tlink_hash\x18\x03 \x01(\fR\blinkHash\x12\x12\n" +
-	"\x04sent\x18} \x01(\bR\x04sent\"\"\n" +
+	"\x04sent\x18} \x01(\bR\x04sent\"@\n" +
 	"\x0eDeadlineMissed\x12\x10\n" +
-	"\x03due\x18\x01 \x01(\tR\x03due\"l\n" +
+	"\x03due\x18\x01 \x01(\tR\x03due\x12\x1c\n" +
+	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"l\n" +
 	"\x0eMinutesAdopted\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x01 \x01(\tR\tinSession\x12;\n" +

@@ -50,20 +50,23 @@ const (
 	// The department's record was restored from a backup. The entry is about no decision. Earlier entries of this
 	// workspace whose `sequence` is at least that of this entry are lost, and no longer hold.
 	EntryKind_ENTRY_KIND_RECORD_RESTORED EntryKind = 8
+	// A request has waited 90 days for its answer.
+	EntryKind_ENTRY_KIND_WAITED_LONG EntryKind = 800
 )
 
 // Enum value maps for EntryKind.
 var (
 	EntryKind_name = map[int32]string{
-		0: "ENTRY_KIND_UNSPECIFIED",
-		1: "ENTRY_KIND_RECORDED",
-		2: "ENTRY_KIND_FOLLOWED_UP",
-		3: "ENTRY_KIND_REVERSED",
-		4: "ENTRY_KIND_CORRECTED",
-		5: "ENTRY_KIND_STRUCK",
-		6: "ENTRY_KIND_CONTESTED",
-		7: "ENTRY_KIND_SETTLED",
-		8: "ENTRY_KIND_RECORD_RESTORED",
+		0:   "ENTRY_KIND_UNSPECIFIED",
+		1:   "ENTRY_KIND_RECORDED",
+		2:   "ENTRY_KIND_FOLLOWED_UP",
+		3:   "ENTRY_KIND_REVERSED",
+		4:   "ENTRY_KIND_CORRECTED",
+		5:   "ENTRY_KIND_STRUCK",
+		6:   "ENTRY_KIND_CONTESTED",
+		7:   "ENTRY_KIND_SETTLED",
+		8:   "ENTRY_KIND_RECORD_RESTORED",
+		800: "ENTRY_KIND_WAITED_LONG",
 	}
 	EntryKind_value = map[string]int32{
 		"ENTRY_KIND_UNSPECIFIED":     0,
@@ -75,6 +78,7 @@ var (
 		"ENTRY_KIND_CONTESTED":       6,
 		"ENTRY_KIND_SETTLED":         7,
 		"ENTRY_KIND_RECORD_RESTORED": 8,
+		"ENTRY_KIND_WAITED_LONG":     800,
 	}
 )
 
@@ -829,6 +833,8 @@ type Became struct {
 	ByElectorate bool `protobuf:"varint,4,opt,name=by_electorate,json=byElectorate,proto3" json:"by_electorate,omitempty"`
 	// Only for a final act: it matches the outcome of the vote.
 	SameAsOutcome bool `protobuf:"varint,5,opt,name=same_as_outcome,json=sameAsOutcome,proto3" json:"same_as_outcome,omitempty"`
+	// Only for a final act that matches the outcome: the request is granted only in part.
+	InPart        bool `protobuf:"varint,800,opt,name=in_part,json=inPart,proto3" json:"in_part,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -894,6 +900,13 @@ func (x *Became) GetByElectorate() bool {
 func (x *Became) GetSameAsOutcome() bool {
 	if x != nil {
 		return x.SameAsOutcome
+	}
+	return false
+}
+
+func (x *Became) GetInPart() bool {
+	if x != nil {
+		return x.InPart
 	}
 	return false
 }
@@ -1044,16 +1057,17 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\x18TallyByConstituencyEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12,\n" +
 	"\x05value\x18\x02 \x01(\v2\x16.tavolo.event.v1.TallyR\x05value:\x028\x01B\t\n" +
-	"\a_voters\"\xc1\x01\n" +
+	"\a_voters\"\xdb\x01\n" +
 	"\x06Became\x12,\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x18.tavolo.event.v1.ActKindR\x04kind\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x10\n" +
 	"\x03due\x18\x03 \x01(\tR\x03due\x12#\n" +
 	"\rby_electorate\x18\x04 \x01(\bR\fbyElectorate\x12&\n" +
-	"\x0fsame_as_outcome\x18\x05 \x01(\bR\rsameAsOutcome\"J\n" +
+	"\x0fsame_as_outcome\x18\x05 \x01(\bR\rsameAsOutcome\x12\x18\n" +
+	"\ain_part\x18\xa0\x06 \x01(\bR\x06inPart\"J\n" +
 	"\rNumberedEntry\x12\f\n" +
 	"\x01n\x18\x01 \x01(\x04R\x01n\x12+\n" +
-	"\x05entry\x18\x02 \x01(\v2\x15.tavolo.feed.v1.EntryR\x05entry*\xf8\x01\n" +
+	"\x05entry\x18\x02 \x01(\v2\x15.tavolo.feed.v1.EntryR\x05entry*\x95\x02\n" +
 	"\tEntryKind\x12\x1a\n" +
 	"\x16ENTRY_KIND_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13ENTRY_KIND_RECORDED\x10\x01\x12\x1a\n" +
@@ -1063,7 +1077,8 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\x11ENTRY_KIND_STRUCK\x10\x05\x12\x18\n" +
 	"\x14ENTRY_KIND_CONTESTED\x10\x06\x12\x16\n" +
 	"\x12ENTRY_KIND_SETTLED\x10\a\x12\x1e\n" +
-	"\x1aENTRY_KIND_RECORD_RESTORED\x10\bB$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
+	"\x1aENTRY_KIND_RECORD_RESTORED\x10\b\x12\x1b\n" +
+	"\x16ENTRY_KIND_WAITED_LONG\x10\xa0\x06B$Z\"tavolo/proto/tavolo/feed/v1;feedv1b\x06proto3"
 
 var (
 	file_tavolo_feed_v1_feed_proto_rawDescOnce sync.Once

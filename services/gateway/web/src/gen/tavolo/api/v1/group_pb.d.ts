@@ -273,6 +273,13 @@ export declare type ListGroupDecisionsRequestJson = {
    * @generated from field: string words = 6;
    */
   words?: string;
+
+  /**
+   * Only decisions with this label; see tavolo.feed.v1.Summary.label. Empty: all.
+   *
+   * @generated from field: string label = 800;
+   */
+  label?: string;
 };
 
 /**

@@ -5,6 +5,8 @@
 /* eslint-disable */
 
 import type { FollowUpStepJson } from "../../event/v1/request_pb";
+import type { SummaryJson } from "../../feed/v1/summary_pb";
+import type { ConfirmationViewJson } from "./commitments_pb";
 
 /**
  * ManagementView says who answers a group's requests for the management.
@@ -67,6 +69,91 @@ export declare type ReportedStepJson = {
    * @generated from field: bool corrected = 4;
    */
   corrected?: boolean;
+};
+
+/**
+ * ListOutcomesRequest asks for what a group decided, asked or was told. Only the gateway's pages send it.
+ *
+ * @generated from message tavolo.api.v1.ListOutcomesRequest
+ */
+export declare type ListOutcomesRequestJson = {
+  /**
+   * Id of the workspace.
+   *
+   * @generated from field: string workspace = 1;
+   */
+  workspace?: string;
+
+  /**
+   * Id of the initiative.
+   *
+   * @generated from field: string initiative = 2;
+   */
+  initiative?: string;
+
+  /**
+   * Sequence number from a receipt: the server waits up to 10 seconds until the response includes that commit.
+   *
+   * @generated from field: uint64 at_least_sequence = 3;
+   */
+  atLeastSequence?: string;
+
+  /**
+   * The outcomes of this year, and the earlier requests that waited or were answered in it. 0: the requests that wait
+   * now, and those that were answered in the last 90 days.
+   *
+   * @generated from field: uint32 year = 4;
+   */
+  year?: number;
+};
+
+/**
+ * ListOutcomesResponse lists adopted outcomes.
+ *
+ * @generated from message tavolo.api.v1.ListOutcomesResponse
+ */
+export declare type ListOutcomesResponseJson = {
+  /**
+   * The outcomes, oldest first.
+   *
+   * @generated from field: repeated tavolo.api.v1.ListedOutcome outcomes = 1;
+   */
+  outcomes?: ListedOutcomeJson[];
+
+  /**
+   * Who answers for the management.
+   *
+   * @generated from field: tavolo.api.v1.ManagementView management = 2;
+   */
+  management?: ManagementViewJson;
+};
+
+/**
+ * ListedOutcome is a decision, a request or an outside decision.
+ *
+ * @generated from message tavolo.api.v1.ListedOutcome
+ */
+export declare type ListedOutcomeJson = {
+  /**
+   * Full id of the decision.
+   *
+   * @generated from field: string id = 1;
+   */
+  id?: string;
+
+  /**
+   * Its wording and state.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 2;
+   */
+  summary?: SummaryJson;
+
+  /**
+   * Whom it waits for, and their answer. Absent: no answer is expected.
+   *
+   * @generated from field: tavolo.api.v1.ConfirmationView request = 3;
+   */
+  request?: ConfirmationViewJson;
 };
 
 /**

@@ -133,6 +133,13 @@ export declare type NoteMissedDeadlineJson = {
    * @generated from field: string decision = 2;
    */
   decision?: string;
+
+  /**
+   * Records instead that a request has waited 90 days for its answer.
+   *
+   * @generated from field: bool long_wait = 800;
+   */
+  longWait?: boolean;
 };
 
 /**

@@ -56,6 +56,13 @@ export declare type DeadlineMissedJson = {
    * @generated from field: string due = 1;
    */
   due?: string;
+
+  /**
+   * A request has waited 90 days for its answer. `due` is the last of them.
+   *
+   * @generated from field: bool long_wait = 800;
+   */
+  longWait?: boolean;
 };
 
 /**

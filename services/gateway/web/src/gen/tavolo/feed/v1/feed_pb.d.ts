@@ -518,6 +518,13 @@ export declare type BecameJson = {
    * @generated from field: bool same_as_outcome = 5;
    */
   sameAsOutcome?: boolean;
+
+  /**
+   * Only for a final act that matches the outcome: the request is granted only in part.
+   *
+   * @generated from field: bool in_part = 800;
+   */
+  inPart?: boolean;
 };
 
 /**
@@ -546,5 +553,5 @@ export declare type NumberedEntryJson = {
  *
  * @generated from enum tavolo.feed.v1.EntryKind
  */
-export declare type EntryKindJson = "ENTRY_KIND_UNSPECIFIED" | "ENTRY_KIND_RECORDED" | "ENTRY_KIND_FOLLOWED_UP" | "ENTRY_KIND_REVERSED" | "ENTRY_KIND_CORRECTED" | "ENTRY_KIND_STRUCK" | "ENTRY_KIND_CONTESTED" | "ENTRY_KIND_SETTLED" | "ENTRY_KIND_RECORD_RESTORED";
+export declare type EntryKindJson = "ENTRY_KIND_UNSPECIFIED" | "ENTRY_KIND_RECORDED" | "ENTRY_KIND_FOLLOWED_UP" | "ENTRY_KIND_REVERSED" | "ENTRY_KIND_CORRECTED" | "ENTRY_KIND_STRUCK" | "ENTRY_KIND_CONTESTED" | "ENTRY_KIND_SETTLED" | "ENTRY_KIND_RECORD_RESTORED" | "ENTRY_KIND_WAITED_LONG";
 
