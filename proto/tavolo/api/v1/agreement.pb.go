@@ -254,7 +254,13 @@ type PreviousAgreement struct {
 	// What the record says was agreed.
 	Wording string `protobuf:"bytes,2,opt,name=wording,proto3" json:"wording,omitempty"`
 	// The members' answers. The group discusses an agreement that a member denied. Absent: not counted yet.
-	Answers       *v1.AgreementAnswers `protobuf:"bytes,3,opt,name=answers,proto3" json:"answers,omitempty"`
+	Answers *v1.AgreementAnswers `protobuf:"bytes,3,opt,name=answers,proto3" json:"answers,omitempty"`
+	// Full id of its item.
+	Item string `protobuf:"bytes,800,opt,name=item,proto3" json:"item,omitempty"`
+	// Title of that item.
+	ItemTitle string `protobuf:"bytes,801,opt,name=item_title,json=itemTitle,proto3" json:"item_title,omitempty"`
+	// At least one of those who could deny it is known to have signed in. Otherwise silence says nothing.
+	CouldBeDenied bool `protobuf:"varint,802,opt,name=could_be_denied,json=couldBeDenied,proto3" json:"could_be_denied,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -308,6 +314,27 @@ func (x *PreviousAgreement) GetAnswers() *v1.AgreementAnswers {
 		return x.Answers
 	}
 	return nil
+}
+
+func (x *PreviousAgreement) GetItem() string {
+	if x != nil {
+		return x.Item
+	}
+	return ""
+}
+
+func (x *PreviousAgreement) GetItemTitle() string {
+	if x != nil {
+		return x.ItemTitle
+	}
+	return ""
+}
+
+func (x *PreviousAgreement) GetCouldBeDenied() bool {
+	if x != nil {
+		return x.CouldBeDenied
+	}
+	return false
 }
 
 // DueAnswerCountsRequest asks which agreements are to be counted because a session opened or its minutes were
@@ -447,11 +474,15 @@ const file_tavolo_api_v1_agreement_proto_rawDesc = "" +
 	"\aversion\x18\x06 \x01(\x04R\aversion\x12!\n" +
 	"\tconfirmed\x18\a \x01(\bH\x00R\tconfirmed\x88\x01\x01B\f\n" +
 	"\n" +
-	"_confirmed\"\x86\x01\n" +
+	"_confirmed\"\xe4\x01\n" +
 	"\x11PreviousAgreement\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x18\n" +
 	"\awording\x18\x02 \x01(\tR\awording\x12;\n" +
-	"\aanswers\x18\x03 \x01(\v2!.tavolo.event.v1.AgreementAnswersR\aanswers\"|\n" +
+	"\aanswers\x18\x03 \x01(\v2!.tavolo.event.v1.AgreementAnswersR\aanswers\x12\x13\n" +
+	"\x04item\x18\xa0\x06 \x01(\tR\x04item\x12\x1e\n" +
+	"\n" +
+	"item_title\x18\xa1\x06 \x01(\tR\titemTitle\x12'\n" +
+	"\x0fcould_be_denied\x18\xa2\x06 \x01(\bR\rcouldBeDenied\"|\n" +
 	"\x16DueAnswerCountsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +

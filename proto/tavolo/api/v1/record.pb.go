@@ -2414,9 +2414,11 @@ type MinutesFrame struct {
 	// The session that follows. Absent: none has a day.
 	Next *SessionSummary `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"`
 	// The session's tasks that were added, changed or ended after the approval, as they are now.
-	LaterTasks    []*TaskView `protobuf:"bytes,4,rep,name=later_tasks,json=laterTasks,proto3" json:"later_tasks,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	LaterTasks []*TaskView `protobuf:"bytes,4,rep,name=later_tasks,json=laterTasks,proto3" json:"later_tasks,omitempty"`
+	// The adopted outcomes of a closed session as they stood at its close, with the steps that it wrote down.
+	OutcomesAtClose []*OpenPoint `protobuf:"bytes,800,rep,name=outcomes_at_close,json=outcomesAtClose,proto3" json:"outcomes_at_close,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *MinutesFrame) Reset() {
@@ -2473,6 +2475,13 @@ func (x *MinutesFrame) GetNext() *SessionSummary {
 func (x *MinutesFrame) GetLaterTasks() []*TaskView {
 	if x != nil {
 		return x.LaterTasks
+	}
+	return nil
+}
+
+func (x *MinutesFrame) GetOutcomesAtClose() []*OpenPoint {
+	if x != nil {
+		return x.OutcomesAtClose
 	}
 	return nil
 }
@@ -9877,7 +9886,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tfew_seats\x18\xec\x04 \x01(\bR\bfewSeats\x12\x18\n" +
 	"\aseat_of\x18\xed\x04 \x01(\tR\x06seatOf\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
-	"forMinutes\"\xbb\x01\n" +
+	"forMinutes\"\x82\x02\n" +
 	"\fMinutesFrame\x12\x1e\n" +
 	"\n" +
 	"department\x18\x01 \x01(\tR\n" +
@@ -9887,7 +9896,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"initiative\x121\n" +
 	"\x04next\x18\x03 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\x04next\x128\n" +
 	"\vlater_tasks\x18\x04 \x03(\v2\x17.tavolo.api.v1.TaskViewR\n" +
-	"laterTasks\"\xe6\x0e\n" +
+	"laterTasks\x12E\n" +
+	"\x11outcomes_at_close\x18\xa0\x06 \x03(\v2\x18.tavolo.api.v1.OpenPointR\x0foutcomesAtClose\"\xe6\x0e\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +
@@ -10802,191 +10812,192 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	114, // 48: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
 	23,  // 49: tavolo.api.v1.MinutesFrame.next:type_name -> tavolo.api.v1.SessionSummary
 	17,  // 50: tavolo.api.v1.MinutesFrame.later_tasks:type_name -> tavolo.api.v1.TaskView
-	23,  // 51: tavolo.api.v1.SessionView.session:type_name -> tavolo.api.v1.SessionSummary
-	21,  // 52: tavolo.api.v1.SessionView.seats:type_name -> tavolo.api.v1.ParticipantView
-	37,  // 53: tavolo.api.v1.SessionView.items:type_name -> tavolo.api.v1.ItemView
-	85,  // 54: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
-	86,  // 55: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
-	19,  // 56: tavolo.api.v1.SessionView.sides:type_name -> tavolo.api.v1.SideView
-	33,  // 57: tavolo.api.v1.SessionView.lead:type_name -> tavolo.api.v1.LeadView
-	36,  // 58: tavolo.api.v1.SessionView.waiting:type_name -> tavolo.api.v1.Waiting
-	99,  // 59: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
-	17,  // 60: tavolo.api.v1.SessionView.tasks:type_name -> tavolo.api.v1.TaskView
-	84,  // 61: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
-	102, // 62: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
-	30,  // 63: tavolo.api.v1.SessionView.writing:type_name -> tavolo.api.v1.WritingView
-	31,  // 64: tavolo.api.v1.SessionView.forms:type_name -> tavolo.api.v1.FormView
-	32,  // 65: tavolo.api.v1.SessionView.documents:type_name -> tavolo.api.v1.DocumentView
-	27,  // 66: tavolo.api.v1.SessionView.dates:type_name -> tavolo.api.v1.DatesView
-	23,  // 67: tavolo.api.v1.SessionView.previous_minutes:type_name -> tavolo.api.v1.SessionSummary
-	115, // 68: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
-	18,  // 69: tavolo.api.v1.SessionView.usual_rule:type_name -> tavolo.api.v1.StandingRuleView
-	38,  // 70: tavolo.api.v1.SessionView.questionnaires:type_name -> tavolo.api.v1.ItemSource
-	116, // 71: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
-	117, // 72: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
-	25,  // 73: tavolo.api.v1.SessionView.minutes_frame:type_name -> tavolo.api.v1.MinutesFrame
-	58,  // 74: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
-	23,  // 75: tavolo.api.v1.SessionView.earlier_minutes:type_name -> tavolo.api.v1.SessionSummary
-	118, // 76: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
-	28,  // 77: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
-	102, // 78: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
-	29,  // 79: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
-	102, // 80: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
-	102, // 81: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
-	102, // 82: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
-	102, // 83: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
-	119, // 84: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
-	102, // 85: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
-	3,   // 86: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
-	34,  // 87: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
-	35,  // 88: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
-	102, // 89: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
-	1,   // 90: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
-	102, // 91: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
-	2,   // 92: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
-	40,  // 93: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
-	44,  // 94: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
-	82,  // 95: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
-	83,  // 96: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
-	120, // 97: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	102, // 98: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
-	102, // 99: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
-	39,  // 100: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
-	38,  // 101: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
-	121, // 102: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
-	102, // 103: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
-	122, // 104: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
-	123, // 105: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
-	102, // 106: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
-	102, // 107: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
-	3,   // 108: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
-	40,  // 109: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
-	102, // 110: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
-	4,   // 111: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
-	124, // 112: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
-	125, // 113: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
-	126, // 114: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
-	127, // 115: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
-	128, // 116: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
-	129, // 117: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	130, // 118: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
-	102, // 119: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
-	102, // 120: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
-	102, // 121: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
-	59,  // 122: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
-	125, // 123: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
-	131, // 124: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
-	87,  // 125: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
-	88,  // 126: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
-	57,  // 127: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
-	54,  // 128: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
-	102, // 129: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
-	19,  // 130: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
-	18,  // 131: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	132, // 132: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	128, // 133: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	100, // 134: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
-	53,  // 135: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
-	51,  // 136: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
-	52,  // 137: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
-	50,  // 138: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
-	90,  // 139: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
-	49,  // 140: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
-	56,  // 141: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
-	47,  // 142: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
-	45,  // 143: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
-	46,  // 144: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
-	133, // 145: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	80,  // 146: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
-	38,  // 147: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
-	134, // 148: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
-	133, // 149: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
-	17,  // 150: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
-	59,  // 151: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
-	102, // 152: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	102, // 153: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	102, // 154: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	135, // 155: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	128, // 156: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	128, // 157: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	130, // 158: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	130, // 159: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	107, // 160: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	107, // 161: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	136, // 162: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	136, // 163: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	48,  // 164: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	102, // 165: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	137, // 166: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	138, // 167: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	102, // 168: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	102, // 169: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	102, // 170: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	55,  // 171: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	139, // 172: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	140, // 173: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	139, // 174: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	140, // 175: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	128, // 176: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	139, // 177: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	140, // 178: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	139, // 179: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	140, // 180: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	128, // 181: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	128, // 182: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	130, // 183: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	130, // 184: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	102, // 185: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	102, // 186: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	141, // 187: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	142, // 188: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	134, // 189: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	17,  // 190: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	143, // 191: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	144, // 192: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	102, // 193: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	145, // 194: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	119, // 195: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	23,  // 196: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	27,  // 197: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	71,  // 198: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	102, // 199: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	72,  // 200: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	101, // 201: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 202: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	128, // 203: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	102, // 204: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	102, // 205: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 206: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	102, // 207: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	102, // 208: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	81,  // 209: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	133, // 210: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	134, // 211: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	102, // 212: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	102, // 213: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	102, // 214: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	146, // 215: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	102, // 216: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	102, // 217: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	89,  // 218: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	91,  // 219: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	97,  // 220: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	96,  // 221: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	125, // 222: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	126, // 223: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	127, // 224: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	139, // 225: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	147, // 226: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	140, // 227: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	139, // 228: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	140, // 229: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	112, // 230: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	231, // [231:231] is the sub-list for method output_type
-	231, // [231:231] is the sub-list for method input_type
-	231, // [231:231] is the sub-list for extension type_name
-	231, // [231:231] is the sub-list for extension extendee
-	0,   // [0:231] is the sub-list for field type_name
+	58,  // 51: tavolo.api.v1.MinutesFrame.outcomes_at_close:type_name -> tavolo.api.v1.OpenPoint
+	23,  // 52: tavolo.api.v1.SessionView.session:type_name -> tavolo.api.v1.SessionSummary
+	21,  // 53: tavolo.api.v1.SessionView.seats:type_name -> tavolo.api.v1.ParticipantView
+	37,  // 54: tavolo.api.v1.SessionView.items:type_name -> tavolo.api.v1.ItemView
+	85,  // 55: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
+	86,  // 56: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
+	19,  // 57: tavolo.api.v1.SessionView.sides:type_name -> tavolo.api.v1.SideView
+	33,  // 58: tavolo.api.v1.SessionView.lead:type_name -> tavolo.api.v1.LeadView
+	36,  // 59: tavolo.api.v1.SessionView.waiting:type_name -> tavolo.api.v1.Waiting
+	99,  // 60: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
+	17,  // 61: tavolo.api.v1.SessionView.tasks:type_name -> tavolo.api.v1.TaskView
+	84,  // 62: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
+	102, // 63: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
+	30,  // 64: tavolo.api.v1.SessionView.writing:type_name -> tavolo.api.v1.WritingView
+	31,  // 65: tavolo.api.v1.SessionView.forms:type_name -> tavolo.api.v1.FormView
+	32,  // 66: tavolo.api.v1.SessionView.documents:type_name -> tavolo.api.v1.DocumentView
+	27,  // 67: tavolo.api.v1.SessionView.dates:type_name -> tavolo.api.v1.DatesView
+	23,  // 68: tavolo.api.v1.SessionView.previous_minutes:type_name -> tavolo.api.v1.SessionSummary
+	115, // 69: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
+	18,  // 70: tavolo.api.v1.SessionView.usual_rule:type_name -> tavolo.api.v1.StandingRuleView
+	38,  // 71: tavolo.api.v1.SessionView.questionnaires:type_name -> tavolo.api.v1.ItemSource
+	116, // 72: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
+	117, // 73: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
+	25,  // 74: tavolo.api.v1.SessionView.minutes_frame:type_name -> tavolo.api.v1.MinutesFrame
+	58,  // 75: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
+	23,  // 76: tavolo.api.v1.SessionView.earlier_minutes:type_name -> tavolo.api.v1.SessionSummary
+	118, // 77: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
+	28,  // 78: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
+	102, // 79: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
+	29,  // 80: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
+	102, // 81: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
+	102, // 82: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
+	102, // 83: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
+	102, // 84: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
+	119, // 85: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
+	102, // 86: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
+	3,   // 87: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
+	34,  // 88: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
+	35,  // 89: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
+	102, // 90: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
+	1,   // 91: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
+	102, // 92: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
+	2,   // 93: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
+	40,  // 94: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
+	44,  // 95: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
+	82,  // 96: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
+	83,  // 97: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
+	120, // 98: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	102, // 99: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
+	102, // 100: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
+	39,  // 101: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
+	38,  // 102: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
+	121, // 103: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
+	102, // 104: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
+	122, // 105: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
+	123, // 106: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
+	102, // 107: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
+	102, // 108: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
+	3,   // 109: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
+	40,  // 110: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
+	102, // 111: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
+	4,   // 112: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
+	124, // 113: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
+	125, // 114: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
+	126, // 115: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
+	127, // 116: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
+	128, // 117: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
+	129, // 118: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	130, // 119: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
+	102, // 120: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
+	102, // 121: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
+	102, // 122: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
+	59,  // 123: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
+	125, // 124: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
+	131, // 125: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
+	87,  // 126: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
+	88,  // 127: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
+	57,  // 128: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
+	54,  // 129: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
+	102, // 130: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
+	19,  // 131: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
+	18,  // 132: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
+	132, // 133: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
+	128, // 134: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	100, // 135: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
+	53,  // 136: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
+	51,  // 137: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
+	52,  // 138: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
+	50,  // 139: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
+	90,  // 140: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
+	49,  // 141: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
+	56,  // 142: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
+	47,  // 143: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
+	45,  // 144: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
+	46,  // 145: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
+	133, // 146: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	80,  // 147: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
+	38,  // 148: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
+	134, // 149: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
+	133, // 150: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
+	17,  // 151: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
+	59,  // 152: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
+	102, // 153: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	102, // 154: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	102, // 155: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	135, // 156: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	128, // 157: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	128, // 158: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	130, // 159: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	130, // 160: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	107, // 161: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	107, // 162: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	136, // 163: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	136, // 164: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	48,  // 165: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	102, // 166: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	137, // 167: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	138, // 168: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	102, // 169: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	102, // 170: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	102, // 171: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	55,  // 172: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	139, // 173: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	140, // 174: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	139, // 175: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	140, // 176: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	128, // 177: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	139, // 178: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	140, // 179: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	139, // 180: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	140, // 181: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	128, // 182: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	128, // 183: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	130, // 184: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	130, // 185: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	102, // 186: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	102, // 187: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	141, // 188: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	142, // 189: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	134, // 190: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	17,  // 191: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	143, // 192: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	144, // 193: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	102, // 194: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	145, // 195: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	119, // 196: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	23,  // 197: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	27,  // 198: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	71,  // 199: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	102, // 200: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	72,  // 201: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	101, // 202: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 203: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	128, // 204: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	102, // 205: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	102, // 206: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 207: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	102, // 208: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	102, // 209: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	81,  // 210: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	133, // 211: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	134, // 212: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	102, // 213: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	102, // 214: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	102, // 215: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	146, // 216: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	102, // 217: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	102, // 218: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	89,  // 219: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	91,  // 220: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	97,  // 221: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	96,  // 222: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	125, // 223: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	126, // 224: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	127, // 225: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	139, // 226: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	147, // 227: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	140, // 228: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	139, // 229: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	140, // 230: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	112, // 231: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	232, // [232:232] is the sub-list for method output_type
+	232, // [232:232] is the sub-list for method input_type
+	232, // [232:232] is the sub-list for extension type_name
+	232, // [232:232] is the sub-list for extension extendee
+	0,   // [0:232] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }

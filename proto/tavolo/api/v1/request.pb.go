@@ -165,7 +165,9 @@ type ReportedStep struct {
 	// Only with yes and in part: the last day for carrying it out, as yyyy-mm-dd. Empty: not fixed.
 	Due string `protobuf:"bytes,3,opt,name=due,proto3" json:"due,omitempty"`
 	// Another answer has replaced it.
-	Corrected     bool `protobuf:"varint,4,opt,name=corrected,proto3" json:"corrected,omitempty"`
+	Corrected bool `protobuf:"varint,4,opt,name=corrected,proto3" json:"corrected,omitempty"`
+	// Pseudonym of the participant who wrote it down. Empty: a facilitator without a pseudonym.
+	RecordedBy    string `protobuf:"bytes,5,opt,name=recorded_by,json=recordedBy,proto3" json:"recorded_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -226,6 +228,13 @@ func (x *ReportedStep) GetCorrected() bool {
 		return x.Corrected
 	}
 	return false
+}
+
+func (x *ReportedStep) GetRecordedBy() string {
+	if x != nil {
+		return x.RecordedBy
+	}
+	return ""
 }
 
 // ListOutcomesRequest asks for what a group decided, asked or was told. Only the gateway's pages send it.
@@ -429,12 +438,14 @@ const file_tavolo_api_v1_request_proto_rawDesc = "" +
 	"\x0eManagementView\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x1b\n" +
 	"\tlink_hash\x18\x02 \x01(\fR\blinkHash\x12\x14\n" +
-	"\x05links\x18\x03 \x01(\rR\x05links\"\x89\x01\n" +
+	"\x05links\x18\x03 \x01(\rR\x05links\"\xaa\x01\n" +
 	"\fReportedStep\x121\n" +
 	"\x04step\x18\x01 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x10\n" +
 	"\x03due\x18\x03 \x01(\tR\x03due\x12\x1c\n" +
-	"\tcorrected\x18\x04 \x01(\bR\tcorrected\"\x93\x01\n" +
+	"\tcorrected\x18\x04 \x01(\bR\tcorrected\x12\x1f\n" +
+	"\vrecorded_by\x18\x05 \x01(\tR\n" +
+	"recordedBy\"\x93\x01\n" +
 	"\x13ListOutcomesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

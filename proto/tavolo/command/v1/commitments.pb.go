@@ -289,7 +289,9 @@ type AdoptMinutes struct {
 	// Full id of the session whose minutes were approved.
 	Session string `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
 	// Full id of the later session.
-	InSession     string `protobuf:"bytes,3,opt,name=in_session,json=inSession,proto3" json:"in_session,omitempty"`
+	InSession string `protobuf:"bytes,3,opt,name=in_session,json=inSession,proto3" json:"in_session,omitempty"`
+	// Takes back the approval that the later session recorded, while that session is open.
+	Undo          bool `protobuf:"varint,800,opt,name=undo,proto3" json:"undo,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -343,6 +345,13 @@ func (x *AdoptMinutes) GetInSession() string {
 		return x.InSession
 	}
 	return ""
+}
+
+func (x *AdoptMinutes) GetUndo() bool {
+	if x != nil {
+		return x.Undo
+	}
+	return false
 }
 
 // EndMembership ends the sender's own membership or, if a facilitator sends it, that of another participant. The
@@ -524,12 +533,13 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\x12NoteMissedDeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +
-	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"e\n" +
+	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"z\n" +
 	"\fAdoptMinutes\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12\x1d\n" +
 	"\n" +
-	"in_session\x18\x03 \x01(\tR\tinSession\"\xe7\x01\n" +
+	"in_session\x18\x03 \x01(\tR\tinSession\x12\x13\n" +
+	"\x04undo\x18\xa0\x06 \x01(\bR\x04undo\"\xe7\x01\n" +
 	"\rEndMembership\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

@@ -45,6 +45,8 @@ const (
 	FollowUpStep_FOLLOW_UP_STEP_STOPPED_WAITING FollowUpStep = 7
 	// It is done.
 	FollowUpStep_FOLLOW_UP_STEP_DONE FollowUpStep = 8
+	// Only for an agreement that a member denied: the group was asked again, and its new agreement replaces this one.
+	FollowUpStep_FOLLOW_UP_STEP_ASKED_AGAIN FollowUpStep = 9
 )
 
 // Enum value maps for FollowUpStep.
@@ -59,6 +61,7 @@ var (
 		6: "FOLLOW_UP_STEP_NOT_YET",
 		7: "FOLLOW_UP_STEP_STOPPED_WAITING",
 		8: "FOLLOW_UP_STEP_DONE",
+		9: "FOLLOW_UP_STEP_ASKED_AGAIN",
 	}
 	FollowUpStep_value = map[string]int32{
 		"FOLLOW_UP_STEP_UNSPECIFIED":     0,
@@ -70,6 +73,7 @@ var (
 		"FOLLOW_UP_STEP_NOT_YET":         6,
 		"FOLLOW_UP_STEP_STOPPED_WAITING": 7,
 		"FOLLOW_UP_STEP_DONE":            8,
+		"FOLLOW_UP_STEP_ASKED_AGAIN":     9,
 	}
 )
 
@@ -348,7 +352,7 @@ const file_tavolo_event_v1_request_proto_rawDesc = "" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x02 \x01(\tR\tinSession\x121\n" +
-	"\x04step\x18\x03 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step*\x88\x02\n" +
+	"\x04step\x18\x03 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step*\xa8\x02\n" +
 	"\fFollowUpStep\x12\x1e\n" +
 	"\x1aFOLLOW_UP_STEP_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13FOLLOW_UP_STEP_SENT\x10\x01\x12\x16\n" +
@@ -358,7 +362,8 @@ const file_tavolo_event_v1_request_proto_rawDesc = "" +
 	"\x17FOLLOW_UP_STEP_ANSWERED\x10\x05\x12\x1a\n" +
 	"\x16FOLLOW_UP_STEP_NOT_YET\x10\x06\x12\"\n" +
 	"\x1eFOLLOW_UP_STEP_STOPPED_WAITING\x10\a\x12\x17\n" +
-	"\x13FOLLOW_UP_STEP_DONE\x10\bB&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
+	"\x13FOLLOW_UP_STEP_DONE\x10\b\x12\x1e\n" +
+	"\x1aFOLLOW_UP_STEP_ASKED_AGAIN\x10\tB&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
 
 var (
 	file_tavolo_event_v1_request_proto_rawDescOnce sync.Once

@@ -140,6 +140,27 @@ export declare type PreviousAgreementJson = {
    * @generated from field: tavolo.event.v1.AgreementAnswers answers = 3;
    */
   answers?: AgreementAnswersJson;
+
+  /**
+   * Full id of its item.
+   *
+   * @generated from field: string item = 800;
+   */
+  item?: string;
+
+  /**
+   * Title of that item.
+   *
+   * @generated from field: string item_title = 801;
+   */
+  itemTitle?: string;
+
+  /**
+   * At least one of those who could deny it is known to have signed in. Otherwise silence says nothing.
+   *
+   * @generated from field: bool could_be_denied = 802;
+   */
+  couldBeDenied?: boolean;
 };
 
 /**

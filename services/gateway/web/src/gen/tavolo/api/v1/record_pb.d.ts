@@ -1189,6 +1189,13 @@ export declare type MinutesFrameJson = {
    * @generated from field: repeated tavolo.api.v1.TaskView later_tasks = 4;
    */
   laterTasks?: TaskViewJson[];
+
+  /**
+   * The adopted outcomes of a closed session as they stood at its close, with the steps that it wrote down.
+   *
+   * @generated from field: repeated tavolo.api.v1.OpenPoint outcomes_at_close = 800;
+   */
+  outcomesAtClose?: OpenPointJson[];
 };
 
 /**

@@ -69,6 +69,13 @@ export declare type ReportedStepJson = {
    * @generated from field: bool corrected = 4;
    */
   corrected?: boolean;
+
+  /**
+   * Pseudonym of the participant who wrote it down. Empty: a facilitator without a pseudonym.
+   *
+   * @generated from field: string recorded_by = 5;
+   */
+  recordedBy?: string;
 };
 
 /**

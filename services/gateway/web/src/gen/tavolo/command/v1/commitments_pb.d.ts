@@ -168,6 +168,13 @@ export declare type AdoptMinutesJson = {
    * @generated from field: string in_session = 3;
    */
   inSession?: string;
+
+  /**
+   * Takes back the approval that the later session recorded, while that session is open.
+   *
+   * @generated from field: bool undo = 800;
+   */
+  undo?: boolean;
 };
 
 /**
