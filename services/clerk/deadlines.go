@@ -150,16 +150,17 @@ func (c *Clerk) readDeadline(ctx context.Context, timer timer) (deadline time.Ti
 // currentDeadline returns the timer's deadline according to the current state of the decision, and whether the timer is
 // still needed. The timer's non-zero sequence field tells what the timer waits for:
 //   - DueDateSeq: the date for implementing the decision; needed until the decision is implemented.
+//   - WaitingSeq: the end of a request's long wait; needed while the request waits.
 //   - ProposedSeq: the deadline for answering an offer to settle a dispute; needed until the offer is answered.
 //   - TiedSeq: a random draw (a lot) to break a tied vote; needed until the draw is made.
 //   - OpenedSeq: the deadline for voting; needed while the same vote is open.
 func (t timer) currentDeadline(state *decision.State) (deadline time.Time, applies bool) {
 	switch {
 	case t.DueDateSeq > 0:
-		summary := state.Summary()
-		deadline, err := decision.DueEnd(summary.Until)
-		awaitsImplementation := summary.WaitsFor == decision.NextStepImplementation
-		return deadline, err == nil && awaitsImplementation && t.DueDateSeq == state.DueSeq()
+		deadline, err := decision.DueEnd(state.OpenDue())
+		return deadline, err == nil && t.DueDateSeq == state.DueSeq()
+	case t.WaitingSeq > 0:
+		return state.LongWaitEnd()
 	case t.ProposedSeq > 0:
 		for _, dispute := range state.Disputes {
 			if dispute.By == t.ContestedBy && dispute.ProposedSeq == t.ProposedSeq {
@@ -183,8 +184,8 @@ func (c *Clerk) sendCommand(ctx context.Context, timer timer) (*commandv1.Receip
 
 	var body proto.Message
 	switch {
-	case timer.DueDateSeq > 0:
-		body = &commandv1.NoteMissedDeadline{Workspace: ws, Decision: timer.decision}
+	case timer.DueDateSeq > 0, timer.WaitingSeq > 0:
+		body = &commandv1.NoteMissedDeadline{Workspace: ws, Decision: timer.decision, LongWait: timer.WaitingSeq > 0}
 	case timer.ProposedSeq > 0:
 		body = &commandv1.LapseDispute{Workspace: ws, Decision: timer.decision, ContestedBy: timer.ContestedBy}
 	case timer.TiedSeq > 0:

@@ -19,8 +19,8 @@ import (
 
 // The handler "openings" receives the commits of decisions. It sets a timer for each vote that opens with a deadline,
 // each tied vote that may need a lot, each proposed settlement of a dispute, and each implementation deadline. A
-// session that opens, or whose minutes are approved, gets one too (agreements.go). The handler also
-// stores in the TIMERS stream how far each event log has been read.
+// session that opens, or whose minutes are approved, gets one too (agreements.go), and so does a request that is sent
+// (waits.go). The handler also stores in the TIMERS stream how far each event log has been read.
 
 const (
 	// positionInterval is the number of commits after which the read position is stored even if no timer was set. After
@@ -120,7 +120,12 @@ func (c *Clerk) handleCommit(msg *message.Message) error {
 		c.logger.Debug("clerk: set a deadline timer", "workspace", ws, "decision", timer.decision, "at", deadline)
 	}
 
-	if needsTimer || seq%positionInterval == 0 {
+	waits, err := c.setLongWaitTimer(msg.Context(), ws, seq, commit)
+	if err != nil {
+		return err
+	}
+
+	if needsTimer || waits || seq%positionInterval == 0 {
 		return c.timers.storePosition(msg.Context(), ws, position{Seq: seq, Commit: commit.GetId()})
 	}
 

@@ -25,6 +25,7 @@ import (
 //	timer.due.<workspace>.<decision>            a fired timer, until it is acknowledged
 //	timer.at.<workspace>.<decision>.<sequence>  a waiting timer for the settlement or the implementation date
 //	                                            that the commit with this sequence introduced
+//	timer.at.<workspace>.<decision>.wait        a waiting timer for the long wait of a request
 //	timer.position.<workspace>                  the last commit read from the log
 //
 // The ids are the same as in the subjects of the log.
@@ -82,8 +83,8 @@ var timersConfig = jetstream.StreamConfig{
 }
 
 // timer is the payload of a scheduled message about a decision. When it fires, this service closes a vote (OpenedSeq),
-// ends a dispute (ProposedSeq), breaks a tie (TiedSeq), or notes a missed implementation date (DueDateSeq). Exactly one
-// of these four fields is non-zero, unless the timer is about a session (MeetingSeq).
+// ends a dispute (ProposedSeq), breaks a tie (TiedSeq), or notes a missed implementation date (DueDateSeq) or a long
+// wait (WaitingSeq). Exactly one of these fields is non-zero, unless the timer is about a session (MeetingSeq).
 type timer struct {
 	// workspace and decision are not in the payload. They are parsed from the message's NATS subject.
 	workspace, decision string
@@ -98,6 +99,8 @@ type timer struct {
 	TiedSeq uint64 `json:"closed,omitempty"`
 	// DueDateSeq is the sequence of the commit that set the promised date for implementing the decision.
 	DueDateSeq uint64 `json:"promised,omitempty"`
+	// WaitingSeq is the sequence of a commit after which a request waited for its answer.
+	WaitingSeq uint64 `json:"waiting,omitempty"`
 	// MeetingSeq is the sequence of the commit that opened a session or approved its minutes. decision is then the id of
 	// that session, and the timer counts the answers about agreements.
 	MeetingSeq uint64 `json:"meeting,omitempty"`
@@ -110,6 +113,9 @@ type timer struct {
 // suffix also has the commit's sequence.
 func (t timer) subjectSuffix() string {
 	suffix := t.workspace + "." + t.decision
+	if t.WaitingSeq > 0 {
+		return suffix + ".wait"
+	}
 	if t.ProposedSeq > 0 || t.DueDateSeq > 0 || t.MeetingSeq > 0 {
 		suffix += "." + strconv.FormatUint(t.sequence(), 10)
 	}
@@ -118,7 +124,7 @@ func (t timer) subjectSuffix() string {
 
 // sequence relies on only one of the timer's sequences being non-zero.
 func (t timer) sequence() uint64 {
-	return max(t.OpenedSeq, t.ProposedSeq, t.TiedSeq, t.DueDateSeq, t.MeetingSeq)
+	return max(t.OpenedSeq, t.ProposedSeq, t.TiedSeq, t.DueDateSeq, t.WaitingSeq, t.MeetingSeq)
 }
 
 // id returns a unique id for the timer, of the form "timer.due.<workspace>.<decision>[.<sequence>]@<sequence>". It is

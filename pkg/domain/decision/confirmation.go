@@ -239,12 +239,3 @@ func (a Act) ByLink() bool { return isOrdinaryParticipant(a.Actor) && a.Actor.Pa
 
 // InPerson reports whether the person who took this action (By) also entered it, rather than someone on their behalf.
 func (a Act) InPerson() bool { return a.By != "" && a.By == a.Actor.GetParticipant() }
-
-func noteMissedDeadline(s *State, at time.Time) proto.Message {
-	summary := s.Summary().At(at)
-	dueDate := summary.Until
-	if summary.Status != StatusOverdue || dueDate == s.missedDeadline {
-		return nil
-	}
-	return &eventv1.DeadlineMissed{Due: dueDate}
-}

@@ -105,7 +105,7 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		// History that the following events do not record again.
 		FirstSeq: old.FirstSeq, Removed: old.Removed, RemovedMembers: old.RemovedMembers, Settled: old.Settled,
 		PaperCodes: old.PaperCodes, Sources: old.Sources, Inquiries: old.Inquiries, heldInTavolo: old.heldInTavolo,
-		confirmationEdits: old.confirmationEdits, missedDeadline: old.missedDeadline,
+		confirmationEdits: old.confirmationEdits, missedDeadline: old.missedDeadline, waitedLong: old.waitedLong,
 		CorrectedActs: old.CorrectedActs,
 		RecordedBy:    old.RecordedBy, Answers: old.Answers, AnswersCounted: old.AnswersCounted,
 		AnswersCountedAt: old.AnswersCountedAt,

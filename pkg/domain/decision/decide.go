@@ -170,7 +170,7 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 		facts, err := recordFollowUp(s, c.RecordFollowUp)
 		return decider.Events(at, facts...), err
 	case *commandv1.Command_NoteMissedDeadline:
-		return emit(noteMissedDeadline(s, at.AsTime()), nil)
+		return emit(noteMissedDeadline(s, c.NoteMissedDeadline, at.AsTime()), nil)
 	case *commandv1.Command_ContestMinutes:
 		return emit(contestMinutes(s, c.ContestMinutes, cmd.Actor, room.Roll))
 	case *commandv1.Command_AnswerBallotClaim:

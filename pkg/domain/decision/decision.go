@@ -234,6 +234,7 @@ type State struct {
 	confirmationEdits ConfirmationRequest
 	// missedDeadline is the due date in the last DeadlineMissed event, so that each deadline is reported only once.
 	missedDeadline string
+	waitedLong     bool
 	statedByImport bool
 	// standingLastWord is the last word that Charter has from the standing rule.
 	standingLastWord eventv1.LastWord

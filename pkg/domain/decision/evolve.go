@@ -96,7 +96,7 @@ func evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ConfirmationRequested:
 		s.foldConfirmationRequest(e.ConfirmationRequested, f)
 	case *eventv1.Event_DeadlineMissed:
-		s.missedDeadline = e.DeadlineMissed.Due
+		s.foldMissedDeadline(e.DeadlineMissed)
 	case *eventv1.Event_DecisionCorrected:
 		s.foldCorrection(e.DecisionCorrected, f)
 	case *eventv1.Event_DecisionStruck:
