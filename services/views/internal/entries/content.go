@@ -46,6 +46,11 @@ func (r *decisionSnapshot) buildEntry(workspaceID string, decrypt present.Decryp
 		entry.Summary = present.Summary(r.vote, entry.OccurredAt.AsTime(), decrypt)
 		r.addResult(entry, decrypt)
 		r.addRoles(entry)
+	case decision.Asked: // the room was not asked, so there is no rule, role or figure
+		entry.Summary = present.Summary(r.vote, entry.OccurredAt.AsTime(), decrypt)
+		entry.Question, entry.ClosedAt = decrypt(r.vote.Question), present.Time(r.vote.ClosedAt)
+		entry.Proof = append(entry.Proof, r.vote.ClosedSeq)
+		r.addFollowUps(entry)
 	}
 
 	slices.Sort(entry.Proof)
@@ -93,7 +98,7 @@ func (r *decisionSnapshot) addFollowUps(entry *feedv1.Entry) {
 		entry.Proof = append(entry.Proof, followUp.Seq)
 		entry.Became = append(entry.Became, &feedv1.Became{
 			Kind: followUp.Kind, At: timestamppb.New(followUp.At), Due: followUp.Due, ByElectorate: followUp.ByElectorate,
-			SameAsOutcome: followUp.SameAsOutcome,
+			SameAsOutcome: followUp.SameAsOutcome, InPart: followUp.InPart,
 		})
 	}
 }

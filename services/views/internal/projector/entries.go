@@ -3,12 +3,16 @@ package projector
 import (
 	"cmp"
 	"context"
+	"database/sql"
+	"errors"
 	"slices"
 
 	"tavolo/internal/audience"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/session"
 	"tavolo/pkg/eventlog"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -21,9 +25,9 @@ import (
 //
 // An entry is first chosen, which fixes its id and that of its decision, and then released. The entries of a vote are
 // chosen even while they wait, because readers hold such ids from versions that released them at once.
-
-// noEntry is the entry kind of a commit that gets no feed entry.
-const noEntry = feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
+//
+// A step (news.go) that an open meeting writes down is "held" until that meeting closes. Only the last step is then
+// considered, and it is chosen only if it tells something that the decision's last entry does not.
 
 // writeFeedEntry updates the public feed for a commit. A commit to a decision may add an entry. A commit that makes an
 // initiative public publishes the initiative's existing entries. agg is the commit's aggregate, with the commit
@@ -33,24 +37,31 @@ func (b *batch) writeFeedEntry(
 ) error {
 	makesPublic := func(event *eventv1.Event) bool { return event.GetPublicationSet().GetPublic() }
 	closesMeeting := func(event *eventv1.Event) bool { return event.GetSessionClosed() != nil }
+	correctsMeeting := func(event *eventv1.Event) bool { return event.GetSessionCorrected() != nil }
 
 	switch {
 	case agg.Kind == aggregate.Decision:
-		return b.writeDecisionEntry(ctx, rowID, agg, entryKind(recorded.Commit), int64(recorded.Seq))
+		return b.writeDecisionEntry(ctx, rowID, agg, recorded.Commit, int64(recorded.Seq))
 	case agg.Kind == aggregate.Initiative && slices.ContainsFunc(recorded.Commit.Events, makesPublic):
 		return b.publishInitiativeEntries(ctx, rowID, int64(recorded.Seq))
 	case agg.Kind == aggregate.Session && slices.ContainsFunc(recorded.Commit.Events, closesMeeting):
-		return b.publishWaitingEntries(ctx, agg, int64(recorded.Seq))
+		return b.publishWaitingEntries(ctx, rowID, agg, int64(recorded.Seq))
+	case agg.Kind == aggregate.Session && slices.ContainsFunc(recorded.Commit.Events, correctsMeeting) &&
+		agg.Session.Phase != session.Open:
+		return b.publishHeldEntries(ctx, rowID, agg, nil, int64(recorded.Seq))
 	}
 
 	return nil
 }
 
-// A decision's first entry always has the kind RECORDED.
+// A decision's first entry always has the kind RECORDED. A step has no kind until it is chosen.
 func (b *batch) writeDecisionEntry(
-	ctx context.Context, decisionRowID int64, agg *aggregate.Aggregate, kind feedv1.EntryKind, seq int64,
+	ctx context.Context, decisionRowID int64, agg *aggregate.Aggregate, commit *eventv1.Commit, seq int64,
 ) error {
-	if kind == noEntry {
+	kind, isStep := entryKind(commit), isStep(commit)
+	if isStep {
+		kind = noEntry
+	} else if kind == noEntry {
 		return nil
 	}
 
@@ -61,7 +72,7 @@ func (b *batch) writeDecisionEntry(
 		return err
 	}
 
-	isClosed := agg.Decision.Phase == decision.Closed
+	isClosed := agg.Decision.Phase == decision.Closed || agg.Decision.Phase == decision.Asked
 	if earlierEntries == 0 {
 		if !isClosed { // the feed reports nothing about a decision before its vote first closes
 			return nil
@@ -76,14 +87,24 @@ func (b *batch) writeDecisionEntry(
 	}
 
 	_, sessionID, _ := decision.Split(agg.ID)
-	_, meeting, err := b.load(ctx, aggregate.Key{Kind: aggregate.Session, ID: sessionID})
+	meetingRowID, meeting, err := b.load(ctx, aggregate.Key{Kind: aggregate.Session, ID: sessionID})
 	if err != nil {
 		return err
 	}
 
 	waits := releasedEntries == 0 && audience.WordingWaits(agg.Decision, meeting.Session)
-	err = sqlq.On(ctx, b.tx).Exec(`INSERT INTO entry (seq, decision, initiative, kind, stands, waits, released, about)
-		VALUES (?, ?, ?, ?, ?, ?, 0, 0)`, seq, decisionRowID, groupRowID, int(kind), isClosed, waits)
+	var heldBy int64
+	if isStep && waits {
+		heldBy = meetingRowID
+	} else if isStep {
+		if heldBy, err = b.meetingOfStep(ctx, decisionRowID, commit, group.Initiative.TasksOf(agg.ID)); err != nil {
+			return err
+		}
+	}
+
+	err = sqlq.On(ctx, b.tx).Exec(`INSERT INTO entry
+		(seq, decision, initiative, kind, stands, waits, held, acts, released, about) VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`,
+		seq, decisionRowID, groupRowID, int(kind), isClosed, waits, heldBy, string(newPublishedActs(agg.Decision)))
 	if err != nil || !group.Initiative.Public {
 		return err
 	}
@@ -91,55 +112,49 @@ func (b *batch) writeDecisionEntry(
 	return b.publishLatestEntry(ctx, decisionRowID, seq)
 }
 
-func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
+// meetingOfStep returns the row id of the open meeting that can still undo a step, or 0.
+func (b *batch) meetingOfStep(
+	ctx context.Context, decisionRowID int64, commit *eventv1.Commit, tasks []initiative.Task,
+) (int64, error) {
+	var sessionIDs []string
 	for _, event := range commit.Events {
-		switch fact := event.Fact.(type) {
-		case *eventv1.Event_DecisionCorrected, *eventv1.Event_BallotCorrected:
-			return feedv1.EntryKind_ENTRY_KIND_CORRECTED // the rest of the commit is the correction
-		case *eventv1.Event_DecisionStruck:
-			if len(commit.Events) > 1 { // the rest of the commit replaces an outcome
-				return feedv1.EntryKind_ENTRY_KIND_CORRECTED
-			}
-			return feedv1.EntryKind_ENTRY_KIND_STRUCK
-		case *eventv1.Event_VotingClosed, *eventv1.Event_LotDrawn:
-			return feedv1.EntryKind_ENTRY_KIND_RECORDED
-		// Applying the group's default voting rule to a closed vote changes the published count. The same event occurs
-		// when a vote opens, but writeDecisionEntry then drops the entry.
-		case *eventv1.Event_StandingRuleApplied:
-			kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
-		case *eventv1.Event_MinutesContested:
-			kind = feedv1.EntryKind_ENTRY_KIND_CONTESTED
-		case *eventv1.Event_DisputeSettled:
-			kind = feedv1.EntryKind_ENTRY_KIND_SETTLED
-		case *eventv1.Event_ActRecorded:
-			kind = max(kind, ActEntryKind(fact.ActRecorded)) // max keeps noEntry (0) from replacing an earlier kind
-		case *eventv1.Event_DeadlineMissed:
-			kind = feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
+		switch act := event.GetActRecorded(); {
+		case act.GetInSession() != "":
+			sessionIDs = append(sessionIDs, act.InSession)
+		case act.GetFromTasks():
+			sessionIDs = append(sessionIDs, meetingsOfTasks(tasks)...)
+		case act != nil && ActEntryKind(act) != noEntry && len(sessionIDs) == 0: // news from outside a meeting
+			return 0, nil
 		}
 	}
 
-	return kind
+	for _, id := range sessionIDs {
+		rowID, meeting, err := b.load(ctx, aggregate.Key{Kind: aggregate.Session, ID: id})
+		if errors.Is(err, sql.ErrNoRows) {
+			continue
+		}
+		if err != nil || meeting.Session.Phase == session.Open {
+			return rowID, err
+		}
+	}
+
+	// An undo names no meeting, and any other step would give away the held one before it.
+	var heldBy int64
+	_, err := sqlq.On(ctx, b.tx).Query(`SELECT held FROM entry WHERE decision = ? ORDER BY seq DESC LIMIT 1`,
+		decisionRowID).Find(&heldBy)
+	return heldBy, err
 }
 
-// ActEntryKind returns the kind of public feed entry for an act that follows a decision, such as its reversal or
-// implementation. It returns noEntry for acts about objections, because those concern an individual.
-func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
-	switch act.Kind {
-	case eventv1.ActKind_ACT_KIND_REVERSED:
-		return feedv1.EntryKind_ENTRY_KIND_REVERSED
-	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
-		if !act.SameAsOutcome {
-			return feedv1.EntryKind_ENTRY_KIND_REVERSED
+func meetingsOfTasks(tasks []initiative.Task) (sessionIDs []string) {
+	for _, task := range tasks {
+		sessionIDs = append(sessionIDs, task.Session)
+		for _, review := range task.Reviews {
+			if review.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE {
+				sessionIDs = append(sessionIDs, review.Session)
+			}
 		}
-		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
-	// A deferral can precede the close of the vote. In that case, writeDecisionEntry drops the entry.
-	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE,
-		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
-		eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
-		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
 	}
-
-	return noEntry
+	return sessionIDs
 }
 
 func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID, commitSeq int64) error {
@@ -153,12 +168,28 @@ func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID, c
 	return b.publishLatestEntries(ctx, decisionRowIDs, commitSeq)
 }
 
-func (b *batch) publishWaitingEntries(ctx context.Context, meeting *aggregate.Aggregate, commitSeq int64) error {
+func (b *batch) publishWaitingEntries(
+	ctx context.Context, meetingRowID int64, meeting *aggregate.Aggregate, commitSeq int64,
+) error {
 	query := sqlq.On(ctx, b.tx).Query(`UPDATE entry SET waits = 0 WHERE waits AND decision IN (
 		SELECT id FROM aggregate WHERE kind = 'decision' AND key > ?1 || ':' AND key < ?1 || ';') RETURNING decision`,
 		meeting.ID)
 	decisionRowIDs, err := sqlq.Column[int64](query)
-	if err != nil || len(decisionRowIDs) == 0 {
+	if err != nil {
+		return err
+	}
+
+	return b.publishHeldEntries(ctx, meetingRowID, meeting, decisionRowIDs, commitSeq)
+}
+
+// publishHeldEntries publishes the steps that a meeting wrote down, together with the entries of decisionRowIDs.
+func (b *batch) publishHeldEntries(
+	ctx context.Context, meetingRowID int64, meeting *aggregate.Aggregate, decisionRowIDs []int64, commitSeq int64,
+) error {
+	query := sqlq.On(ctx, b.tx).Query(`UPDATE entry SET held = 0 WHERE held = ? AND held > 0 RETURNING decision`,
+		meetingRowID)
+	reported, err := sqlq.Column[int64](query)
+	if decisionRowIDs = append(decisionRowIDs, reported...); err != nil || len(decisionRowIDs) == 0 {
 		return err
 	}
 
@@ -181,36 +212,68 @@ func (b *batch) publishLatestEntries(ctx context.Context, decisionRowIDs []int64
 	return nil
 }
 
+// entryRow is a row of the table "entry".
+type entryRow struct {
+	seq int64
+	// about is the sequence of the decision's first chosen entry, or 0 while this one is not chosen.
+	about           int64
+	kind            feedv1.EntryKind
+	isClosed, waits bool
+	acts            publishedActs
+}
+
 func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID, commitSeq int64) error {
-	// The query returns the entry's sequence, whether the decision is closed ("stands"), whether the entry was chosen,
-	// and the sequence of the decision's first chosen entry ("about", or 0).
-	query := sqlq.On(ctx, b.tx).Query(`SELECT seq, stands, waits, about > 0, key,
-			(SELECT coalesce(min(about), 0) FROM entry WHERE decision = e.decision AND about > 0)
-		FROM entry e JOIN aggregate ON aggregate.id = decision WHERE decision = ? ORDER BY seq DESC LIMIT 1`,
+	// The rows begin with the last chosen entry, if there is one.
+	query := sqlq.On(ctx, b.tx).Query(`SELECT seq, about, entry.kind, stands, waits, acts, key
+		FROM entry JOIN aggregate ON aggregate.id = decision WHERE decision = ?1 AND held = 0
+			AND seq >= (SELECT coalesce(max(seq), 0) FROM entry WHERE decision = ?1 AND about > 0) ORDER BY seq`,
 		decisionRowID)
-	var entrySeq, firstChosenSeq int64
-	var isClosed, waits, isChosen bool
+	var row entryRow
 	key := aggregate.Key{Kind: aggregate.Decision}
-	if err := query.Scan(&entrySeq, &isClosed, &waits, &isChosen, &key.ID, &firstChosenSeq); err != nil {
+	rows, err := sqlq.Select(query, &row, &row.seq, &row.about, &row.kind, &row.isClosed, &row.waits, &row.acts, &key.ID)
+	if err != nil || len(rows) == 0 {
 		return err
 	}
 
-	if waits {
-		// An agreement can be taken back without a trace, so only its last entry in the meeting is chosen.
-		if _, vote, err := b.load(ctx, key); err != nil || aggregate.RolesWaitForMeeting(vote.Decision) {
+	latest := rows[len(rows)-1]
+	if latest.waits {
+		// What needs no vote can be taken back without a trace, so only its last entry in the meeting is chosen.
+		_, vote, err := b.load(ctx, key)
+		if err != nil || aggregate.RolesWaitForMeeting(vote.Decision) || vote.Decision.Phase == decision.Asked {
 			return err
 		}
 	}
 
-	// The decision is no longer closed if it was deleted or reopened. It then must not appear for the first time.
-	if !isChosen && (isClosed || firstChosenSeq > 0) {
-		const choose = `UPDATE entry SET about = ? WHERE seq = ?`
-		if err := sqlq.On(ctx, b.tx).Exec(choose, cmp.Or(firstChosenSeq, entrySeq), entrySeq); err != nil {
+	if kind := kindToChoose(rows); kind != noEntry {
+		const choose = `UPDATE entry SET about = ?, kind = ? WHERE seq = ?`
+		if err := sqlq.On(ctx, b.tx).Exec(choose, cmp.Or(rows[0].about, latest.seq), int(kind), latest.seq); err != nil {
 			return err
 		}
 	}
 
 	return sqlq.On(ctx, b.tx).Exec(`UPDATE entry SET released = ?1 WHERE decision = ?2 AND about > 0 AND released = 0
 		AND NOT waits AND (?3 OR EXISTS (SELECT 1 FROM entry WHERE decision = ?2 AND released > 0))`,
-		commitSeq, decisionRowID, isClosed)
+		commitSeq, decisionRowID, latest.isClosed)
+}
+
+// kindToChoose returns the kind with which the last of rows becomes an entry, or noEntry.
+func kindToChoose(rows []entryRow) feedv1.EntryKind {
+	first, latest := rows[0], rows[len(rows)-1]
+	switch {
+	case latest.about > 0:
+		return noEntry
+	case first.about == 0 && !latest.isClosed: // what was struck or reopened must not appear for the first time
+		return noEntry
+	case first.about == 0:
+		return feedv1.EntryKind_ENTRY_KIND_RECORDED
+	case latest.kind != noEntry:
+		return latest.kind
+	}
+
+	// A step must not hide what happened before it while the group was not public.
+	kind := latest.acts.newsSince(first.acts)
+	for _, skipped := range slices.Backward(rows[1:]) {
+		kind = cmp.Or(kind, skipped.kind)
+	}
+	return kind
 }

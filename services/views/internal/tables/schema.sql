@@ -108,15 +108,18 @@ CREATE TABLE IF NOT EXISTS entry (
   seq      INTEGER PRIMARY KEY,         -- of the commit
   decision INTEGER NOT NULL,            -- aggregate
   initiative INTEGER NOT NULL,          -- aggregate
-  kind     INTEGER NOT NULL,
+  kind     INTEGER NOT NULL,            -- 0: a step that is not chosen
   stands   INTEGER NOT NULL,            -- 1: after it the decision is closed
   waits    INTEGER NOT NULL,            -- 1: it cannot be released before its meeting has closed
+  held     INTEGER NOT NULL,            -- aggregate of the open meeting that can still undo this step, 0: none
+  acts     TEXT NOT NULL,               -- the follow-ups that it tells of, to compare with the last entry
   released INTEGER NOT NULL,            -- sequence of the commit that released it, 0: none
   about    INTEGER NOT NULL             -- seq of the first entry chosen for release about the decision, 0 while this one is not chosen
 ) STRICT;
 CREATE INDEX IF NOT EXISTS entry_by_release ON entry (released, seq);
 CREATE INDEX IF NOT EXISTS entry_by_decision ON entry (decision, seq);
 CREATE INDEX IF NOT EXISTS entry_by_wait ON entry (waits, decision);
+CREATE INDEX IF NOT EXISTS entry_by_hold ON entry (held) WHERE held > 0;
 CREATE INDEX IF NOT EXISTS entry_by_initiative ON entry (initiative, seq);
 
 -- The roles of groups in closed decisions once more, a narrow row each, in the order in which pages are read.
@@ -203,8 +206,10 @@ CREATE TABLE IF NOT EXISTS listed (
   at         INTEGER NOT NULL,          -- unix ms; the date that lists show
   state      TEXT NOT NULL,             -- a code; that of a decision does not say whether it is overdue
   until      INTEGER NOT NULL,          -- unix ms from which a decision is overdue, 0: never
+  label      TEXT NOT NULL,             -- of a decision; it does not say whether it is overdue
+  due        INTEGER NOT NULL,          -- unix ms from which its label is overdue, 0: never
   files      INTEGER NOT NULL,          -- pictures and PDFs of a session
   seq        INTEGER NOT NULL           -- last commit that may have changed the row or a text; search continues from it
 ) STRICT;
-CREATE INDEX IF NOT EXISTS listed_by_date ON listed (initiative, kind, at, aggregate, state, until, files);
+CREATE INDEX IF NOT EXISTS listed_by_date ON listed (initiative, kind, at, aggregate, state, until, files, label, due);
 CREATE INDEX IF NOT EXISTS listed_by_change ON listed (initiative, seq);

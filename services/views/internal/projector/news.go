@@ -1,0 +1,119 @@
+package projector
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"tavolo/pkg/domain/decision"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// This file says which commits of a decision are news for those who follow its group (docs/rules/requests.md).
+
+// noEntry is the entry kind of a commit that is no news by itself.
+const noEntry = feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
+
+func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
+	for _, event := range commit.Events {
+		switch fact := event.Fact.(type) {
+		case *eventv1.Event_DecisionCorrected, *eventv1.Event_BallotCorrected:
+			return feedv1.EntryKind_ENTRY_KIND_CORRECTED // the rest of the commit is the correction
+		case *eventv1.Event_DecisionStruck:
+			if len(commit.Events) > 1 { // the rest of the commit replaces an outcome
+				return feedv1.EntryKind_ENTRY_KIND_CORRECTED
+			}
+			return feedv1.EntryKind_ENTRY_KIND_STRUCK
+		case *eventv1.Event_VotingClosed, *eventv1.Event_LotDrawn, *eventv1.Event_MemberAsked:
+			return feedv1.EntryKind_ENTRY_KIND_RECORDED
+		// Applying the group's default voting rule to a closed vote changes the published count. The same event occurs
+		// when a vote opens, but writeDecisionEntry then drops the entry.
+		case *eventv1.Event_StandingRuleApplied:
+			kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
+		case *eventv1.Event_MinutesContested:
+			kind = feedv1.EntryKind_ENTRY_KIND_CONTESTED
+		case *eventv1.Event_DisputeSettled:
+			kind = feedv1.EntryKind_ENTRY_KIND_SETTLED
+		case *eventv1.Event_ActRecorded:
+			kind = max(kind, ActEntryKind(fact.ActRecorded)) // max keeps noEntry (0) from replacing an earlier kind
+		case *eventv1.Event_DeadlineMissed:
+			kind = feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
+			if fact.DeadlineMissed.LongWait {
+				kind = feedv1.EntryKind_ENTRY_KIND_WAITED_LONG
+			}
+		}
+	}
+
+	return kind
+}
+
+// ActEntryKind returns the kind of public feed entry for an act that follows a decision, such as its reversal or
+// implementation. It returns noEntry for objections, which concern an individual, and for handing over and "not yet",
+// which would flood followers.
+func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
+	switch act.Kind {
+	case eventv1.ActKind_ACT_KIND_REVERSED:
+		return feedv1.EntryKind_ENTRY_KIND_REVERSED
+	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
+		if !act.SameAsOutcome {
+			return feedv1.EntryKind_ENTRY_KIND_REVERSED
+		}
+		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
+	// A deferral can precede the close of the vote. In that case, writeDecisionEntry drops the entry.
+	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE,
+		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
+		eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED, eventv1.ActKind_ACT_KIND_STOPPED_WAITING:
+		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
+	}
+
+	return noEntry
+}
+
+// isStep reports whether a commit only writes down or takes back steps, or follows from tasks. Another commit can
+// undo it, so it is news only by comparison with the last entry. No commit from earlier versions is a step, and their
+// entries so stay the same in a rebuild.
+func isStep(commit *eventv1.Commit) bool {
+	isOtherFact := func(e *eventv1.Event) bool { return e.GetActRecorded() == nil && e.GetActTakenBack() == nil }
+	return !slices.ContainsFunc(commit.Events, isOtherFact) && slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool {
+		act := e.GetActRecorded()
+		return act == nil || act.InSession != "" || act.FromTasks || act.Kind == eventv1.ActKind_ACT_KIND_SENT ||
+			act.Kind == eventv1.ActKind_ACT_KIND_NOT_YET || act.Kind == eventv1.ActKind_ACT_KIND_STOPPED_WAITING
+	})
+}
+
+// publishedActs names the acts of a decision that entries tell of, with a word for each. A word ends with the act's
+// entry kind.
+type publishedActs string
+
+func newPublishedActs(vote *decision.State) publishedActs {
+	request := vote.Request()
+	var words []string
+	for _, act := range vote.Acts {
+		stopsDormant := act.Kind == eventv1.ActKind_ACT_KIND_STOPPED_WAITING && request != nil && request.Dormant
+		if kind := ActEntryKind(act.ActRecorded); kind != noEntry && !stopsDormant {
+			words = append(words, fmt.Sprintf("%d/%d/%d", act.Seq, act.Kind, kind))
+		}
+	}
+	return publishedActs(strings.Join(words, " "))
+}
+
+// newsSince returns the kind of entry that brings a reader of earlier up to date, or noEntry.
+func (p publishedActs) newsSince(earlier publishedActs) feedv1.EntryKind {
+	now, before := strings.Fields(string(p)), strings.Fields(string(earlier))
+	if slices.ContainsFunc(before, func(word string) bool { return !slices.Contains(now, word) }) {
+		return feedv1.EntryKind_ENTRY_KIND_CORRECTED
+	}
+
+	added := slices.DeleteFunc(now, func(word string) bool { return slices.Contains(before, word) })
+	reverses := func(word string) bool {
+		return strings.HasSuffix(word, fmt.Sprintf("/%d", feedv1.EntryKind_ENTRY_KIND_REVERSED))
+	}
+	switch {
+	case slices.ContainsFunc(added, reverses):
+		return feedv1.EntryKind_ENTRY_KIND_REVERSED
+	case len(added) > 0:
+		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
+	}
+	return noEntry
+}
