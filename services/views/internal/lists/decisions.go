@@ -65,7 +65,7 @@ func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listEntry) (
 	return role, err
 }
 
-// selectDecisions returns the SQL conditions for the requested state and search words. If no state is requested, it
+// selectDecisions returns the SQL conditions for the requested state, label and search words. If none is requested, it
 // selects all decisions except those that were struck from the record.
 func (r decisionLister) selectDecisions(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListGroupDecisionsRequest,
@@ -76,11 +76,19 @@ func (r decisionLister) selectDecisions(
 	// which holds a decision's deadline in Unix milliseconds, or 0 if there is no deadline.
 	switch decision.Status(req.State) {
 	case "":
-		filter.where("state <> ?", string(decision.StatusStruck))
+		if decision.Label(req.Label) != decision.LabelStruck {
+			filter.where("state <> ?", string(decision.StatusStruck))
+		}
 	case decision.StatusOverdue:
 		filter.where("until BETWEEN 1 AND ?", nowMillis)
 	default:
 		filter.where("state = ? AND until NOT BETWEEN 1 AND ?", req.State, nowMillis)
+	}
+
+	if decision.Label(req.Label) == decision.LabelOverdue {
+		filter.where("due BETWEEN 1 AND ?", nowMillis)
+	} else if req.Label != "" {
+		filter.where("label = ? AND due NOT BETWEEN 1 AND ?", req.Label, nowMillis)
 	}
 
 	if strings.TrimSpace(req.Words) == "" {

@@ -60,6 +60,17 @@ func TestRegister_SelectsByPageYearAndState(t *testing.T) {
 		got := fmt.Sprintf("%s, page %d of %d", strings.Join(ids, " "), list.Extent.Number, list.Extent.Pages)
 		viewstest.Equal(t, fmt.Sprint(c.page, c.state), got, c.want)
 	}
+
+	for label, want := range map[string]string{"decided": "d4 d0", "overdue": "d2", "struck": "d3", "waiting": ""} {
+		list := viewstest.Call(server, query.ListGroupDecisions,
+			&apiv1.ListGroupDecisionsRequest{Workspace: "dsm", Initiative: "csm", Label: label})
+
+		var ids []string
+		for _, row := range list.Decisions {
+			ids = append(ids, strings.TrimPrefix(row.Decision.Id, "csm:s1:"))
+		}
+		viewstest.Equal(t, "decisions with the label "+label, strings.Join(ids, " "), want)
+	}
 }
 
 func TestMeetingsAhead_ListUndatedOnesLast(t *testing.T) {

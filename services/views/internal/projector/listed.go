@@ -47,9 +47,10 @@ func (b *batch) writeListEntries(ctx context.Context) error {
 
 		row := newListEntry(agg.Aggregate, outdated.occurredAt)
 		err = sqlq.On(ctx, b.tx).Exec(`INSERT OR REPLACE INTO listed
-			(aggregate, initiative, kind, key, at, state, until, files, seq) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+			(aggregate, initiative, kind, key, at, state, until, label, due, files, seq)
+			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
 			rowID, tables.InitiativeID(agg.ID), string(agg.Kind), agg.ID, unixMilli(row.date), row.state,
-			unixMilli(row.overdueAt), row.fileCount, int64(outdated.seq))
+			unixMilli(row.overdueAt), row.label, unixMilli(row.labelOverdueAt), row.fileCount, int64(outdated.seq))
 		if err != nil {
 			return err
 		}
@@ -64,6 +65,9 @@ type listEntry struct {
 	overdueAt time.Time // when the implementation of a decision becomes overdue; otherwise zero
 	state     string
 	fileCount int
+	// label and labelOverdueAt are to a decision's label what state and overdueAt are to its state.
+	label          string
+	labelOverdueAt time.Time
 }
 
 var (
@@ -101,10 +105,13 @@ func newListEntry(agg *aggregate.Aggregate, changedAt time.Time) listEntry {
 func decisionListEntry(vote *decision.State, changedAt time.Time) listEntry {
 	summary := vote.Summary()
 	date := firstNonZero(vote.ClosedAt, vote.OpenedAt, vote.PosedAt, changedAt)
-	entry := listEntry{date: date, state: string(summary.Status)}
+	entry := listEntry{date: date, state: string(summary.Status), label: string(summary.Label)}
 	// While the decision waits to be implemented, summary.Until is the due date.
 	if due, err := decision.DueEnd(summary.Until); err == nil && summary.WaitsFor == decision.NextStepImplementation {
 		entry.overdueAt = due
+	}
+	if due, err := decision.DueEnd(summary.Due); err == nil && summary.Label.CanBeOverdue() {
+		entry.labelOverdueAt = due
 	}
 
 	return entry
