@@ -64,3 +64,6 @@ func (a Audience) IsInside(group Group) bool {
 	return slices.Contains(a.places, Everywhere.String()) || slices.Contains(a.places, group.String()) ||
 		slices.Contains(a.places, Group{Workspace: group.Workspace}.String())
 }
+
+// IsAddressee reports whether the reader holds a link that the group has handed out.
+func (a Audience) IsAddressee() bool { return slices.Contains(a.places, addressee) }

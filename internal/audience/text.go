@@ -46,7 +46,7 @@ func (a Audience) Show(text *peoplev1.OpenedWords, source Source, members *notet
 	switch {
 	case text.Text == "" || isPersonsName:
 		return ""
-	case source.Waits && !slices.Contains(a.places, addressee):
+	case source.Waits && !a.IsAddressee():
 		return notetext.Ellipsis
 	}
 

@@ -138,7 +138,7 @@ var grants = map[string]Grant{
 		Publish: []string{
 			announce.AnyAccessChange, announce.AnyInitiative,
 			query.GetInitiative.Subject, query.GetOwnBallots.Subject, query.GetRetention.Subject,
-			query.GetDecision.Subject,
+			query.GetDecision.Subject, query.ListOutcomes.Subject,
 			query.AwaitedAnswers.Subject, query.ListQuestionnaires.Subject,
 		},
 		Subscribe: slices.Concat([]string{peoplecall.Service.Wildcard(), inbox(People)}, discoverySubjects(People)),

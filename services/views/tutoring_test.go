@@ -84,6 +84,9 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		query.GetHome.Subject: &apiv1.GetHomeRequest{Memberships: []*apiv1.Membership{
 			{Workspace: "dsm", Initiative: "csm", Participant: "u2", Grant: apiv1.Grant_GRANT_TAKE_PART},
 		}},
+		query.ListOutcomes.Subject: &apiv1.ListOutcomesRequest{
+			Workspace: "dsm", Initiative: "csm", Year: uint32(server.Now.Year()),
+		},
 		query.ListProposals.Subject: &apiv1.ListProposalsRequest{Workspace: "dsm", Session: "csm:g1"},
 		query.SearchGroup.Subject:   &apiv1.SearchGroupRequest{Workspace: "dsm", Initiative: "csm", Words: "quando"},
 	}

@@ -136,6 +136,17 @@ func TestManagementCorrectsWhatWasWrittenForIt(t *testing.T) {
 	}
 }
 
+func TestManagementCorrectsAnOpinionThatIsDone(t *testing.T) {
+	t.Parallel()
+	for step, want := range map[eventv1.FollowUpStep]decision.Label{
+		inPart: decision.LabelDone, no: decision.LabelRefused, notYet: decision.LabelWaiting,
+	} {
+		e := eveningWith(t, agreement(groupAdvises))
+		e.must(groupLink("secret"), report("", handedOver), report("", yes), report("", carriedOut), byLink(step, "secret"))
+		e.wantLabel(want)
+	}
+}
+
 func TestNamedManagementGetsRequestsAtOnce(t *testing.T) {
 	t.Parallel()
 	e := eveningWith(t, &commandv1.NameManagement{Workspace: "dsm", Initiative: "csm", Participant: new("d1")})

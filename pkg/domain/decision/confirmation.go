@@ -179,6 +179,12 @@ func answerConfirmation(
 		return isAddressee && a.IsWrittenDown() && isSameQuestion && !s.isUndone()
 	}, "")
 
+	// "Done" does not stand in the way of a correction, and remains only if the request is still granted.
+	remaining, doneFacts := remaining.takeBack(func(a Act) bool { return len(facts) > 0 && s.Step(a) == stepDone }, "")
+	if step != stepYes && step != stepInPart {
+		facts = append(facts, doneFacts...)
+	}
+
 	request, err := remaining.awaitedConfirmation()
 	switch {
 	case err != nil:

@@ -141,6 +141,9 @@ var (
 	OwnMeetings     = privateQuery(query.OwnMeetings)     // returns only the caller's own data
 	PublicDecisions = privateQuery(query.PublicDecisions) // returns only published data
 	PublicMeetings  = privateQuery(query.PublicMeetings)  // returns only published data
+	// ListOutcomes returns a group's outcomes. The caller must be allowed to read the group, or hold its link for the
+	// management.
+	ListOutcomes = privateQuery(query.ListOutcomes)
 	// LedSessions returns the meetings that the caller chairs in place of a facilitator.
 	LedSessions = privateQuery(query.LedSessions)
 	// DepartmentFigures returns the content of a department's signed file. The caller must administer the department, or

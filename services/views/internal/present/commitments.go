@@ -31,7 +31,9 @@ func confirmationView(confirmationRequest *decision.Confirmation) *apiv1.Confirm
 		return view
 	}
 
-	view.Confirmer = answer.By // not always the person who was asked
+	if answer.By != "" || !answer.IsWrittenDown() {
+		view.Confirmer = answer.By // not always the person who was asked
+	}
 	view.AnsweredAt, view.Confirmed = Time(answer.At), answer.SameAsOutcome
 	switch {
 	case answer.InPerson():

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/italy"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
@@ -43,6 +44,10 @@ const (
 	UnfinishedOutcomeToGroup  Relation = "unfinished" // see decision.Pending; Link.At is the time of its last step
 	OutcomeToReportingSession Relation = "reported"   // the session wrote down one of its steps
 	AnsweredRequestToGroup    Relation = "answered"   // Link.At is the time of the answer
+	AdoptedOutcomeToGroup     Relation = "adopted"    // Link.At is the time of the outcome, as in the next relation
+	WaitingRequestToGroup     Relation = "waiting"
+	AbandonedRequestToGroup   Relation = "abandoned" // Link.At is when the group stopped waiting
+	CarriedOverRequestToGroup Relation = "carried"   // its wait is over; Link.At is each New Year's Day within the wait
 )
 
 // Link is a reference from an aggregate to a target, as stored in the "link" table.
@@ -144,16 +149,13 @@ func outcomeLinks(vote *decision.State, initiativeID string) []Link {
 		return nil
 	}
 
-	var links []Link
+	links := append(waitLinks(vote, initiativeID), Link{AdoptedOutcomeToGroup, initiativeID, vote.ClosedAt.UnixMilli()})
 	if vote.Pending() != decision.NothingPending {
 		lastStepAt := vote.ClosedAt.UnixMilli()
 		for _, act := range vote.Acts {
 			lastStepAt = max(lastStepAt, act.At.UnixMilli())
 		}
 		links = append(links, Link{UnfinishedOutcomeToGroup, initiativeID, lastStepAt})
-	}
-	if request := vote.Request(); request != nil && request.Answer != nil {
-		links = append(links, Link{AnsweredRequestToGroup, initiativeID, request.Answer.At.UnixMilli()})
 	}
 	for _, act := range slices.Concat(vote.Acts, vote.CorrectedActs) {
 		if act.InSession != "" {
@@ -163,3 +165,29 @@ func outcomeLinks(vote *decision.State, initiativeID string) []Link {
 
 	return links
 }
+
+func waitLinks(vote *decision.State, initiativeID string) []Link {
+	request := vote.Request()
+	var end Link
+	switch {
+	case request == nil:
+		return nil
+	case request.Answer != nil:
+		end = Link{AnsweredRequestToGroup, initiativeID, request.Answer.At.UnixMilli()}
+	case vote.Progress() == decision.LabelWaiting:
+		return []Link{{WaitingRequestToGroup, initiativeID, vote.ClosedAt.UnixMilli()}}
+	case vote.Progress() == decision.LabelUnanswered:
+		end = Link{AbandonedRequestToGroup, initiativeID, request.StoppedAt.UnixMilli()}
+	default:
+		return nil
+	}
+
+	links := []Link{end}
+	for year := vote.ClosedAt.In(italy.Zone).Year() + 1; NewYear(year).UnixMilli() <= end.At; year++ {
+		links = append(links, Link{CarriedOverRequestToGroup, initiativeID, NewYear(year).UnixMilli()})
+	}
+	return links
+}
+
+// NewYear returns the moment at which a year begins in Italy.
+func NewYear(year int) time.Time { return time.Date(year, time.January, 1, 0, 0, 0, 0, italy.Zone) }

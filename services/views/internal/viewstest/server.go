@@ -139,9 +139,14 @@ func (s *Server) ServePeople(text string) {
 
 // Send calls the handler of a query method directly, and returns its decoded response.
 func (s *Server) Send(method call.Description, req proto.Message) (proto.Message, error) {
+	return s.SendWith(audience.ForMembers(s.t.Context(), audience.Everywhere), method, req)
+}
+
+// SendWith is Send for the reader of ctx.
+func (s *Server) SendWith(ctx context.Context, method call.Description, req proto.Message) (proto.Message, error) {
 	data, err := proto.Marshal(req)
 	if err == nil {
-		data, err = s.handlers[method.Subject](audience.ForMembers(s.t.Context(), audience.Everywhere), data)
+		data, err = s.handlers[method.Subject](ctx, data)
 	}
 
 	resp := method.Response.New().Interface()
