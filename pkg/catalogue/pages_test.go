@@ -44,7 +44,8 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 
 	used := map[string]bool{}
 	keyLiteral := regexp.MustCompile(`"(page/[a-z0-9-]+)"`)
-	for _, match := range keyLiteral.FindAllStringSubmatch(readSources(t, "services/gateway")+readSources(t, "pkg/headlinetext"), -1) {
+	sources := readSources(t, "services/gateway") + readSources(t, "pkg/headlinetext") + readSources(t, "internal/outcometext")
+	for _, match := range keyLiteral.FindAllStringSubmatch(sources, -1) {
 		used[match[1]] = true
 	}
 

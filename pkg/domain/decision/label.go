@@ -38,6 +38,20 @@ const (
 	LabelInProgress = Label(StatusInProgress)
 )
 
+// Labels returns all values of Label, the everyday ones first.
+func Labels() []Label {
+	return []Label{
+		LabelDecided, LabelUnsent, LabelWaiting, LabelAccepted, LabelAcceptedInPart, LabelAnswered, LabelRefused,
+		LabelUnanswered, LabelDecidedByOthers, LabelInProgress, LabelOverdue, LabelDone, LabelNotDone, LabelQuestioned,
+		LabelReplaced, LabelReversed, LabelRejected, LabelNoDecision, LabelVoting, LabelPreparing, LabelStruck,
+	}
+}
+
+// IsAdopted reports whether the label is that of something decided, asked or told. See State.IsAdopted.
+func (l Label) IsAdopted() bool {
+	return !slices.Contains([]Label{"", LabelStruck, LabelPreparing, LabelVoting, LabelNoDecision, LabelRejected}, l)
+}
+
 // CanBeOverdue reports whether the label becomes LabelOverdue once a due date has passed.
 func (l Label) CanBeOverdue() bool {
 	return slices.Contains([]Label{

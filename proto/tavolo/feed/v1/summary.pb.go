@@ -235,7 +235,9 @@ type RequestSummary struct {
 	// When the group stopped waiting. Unset: it has not, or an answer came after all.
 	StoppedAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=stopped_at,json=stoppedAt,proto3" json:"stopped_at,omitempty"`
 	// It is an opinion from an earlier version or from imported minutes, and no one has sent it. Nothing reminds of it.
-	Dormant       bool `protobuf:"varint,11,opt,name=dormant,proto3" json:"dormant,omitempty"`
+	Dormant bool `protobuf:"varint,11,opt,name=dormant,proto3" json:"dormant,omitempty"`
+	// The group wrote down that it was handed over. false: it reached the management in Tavolo, or is not sent.
+	HandedOver    bool `protobuf:"varint,12,opt,name=handed_over,json=handedOver,proto3" json:"handed_over,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -347,6 +349,13 @@ func (x *RequestSummary) GetDormant() bool {
 	return false
 }
 
+func (x *RequestSummary) GetHandedOver() bool {
+	if x != nil {
+		return x.HandedOver
+	}
+	return false
+}
+
 // OutsideSummary describes a decision that someone else took.
 type OutsideSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -433,7 +442,7 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\arequest\x18\xa2\x06 \x01(\v2\x1e.tavolo.feed.v1.RequestSummaryR\arequest\x129\n" +
 	"\aoutside\x18\xa3\x06 \x01(\v2\x1e.tavolo.feed.v1.OutsideSummaryR\aoutside\x12\x11\n" +
 	"\x03due\x18\xa4\x06 \x01(\tR\x03due\x124\n" +
-	"\adone_at\x18\xa5\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x06doneAt\"\xa6\x03\n" +
+	"\adone_at\x18\xa5\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x06doneAt\"\xc7\x03\n" +
 	"\x0eRequestSummary\x12\"\n" +
 	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\tR\x04body\x12#\n" +
@@ -449,7 +458,9 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\n" +
 	"stopped_at\x18\n" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\tstoppedAt\x12\x18\n" +
-	"\adormant\x18\v \x01(\bR\adormant\"\x82\x01\n" +
+	"\adormant\x18\v \x01(\bR\adormant\x12\x1f\n" +
+	"\vhanded_over\x18\f \x01(\bR\n" +
+	"handedOver\"\x82\x01\n" +
 	"\x0eOutsideSummary\x12#\n" +
 	"\rby_management\x18\x01 \x01(\bR\fbyManagement\x12\x14\n" +
 	"\x05heard\x18\x02 \x01(\bR\x05heard\x125\n" +

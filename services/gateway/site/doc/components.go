@@ -19,25 +19,6 @@ type Status struct {
 	Tone, Icon string
 }
 
-// badgeStyles maps each state of a decision to the colour (Status.Tone) and the icon name of its badge.
-var badgeStyles = map[string][2]string{
-	"preparing": {"", "pen"}, "voting": {"wait", "vote"}, "awaiting_management": {"wait", "wait"},
-	"adopted": {"go", "check"}, "in_progress": {"go", "arrow"}, "done": {"go", "done"},
-	"overdue": {"stop", "warn"}, "refused": {"stop", "stop"}, "reversed": {"stop", "stop"}, "not_done": {"stop", "stop"},
-	"rejected": {"", "cross"}, "no_decision": {"", "dash"}, "replaced": {"", "swap"}, "struck": {"", "dash"},
-	"elsewhere": {"", "arrow"},
-}
-
-// Status returns the badge for a decision's state, or nil if the state is unknown.
-func (l Locale) Status(state string) *Status {
-	style, isKnown := badgeStyles[state]
-	if !isKnown {
-		return nil
-	}
-	tone, icon := style[0], style[1]
-	return &Status{Text: l.Say("outcome/" + state), Tone: tone, Icon: icon}
-}
-
 // Row is one entry of a list, which usually links to a page. The template "rows" renders a slice of them.
 type Row struct {
 	// Title is the row's text and Href its link, or "" if the row is not a link.

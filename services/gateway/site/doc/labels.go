@@ -7,74 +7,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
-
-// listedDecision is implemented by the API messages that summarize a decision in a list.
-type listedDecision interface {
-	feedv1.Summarized
-	GetOptions() uint32
-	GetWinners() []string
-	GetWinnerTitles() []string
-	GetTied() []string
-	GetTiedTitles() []string
-}
-
-// DecisionState returns the name of a decision's state, or "" if it is unknown.
-func (l Locale) DecisionState(decision feedv1.Summarized) string {
-	if state := shownState(decision); state != "" {
-		return l.Say("outcome/" + state)
-	}
-	return ""
-}
-
-// StatusOf returns the badge of a decision, or nil if its state is unknown.
-func (l Locale) StatusOf(decision feedv1.Summarized) *Status { return l.Status(shownState(decision)) }
-
-// shownState does not call an outside decision approved, which would say that the group took it.
-func shownState(decision feedv1.Summarized) string {
-	state := feedv1.State(decision)
-	if way := decision.GetSummary().GetWay(); way == "elsewhere" && state == "adopted" {
-		return way
-	}
-	return state
-}
-
-// LaterState returns the name of a decision's current state if something happened after the vote, such as "in progress"
-// or "refused". It returns "" if the state is still just the outcome of the vote.
-func (l Locale) LaterState(decision feedv1.Summarized) string {
-	_, outcomeCode := catalogue.EnumCode(decision.GetOutcome())
-	if outcomeCode == "" || outcomeCode == feedv1.State(decision) {
-		return ""
-	}
-	return l.DecisionState(decision)
-}
-
-// WithLaterState appends the decision's current state to the result of its vote, as in "Option A – in progress". It
-// returns result unchanged if nothing has happened since the vote.
-func (l Locale) WithLaterState(result Line, decision feedv1.Summarized) Line {
-	if state := l.LaterState(decision); state != "" {
-		return result.Add(" – " + state)
-	}
-	return result
-}
-
-// ListedOutcome formats a decision's result for use in a list. For a choice among options it names the winning or tied
-// options. Otherwise it gives the decision's state, such as "adopted".
-func (l Locale) ListedOutcome(decision listedDecision) Line {
-	listOptions := func(ids, titles []string) Line { return UserText(l.List(apiv1.Titles(ids, titles))) }
-	switch {
-	case len(decision.GetWinners()) > 0:
-		return l.WithLaterState(listOptions(decision.GetWinners(), decision.GetWinnerTitles()), decision)
-	case len(decision.GetTied()) > 0:
-		return l.Labelled("page/level", listOptions(decision.GetTied(), decision.GetTiedTitles())...)
-	case decision.GetOptions() > 0 && decision.GetOutcome() == eventv1.Outcome_OUTCOME_REJECTED:
-		return l.Plain("page/chosen-nothing")
-	}
-
-	return Plain(l.DecisionState(decision))
-}
 
 // missingTextKeys maps each reason why a contribution's text is unavailable to the catalogue key of its placeholder.
 var missingTextKeys = map[apiv1.WordsGone]string{

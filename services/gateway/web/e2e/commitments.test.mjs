@@ -99,7 +99,7 @@ test("The ballot and the wall state rule and last word, and the director refuses
   await tab.getByLabel("Motivo", { exact: true }).fill("Manca un operatore.");
   await press("Invia la risposta");
   assert.match(await text(tab), /ha rifiutato.*Manca un operatore.*di persona/s);
-  await becomes(() => text(phone), /Rifiutata dalla direzione/);
+  await becomes(() => text(phone), /Rifiutata/);
 });
 
 test("A director without a seat confirms by a link, once", async () => {

@@ -420,7 +420,7 @@ test("A decision says on top that it waits for the management, and that the mana
   const result = card(ada, question).locator(".came-out");
   await result.getByText("Aspetta la direzione").waitFor();
   await call("RecordAct", { decision, act: { kind: "ACT_KIND_FINAL_ACT", by: group.of.franco }, reason: { clear: "Manca il personale." } });
-  await result.getByText("Rifiutata dalla direzione").waitFor();
+  await result.getByText("Rifiutata").waitFor();
   await result.getByText("Manca il personale.").waitFor();
   assert.doesNotMatch(await result.innerText(), /Approvata|è passata/);
 });

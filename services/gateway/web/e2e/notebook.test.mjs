@@ -250,7 +250,7 @@ test("Someone else decided: the sheet asks whether the group was heard", async (
   await sheet().getByRole("radio", { name: "No, ci ha solo informati" }).check();
   await press(sheet(), "Scrivi la decisione");
   await activeItem(lead).getByText("Ruolo di chi usa i servizi: Nessuno").waitFor();
-  await olgaPage.getByText("Decisa fuori").first().waitFor();
+  await olgaPage.getByText("Decisa da altri").first().waitFor();
   await olgaPage.close();
 
   await press(lead, "Cambia: La navetta non si fa.");

@@ -51,6 +51,7 @@ func requestSummary(vote *decision.State) *feedv1.RequestSummary {
 	summary := &feedv1.RequestSummary{
 		ToOtherBody: vote.Charter.ToOtherBody, OpenQuestion: vote.Charter.OpenQuestion, Dormant: request.Dormant,
 		SentAt: Time(request.SentAt), AnswerDue: request.Due, StoppedAt: Time(request.StoppedAt),
+		HandedOver: vote.Charter.Confirmer == "" && request.Sending != nil && request.Sending.IsWrittenDown(),
 	}
 	if answer := request.Answer; answer != nil {
 		summary.Answer = strings.ToLower(strings.TrimPrefix(vote.Step(*answer).String(), "FOLLOW_UP_STEP_"))

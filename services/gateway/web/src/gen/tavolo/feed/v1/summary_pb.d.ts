@@ -213,6 +213,13 @@ export declare type RequestSummaryJson = {
    * @generated from field: bool dormant = 11;
    */
   dormant?: boolean;
+
+  /**
+   * The group wrote down that it was handed over. false: it reached the management in Tavolo, or is not sent.
+   *
+   * @generated from field: bool handed_over = 12;
+   */
+  handedOver?: boolean;
 };
 
 /**

@@ -1,0 +1,216 @@
+// Package outcometext words an outcome for every page, feed, calendar, e-mail and file (docs/rules/requests.md). The web
+// client works without a connection, so it has a twin (src/parts/outcomewords.ts). Both must pass testdata/cases.json.
+package outcometext
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/daywords"
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/decision"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// Names are the people in an outcome. Leave out those whom the reader may not know: the words then say "one member" or
+// "the group".
+type Names struct {
+	AskedBy string
+	// RecordedBy wrote down the answer or, while there is none, that the request was handed over.
+	RecordedBy string
+}
+
+// Words are plain text. They can contain what users typed, and a part that does not apply is empty.
+type Words struct {
+	// Label is a word or two, such as "Accepted in part".
+	Label string
+	// Tone is the label's colour: "go", "wait", "stop", or "" for grey.
+	Tone string
+	// Whose says who decided, or who asked whom.
+	Whose string
+	// Course says how far a request has come, and who wrote that down.
+	Course string
+	// Reason is the reason of the answer or the latest news, as it was typed.
+	Reason string
+	// Result says by when it is to be done, or when it was.
+	Result string
+}
+
+// Sentences returns everything but the label.
+func (w Words) Sentences() string {
+	reason := w.Reason
+	if reason != "" {
+		reason = "«" + reason + "»"
+	}
+	return join(w.Whose, w.Course, reason, w.Result)
+}
+
+// Of words an outcome. Without a summary, all words are empty.
+func Of(lang string, summary *feedv1.Summary, names Names) Words {
+	label := LabelOf(summary)
+	if label == "" {
+		return Words{}
+	}
+
+	o := outcome{Summary: summary, lang: lang, names: names, label: label}
+	words := Words{Label: o.labelText(), Tone: tones[label]}
+	if label.IsAdopted() {
+		words.Whose, words.Course, words.Reason, words.Result = o.whose(), o.course(), o.Request.GetReason(), o.result()
+	}
+	return words
+}
+
+// LabelOf returns the label of a summary, or the state of one that an earlier version stored.
+func LabelOf(summary *feedv1.Summary) decision.Label {
+	return decision.Label(cmp.Or(summary.GetLabel(), summary.GetState()))
+}
+
+// Label returns the name of a label by itself, as for a filter.
+func Label(lang string, label decision.Label) string {
+	return catalogue.Pages.Say(lang, "outcome/"+string(label))
+}
+
+// Step words one step that a meeting wrote down. due is the day of a granted request, or empty.
+func Step(lang string, step eventv1.FollowUpStep, due string) string {
+	o := outcome{lang: lang}
+	if due == "" {
+		return o.say(stepKeys[step])
+	}
+	return join(o.say(stepKeys[step]), o.say("page/outcome-due", "day", daywords.Deadline(lang, due)))
+}
+
+var stepKeys = map[eventv1.FollowUpStep]string{
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT:            "page/outcome-step-sent",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_YES:             "page/outcome-step-yes",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART:         "page/outcome-step-in-part",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_NO:              "page/outcome-step-no",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_ANSWERED:        "page/outcome-step-answered",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_NOT_YET:         "page/outcome-step-not-yet",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_STOPPED_WAITING: "page/outcome-step-stopped",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE:            "page/outcome-step-done",
+}
+
+var tones = map[decision.Label]string{
+	decision.LabelVoting: "wait", decision.LabelQuestioned: "wait", decision.LabelUnsent: "wait",
+	decision.LabelWaiting: "wait",
+	decision.LabelRefused: "stop", decision.LabelReversed: "stop", decision.LabelNotDone: "stop",
+	decision.LabelOverdue: "stop", decision.LabelUnanswered: "stop",
+	decision.LabelDecided: "go", decision.LabelAccepted: "go", decision.LabelAcceptedInPart: "go",
+	decision.LabelAnswered: "go", decision.LabelInProgress: "go", decision.LabelDone: "go",
+}
+
+type outcome struct {
+	*feedv1.Summary
+	lang  string
+	names Names
+	label decision.Label
+}
+
+func (o outcome) say(key string, pairs ...string) string {
+	return catalogue.Pages.Say(o.lang, key, pairs...)
+}
+
+func (o outcome) day(at *timestamppb.Timestamp) string { return daywords.Day(o.lang, at.AsTime()) }
+
+func (o outcome) labelText() string {
+	switch {
+	case o.label != decision.LabelWaiting:
+	case !o.Request.GetToOtherBody():
+		return o.say("outcome/awaiting_management")
+	case o.Request.Body != "":
+		return o.say("page/outcome-waits-for", "body", o.Request.Body)
+	}
+	return Label(o.lang, o.label)
+}
+
+func (o outcome) addressee() string {
+	if o.Request.GetToOtherBody() {
+		return cmp.Or(o.Request.Body, o.say("page/outcome-other-body"))
+	}
+	return o.say("page/outcome-management")
+}
+
+func (o outcome) whose() string {
+	member := cmp.Or(o.names.AskedBy, o.say("page/outcome-one-member"))
+	switch kind, isQuestion := decision.Kind(o.Kind), o.Request.GetOpenQuestion(); {
+	case kind == decision.KindDecision:
+		return o.say("page/outcome-group-decided")
+	case kind == decision.KindOutside:
+		return o.outside()
+	case kind == decision.KindRequest && isQuestion:
+		return o.say("page/outcome-group-question", "to", o.addressee())
+	case kind == decision.KindRequest:
+		return o.say("page/outcome-group-request", "to", o.addressee())
+	case kind == decision.KindMemberRequest && isQuestion:
+		return o.say("page/outcome-member-question", "name", member, "to", o.addressee())
+	case kind == decision.KindMemberRequest:
+		return o.say("page/outcome-member-request", "name", member, "to", o.addressee())
+	}
+	return ""
+}
+
+func (o outcome) outside() string {
+	who := o.say("page/outcome-others-decided")
+	if o.Outside.GetByManagement() {
+		who = o.say("page/outcome-management-decided")
+	} else if o.Way != decision.WayElsewhere {
+		who = o.say("page/outcome-one-decided")
+	}
+
+	switch _, followed := catalogue.EnumCode(o.Outside.GetFollowed()); {
+	case o.Outside.GetHeard() && followed != "":
+		return join(who, o.say("page/outcome-heard"), o.say("followed/"+followed)+".")
+	case o.Outside.GetHeard():
+		return join(who, o.say("page/outcome-heard"))
+	case o.Way == decision.WayElsewhere:
+		return join(who, o.say("page/outcome-only-told"))
+	}
+	return who
+}
+
+func (o outcome) course() string {
+	request, writer := o.Request, cmp.Or(o.names.RecordedBy, o.say("page/outcome-the-group"))
+	switch {
+	case request.GetAnswer() != "" && request.WrittenDown:
+		return o.say("page/outcome-answer-written", "name", writer, "day", o.day(request.AnsweredAt))
+	case request.GetAnswer() != "":
+		return o.say("page/outcome-answer-given", "to", o.addressee(), "day", o.day(request.AnsweredAt))
+	case request.GetStoppedAt() != nil:
+		return o.say("page/outcome-stopped", "day", o.day(request.StoppedAt))
+	case o.label == decision.LabelUnsent:
+		return o.say("page/outcome-unsent")
+	case o.label != decision.LabelWaiting:
+		return ""
+	}
+
+	var sending, due string
+	if request.GetHandedOver() {
+		sending = o.say("page/outcome-handed-over", "name", writer, "day", o.day(request.SentAt))
+	} else if request.GetSentAt() != nil {
+		sending = o.say("page/outcome-sent", "day", o.day(request.SentAt))
+	}
+	if request.GetAnswerDue() != "" {
+		due = o.say("page/outcome-answer-due", "day", daywords.Deadline(o.lang, request.AnswerDue))
+	}
+	return join(sending, due)
+}
+
+func (o outcome) result() string {
+	switch {
+	case o.label == decision.LabelDone && o.DoneAt != nil:
+		return o.say("page/outcome-done", "day", o.day(o.DoneAt))
+	case o.label == decision.LabelOverdue && o.Due != "":
+		return o.say("page/outcome-overdue", "day", daywords.Deadline(o.lang, o.Due))
+	case o.label.CanBeOverdue() && o.Due != "":
+		return o.say("page/outcome-due", "day", daywords.Deadline(o.lang, o.Due))
+	}
+	return ""
+}
+
+func join(sentences ...string) string {
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}

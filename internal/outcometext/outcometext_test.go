@@ -1,0 +1,62 @@
+package outcometext
+
+import (
+	"encoding/json"
+	"os"
+	"regexp"
+	"testing"
+
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/decision"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+func TestOutcomesAreWordedAsInTheSharedCases(t *testing.T) {
+	file, err := os.ReadFile("testdata/cases.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cases []struct {
+		Lang, Label, Tone, Sentences string
+		Summary                      json.RawMessage
+		Names                        Names
+	}
+	if err := json.Unmarshal(file, &cases); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, c := range cases {
+		summary := &feedv1.Summary{}
+		if err := protojson.Unmarshal(c.Summary, summary); err != nil {
+			t.Fatal(err)
+		}
+		got := Of(c.Lang, summary, c.Names)
+		if got.Label != c.Label || got.Tone != c.Tone || got.Sentences() != c.Sentences {
+			t.Errorf("Of(%v) = %q, %q, %q; want %q, %q, %q",
+				summary, got.Label, got.Tone, got.Sentences(), c.Label, c.Tone, c.Sentences)
+		}
+	}
+}
+
+func TestOnlyItsOwnDecisionIsCalledTheGroups(t *testing.T) {
+	claimsDecision := regexp.MustCompile(`(?i)approv|proposta è passata|group decided|ha deciso il gruppo|^(decided|decisa)$`)
+	for _, lang := range catalogue.Languages() {
+		for _, label := range decision.Labels() {
+			if !catalogue.Pages.Has("outcome/" + string(label)) {
+				t.Errorf("the label %s has no text", label)
+			}
+			if label == decision.LabelDecided { // the rules give it to the group's decisions alone
+				continue
+			}
+
+			for _, kind := range []decision.Kind{decision.KindRequest, decision.KindMemberRequest, decision.KindOutside} {
+				words := Of(lang, &feedv1.Summary{State: "adopted", Label: string(label), Kind: string(kind)}, Names{})
+				if claimsDecision.MatchString(words.Label) || claimsDecision.MatchString(words.Sentences()) {
+					t.Errorf("%s, %s in %s = %+v, want no word of a decision by the group", kind, label, lang, words)
+				}
+			}
+		}
+	}
+}
