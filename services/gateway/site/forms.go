@@ -100,8 +100,9 @@ func (loader FormPageLoader) HandlePost(r *Request) error {
 
 	singleLine := func(name string) string { return typed.Line(values.Get(name)) }
 	form := forms.Submission{
-		Command: singleLine("command"), Act: singleLine("do"), Subject: singleLine("who"), Time: singleLine("when"),
-		Text: strings.TrimSpace(strings.ReplaceAll(values.Get("text"), "\r\n", "\n")),
+		Command: singleLine("command"), Act: singleLine("do"), Time: singleLine("when"), Initial: values.Get("initial"),
+		Subject: typed.Line(strings.Join(values["who"], " ")),
+		Text:    strings.TrimSpace(strings.ReplaceAll(values.Get("text"), "\r\n", "\n")),
 	}
 	if err = loader.submit(r, form); err == nil {
 		return nil

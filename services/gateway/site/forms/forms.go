@@ -72,13 +72,18 @@ type Form struct {
 	Command, Act, Subject string
 }
 
-// ExtraField is a form field besides the standard ones. It is a drop-down list if it has Options, and otherwise an
-// <input> of the given Type. Two names are special: the value of "who" arrives in Submission.Subject, and the value of
-// "when" arrives in Submission.Time.
+// ExtraField is a form field besides the standard ones. It is an <input> of the given Type or, with Options, a
+// drop-down list or a group of the Type "checkbox". Three names are special: the values of "who" arrive in
+// Submission.Subject, separated by spaces, "when" arrives in Submission.Time, and "initial" in Submission.Initial.
 type ExtraField struct {
 	Field
 	Name, Type string
 	Options    []Option
+}
+
+// InitialField returns the hidden field whose value arrives in Submission.Initial.
+func InitialField(value string) ExtraField {
+	return ExtraField{Name: "initial", Type: "hidden", Field: Field{Value: value}}
 }
 
 // ChoosesSubject reports whether the user selects the form's Subject in a visible field (named "who"). Otherwise the
@@ -101,7 +106,8 @@ type ChoiceField struct {
 
 // Submission contains the values of a submitted Form. Command is a UUID, from which the command's id is derived. Act is
 // the name of the action. Subject identifies what the action applies to.
-type Submission struct{ Command, Act, Subject, Text, Time string }
+// Initial is what the form showed at first, in an encoding of the page's choice, so that the page can tell what changed.
+type Submission struct{ Command, Act, Subject, Text, Time, Initial string }
 
 // ID returns the command id for the submitted form. Resubmitting the same input gives the same id, and changed input
 // gives a different id. The result ok is false if the form's Command is malformed.
@@ -243,6 +249,9 @@ func RetryPage(loc doc.Locale, backAddress string, submitted Submission) (page P
 	// Keep a submitted time even if this action's form has no visible field for it.
 	if form.Time == nil && submitted.Time != "" {
 		form.Details = []ExtraField{{Name: "when", Type: "hidden", Field: Field{Value: submitted.Time}}}
+	}
+	if submitted.Initial != "" {
+		form.Details = append(form.Details, InitialField(submitted.Initial))
 	}
 
 	return Page{

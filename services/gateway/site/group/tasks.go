@@ -2,12 +2,12 @@ package group
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -88,13 +88,17 @@ func (s pageState) taskRows(people doc.People, tasks []*apiv1.TaskView) []doc.Ro
 
 func (s pageState) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 	row := doc.Row{Title: s.displayTitle(task.Text), Href: s.address("/tasks/" + doc.Itoa(task.Number))}
-	switch assignee := task.Participant; assignee {
-	case "":
+	switch {
+	case task.Participant == "":
 		row.Note = s.Say("page/task-nobody")
-	case s.Me:
+	case task.Participant == s.Me && len(task.Others) == 0:
 		row.Note = s.Say("page/task-yours")
 	default:
-		row.Note = people.Name(assignee)
+		var names []string
+		for _, id := range taskPeople(task) {
+			names = append(names, people.Name(id))
+		}
+		row.Note = s.List(names)
 	}
 
 	switch {
@@ -113,33 +117,6 @@ func (s pageState) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 	}
 
 	return row
-}
-
-// Facilitators can assign the task to anyone, and other members only to themselves.
-func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
-	req := newGroupRequest(r, reader)
-	groupResponse, err := req.loadGroup()
-	if err != nil {
-		return site.FormPage{}, err
-	}
-	newTask := &apiv1.TaskView{}
-	if !reader.Facilitates {
-		newTask.Participant = reader.Me
-	}
-
-	return site.FormPage{
-		Page: func(reader forms.Viewer) forms.Page {
-			req.Viewer = reader
-			page := req.formPage("page/task-add")
-			if req.canParticipate {
-				page.Forms = []forms.Form{req.taskForm(groupResponse.Group, newTask)}
-				page.Forms[0].Title = ""
-			}
-			return page.NoteIfEmpty(req.Locale)
-		},
-		Command: func(form forms.Submission) proto.Message { return req.taskCommand(newTask, form) },
-		Next:    req.address("/tasks"),
-	}, nil
 }
 
 func loadTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
@@ -172,9 +149,12 @@ func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 	}
 	backLink := &doc.Piece{Text: s.Say("page/group-open-tasks"), Href: s.address("/tasks")}
 	page.Blocks = append(page.Blocks, doc.Block{Link: backLink})
+	if task.Decision != "" {
+		page.Links = doc.Line{s.Link("page/decision", doc.DecisionAddress(s.Workspace, task.Decision))}
+	}
 
 	isOpen, isAssigned := !hasEnded(task), task.Participant != ""
-	isAssignedToMe := s.isMember() && task.Participant == s.Me
+	isAssignedToMe := s.doesTask(task)
 	mayManage := isAssignedToMe || s.Facilitates
 	addButtonIf := func(allowed bool, act string) {
 		if allowed {
@@ -194,54 +174,40 @@ func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 	return page
 }
 
-// Only facilitators get the field for choosing the assignee.
-func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Form {
-	// All forms share the same fields. Here Subject carries the assignee, and Time carries the due date.
-	input := s.formValues(actionSaveTask, forms.Submission{Subject: task.Participant, Time: task.Due})
-	assigneeID, dueDate := input.Subject, input.Time
-	form := s.Form(s.Locale, actionSaveTask, assigneeID, noQuote, task.Text)
-
-	if s.Facilitates {
-		names := doc.NewGroupPeople(s.Locale, group.GetParticipants())
-		options := []forms.Option{{Text: s.Say("page/task-nobody")}}
-		members, _ := splitMembers(group)
-		for _, member := range members {
-			id := member.Participant
-			options = append(options, forms.Option{Value: id, Text: names.Name(id), Chosen: id == assigneeID})
-		}
-		assigneeField := forms.Field{Label: s.Say("page/task-who"), Hint: s.Say("page/task-who-hint")}
-		form.Details = append(form.Details, forms.ExtraField{Name: "who", Field: assigneeField, Options: options})
-	}
-
-	dueField := forms.Field{Label: s.Say("page/task-when"), Hint: s.Say("page/task-when-hint"), Value: dueDate}
-	form.Details = append(form.Details, forms.ExtraField{Name: "when", Type: "date", Field: dueField})
-
-	return form
-}
-
 func (s pageState) taskCommand(task *apiv1.TaskView, form forms.Submission) proto.Message {
 	if reason, endsTask := taskEndByAction[form.Act]; endsTask {
 		return &commandv1.EndTask{Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, End: reason}
 	}
 
-	// One command, TakeTask, serves for all other actions: creating, editing, assigning and reopening a task.
-	command := &commandv1.TakeTask{
-		Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, Participant: task.Participant, Due: task.Due,
-	}
 	switch form.Act {
-	case actionReopenTask: // send the fields unchanged
-	case actionTakeTask:
-		command.Participant = s.Me
 	case actionSaveTask:
-		command.Participant, command.Due = form.Subject, form.Time // the form's generic fields carry assignee and date
-		if text := typed.Line(form.Text); text != task.Text {      // without a Text, the task keeps its current text
-			command.Text = rpc.ClearText(text)
+		return s.saveTaskCommand(task, form)
+	case actionTakeTask:
+		return &commandv1.ChangeTask{
+			Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number,
+			People: &commandv1.TaskPeople{Participants: append(taskPeople(task), s.Me)},
 		}
-	default:
+	case actionReopenTask:
+		reopen := &commandv1.TakeTask{
+			Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, Participant: task.Participant, Due: task.Due,
+		}
+		if s.doesTask(task) { // a member speaks only for herself, and the others keep the task
+			reopen.Participant = s.Me
+		}
+		return reopen
+	}
+	return nil
+}
+
+func taskPeople(task *apiv1.TaskView) []string {
+	if task.Participant == "" {
 		return nil
 	}
+	return append([]string{task.Participant}, task.Others...)
+}
 
-	return command
+func (s pageState) doesTask(task *apiv1.TaskView) bool {
+	return slices.Contains(taskPeople(task), s.Me)
 }
 
 func (s pageState) formPage(titleKey string) forms.Page {

@@ -1,0 +1,123 @@
+package group
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// This file is the task sheet of the web client (src/sheets/task.tsx) as a form that needs no JavaScript.
+
+// loadNewTaskFormPage lets a facilitator assign a task to anyone and, with ?decision=, add it to a decision or a
+// request. Other members only take one on themselves.
+func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
+	req := newGroupRequest(r, reader)
+	groupResponse, err := req.loadGroup()
+	if err != nil {
+		return site.FormPage{}, err
+	}
+
+	task, next := &apiv1.TaskView{}, req.address("/tasks")
+	if !reader.Facilitates {
+		task.Participant = reader.Me
+	} else if id := r.URL.Query().Get("decision"); id != "" {
+		view, err := rpc.GetDecision.Call(r.Context(), r.API,
+			&apiv1.GetDecisionRequest{Workspace: req.Workspace, Decision: id})
+		if err != nil {
+			return site.FormPage{}, err
+		}
+		task.Decision, task.Text, next = id, view.Summary.GetWording(), doc.DecisionAddress(req.Workspace, id)
+	}
+
+	return site.FormPage{
+		Page: func(reader forms.Viewer) forms.Page {
+			req.Viewer = reader
+			page := req.formPage("page/task-add")
+			if req.canParticipate {
+				page.Forms = []forms.Form{req.taskForm(groupResponse.Group, task)}
+				page.Forms[0].Title = ""
+			}
+			return page.NoteIfEmpty(req.Locale)
+		},
+		Command: func(form forms.Submission) proto.Message { return req.taskCommand(task, form) },
+		Next:    next,
+	}, nil
+}
+
+// taskForm carries the people in Submission.Subject, and the day in Submission.Time.
+func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Form {
+	members, _ := splitMembers(group)
+	people := taskPeople(task)
+	if s.Facilitates { // a former member has no checkbox, and must not count as unticked
+		people = slices.DeleteFunc(people, func(id string) bool {
+			return !slices.ContainsFunc(members, func(m *apiv1.ParticipantView) bool { return m.Participant == id })
+		})
+	}
+
+	initial := url.Values{"text": {task.Text}, "who": people, "when": {task.Due}}
+	input := s.formValues(actionSaveTask,
+		forms.Submission{Subject: strings.Join(people, " "), Time: task.Due, Initial: initial.Encode()})
+	form := s.Form(s.Locale, actionSaveTask, input.Subject, noQuote, task.Text)
+
+	if s.Facilitates && len(members) > 0 {
+		names, chosen := doc.NewGroupPeople(s.Locale, group.GetParticipants()), strings.Fields(input.Subject)
+		who := forms.ExtraField{
+			Name: "who", Type: "checkbox",
+			Field: forms.Field{Label: s.Say("page/task-who"), Hint: s.Say("page/task-who-hint")},
+		}
+		for _, member := range members {
+			id := member.Participant
+			who.Options = append(who.Options,
+				forms.Option{Value: id, Text: names.Name(id), Chosen: slices.Contains(chosen, id)})
+		}
+		form.Details = append(form.Details, who)
+	}
+
+	due := forms.Field{Label: s.Say("page/task-when"), Hint: s.Say("page/task-when-hint"), Value: input.Time}
+	form.Details = append(form.Details,
+		forms.ExtraField{Name: "when", Type: "date", Field: due}, forms.InitialField(input.Initial))
+
+	return form
+}
+
+// saveTaskCommand compares the form with what it showed, not with the task, which others may have changed since.
+func (s pageState) saveTaskCommand(task *apiv1.TaskView, form forms.Submission) proto.Message {
+	text, people := typed.Line(form.Text), strings.Fields(form.Subject)
+	initial, err := url.ParseQuery(form.Initial)
+	if err != nil || form.Initial == "" { // a form of an earlier version
+		initial = url.Values{"text": {task.Text}, "who": taskPeople(task), "when": {task.Due}}
+	}
+
+	if task.Number == 0 {
+		take := &commandv1.TakeTask{
+			Workspace: s.Workspace, Initiative: s.groupID, Text: rpc.ClearText(text), Due: form.Time,
+			Decision: task.Decision,
+		}
+		if len(people) > 0 {
+			take.Participant, take.Others = people[0], people[1:]
+		}
+		return take
+	}
+
+	change := &commandv1.ChangeTask{Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number}
+	if text != typed.Line(initial.Get("text")) {
+		change.Text = rpc.ClearText(text)
+	}
+	if !slices.Equal(slices.Sorted(slices.Values(people)), slices.Sorted(slices.Values(initial["who"]))) {
+		change.People = &commandv1.TaskPeople{Participants: people}
+	}
+	if form.Time != initial.Get("when") {
+		change.Due = &form.Time
+	}
+	return change
+}

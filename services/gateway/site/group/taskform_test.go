@@ -1,0 +1,44 @@
+package group
+
+import (
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/forms"
+)
+
+func TestTaskFormSendsOnlyWhatWasChanged(t *testing.T) {
+	t.Parallel()
+
+	group := &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{{Participant: "ada"}, {Participant: "enzo"}}}
+	page := pageState{Locale: "it", Viewer: forms.Viewer{Facilitates: true, NewCommandID: func() string { return "" }}}
+	shown := &apiv1.TaskView{Number: 1, Text: "Prezzi", Participant: "enzo", Others: []string{"ada", "former"}, Due: "2027-03-04"}
+	changedMeanwhile := &apiv1.TaskView{Number: 1, Text: "Orari", Due: "2027-04-01"}
+
+	for name, c := range map[string]struct {
+		shown, now        *apiv1.TaskView
+		text, people, due string
+		want              proto.Message
+	}{
+		"the text": {shown, changedMeanwhile, "Biglietti", "ada enzo", "2027-03-04",
+			&commandv1.ChangeTask{Number: 1, Text: rpc.ClearText("Biglietti")}},
+		"the people": {shown, changedMeanwhile, "Prezzi", "", "2027-03-04",
+			&commandv1.ChangeTask{Number: 1, People: &commandv1.TaskPeople{}}},
+		"the day": {shown, changedMeanwhile, "Prezzi", "ada enzo", "",
+			&commandv1.ChangeTask{Number: 1, Due: proto.String("")}},
+		"a new task of a decision": {&apiv1.TaskView{}, &apiv1.TaskView{Decision: "g:s:d"}, "Prezzi", "ada enzo", "",
+			&commandv1.TakeTask{Text: rpc.ClearText("Prezzi"), Participant: "ada", Others: []string{"enzo"}, Decision: "g:s:d"}},
+	} {
+		fields := page.taskForm(group, c.shown).Details
+		submitted := forms.Submission{
+			Act: actionSaveTask, Text: c.text, Subject: c.people, Time: c.due, Initial: fields[len(fields)-1].Value,
+		}
+		if got := page.taskCommand(c.now, submitted); !proto.Equal(got, c.want) {
+			t.Errorf("%s: command = %v, want %v", name, got, c.want)
+		}
+	}
+}
