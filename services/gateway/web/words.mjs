@@ -5,12 +5,12 @@ export const languages = ["it", "en", "it-x-facile"];
 
 // Areas of the Go catalogue that a reader of the record meets; the others are about commands, files and the inside of the house.
 const areas = [
-  "account", "act", "area", "ballot_origin", "base", "bus", "catalogue", "choice", "circle_form", "constituency", "counting", "dispute_end", "electorate_rule", "flag", "gateway", "item_purpose", "kind", "method", "office", "outcome", "outcome_reason",
+  "account", "act", "area", "ballot_origin", "base", "bus", "catalogue", "choice", "circle_form", "constituency", "counting", "dispute_end", "electorate_rule", "flag", "followed", "gateway", "item_purpose", "kind", "method", "office", "outcome", "outcome_reason",
   "ratification", "reason", "reply", "role", "scope", "session_kind", "stage", "standing", "telling", "tie", "why",
 ];
 const single = ["workspace/unknown", "initiative/unknown", "session/unknown", "decision/unknown", "decision/not-closed"];
-// Refusals of these areas that only a program, or whoever installs Tavolo, can meet; and states for which the client shows the phase.
-const inside = /^(outcome\/(preparing|voting|struck)$|bus\/(?!internal|timeout|unavailable)|gateway\/(command-id|content-type|cross-origin|listen|loopback-only|method-not-allowed|no-import|not-a-socket|unreadable))/;
+// Refusals of these areas that only a program, or whoever installs Tavolo, can meet.
+const inside = /^(bus\/(?!internal|timeout|unavailable)|gateway\/(command-id|content-type|cross-origin|listen|loopback-only|method-not-allowed|no-import|not-a-socket|unreadable))/;
 
 // Refusals that whoever takes part can meet, in voting and in the room, also on a line that breaks just then; the others come when they are met.
 const voting = /^decision\/(absent|already-contested|ballot-without-choice|no-ballot|no-vote|not-asked|not-closed|not-contested|not-in-electorate|not-open|own-ballot|recused|too-late|unknown)$/;

@@ -177,7 +177,7 @@ for (const [choice, { votes, outcome, ada: own, rule }] of tried) {
     await ballots(decision, votes);
     assert.equal((await asLead("CloseVoting", decision)).outcome, `OUTCOME_${outcome}`);
     if (!own) return;
-    await card(ada, question).getByText("Approvata", { exact: true }).waitFor();
+    await card(ada, question).getByText("Decisa", { exact: true }).waitFor();
     await card(ada, question).locator(".own-role").waitFor();
     await press(card(ada, question), /^Perché/, false);
     const answer = card(ada, question).locator(".answer");
@@ -341,7 +341,7 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
   await vote(where, "Va bene per me");
   await ballots(decision, { giulia: "FOR", bruno: "FOR", dario: "FOR", elena: "FOR", franco: "FOR" });
   await asLead("CloseVoting", decision);
-  await where.getByText("Approvata", { exact: true }).waitFor();
+  await where.getByText("Decisa", { exact: true }).waitFor();
   await where.locator(".own-role", { hasText: "Decisionale" }).waitFor();
   const listed = await group.contexts.ada.request.get(`${tavolo.base}/w/${workspace}/i/${initiative}`);
   assert.match(await listed.text(), /<a [^>]*>(?:(?!<\/a>).)*Si prova un orto nel giardino, vicino al rubinetto\./s);
@@ -422,7 +422,7 @@ test("A decision says on top that it waits for the management, and that the mana
   await call("RecordAct", { decision, act: { kind: "ACT_KIND_FINAL_ACT", by: group.of.franco }, reason: { clear: "Manca il personale." } });
   await result.getByText("Rifiutata").waitFor();
   await result.getByText("Manca il personale.").waitFor();
-  assert.doesNotMatch(await result.innerText(), /Approvata|è passata/);
+  assert.doesNotMatch(await result.innerText(), /Decisa|è passata/);
 });
 
 test("Closing a vote by consent says that silence is no agreement", async () => {

@@ -127,7 +127,7 @@ test("A page that the browser translates follows the meeting", async (t) => {
   await same("the ballot is in", "You voted: For");
   await speak("it");
   await call("DecisionService/CloseVoting", { decision });
-  await same("what came out", "Approvata");
+  await same("what came out", "Decisa");
   assert.deepEqual(complaints, []);
 });
 

@@ -55,7 +55,7 @@ test("A vote that opens reaches the page, and the ballot the record", async () =
   await until("the ballot", async () => (await call("DecisionService/GetDecision", { decision })).ballots?.length);
 
   await call("DecisionService/CloseVoting", { decision });
-  await find('//*[@class="told"]//*[.="Approvata"]');
+  await find('//*[@class="told"]//*[.="Decisa"]');
 });
 
 test("The start page leads to the group, and each of its tabs opens", async () => {

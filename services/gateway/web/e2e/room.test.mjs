@@ -356,7 +356,7 @@ test("The result replaces the text and names one's role", async () => {
   });
   await call("DecisionService/CloseVoting", { decision });
   await ada.locator(".told .role-name").waitFor();
-  assert.match(await ada.locator(".told").innerText(), /Approvata.*Il tuo ruolo/s);
+  assert.match(await ada.locator(".told").innerText(), /Decisa.*Il tuo ruolo/s);
   assert.doesNotMatch(await ada.locator(".told").innerText(), /%|su 100|R\d/);
   assert.deepEqual(await places(), was);
 });

@@ -284,7 +284,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
     part = (name) => home.getByRole("region", { name, exact: true });
   await home.getByRole("link", { name: /^Ricorda il tuo impegno Telefonare al Comune.*1 aprile 2031/ }).waitFor();
   await home.getByRole("link", { name: /^Scegli le date Incontro dopo/ }).waitFor();
-  await becomes(() => part("Novità").innerText(), /Il giardino\s+Approvata/);
+  await becomes(() => part("Novità").innerText(), /Il giardino\s+Decisa/);
   await accessible(home, "the start page between meetings");
   await photograph(home, "home-between");
   await home.setViewportSize(phone);
@@ -305,7 +305,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   const begins = await show("giulia", `/w/${workspace}/s/${next}`),
     last = begins.getByRole("region", { name: "Dall'ultimo incontro" });
   await last.getByRole("link", { name: "Il giardino" }).waitFor();
-  await becomes(() => last.innerText(), /Il giardino.*Approvata.*Telefonare al Comune <per la sala>/s);
+  await becomes(() => last.innerText(), /Il giardino.*Decisa.*Telefonare al Comune <per la sala>/s);
   await photograph(begins, "last-time");
   const late = await browser.newContext({ viewport: phone, reducedMotion: "reduce" }),
     door = await open(late, tavolo.base, `/enter#${invitation.secret}`, "it", []);

@@ -39,6 +39,7 @@ import type { ListProposalsRequestJson, ListVoteRulesRequestJson, ListVoteRulesR
 import type { ListQuestionnairesRequestJson, ListQuestionnairesResponseJson } from "./gen/tavolo/api/v1/asking_pb";
 import type { GetNotebookRequestJson, GetNotesRequestJson, NotebookViewJson, NotesViewJson } from "./gen/tavolo/api/v1/notes_pb";
 import type { AnswerAgreementJson, RecordAgreementJson, RecordOutsideDecisionJson, TakeBackOutcomeJson } from "./gen/tavolo/command/v1/agreement_pb";
+import type { ChangeTaskJson, RecordFollowUpJson, RecordMemberRequestJson, ReviewTaskJson } from "./gen/tavolo/command/v1/request_pb";
 import type { PostponeItemJson, TakeNotesJson } from "./gen/tavolo/command/v1/notes_pb";
 import type { CloseQuestionnaireJson } from "./gen/tavolo/command/v1/questionnaire_pb";
 import type { GetHomeRequestJson, HomeViewJson } from "./gen/tavolo/api/v1/home_pb";
@@ -163,6 +164,8 @@ export interface Commands {
   "InitiativeService/SetStandingRule": command.SetStandingRuleJson;
   "MinutesService/ImportMinutes": ImportMinutesRequestJson;
   "InitiativeService/TakeTask": command.TakeTaskJson;
+  "InitiativeService/ChangeTask": ChangeTaskJson;
+  "InitiativeService/ReviewTask": ReviewTaskJson;
   "InitiativeService/EndTask": command.EndTaskJson;
   "InitiativeService/SetPublication": command.SetPublicationJson;
   "SessionService/PrepareSession": command.PrepareSessionJson;
@@ -234,6 +237,8 @@ export interface Commands {
   "DecisionService/GiveAdvice": command.GiveAdviceJson;
   "DecisionService/RecordAgreement": RecordAgreementJson;
   "DecisionService/RecordOutsideDecision": RecordOutsideDecisionJson;
+  "DecisionService/RecordMemberRequest": RecordMemberRequestJson;
+  "DecisionService/RecordFollowUp": RecordFollowUpJson;
   "DecisionService/TakeBackOutcome": TakeBackOutcomeJson;
   "DecisionService/AnswerAgreement": AnswerAgreementJson;
   "DecisionService/ClaimConsensus": command.ClaimConsensusJson;

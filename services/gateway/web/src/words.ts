@@ -145,7 +145,7 @@ export const has = (key: string): key is Key => spoken.value.texts[key] !== unde
 // The code lists of the contract, and the prefix that protobuf gives their values.
 const lists = {
   circle_form: "CIRCLE_FORM_", item_purpose: "ITEM_PURPOSE_",
-  act: "ACT_KIND_", area: "AREA_", base: "BASE_", choice: "CHOICE_", kind: "CONTRIBUTION_KIND_", method: "METHOD_", office: "OFFICE_",
+  act: "ACT_KIND_", area: "AREA_", base: "BASE_", choice: "CHOICE_", followed: "FOLLOWED_", kind: "CONTRIBUTION_KIND_", method: "METHOD_", office: "OFFICE_",
   outcome: "OUTCOME_", outcome_reason: "OUTCOME_REASON_", ratification: "RATIFICATION_", reply: "REPLY_", role: "ROLE_", scope: "SCOPE_",
   dispute_end: "DISPUTE_END_", session_kind: "SESSION_KIND_", stage: "STAGE_", standing: "STANDING_", telling: "TELLING_", tie: "TIE_", electorate_rule: "ELECTORATE_RULE_", ballot_origin: "BALLOT_ORIGIN_",
   phase: "", // the client's own words: phases of session, item and decision

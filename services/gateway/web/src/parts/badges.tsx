@@ -1,6 +1,7 @@
 // Small words with a look of their own. The look never says more than the word.
 import { own } from "../typed";
-import { type Summarized, laterState } from "./summary";
+import { isAdopted, outcomeLabel } from "./outcomelabel";
+import type { Summarized } from "./summary";
 import { label, list, t } from "../words";
 
 const phases: Record<string, string> = { SESSION_PHASE_OPEN: "on", DECISION_PHASE_OPEN: "on", SESSION_PHASE_PREPARED: "soon", DECISION_PHASE_POSED: "soon" };
@@ -25,14 +26,14 @@ export function OutcomeName({ outcome }: { outcome: string | number | undefined 
   return word === undefined ? null : <strong class={`outcome ${String(outcome).slice(8).toLowerCase()}`}>{word}</strong>;
 }
 
-// StateName is the one label of a closed decision.
-export const StateName = ({ d }: { d: Summarized }) => {
-  const later = laterState(d) ?? (d.summary?.way === "elsewhere" ? "elsewhere" : undefined);
-  return <OutcomeName outcome={later ? `OUTCOME_${later}` : d.outcome} />;
-};
+// StateName is the one label of an outcome.
+export function StateName({ d }: { d: Summarized }) {
+  const { label, tone } = outcomeLabel(d.summary);
+  return label ? <strong class={`outcome ${tone}`}>{label}</strong> : null;
+}
 
-// Later is the state beside chosen options, if it says more than that they were chosen.
-export const Later = ({ d }: { d: Summarized }) => laterState(d) ? <> <StateName d={d} /></> : null;
+// Later is the label beside chosen options, if it says more than that the group chose them.
+export const Later = ({ d }: { d: Summarized }) => isAdopted(d.summary) && d.summary?.label !== "decided" ? <> <StateName d={d} /></> : null;
 
 // Listed is a decision in a list.
 interface Listed extends Summarized {

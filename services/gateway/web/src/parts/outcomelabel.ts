@@ -1,0 +1,33 @@
+// The one label of an outcome. It stands apart from outcomewords.ts, so that a list loads no code for sentences.
+import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
+import { type Key, t } from "../words";
+
+export interface OutcomeLabel {
+  // A word or two, such as "Accepted in part".
+  label: string;
+  // Its colour. Empty: grey.
+  tone: "go" | "wait" | "stop" | "";
+}
+
+const tones = {
+  wait: ["voting", "questioned", "unsent", "waiting"],
+  stop: ["refused", "reversed", "not_done", "overdue", "unanswered"],
+  go: ["decided", "accepted", "accepted_in_part", "answered", "in_progress", "done"],
+};
+
+// A page that an earlier version copied for use without a connection has only the state.
+export const labelCode = (summary: SummaryJson | undefined): string => summary?.label || summary?.state || "";
+
+// isAdopted reports whether something was decided, asked or told, whatever came of it.
+export const isAdopted = (summary: SummaryJson | undefined): boolean =>
+  !["", "struck", "preparing", "voting", "no_decision", "rejected"].includes(labelCode(summary));
+
+export function outcomeLabel(summary: SummaryJson | undefined): OutcomeLabel {
+  const code = labelCode(summary);
+  const tone = (["wait", "stop", "go"] as const).find((name) => tones[name].includes(code)) ?? "";
+  const { toOtherBody, body } = summary?.request ?? {};
+
+  if (code === "waiting" && !toOtherBody) return { label: t("outcome/awaiting_management"), tone };
+  if (code === "waiting" && body) return { label: t("web/outcome-waits-for", { body }), tone };
+  return { label: code && t(`outcome/${code}` as Key), tone };
+}

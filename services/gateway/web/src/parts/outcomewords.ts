@@ -1,0 +1,112 @@
+// Words an outcome, also without a connection. It is the twin of internal/outcometext, with the same texts, and both
+// must pass that package's testdata/cases.json.
+import type { FollowUpStepJson } from "../gen/tavolo/event/v1/request_pb";
+import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
+import { own } from "../typed";
+import { type Key, day, label, t } from "../words";
+import { type OutcomeLabel, isAdopted, labelCode, outcomeLabel } from "./outcomelabel";
+
+// Names are the people in an outcome. Without them, the words say "one member" or "the group".
+export interface Names {
+  askedBy?: string | undefined;
+  // Wrote down the answer or, while there is none, that the request was handed over.
+  recordedBy?: string | undefined;
+}
+
+// OutcomeWords are plain text. A part that does not apply is empty.
+export interface OutcomeWords extends OutcomeLabel {
+  // Who decided, or who asked whom.
+  whose: string;
+  // How far a request has come, and who wrote that down.
+  course: string;
+  // The reason of the answer or the latest news, as it was typed.
+  reason: string;
+  // By when it is to be done, or when it was.
+  result: string;
+}
+
+export function outcomeWords(summary: SummaryJson | undefined, names: Names = {}): OutcomeWords {
+  const words = { ...outcomeLabel(summary), whose: "", course: "", reason: "", result: "" };
+  if (!summary || !isAdopted(summary)) return words;
+
+  const reason = summary.request?.reason ?? "";
+  return { ...words, whose: whose(summary, names), course: course(summary, names), reason, result: result(summary) };
+}
+
+// sentences returns everything but the label.
+export const sentences = ({ whose, course, reason, result }: OutcomeWords): string =>
+  join(whose, course, reason && `«${own(reason)}»`, result);
+
+const stepKeys: Partial<Record<FollowUpStepJson, Key>> = {
+  FOLLOW_UP_STEP_SENT: "web/outcome-step-sent",
+  FOLLOW_UP_STEP_YES: "web/outcome-step-yes",
+  FOLLOW_UP_STEP_IN_PART: "web/outcome-step-in-part",
+  FOLLOW_UP_STEP_NO: "web/outcome-step-no",
+  FOLLOW_UP_STEP_ANSWERED: "web/outcome-step-answered",
+  FOLLOW_UP_STEP_NOT_YET: "web/outcome-step-not-yet",
+  FOLLOW_UP_STEP_STOPPED_WAITING: "web/outcome-step-stopped",
+  FOLLOW_UP_STEP_DONE: "web/outcome-step-done",
+};
+
+// stepWords words one step that a meeting wrote down. `due` is the day of a granted request.
+export function stepWords(step: FollowUpStepJson | undefined, due = ""): string {
+  const key = step && stepKeys[step];
+  return join(key && t(key), dated("web/outcome-due", due));
+}
+
+const join = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join(" ");
+
+const dated = (key: Key, at: string | undefined, more = {}): string => (at ? t(key, { day: day(at), ...more }) : "");
+
+const addressee = ({ request }: SummaryJson): string =>
+  request?.toOtherBody ? request.body || t("web/outcome-other-body") : t("web/outcome-management");
+
+function whose(summary: SummaryJson, { askedBy }: Names): string {
+  const isQuestion = summary.request?.openQuestion;
+  const people = { name: askedBy || t("web/outcome-one-member"), to: addressee(summary) };
+
+  switch (summary.kind) {
+    case "decision":
+      return t("web/outcome-group-decided");
+    case "outside":
+      return outside(summary);
+    case "request":
+      return t(isQuestion ? "web/outcome-group-question" : "web/outcome-group-request", people);
+    case "member_request":
+      return t(isQuestion ? "web/outcome-member-question" : "web/outcome-member-request", people);
+    default:
+      return "";
+  }
+}
+
+function outside({ way, outside: { byManagement, heard, followed } = {} }: SummaryJson): string {
+  const isElsewhere = way === "elsewhere";
+  const others = isElsewhere ? "web/outcome-others-decided" : "web/outcome-one-decided";
+  const who = t(byManagement ? "web/outcome-management-decided" : others);
+  if (!heard) return isElsewhere ? join(who, t("web/outcome-only-told")) : who;
+
+  const effect = label("followed", followed);
+  return join(who, t("web/outcome-heard"), effect && `${effect}.`);
+}
+
+function course(summary: SummaryJson, { recordedBy }: Names): string {
+  const { answer, answeredAt, writtenDown, stoppedAt, handedOver, sentAt, answerDue } = summary.request ?? {};
+  const people = { name: recordedBy || t("web/outcome-the-group"), to: addressee(summary) };
+
+  if (answer) return dated(writtenDown ? "web/outcome-answer-written" : "web/outcome-answer-given", answeredAt, people);
+  if (stoppedAt) return dated("web/outcome-stopped", stoppedAt);
+  if (labelCode(summary) === "unsent") return t("web/outcome-unsent");
+  if (labelCode(summary) !== "waiting") return "";
+
+  const sending = dated(handedOver ? "web/outcome-handed-over" : "web/outcome-sent", sentAt, people);
+  return join(sending, dated("web/outcome-answer-due", answerDue));
+}
+
+const canBeOverdue = ["in_progress", "accepted_in_part", "accepted", "decided_by_others", "decided"];
+
+function result(summary: SummaryJson): string {
+  const code = labelCode(summary);
+  if (code === "done") return dated("web/outcome-done", summary.doneAt);
+  if (code === "overdue") return dated("web/outcome-overdue", summary.due);
+  return canBeOverdue.includes(code) ? dated("web/outcome-due", summary.due) : "";
+}
