@@ -18,7 +18,7 @@ import (
 )
 
 // Parameters are the names of the filter's query parameters.
-var Parameters = []string{"q", "group", "area", "state"}
+var Parameters = []string{"q", "group", "area", "state", "label", "part"}
 
 // MaxWordsLength is the limit of a search, in characters.
 const MaxWordsLength = 100
@@ -27,6 +27,13 @@ const MaxWordsLength = 100
 func States() []decision.Status {
 	return slices.DeleteFunc(decision.Statuses(), func(state decision.Status) bool {
 		return state == decision.StatusPreparing || state == decision.StatusVoting || state == decision.StatusStruck
+	})
+}
+
+// Labels returns the labels with which an outcome is listed publicly.
+func Labels() []decision.Label {
+	return slices.DeleteFunc(decision.Labels(), func(label decision.Label) bool {
+		return label == decision.LabelPreparing || label == decision.LabelVoting || label == decision.LabelStruck
 	})
 }
 
@@ -48,10 +55,20 @@ func Parse(workspace string, query url.Values) (filter *feedv1.PublicFilter, err
 		}
 	}
 
-	if state := query.Get("state"); slices.Contains(States(), decision.Status(state)) {
-		filter.State = state
-	} else if state != "" {
-		err = badParameter("state")
+	for _, code := range []struct {
+		name    string
+		field   *string
+		isKnown bool
+	}{
+		{"state", &filter.State, slices.Contains(States(), decision.Status(query.Get("state")))},
+		{"label", &filter.Label, slices.Contains(Labels(), decision.Label(query.Get("label")))},
+		{"part", &filter.Part, slices.Contains(Parts(), Part(query.Get("part")))},
+	} {
+		if value := query.Get(code.name); code.isKnown {
+			*code.field = value
+		} else if value != "" {
+			err = badParameter(code.name)
+		}
 	}
 
 	if !utf8.ValidString(filter.Initiative) {
@@ -71,6 +88,7 @@ func Query(filter *feedv1.PublicFilter) url.Values {
 	query := url.Values{}
 	for name, value := range map[string]string{
 		"q": filter.GetWords(), "group": filter.GetInitiative(), "area": area, "state": filter.GetState(),
+		"label": filter.GetLabel(), "part": filter.GetPart(),
 	} {
 		if value != "" {
 			query.Set(name, value)
@@ -96,12 +114,12 @@ func Address(filter *feedv1.PublicFilter, below string) string {
 func Decisions(filter *feedv1.PublicFilter, page *apiv1.ListPage) *apiv1.PublicDecisionsRequest {
 	return &apiv1.PublicDecisionsRequest{
 		Workspace: filter.GetWorkspace(), Initiative: filter.GetInitiative(), Area: filter.GetArea(),
-		Words: filter.GetWords(), State: filter.GetState(), Page: page,
+		Words: filter.GetWords(), State: filter.GetState(), Label: filter.GetLabel(), Part: filter.GetPart(), Page: page,
 	}
 }
 
 // Departments returns the departments that have a public group within the filter, each with only those groups. The
-// filter's words and state play no part. It modifies its argument.
+// filter's other fields are ignored. It modifies its argument.
 func Departments(filter *feedv1.PublicFilter, all []*apiv1.WorkspaceView) []*apiv1.WorkspaceView {
 	return slices.DeleteFunc(all, func(department *apiv1.WorkspaceView) bool {
 		department.Initiatives = slices.DeleteFunc(department.Initiatives, func(group *apiv1.InitiativeSummary) bool {

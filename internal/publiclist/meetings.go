@@ -22,7 +22,7 @@ func (m Meeting) Group() string {
 
 // SelectsDecisions reports whether a filter selects single decisions, and not only whole groups.
 func SelectsDecisions(filter *feedv1.PublicFilter) bool {
-	return filter.GetWords() != "" || filter.GetState() != ""
+	return filter.GetWords() != "" || filter.GetState() != "" || filter.GetLabel() != "" || filter.GetPart() != ""
 }
 
 // Meetings returns the meetings that accompany a list, by their start. departments is the result of Departments. If

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -30,10 +32,24 @@ func Title(lang string, filter *feedv1.PublicFilter, departments []*apiv1.Worksp
 		parts = append(parts, catalogue.Feeds.Say(lang, "feed/words", "words", typed.Isolate(filter.Words)))
 	}
 	if filter.GetState() != "" {
-		parts = append(parts, catalogue.Feeds.Say(lang, "outcome/"+filter.State))
+		parts = append(parts, StateTitle(lang, decision.Status(filter.State)))
+	}
+	if filter.GetLabel() != "" {
+		parts = append(parts, outcometext.Label(lang, decision.Label(filter.Label)))
+	}
+	if filter.GetPart() != "" {
+		parts = append(parts, Part(filter.Part).Title(lang))
 	}
 
 	return strings.Join(parts, ", ")
+}
+
+// StateTitle names what a state selects. The state "adopted" also has opinions and the decisions of others.
+func StateTitle(lang string, state decision.Status) string {
+	if state == decision.StatusAdopted {
+		return catalogue.Feeds.Say(lang, "feed/state-adopted")
+	}
+	return outcometext.Label(lang, decision.Label(state))
 }
 
 // GroupTitle returns the title of a department's group, or "" if it has no such group. id is the id of the group, or of

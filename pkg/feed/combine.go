@@ -39,6 +39,17 @@ func (c *combinedEntry) amend(correction *feedv1.Entry) {
 	c.updated = correction.RecordedAt.AsTime()
 }
 
+// isTakenBackBy reports whether c tells of a follow-up, such as an answer, that a correction no longer has.
+func (c *combinedEntry) isTakenBackBy(e *feedv1.Entry) bool {
+	if e.Kind != feedv1.EntryKind_ENTRY_KIND_CORRECTED || e.About != c.Entry.About {
+		return false
+	}
+
+	return slices.ContainsFunc(c.Entry.Became, func(told *feedv1.Became) bool {
+		return !slices.ContainsFunc(e.Became, func(kept *feedv1.Became) bool { return proto.Equal(told, kept) })
+	})
+}
+
 // canMerge returns false if c's decision was struck from the record.
 func (c *combinedEntry) canMerge(e *feedv1.Entry) bool {
 	isFollowUp := e.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP || e.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED
@@ -64,7 +75,7 @@ func (c *combinedEntry) merge(followUp *feedv1.Entry) {
 
 // combineFollowUps shortens a feed for human readers. A follow-up (such as an implementation) that was recorded right
 // after its decision is merged into the decision's entry. A correction stays a separate entry, but also updates the
-// decision's entry. The input and the result are sorted newest first.
+// decision's entry and the follow-ups that it takes back. The input and the result are sorted newest first.
 func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry) {
 	for _, numbered := range slices.Backward(entries) {
 		entry := numbered.Entry
@@ -79,6 +90,12 @@ func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry
 			entry.Kind == feedv1.EntryKind_ENTRY_KIND_STRUCK
 		if firstEntryIndex >= 0 && isCorrection {
 			combined[firstEntryIndex].amend(entry)
+		}
+
+		for i := range combined {
+			if combined[i].isTakenBackBy(entry) {
+				combined[i].amend(entry)
+			}
 		}
 
 		recordedAt := entry.RecordedAt.AsTime()

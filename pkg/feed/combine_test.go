@@ -54,7 +54,7 @@ func TestAtom_CombinesImmediateFollowUps(t *testing.T) {
 	if err := xml.Unmarshal(data, &atom); err != nil {
 		t.Fatal(err)
 	}
-	if len(atom.Entry) != 4 || atom.Entry[0].ID != "d:5" || atom.Entry[3].ID != "d:1" || atom.Entry[3].Updated != "2026-12-01T09:00:10.000Z" || atom.Entry[3].Published != "2026-12-01T09:00:00.000Z" || atom.Entry[3].Title != "Approved: Apriamo il sabato?" {
+	if len(atom.Entry) != 4 || atom.Entry[0].ID != "d:5" || atom.Entry[3].ID != "d:1" || atom.Entry[3].Updated != "2026-12-01T09:00:10.000Z" || atom.Entry[3].Published != "2026-12-01T09:00:00.000Z" || atom.Entry[3].Title != "Decided: Apriamo il sabato?" {
 		t.Errorf("Atom entries = %+v, want 4, the last being d:1 with the time of its follow-up as update", atom.Entry)
 	}
 
@@ -127,8 +127,8 @@ func TestAtom_DecisionSaysThatItWasCorrectedOrStruck(t *testing.T) {
 	}
 
 	for i, want := range []string{
-		"Decision removed from the minutes: Chiudiamo?", "Minutes corrected: Apriamo?",
-		"Decision removed from the minutes: Chiudiamo?", "Minutes corrected: Apriamo?",
+		"Removed from the minutes: Chiudiamo?", "Minutes corrected: Apriamo?",
+		"Removed from the minutes: Chiudiamo?", "Minutes corrected: Apriamo?",
 	} {
 		if got := atom.Entry[i]; got.Title != want || strings.Contains(strings.ToLower(got.Content), "adopted") {
 			t.Errorf("%s is %q with %q, want %q", got.ID, got.Title, got.Content, want)

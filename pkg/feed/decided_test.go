@@ -18,7 +18,7 @@ func TestDecided_NamesDecidingGroup(t *testing.T) {
 	t.Parallel()
 
 	e := feed.Sample().Entries[1].Entry
-	if got, want := feed.Title("it", e), "Approvata: Aprire il Centro diurno il sabato mattina, per tre mesi di prova? – Orari del Centro diurno, DSM Esempio"; got != want {
+	if got, want := feed.Title("it", e), "Decisa: Aprire il Centro diurno il sabato mattina, per tre mesi di prova? – Orari del Centro diurno, DSM Esempio"; got != want {
 		t.Errorf("Title = %q, want %q", got, want)
 	}
 
@@ -41,16 +41,6 @@ func TestDecided_NamesDecidingGroup(t *testing.T) {
 		if got := feed.Decided("en", changed); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("Decided = %q, want it to contain %q", got, c.want)
 		}
-	}
-}
-
-func TestLines_DoNotCallARefusedDecisionAdopted(t *testing.T) {
-	t.Parallel()
-
-	e := proto.CloneOf(feed.Sample().Entries[1].Entry)
-	e.Summary = &feedv1.Summary{State: "refused"}
-	if got := strings.Join(feed.Lines("en", e), " "); strings.Contains(got, "Approved") || !strings.Contains(got, "said yes") {
-		t.Errorf("Lines = %q, want that the group said yes, and no \"Adopted\"", got)
 	}
 }
 
@@ -111,10 +101,10 @@ func TestLines_ReadLikeANewsItem(t *testing.T) {
 	}
 
 	want := []string{
-		"Result: Approved.",
-		"Decided on 5 March 2026 by Day centre, DSM Nord.",
+		"Result: Decided.",
+		"The group decided. From the minutes of 5 March 2026: Day centre, DSM Nord.",
+		"To be done by 11 April 2026.",
 		"Role of service users: Decisive. The vote could change the result, and nobody outside changed the outcome.",
-		"The deadline for carrying it out is 11 April 2026.",
 	}
 	if got := feed.Lines("en", entry); !slices.Equal(got, want) {
 		t.Errorf("Lines = %q, want %q", got, want)

@@ -5,7 +5,7 @@
 //	               ─► Atom, RFC 4287, paged by RFC 5005              atom.go
 //	               ─► JSON Feed 1.1                                  jsonfeed.go
 //	               ─► CloudEvents 1.0 (webhooks, NATS)               cloudevent.go
-//	               ─► sentences for people, in their language        news.go, words.go
+//	               ─► sentences for people, in their language        news.go, words.go, summary.go
 //
 // Every format has the same entries in the same order with the same ids. Within an installation, an entry's id is
 // <workspace>:<sequence>, or <workspace>:<line>:<sequence> after a restore. Its public id is a tag URI (RFC 4151) that

@@ -556,7 +556,7 @@ func TestWords_AreUsedAndTranslated(t *testing.T) {
 
 	var source []byte
 	for _, file := range []string{
-		"words.go", "news.go", "whose.go",
+		"words.go", "news.go",
 		"../../internal/publiclist/title.go", "../../services/feeds/internal/summary/summary.go",
 		"../../services/gateway/files/publicfeed.go",
 	} {

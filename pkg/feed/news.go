@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"tavolo/internal/daywords"
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -17,8 +17,8 @@ func contentText(lang string, entry *feedv1.Entry) string {
 	return strings.Join(append([]string{Title(lang, entry)}, Lines(lang, entry)...), "\n")
 }
 
-// Lines returns the body of an entry as a short news item: what was decided and by whom, the role of service users with
-// its reason, and what happens next. The roles of other sides and the voting rule are only in the structured fields.
+// Lines returns the body of an entry as a short news item: the result, whose outcome it is, what has come of it, and the
+// role of service users with its reason. The roles of other sides and the voting rule are only in the structured fields.
 func Lines(lang string, entry *feedv1.Entry) []string {
 	l := translator(lang)
 	if entry.Kind == feedv1.EntryKind_ENTRY_KIND_RECORD_RESTORED {
@@ -26,25 +26,33 @@ func Lines(lang string, entry *feedv1.Entry) []string {
 	}
 
 	return slices.DeleteFunc(
-		[]string{l.resultLine(entry), l.whoDecided(entry), l.totals(entry), l.roleOfUsers(entry), l.whatFollows(entry)},
+		[]string{l.resultLine(entry), l.origin(entry), l.progress(entry), l.totals(entry), l.roleOfUsers(entry)},
 		func(line string) bool { return line == "" })
 }
 
 func (l translator) resultLine(entry *feedv1.Entry) string {
-	if entry.Outcome == eventv1.Outcome_OUTCOME_UNSPECIFIED {
+	if label := decision.Label(Summary(entry).Label); label == "" || label == decision.LabelStruck {
 		return ""
 	}
 	return l.outcomeSentence(entry)
 }
 
-func (l translator) whoDecided(entry *feedv1.Entry) string {
+func (l translator) origin(entry *feedv1.Entry) string {
 	if entry.ClosedAt == nil {
 		return ""
 	}
 
-	sentence := l.origin(entry, daywords.Day(string(l), entry.ClosedAt.AsTime()))
+	day := daywords.Day(string(l), entry.ClosedAt.AsTime())
+	sentence := l.text("feed/closed-on", "day", day)
+	if group := groupAndDepartment(entry); group != "" {
+		sentence = l.text("feed/closed-by", "group", group, "day", day)
+	}
+	if whose := outcometext.Of(string(l), Summary(entry), outcometext.Names{}).Whose; whose != "" {
+		sentence = whose + " " + sentence
+	}
+
 	if entry.Rule.GetHolder() != "" {
-		sentence += " " + l.text("feed/decided-holder", "who", l.constituencyName(entry.Rule.Holder))
+		sentence += " " + l.text("feed/holder", "who", l.constituencyName(entry.Rule.Holder))
 	}
 	if len(entry.Asked) > 0 {
 		sentence += " " + l.text("feed/asked", "who", l.constituencyNames(entry.Asked))
@@ -80,28 +88,17 @@ func (l translator) roleOfUsers(entry *feedv1.Entry) string {
 	return ""
 }
 
-func (l translator) whatFollows(entry *feedv1.Entry) string {
-	summary := entry.Summary
-	deadline := daywords.Deadline(string(l), summary.GetUntil())
-	switch waitsFor := summary.GetWaitsFor(); {
-	case waitsFor == decision.NextStepConfirmation && (deadline == "" || summary.Unsent):
-		return l.text("feed/next-management")
-	case waitsFor == decision.NextStepConfirmation:
-		return l.text("feed/next-management-by", "day", deadline)
-	case waitsFor == decision.NextStepImplementation && deadline == "":
-		return l.text("feed/next-implementation")
-	case waitsFor == decision.NextStepImplementation:
-		return l.text("feed/next-implementation-by", "day", deadline)
+func (l translator) progress(entry *feedv1.Entry) string {
+	summary := Summary(entry)
+	progress := outcometext.Progress(string(l), summary, entry.OccurredAt.AsTime())
+
+	// The summary has no day for these.
+	label := decision.Label(summary.Label)
+	hasEnded := label == decision.LabelReplaced || label == decision.LabelReversed || label == decision.LabelNotDone
+	if !hasEnded || len(entry.Became) == 0 {
+		return progress
 	}
 
-	state := l.stateAfterVote(entry)
-	switch {
-	case state == "":
-		return ""
-	case len(entry.Became) == 0:
-		return state + "."
-	}
-
-	latest := entry.Became[len(entry.Became)-1]
-	return l.text("feed/state-since", "state", state, "day", daywords.Day(string(l), latest.At.AsTime()))
+	day := daywords.Day(string(l), entry.Became[len(entry.Became)-1].At.AsTime())
+	return strings.TrimSpace(progress + " " + l.text("feed/state-since", "state", outcometext.Label(string(l), label), "day", day))
 }

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/ruletext"
@@ -59,41 +60,40 @@ var optionMethods = []eventv1.Method{
 	eventv1.Method_METHOD_ONE, eventv1.Method_METHOD_APPROVAL, eventv1.Method_METHOD_DOTS, eventv1.Method_METHOD_RANKED,
 }
 
+// result is the outcome's label. A choice among options leads with the winners, which the label does not tell.
 func (l translator) result(e *feedv1.Entry) string {
+	summary := Summary(e)
+	label := outcometext.Of(string(l), summary, outcometext.Names{}).Label
+	chosen := typed.Isolate(strings.Join(e.Chosen, ", "))
+
 	switch {
+	case len(e.Chosen) > 0 && decision.Label(summary.Label) == decision.LabelDecided:
+		return chosen
 	case len(e.Chosen) > 0:
-		return typed.Isolate(strings.Join(e.Chosen, ", "))
+		return chosen + " (" + label + ")"
 	case e.Outcome == eventv1.Outcome_OUTCOME_REJECTED && slices.Contains(optionMethods, e.Rule.GetMethod()):
 		return l.text("feed/chosen-nothing")
-	case IsOthersToDecide(e):
-		return l.inPlaceOfApproved(e)
 	}
-	return l.label(e.Outcome)
-}
-
-// stateAfterVote returns the translated state of a decision if that state has changed since the vote, for example to
-// "reversed". It returns "" if the state still equals the vote's outcome, or if there is no outcome.
-func (l translator) stateAfterVote(e *feedv1.Entry) string {
-	_, outcome := catalogue.EnumCode(e.Outcome)
-	if state := feedv1.State(e); outcome != "" && state != outcome {
-		return l.text("outcome/" + state)
-	}
-	return ""
+	return label
 }
 
 func (l translator) headline(e *feedv1.Entry) string {
-	changedState := l.stateAfterVote(e)
+	summary := Summary(e)
+	label := outcometext.Of(string(l), summary, outcometext.Names{}).Label
+
 	switch e.Kind {
 	case feedv1.EntryKind_ENTRY_KIND_RECORDED:
-		if changedState != "" && len(e.Chosen) > 0 { // "adopted" is obsolete, but the winning options are still of use
-			return l.result(e) + " (" + changedState + ")"
+		return cmp.Or(l.result(e), l.label(e.Kind))
+	case feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP, feedv1.EntryKind_ENTRY_KIND_REVERSED:
+		// These labels are the same before and after a follow-up, such as a due date.
+		code := decision.Label(summary.Label)
+		if len(e.Became) > 0 && (code == decision.LabelDecided || code == decision.LabelDecidedByOthers) {
+			return l.label(e.Became[len(e.Became)-1].Kind)
 		}
-		return cmp.Or(changedState, l.result(e), l.label(e.Kind))
-	case feedv1.EntryKind_ENTRY_KIND_REVERSED:
-		return cmp.Or(changedState, l.label(e.Kind))
-	case feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP:
-		if followUps := e.Became; len(followUps) > 0 {
-			return cmp.Or(changedState, l.label(followUps[len(followUps)-1].Kind))
+		return cmp.Or(label, l.label(e.Kind))
+	case feedv1.EntryKind_ENTRY_KIND_CORRECTED:
+		if summary.Request != nil { // an answer is also corrected outside the minutes
+			return l.text("feed/corrected-to", "label", label)
 		}
 	}
 
@@ -152,11 +152,6 @@ func Decided(lang string, entry *feedv1.Entry) string {
 
 func (l translator) outcomeSentence(e *feedv1.Entry) string {
 	sentence := l.text("feed/outcome", "outcome", l.result(e))
-	wonYesNoVote := e.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && len(e.Chosen) == 0
-	if wonYesNoVote && l.stateAfterVote(e) != "" && !isOutside(e) {
-		sentence = l.text("feed/group-said-yes")
-	}
-
 	reason := l.label(e.OutcomeReason)
 	if noDecisionReason := e.Undecided; noDecisionReason != "" {
 		reason = l.text("outcome_reason/" + noDecisionReason)

@@ -146,10 +146,18 @@ func (s *Service) gatherNews(ctx context.Context, follower followerRow, newest u
 		}
 	}
 
-	if overdue := string(decision.StatusOverdue); filter.State == "" || filter.State == overdue {
+	if overdue := string(decision.LabelOverdue); filter.Label == "" || filter.Label == overdue {
 		onlyOverdue := proto.CloneOf(filter)
-		onlyOverdue.State = overdue
+		onlyOverdue.Label = overdue
 		if news.Overdue, err = s.listDecisions(ctx, onlyOverdue); err != nil {
+			return news, err
+		}
+	}
+
+	if waiting := string(publiclist.Waiting); filter.Part == "" || filter.Part == waiting {
+		onlyWaiting := proto.CloneOf(filter)
+		onlyWaiting.Part = waiting
+		if news.Waiting, err = s.listDecisions(ctx, onlyWaiting); err != nil {
 			return news, err
 		}
 	}

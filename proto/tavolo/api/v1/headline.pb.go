@@ -1514,7 +1514,12 @@ type PublicDecisionsRequest struct {
 	// Only decisions with all these words. Empty: all.
 	Words string `protobuf:"bytes,5,opt,name=words,proto3" json:"words,omitempty"`
 	// Only decisions of initiatives in this area. Unspecified: all.
-	Area          v1.Area `protobuf:"varint,140,opt,name=area,proto3,enum=tavolo.event.v1.Area" json:"area,omitempty"`
+	Area v1.Area `protobuf:"varint,140,opt,name=area,proto3,enum=tavolo.event.v1.Area" json:"area,omitempty"`
+	// Only decisions with this label; see tavolo.feed.v1.Summary.label. Empty: all.
+	Label string `protobuf:"bytes,800,opt,name=label,proto3" json:"label,omitempty"`
+	// Only one part, in its own order: waiting (longest first), answered (latest answer first), or decided (by the group
+	// itself). Empty: all.
+	Part          string `protobuf:"bytes,801,opt,name=part,proto3" json:"part,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1589,6 +1594,20 @@ func (x *PublicDecisionsRequest) GetArea() v1.Area {
 		return x.Area
 	}
 	return v1.Area(0)
+}
+
+func (x *PublicDecisionsRequest) GetLabel() string {
+	if x != nil {
+		return x.Label
+	}
+	return ""
+}
+
+func (x *PublicDecisionsRequest) GetPart() string {
+	if x != nil {
+		return x.Part
+	}
+	return ""
 }
 
 var File_tavolo_api_v1_headline_proto protoreflect.FileDescriptor
@@ -1731,7 +1750,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
 	"called_off\x18\x05 \x01(\bR\tcalledOff\x12\x12\n" +
 	"\x04over\x18\x06 \x01(\bR\x04over\x12\x1a\n" +
-	"\bsequence\x18\a \x01(\x04R\bsequence\"\xdb\x01\n" +
+	"\bsequence\x18\a \x01(\x04R\bsequence\"\x87\x02\n" +
 	"\x16PublicDecisionsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -1740,7 +1759,9 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x04page\x18\x03 \x01(\v2\x17.tavolo.api.v1.ListPageR\x04page\x12\x14\n" +
 	"\x05state\x18\x04 \x01(\tR\x05state\x12\x14\n" +
 	"\x05words\x18\x05 \x01(\tR\x05words\x12*\n" +
-	"\x04area\x18\x8c\x01 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area2\xfa\x02\n" +
+	"\x04area\x18\x8c\x01 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12\x15\n" +
+	"\x05label\x18\xa0\x06 \x01(\tR\x05label\x12\x13\n" +
+	"\x04part\x18\xa1\x06 \x01(\tR\x04part2\xfa\x02\n" +
 	"\x0fHeadlineService\x12e\n" +
 	"\rListHeadlines\x12#.tavolo.api.v1.ListHeadlinesRequest\x1a$.tavolo.api.v1.ListHeadlinesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12U\n" +
 	"\rAnswerCaution\x12 .tavolo.command.v1.AnswerCaution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12K\n" +

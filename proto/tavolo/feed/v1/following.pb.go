@@ -89,7 +89,11 @@ type PublicFilter struct {
 	// Words that the decision contains.
 	Words string `protobuf:"bytes,4,opt,name=words,proto3" json:"words,omitempty"`
 	// The decision's current state; see Summary.state.
-	State         string `protobuf:"bytes,5,opt,name=state,proto3" json:"state,omitempty"`
+	State string `protobuf:"bytes,5,opt,name=state,proto3" json:"state,omitempty"`
+	// The decision's current label; see Summary.label.
+	Label string `protobuf:"bytes,800,opt,name=label,proto3" json:"label,omitempty"`
+	// A part of the public page: waiting, answered, or decided (by the group itself).
+	Part          string `protobuf:"bytes,801,opt,name=part,proto3" json:"part,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -155,6 +159,20 @@ func (x *PublicFilter) GetWords() string {
 func (x *PublicFilter) GetState() string {
 	if x != nil {
 		return x.State
+	}
+	return ""
+}
+
+func (x *PublicFilter) GetLabel() string {
+	if x != nil {
+		return x.Label
+	}
+	return ""
+}
+
+func (x *PublicFilter) GetPart() string {
+	if x != nil {
+		return x.Part
 	}
 	return ""
 }
@@ -566,7 +584,7 @@ var File_tavolo_feed_v1_following_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_following_proto_rawDesc = "" +
 	"\n" +
-	"\x1etavolo/feed/v1/following.proto\x12\x0etavolo.feed.v1\x1a tavolo/event/v1/initiative.proto\"\xa3\x01\n" +
+	"\x1etavolo/feed/v1/following.proto\x12\x0etavolo.feed.v1\x1a tavolo/event/v1/initiative.proto\"\xcf\x01\n" +
 	"\fPublicFilter\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -574,7 +592,9 @@ const file_tavolo_feed_v1_following_proto_rawDesc = "" +
 	"initiative\x12)\n" +
 	"\x04area\x18\x03 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12\x14\n" +
 	"\x05words\x18\x04 \x01(\tR\x05words\x12\x14\n" +
-	"\x05state\x18\x05 \x01(\tR\x05state\"\xac\x01\n" +
+	"\x05state\x18\x05 \x01(\tR\x05state\x12\x15\n" +
+	"\x05label\x18\xa0\x06 \x01(\tR\x05label\x12\x13\n" +
+	"\x04part\x18\xa1\x06 \x01(\tR\x04part\"\xac\x01\n" +
 	"\x12FindEntriesRequest\x124\n" +
 	"\x06filter\x18\x01 \x01(\v2\x1c.tavolo.feed.v1.PublicFilterR\x06filter\x12$\n" +
 	"\x0eup_to_released\x18\x02 \x01(\x04R\fupToReleased\x12$\n" +

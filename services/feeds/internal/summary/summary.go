@@ -7,7 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/internal/daywords"
+	"tavolo/internal/outcometext"
 	"tavolo/internal/publiclist"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
@@ -20,6 +24,7 @@ import (
 const (
 	maxDecisionsPerSection = 50
 	maxMeetings            = 10
+	maxWaiting             = 10
 )
 
 // News is what a summary is written from.
@@ -33,18 +38,27 @@ type News struct {
 	// Entries are those that no earlier summary considered, newest first.
 	Entries []*feedv1.Entry
 	// Overdue has all overdue decisions of the list. A deadline passes without an entry.
-	Overdue  []*apiv1.GroupDecision
+	Overdue []*apiv1.GroupDecision
+	// Waiting has the requests of the list that wait for an answer, longest first. They are no news by themselves.
+	Waiting  []*apiv1.GroupDecision
 	Meetings []publiclist.Meeting
 }
 
 // The sections of a summary, as keys of their headings.
 const (
-	decided    = "feed/summary-decided"
-	byOthers   = "feed/summary-by-others"
-	refused    = "feed/summary-refused"
-	overdue    = "feed/summary-overdue"
-	carriedOut = "feed/summary-done"
+	answered     = "feed/part-answered"
+	waitedLong   = "entry/waited_long"
+	asked        = "feed/summary-asked"
+	decided      = "feed/part-decided"
+	byOthers     = "feed/summary-by-others"
+	refused      = "feed/summary-refused"
+	overdue      = "feed/summary-overdue"
+	carriedOut   = "feed/summary-done"
+	otherNews    = "feed/summary-other"
+	stillWaiting = "feed/part-waiting"
 )
+
+var newsSections = []string{answered, waitedLong, asked, decided, byOthers, refused, overdue, carriedOut, otherNews}
 
 // Write returns a summary. Its text is empty if no decision has changed; meetings alone are no news.
 func (n News) Write(lang, stopLink string) (subject, text string) {
@@ -65,9 +79,10 @@ func (n News) Write(lang, stopLink string) (subject, text string) {
 	for _, entry := range restores {
 		paragraphs = append(paragraphs, feed.Title(lang, entry)+"\n"+strings.Join(feed.Lines(lang, entry), "\n"))
 	}
-	for _, section := range []string{decided, byOthers, refused, overdue, carriedOut} {
+	for _, section := range newsSections {
 		paragraphs = appendSection(paragraphs, lang, section, items[section], maxDecisionsPerSection)
 	}
+	paragraphs = appendSection(paragraphs, lang, stillWaiting, n.waitingItems(lang), maxWaiting)
 	paragraphs = appendSection(paragraphs, lang, "feed/summary-meetings", n.meetingItems(lang), maxMeetings)
 	paragraphs = append(paragraphs,
 		catalogue.Feeds.Say(lang, "feed/summary-all")+"\n"+n.Base+publiclist.Address(n.Filter, ""),
@@ -96,16 +111,11 @@ func (n News) itemsBySection(lang string) map[string][]string {
 
 	for _, row := range n.Overdue {
 		page, summary := feed.Page(row.Workspace, row.Decision.GetId()), row.Decision.GetSummary()
-		end, err := decision.DueEnd(summary.GetUntil())
+		end, err := decision.DueEnd(summary.GetDue())
 		isOverdue[page] = true
-		hasEntry := slices.ContainsFunc(n.Entries, func(entry *feedv1.Entry) bool { return entry.Page == page })
-		if err != nil || !end.After(n.Since) || hasEntry {
-			continue
+		if err == nil && end.After(n.Since) && !n.hasEntry(page) {
+			items[overdue] = append(items[overdue], n.rowItem(lang, row))
 		}
-
-		origin := publiclist.Origin(n.Filter, n.Departments, row.Workspace, row.Decision.Id)
-		due := catalogue.Feeds.Say(lang, "feed/summary-was-due", "day", daywords.Deadline(lang, summary.Until))
-		items[overdue] = append(items[overdue], item(typed.Isolate(summary.Wording)+" – "+origin, due, n.Base+page))
 	}
 
 	for _, entry := range n.Entries {
@@ -114,11 +124,9 @@ func (n News) itemsBySection(lang string) map[string][]string {
 		}
 
 		told[entry.Page] = true
-		section := sectionOf(decision.Status(feedv1.State(entry)))
-		if section == decided && feed.IsOthersToDecide(entry) {
-			section = byOthers
-		}
-		if isOverdue[entry.Page] {
+		entry = n.withCurrentWait(entry)
+		section := sectionOf(entry)
+		if isOverdue[entry.Page] && section != answered {
 			section = overdue
 		}
 
@@ -129,16 +137,61 @@ func (n News) itemsBySection(lang string) map[string][]string {
 	return items
 }
 
-func sectionOf(state decision.Status) string {
-	switch state {
-	case decision.StatusRejected, decision.StatusRefused, decision.StatusReversed, decision.StatusNotDone:
-		return refused
-	case decision.StatusOverdue:
-		return overdue
-	case decision.StatusDone:
-		return carriedOut
+func (n News) hasEntry(page string) bool {
+	return slices.ContainsFunc(n.Entries, func(entry *feedv1.Entry) bool { return entry.Page == page })
+}
+
+// withCurrentWait brings the entry of a waiting request up to date, because handing it over causes no entry.
+func (n News) withCurrentWait(entry *feedv1.Entry) *feedv1.Entry {
+	for _, row := range n.Waiting {
+		if feed.Page(row.Workspace, row.Decision.GetId()) == entry.Page && feed.Summary(entry).Request.GetAnswer() == "" {
+			entry = proto.CloneOf(entry)
+			entry.Summary, entry.OccurredAt = row.Decision.Summary, timestamppb.New(n.Now)
+		}
 	}
-	return decided
+	return entry
+}
+
+func sectionOf(entry *feedv1.Entry) string {
+	summary := feed.Summary(entry)
+	part, _ := publiclist.PartOf(summary)
+
+	switch label := decision.Label(summary.Label); {
+	case label == decision.LabelDone:
+		return carriedOut
+	case label == decision.LabelOverdue:
+		return overdue
+	case label == decision.LabelRejected, label == decision.LabelReversed, label == decision.LabelNotDone:
+		return refused
+	case part == publiclist.Answered:
+		return answered
+	case part == publiclist.Decided:
+		return decided
+	case entry.Kind == feedv1.EntryKind_ENTRY_KIND_WAITED_LONG:
+		return waitedLong
+	case label == decision.LabelWaiting, label == decision.LabelUnsent:
+		return asked
+	case label.CanBeOverdue() && decision.Kind(summary.Kind) == decision.KindOutside:
+		return byOthers
+	}
+	return otherNews
+}
+
+func (n News) waitingItems(lang string) (items []string) {
+	for _, row := range n.Waiting {
+		if !n.hasEntry(feed.Page(row.Workspace, row.Decision.GetId())) {
+			items = append(items, n.rowItem(lang, row))
+		}
+	}
+	return items
+}
+
+func (n News) rowItem(lang string, row *apiv1.GroupDecision) string {
+	id, summary := row.Decision.GetId(), row.Decision.GetSummary()
+	return item(
+		typed.Isolate(summary.GetWording())+" – "+publiclist.Origin(n.Filter, n.Departments, row.Workspace, id),
+		outcometext.Of(lang, summary, outcometext.Names{}).Whose+" "+outcometext.Progress(lang, summary, n.Now),
+		n.Base+feed.Page(row.Workspace, id))
 }
 
 func (n News) meetingItems(lang string) (items []string) {

@@ -23,7 +23,7 @@ func entry(id, state string) *feedv1.Entry {
 }
 
 func overdueSince(id, lastDay string) *apiv1.GroupDecision {
-	summary := &feedv1.Summary{Wording: "Question " + id, Until: lastDay}
+	summary := &feedv1.Summary{Wording: "Question " + id, Label: "overdue", Due: lastDay}
 	return &apiv1.GroupDecision{Workspace: "dsm", Decision: &apiv1.DecisionSummary{Id: id, Summary: summary}}
 }
 
@@ -33,7 +33,11 @@ func quietWeek() News {
 		Filter: &feedv1.PublicFilter{Workspace: "dsm"}, Since: monday.AddDate(0, 0, -7), Now: monday,
 		Departments: []*apiv1.WorkspaceView{{Id: "dsm", Name: "DSM Nord", Initiatives: []*apiv1.InitiativeSummary{{Id: "g"}}}},
 		Overdue:     []*apiv1.GroupDecision{overdueSince("g:s:old", "2026-02-01")},
-		Meetings:    []publiclist.Meeting{{PublicMeeting: meeting, Workspace: "dsm"}},
+		Waiting: []*apiv1.GroupDecision{{Workspace: "dsm", Decision: &apiv1.DecisionSummary{Id: "g:s:waits", Summary: &feedv1.Summary{
+			Wording: "Question g:s:waits", Label: "waiting",
+			Request: &feedv1.RequestSummary{SentAt: timestamppb.New(monday.AddDate(0, 0, -40))},
+		}}}},
+		Meetings: []publiclist.Meeting{{PublicMeeting: meeting, Workspace: "dsm"}},
 	}
 }
 
@@ -55,7 +59,7 @@ func TestWrite_TellsEachDecisionOnceInItsSection(t *testing.T) {
 	news := quietWeek()
 	news.Overdue = append(news.Overdue, overdueSince("g:s:late", "2026-03-04"))
 	news.Entries = []*feedv1.Entry{
-		entry("g:s:a", "done"), entry("g:s:b", "refused"), entry("g:s:c", "adopted"), entry("g:s:a", "adopted"),
+		entry("g:s:a", "done"), entry("g:s:b", "rejected"), entry("g:s:c", "adopted"), entry("g:s:a", "adopted"),
 	}
 
 	subject, text := news.Write("en", "/stop")
@@ -65,8 +69,9 @@ func TestWrite_TellsEachDecisionOnceInItsSection(t *testing.T) {
 
 	rest := text
 	for _, want := range []string{
-		"since 2 March 2026", "== Decided", "Question g:s:c", "== Refused", "Question g:s:b", "== Overdue", "Question g:s:late",
-		"due on 4 March 2026", "== Carried out", "Question g:s:a", "== Next meetings", "10 March 2026", "16:00", "/stop",
+		"since 2 March 2026", "== Decided", "Question g:s:c", "== Rejected", "Question g:s:b", "== Overdue", "Question g:s:late",
+		"done by 4 March 2026", "== Carried out", "Question g:s:a",
+		"== Waiting for an answer", "Question g:s:waits", "No answer for 40 days", "== Next meetings", "10 March 2026", "16:00", "/stop",
 	} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {

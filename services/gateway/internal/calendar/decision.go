@@ -1,26 +1,31 @@
 package calendar
 
 import (
+	"strings"
 	"time"
 
 	ics "github.com/arran4/golang-ical"
 
+	"tavolo/internal/outcometext"
+	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
 // Decision is a public decision in a calendar. It is an all-day event on its deadline, or else on the day it was taken.
 type Decision struct {
 	*apiv1.GroupDecision
-	// Origin names the group that decided, and Address is the URL of the decision's page.
+	// Origin names the group, and Address is the URL of the decision's page.
 	Origin, Address string
 }
 
 func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp time.Time) {
 	summary := d.Decision.GetSummary()
-	day, title := d.At.AsTime().In(doc.Rome), loc.StatusOf(d.Decision).Text+": "+summary.GetWording()
+	words := outcometext.Of(string(loc), summary, outcometext.Names{})
+	day, title := d.At.AsTime().In(doc.Rome), words.Label+": "+summary.GetWording()
 	for _, layout := range []string{time.DateOnly, time.RFC3339} {
-		if deadline, err := time.ParseInLocation(layout, summary.GetUntil(), doc.Rome); err == nil && !summary.Unsent {
+		if deadline, err := time.ParseInLocation(layout, nextDeadline(summary), doc.Rome); err == nil {
 			day, title = deadline.In(doc.Rome), loc.Say("page/calendar-deadline", "what", summary.Wording)
 		}
 	}
@@ -28,9 +33,23 @@ func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp time.Time)
 	event := calendar.AddEvent(d.Decision.GetId() + "@" + d.Workspace + ".tavolo")
 	event.SetDtStampTime(stamp)
 	event.SetSummary(title)
-	event.SetDescription(d.Origin)
+	event.SetDescription(strings.TrimSpace(
+		d.Origin + "\n" + words.Whose + "\n" + outcometext.Progress(string(loc), summary, stamp)))
 	event.SetAllDayStartAt(day)
 	event.SetAllDayEndAt(day.AddDate(0, 0, 1))
 	event.SetTimeTransparency(ics.TransparencyTransparent)
 	event.SetURL(d.Address)
+}
+
+// nextDeadline returns the last day for the answer or for carrying it out, or "" if neither is awaited.
+func nextDeadline(summary *feedv1.Summary) string {
+	switch label := decision.Label(summary.GetLabel()); {
+	case label == decision.LabelWaiting:
+		return summary.Request.GetAnswerDue()
+	case label == decision.LabelOverdue, label.CanBeOverdue():
+		return summary.Due
+	case label == decision.LabelQuestioned && !summary.Unsent:
+		return summary.Until
+	}
+	return ""
 }

@@ -14,10 +14,12 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/outcometext"
 	"tavolo/internal/publiclist"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -49,11 +51,16 @@ type listPage struct {
 	FilterTitle                                string
 	FeedAddress, CalendarAddress, EmailAddress string
 
-	SearchText            string
-	Groups, Areas, States []option
-	Decisions             []decisionRow
-	Pager                 *doc.Pager
-	Meetings              []doc.Row
+	SearchText string
+	// States has only the state of an address from an earlier version, because the form offers labels.
+	Groups, Areas, Labels, States []option
+	// Part and PartTitle are empty unless the list is one part.
+	Part, PartTitle string
+	// Parts is empty on a list that selects single decisions, and after its first page.
+	Parts     []part
+	Decisions []decisionRow
+	Pager     *doc.Pager
+	Meetings  []doc.Row
 	// Headline is nil on the page of all departments, and without decisions.
 	Headline *headline
 }
@@ -69,8 +76,12 @@ type decisionRow struct {
 	// Chosen names the winners of a vote among several options or, after a tie, the tied options.
 	Chosen doc.Line
 	Status *doc.Status
+	// Story says whose outcome it is, and what has come of it.
+	Story string
 	// Role is that of service users. It is empty if only one took part, because it would then describe that person.
 	Role doc.Line
+	// HasRoles is false for a member's request.
+	HasRoles bool
 }
 
 func (p listPage) Render(w io.Writer, frame doc.Frame) error {
@@ -136,9 +147,11 @@ func loadListPage(r *site.Request) (doc.Page, error) {
 	}
 
 	page.Pager = doc.NewPager(r.URL, decisions.Extent)
-	for _, entry := range decisions.Decisions {
-		origin := publiclist.Origin(filter, departments, entry.Workspace, entry.Decision.Id)
-		page.Decisions = append(page.Decisions, newDecisionRow(r.Locale(), origin, entry))
+	page.Decisions = decisionRows(r.Locale(), filter, departments, decisions.Decisions)
+	if filter.Workspace != "" && !publiclist.SelectsDecisions(filter) && pageNumber <= 1 {
+		if page.Parts, err = loadParts(r, filter, departments); err != nil {
+			return nil, err
+		}
 	}
 
 	meetings, err := r.Files.ListedMeetings(r.Request, departments, filter, time.Now())
@@ -172,9 +185,17 @@ func newListPage(loc doc.Locale, filter *feedv1.PublicFilter, departments []*api
 			page.Areas = append(page.Areas, option{Value: code, Text: loc.Label(area), Selected: area == filter.Area})
 		}
 	}
-	for _, state := range publiclist.States() {
-		code := string(state)
-		page.States = append(page.States, option{Value: code, Text: loc.Status(code).Text, Selected: code == filter.State})
+	for _, label := range publiclist.Labels() {
+		page.Labels = append(page.Labels, option{
+			Value: string(label), Text: outcometext.Label(string(loc), label), Selected: string(label) == filter.Label,
+		})
+	}
+	if filter.State != "" {
+		title := publiclist.StateTitle(string(loc), decision.Status(filter.State))
+		page.States = []option{{Value: filter.State, Text: title, Selected: true}}
+	}
+	if filter.Part != "" {
+		page.Part, page.PartTitle = filter.Part, publiclist.Part(filter.Part).Title(string(loc))
 	}
 
 	if filter.Workspace == "" {
@@ -204,12 +225,25 @@ func departmentRows(loc doc.Locale, departments []*apiv1.WorkspaceView) (rows []
 	return rows
 }
 
-func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision) decisionRow {
+func decisionRows(
+	loc doc.Locale, filter *feedv1.PublicFilter, departments []*apiv1.WorkspaceView, entries []*apiv1.GroupDecision,
+) (rows []decisionRow) {
+	for _, entry := range entries {
+		origin := publiclist.Origin(filter, departments, entry.Workspace, entry.Decision.Id)
+		rows = append(rows, newDecisionRow(loc, origin, entry, time.Now()))
+	}
+	return rows
+}
+
+func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision, now time.Time) decisionRow {
 	summary := entry.Decision
+	whose := outcometext.Of(string(loc), summary.Summary, outcometext.Names{}).Whose
 	row := decisionRow{
 		Title: cmp.Or(summary.Summary.GetWording(), summary.Id), Href: doc.DecisionAddress(entry.Workspace, summary.Id),
 		DateAndGroup: loc.Date(entry.At) + " · " + origin,
-		Status:       loc.StatusOf(summary),
+		Status:       loc.Outcome(summary.Summary),
+		Story:        strings.TrimSpace(whose + " " + outcometext.Progress(string(loc), summary.Summary, now)),
+		HasRoles:     decision.Kind(summary.Summary.GetKind()) != decision.KindMemberRequest,
 	}
 	if len(summary.Winners)+len(summary.Tied) > 0 {
 		row.Chosen = loc.ListedOutcome(summary)

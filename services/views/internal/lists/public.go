@@ -27,6 +27,8 @@ type publicRow struct {
 	ws        *store.Workspace
 	id        string
 	rowID, at int64
+	// rank is higher for rows that come first.
+	rank int64
 }
 
 func (r decisionLister) listPublic(
@@ -40,7 +42,9 @@ func (r decisionLister) listPublic(
 
 	// A page number beyond the end selects the last page, which these rows then include.
 	rowsNeeded := int64(max(1, req.Page.GetNumber())) * int64(min(cmp.Or(req.Page.GetSize(), defaultPageSize), maxPageSize))
-	filter := &feedv1.PublicFilter{Initiative: req.Initiative, Area: req.Area, Words: req.Words, State: req.State}
+	filter := &feedv1.PublicFilter{
+		Initiative: req.Initiative, Area: req.Area, Words: req.Words, State: req.State, Label: req.Label, Part: req.Part,
+	}
 	var rows []publicRow
 	var total int
 	for _, ws := range workspaces {
@@ -50,7 +54,7 @@ func (r decisionLister) listPublic(
 		}
 		rows, total = append(rows, latest...), total+count
 	}
-	slices.SortStableFunc(rows, func(a, b publicRow) int { return cmp.Compare(b.at, a.at) })
+	slices.SortStableFunc(rows, func(a, b publicRow) int { return cmp.Compare(b.rank, a.rank) })
 
 	pagination, offset, size := pageBounds(req.Page, total)
 	rows = rows[min(offset, len(rows)):min(offset+size, len(rows))]
@@ -78,11 +82,18 @@ func (r decisionLister) latestPublic(
 		return nil, 0, err
 	}
 
-	statement := sqlq.On(ctx, ws.DB).Query(`SELECT aggregate, key, at FROM listed
-		WHERE aggregate IN (SELECT aggregate`+from+` ORDER BY at DESC, aggregate DESC LIMIT ?)
-		ORDER BY at DESC, aggregate DESC`, append(selection.args, limit)...)
+	rank := "at"
+	if part := publiclist.Part(filter.Part); part == publiclist.Waiting {
+		rank = "-part_at"
+	} else if part != "" {
+		rank = "part_at"
+	}
+
+	order := ` ORDER BY ` + rank + ` DESC, aggregate DESC`
+	statement := sqlq.On(ctx, ws.DB).Query(`SELECT aggregate, key, at, `+rank+` FROM listed
+		WHERE aggregate IN (SELECT aggregate`+from+order+` LIMIT ?)`+order, append(selection.args, limit)...)
 	row := publicRow{ws: ws}
-	rows, err = sqlq.Select(statement, &row, &row.rowID, &row.id, &row.at)
+	rows, err = sqlq.Select(statement, &row, &row.rowID, &row.id, &row.at, &row.rank)
 	return rows, total, err
 }
 
@@ -131,7 +142,7 @@ func (r decisionLister) findEntries(
 	// The followers of a whole group or area also learn that a decision was struck, although no list shows it.
 	var selection listFilter
 	if publiclist.SelectsDecisions(req.Filter) {
-		selection, err = r.selectClosed(ctx, ws, req.Filter.State)
+		selection, err = r.selectClosed(ctx, ws, req.Filter)
 	}
 	if err = errors.Join(err, selection.whereIn("initiative", groupIDs)); err != nil {
 		return nil, err
@@ -208,7 +219,7 @@ func (r decisionLister) selectPublic(
 		return listFilter{}, err
 	}
 
-	selection, err := r.selectClosed(ctx, ws, filter.State)
+	selection, err := r.selectClosed(ctx, ws, filter)
 	if err = errors.Join(err, selection.whereIn("initiative", groupIDs)); err != nil || filter.Words == "" {
 		return selection, err
 	}
@@ -226,12 +237,23 @@ func (r decisionLister) selectPublic(
 	return selection, err
 }
 
-func (r decisionLister) selectClosed(ctx context.Context, ws *store.Workspace, state string) (listFilter, error) {
-	selection, err := r.selectDecisions(ctx, ws, &apiv1.ListGroupDecisionsRequest{State: state})
+func (r decisionLister) selectClosed(
+	ctx context.Context, ws *store.Workspace, filter *feedv1.PublicFilter,
+) (listFilter, error) {
+	selection, err := r.selectDecisions(ctx, ws, &apiv1.ListGroupDecisionsRequest{State: filter.State, Label: filter.Label})
+	if filter.Part != "" {
+		selection.where(`part = ?`, filter.Part)
+	}
 
-	// The state "no_decision" also covers decisions that were withdrawn or deferred before a vote closed.
+	// The state "no_decision" also covers decisions that were withdrawn or deferred before a vote closed, which are not
+	// listed, and a member's request, which a filter for that state does not mean.
+	orPhase := decision.Asked
+	if filter.State != "" {
+		orPhase = decision.Closed
+	}
 	selection.where(`state NOT IN ('preparing', 'voting', 'struck') AND (state <> 'no_decision' OR EXISTS (
-		SELECT 1 FROM decision d WHERE d.aggregate = listed.aggregate AND d.phase = ?))`, int(decision.Closed))
+		SELECT 1 FROM decision d WHERE d.aggregate = listed.aggregate AND d.phase IN (?, ?)))`,
+		int(decision.Closed), int(orPhase))
 	selection.where(`+aggregate NOT IN (SELECT decision FROM entry WHERE waits = 1)`)
 
 	return selection, err

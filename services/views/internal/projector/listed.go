@@ -6,12 +6,14 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/publiclist"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/session"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/tables"
 )
 
@@ -47,10 +49,11 @@ func (b *batch) writeListEntries(ctx context.Context) error {
 
 		row := newListEntry(agg.Aggregate, outdated.occurredAt)
 		err = sqlq.On(ctx, b.tx).Exec(`INSERT OR REPLACE INTO listed
-			(aggregate, initiative, kind, key, at, state, until, label, due, files, seq)
-			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+			(aggregate, initiative, kind, key, at, state, until, label, due, part, part_at, files, seq)
+			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
 			rowID, tables.InitiativeID(agg.ID), string(agg.Kind), agg.ID, unixMilli(row.date), row.state,
-			unixMilli(row.overdueAt), row.label, unixMilli(row.labelOverdueAt), row.fileCount, int64(outdated.seq))
+			unixMilli(row.overdueAt), row.label, unixMilli(row.labelOverdueAt), string(row.part), unixMilli(row.partDate),
+			row.fileCount, int64(outdated.seq))
 		if err != nil {
 			return err
 		}
@@ -68,6 +71,8 @@ type listEntry struct {
 	// label and labelOverdueAt are to a decision's label what state and overdueAt are to its state.
 	label          string
 	labelOverdueAt time.Time
+	part           publiclist.Part
+	partDate       time.Time
 }
 
 var (
@@ -113,6 +118,7 @@ func decisionListEntry(vote *decision.State, changedAt time.Time) listEntry {
 	if due, err := decision.DueEnd(summary.Due); err == nil && summary.Label.CanBeOverdue() {
 		entry.labelOverdueAt = due
 	}
+	entry.part, entry.partDate = publiclist.PartOf(present.StoredSummary(vote))
 
 	return entry
 }

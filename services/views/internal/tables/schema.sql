@@ -208,8 +208,10 @@ CREATE TABLE IF NOT EXISTS listed (
   until      INTEGER NOT NULL,          -- unix ms from which a decision is overdue, 0: never
   label      TEXT NOT NULL,             -- of a decision; it does not say whether it is overdue
   due        INTEGER NOT NULL,          -- unix ms from which its label is overdue, 0: never
+  part       TEXT NOT NULL,             -- of the public page that lists a decision, or empty
+  part_at    INTEGER NOT NULL,          -- unix ms; the date by which that part is sorted
   files      INTEGER NOT NULL,          -- pictures and PDFs of a session
   seq        INTEGER NOT NULL           -- last commit that may have changed the row or a text; search continues from it
 ) STRICT;
-CREATE INDEX IF NOT EXISTS listed_by_date ON listed (initiative, kind, at, aggregate, state, until, files, label, due);
+CREATE INDEX IF NOT EXISTS listed_by_date ON listed (initiative, kind, at, aggregate, state, until, files, label, due, part, part_at);
 CREATE INDEX IF NOT EXISTS listed_by_change ON listed (initiative, seq);

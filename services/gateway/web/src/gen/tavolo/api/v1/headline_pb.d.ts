@@ -859,6 +859,21 @@ export declare type PublicDecisionsRequestJson = {
    * @generated from field: tavolo.event.v1.Area area = 140;
    */
   area?: AreaJson;
+
+  /**
+   * Only decisions with this label; see tavolo.feed.v1.Summary.label. Empty: all.
+   *
+   * @generated from field: string label = 800;
+   */
+  label?: string;
+
+  /**
+   * Only one part, in its own order: waiting (longest first), answered (latest answer first), or decided (by the group
+   * itself). Empty: all.
+   *
+   * @generated from field: string part = 801;
+   */
+  part?: string;
 };
 
 /**

@@ -46,6 +46,20 @@ export declare type PublicFilterJson = {
    * @generated from field: string state = 5;
    */
   state?: string;
+
+  /**
+   * The decision's current label; see Summary.label.
+   *
+   * @generated from field: string label = 800;
+   */
+  label?: string;
+
+  /**
+   * A part of the public page: waiting, answered, or decided (by the group itself).
+   *
+   * @generated from field: string part = 801;
+   */
+  part?: string;
 };
 
 /**

@@ -1,0 +1,55 @@
+package outcometext
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"tavolo/internal/notetext"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// Progress tells a reader outside the group what has come of an outcome by now: the wait or the answer, its reason, and
+// the result. It names no one.
+func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
+	words := Of(lang, summary, Names{})
+	words.Whose, words.Reason = "", typed.Isolate(words.Reason)
+	if words.Reason == notetext.Ellipsis { // it waits for the close of the meeting that wrote it down
+		words.Reason = ""
+	}
+
+	// The label of a request that is done, for example, no longer says whether it was granted in full.
+	var answer string
+	switch label := decision.Label(summary.GetLabel()); label {
+	case decision.LabelAccepted, decision.LabelAcceptedInPart, decision.LabelAnswered, decision.LabelRefused:
+	default:
+		if code := summary.GetRequest().GetAnswer(); code != "" {
+			answer = Step(lang, eventv1.FollowUpStep(eventv1.FollowUpStep_value["FOLLOW_UP_STEP_"+strings.ToUpper(code)]), "")
+		}
+	}
+
+	return join(waited(lang, summary, now), answer, words.Sentences())
+}
+
+// waited counts in months from the third on. It is empty on the first day, and if the day of the sending is unknown.
+func waited(lang string, summary *feedv1.Summary, now time.Time) string {
+	const daysPerMonth, maxDays = 30, 59
+
+	sentAt := summary.GetRequest().GetSentAt()
+	if sentAt == nil || decision.Label(summary.Label) != decision.LabelWaiting {
+		return ""
+	}
+
+	o := outcome{lang: lang}
+	switch days := int(now.Sub(sentAt.AsTime()) / (24 * time.Hour)); {
+	case days < 1:
+		return ""
+	case days <= maxDays:
+		return o.say("page/outcome-waited-days", "n", strconv.Itoa(days))
+	default:
+		return o.say("page/outcome-waited-months", "n", strconv.Itoa(days/365*12+min(11, days%365/daysPerMonth)))
+	}
+}

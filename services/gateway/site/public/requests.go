@@ -1,0 +1,53 @@
+package public
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/publiclist"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/site"
+)
+
+// rowsPerPart keeps the full list within reach on a phone.
+const rowsPerPart = 3
+
+// part is the beginning of a publiclist.Part.
+type part struct {
+	Code, Title string
+	Total       uint32
+	Decisions   []decisionRow
+	// Address is that of the whole part. It is empty if Decisions has all of it.
+	Address string
+}
+
+// loadParts returns nothing for groups that have asked nothing, because it would only repeat the list.
+func loadParts(r *site.Request, filter *feedv1.PublicFilter, departments []*apiv1.WorkspaceView) ([]part, error) {
+	var parts []part
+	for _, code := range publiclist.Parts() {
+		if code == publiclist.Decided && len(parts) == 0 {
+			break
+		}
+
+		within := proto.CloneOf(filter)
+		within.Part = string(code)
+		list, err := r.Files.PublicDecisions(r.Request, departments, within, &apiv1.ListPage{Size: rowsPerPart})
+		if err != nil {
+			return nil, err
+		}
+		if len(list.Decisions) == 0 {
+			continue
+		}
+
+		next := part{
+			Code: string(code), Title: code.Title(string(r.Locale())), Total: list.Extent.GetTotal(),
+			Decisions: decisionRows(r.Locale(), filter, departments, list.Decisions),
+		}
+		if next.Total > rowsPerPart {
+			next.Address = publiclist.Address(within, "")
+		}
+		parts = append(parts, next)
+	}
+
+	return parts, nil
+}
