@@ -150,7 +150,7 @@ func splitEntries(list string) (entries []string) {
 		case r == ',' || r == ';' || r == '|':
 			entries, start = append(entries, list[start:i]), i+1
 		case r == ' ' && i >= start:
-			for _, word := range []string{" e ", " ed ", " and ", " & "} {
+			for _, word := range []string{" e ", " ed ", " and ", " & ", " + "} {
 				if strings.HasPrefix(list[i:], word) {
 					entries, start = append(entries, list[start:i]), i+len(word)
 				}

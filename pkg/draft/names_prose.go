@@ -19,8 +19,13 @@ var (
 	// companionPattern matches a remark on a person that names another one: "(dalle 17 anche Olga)".
 	companionPattern = lazy(`(?:^|\s)(?:anche|con|da|dal|dalla|insieme a|also|plus|with|by) (?:\p{Ll}+\.? ){0,3}\p{Lu}`)
 	// quantityWords start an entry that stands for people without names, as numbers do: "alcuni familiari".
-	quantityWords = newWordSet("alcuni alcune altri altre diversi diverse molti molte vari varie gli i le",
-		"some several many other")
+	quantityWords = newWordSet("un uno una alcuni alcune altri altre diversi diverse molti molte vari varie",
+		"a an some several many other")
+	// relativePattern matches a person who is known only by another one: "il marito di Nora", "her son".
+	relativePattern = lazy(`(?i)^\W*(?:(?:il|la|i|le|suo|sua|his|her|their) )+` +
+		`(?:marito|moglie|figli[aeo]?|madre|padre|sorella|fratello|husband|wife|son|daughter|mother|father|partner)\b`)
+	// organisationPattern matches the word before the name of an organisation: "l'associazione Arcobaleno".
+	organisationPattern = lazy(`(?i)\b(?:associazione|cooperativa|fondazione|charity)$`)
 )
 
 // proseName is a name within an entry, with the words between it and the next name.
@@ -47,7 +52,8 @@ func namesInProse(text string) (names []proseName, isComplete bool) {
 		case !slices.ContainsFunc(foldedWords(run), func(word string) bool { return !isDescriptionWord(word) }):
 		case affiliationWords[before]:
 			isComplete = isComplete && !hasName(run)
-		case name != "" && vocabulary{}.isPlainName(name) && !hasSuspectSpelling(name):
+		case name != "" && vocabulary{}.isPlainName(name) && !hasSuspectSpelling(name) &&
+			!organisationPattern().MatchString(before):
 			names = append(names, proseName{name: name})
 		default:
 			isComplete = false
@@ -109,9 +115,23 @@ func peopleInProse(entry string) (people []*apiv1.GuessedPerson, isComplete bool
 
 // standsForUnnamed reports whether an entry counts people without naming them: "due familiari", "gli utenti".
 func standsForUnnamed(entry string) bool {
-	first := stringAt(foldedWords(entry), 0)
+	words := strings.Fields(entry)
+	if len(words) < 2 {
+		return false
+	}
+
+	first := strings.ToLower(words[0])
 	_, isCount := parseNumber(first)
-	return (isCount || quantityWords[first]) && constituencyIn(entry) != ""
+	isSide := (first == "gli" || first == "i" || first == "le") && constituencyIn(entry) != ""
+	isQuantity := (isCount || quantityWords[first]) && (startsLower(words[1]) || constituencyIn(entry) != "")
+	return isSide || isQuantity || relativePattern().MatchString(entry)
+}
+
+// namesSomeone ignores the first word of a sentence, whose capital letter says nothing.
+func namesSomeone(sentence string) bool {
+	_, rest, _ := strings.Cut(sentence, " ")
+	names, _ := namesInProse(strings.ReplaceAll(rest, ",", " ,"))
+	return len(names) > 0
 }
 
 // bracketsWithPeople returns the texts in an entry's brackets that name a further person.

@@ -26,10 +26,13 @@ func formatAttendance(parsed *apiv1.ReadDocumentResponse) string {
 	return strings.Join(parts, "; ")
 }
 
-func TestSide_ComesFromBracketOrHeading(t *testing.T) {
+func TestChosenList_GuessesNoSideAndDropsNoOne(t *testing.T) {
 	t.Parallel()
 
 	for list, want := range map[string]string{
+		// A side comes only from a bracket or a heading.
+		"Ada (non utente), Leo (responsabile utenti)":             "Ada; Leo",
+		"Kim Lowe (carer support worker), Tom (carer)":            "Kim Lowe; Tom family",
 		"la psicologa, Ada Riva, l'utente, Leo Dini":              "Ada Riva; Leo Dini",
 		"Ada Riva, infermiera, Leo Dini, utente, Pia Conti":       "Ada Riva; Leo Dini; Pia Conti",
 		"Ada Riva, gli utenti Leo Dini e Pia Conti":               "Ada Riva; Leo Dini; Pia Conti",
@@ -42,17 +45,8 @@ func TestSide_ComesFromBracketOrHeading(t *testing.T) {
 		"utenti: Ada Riva; altri: Leo Dini, Ugo Bassi":            "Ada Riva user; Leo Dini; Ugo Bassi",
 		"utenti: Ada Riva, Leo Dini, l'educatrice Carla Neri":     "Ada Riva user; Carla Neri; Leo Dini user",
 		"utenti: Ada Riva, Leo Dini; operatori: Pia Conti e Lino": "Ada Riva user; Leo Dini user; Lino professional; Pia Conti professional",
-	} {
-		if got := formatAttendance(readText(t, "Presenti: "+list)); got != want {
-			t.Errorf("%q: got %q, want %q", list, got, want)
-		}
-	}
-}
 
-func TestChosenList_ReadsOrReportsEveryone(t *testing.T) {
-	t.Parallel()
-
-	for list, want := range map[string]string{
+		// Everyone is read or reported.
 		"il responsabile del centro, Sig. Fonte, e gli utenti Sig.ra Valle, Sig. Selva": "Fonte; Selva; Valle",
 
 		"Ada, Mirto plus Olga Fonte as an observer":         "Ada; Mirto; Olga Fonte guest",
@@ -62,6 +56,11 @@ func TestChosenList_ReadsOrReportsEveryone(t *testing.T) {
 		"Ann Reed with Tom from Leeds, also Eve (carer)":    "Ann Reed; Eve family; Tom",
 		"Ann, Tom and two carers":                           "Ann; Tom; ?two carers",
 		"Ada Riva (utente) Leo Dini (infermiere)":           "Ada Riva user; ?Leo Dini (infermiere)",
+		"Ann, Tom, three students, a guest":                 "Ann; Tom; ?three students, a guest",
+		"Ada, una tirocinante, il marito di Ada":            "Ada; ?una tirocinante, il marito di Ada",
+		"Ada, Leo + 2 volontari":                            "Ada; Leo; ?2 volontari",
+		"Ada Riva, Leo Dini. Alle 16 arriva Tea.":           "Ada Riva; Leo Dini; ?Alle 16 arriva Tea.",
+		"Ada per l'associazione Arcobaleno":                 "Ada; ?Ada per l'associazione Arcobaleno",
 		"Ada Riva - Leo Dini":                               "Ada Riva; ?Leo Dini",
 		"Ada Riva, leo dini":                                "Ada Riva; ?leo dini",
 		"Ada Riva, Leo Dini, tranne Pia Conti":              "Ada Riva; Leo Dini; ?tranne Pia Conti",
@@ -79,6 +78,9 @@ func TestDocument_SuggestsPeopleItDidNotRead(t *testing.T) {
 
 	for list, want := range map[string]string{
 		"Presenti: Ada Riva e gli utenti del centro":                 "Ada Riva; ?gli utenti del centro",
+		"Presenti: Ada Riva, Leo Dini. Per l'ASL Ugo Bassi":          "Ada Riva; Leo Dini; ?Per l'ASL Ugo Bassi",
+		"Present: Ann Reed, Tom Hale. Staff: Kim, Joe.":              "Ann Reed; Tom Hale; ?Staff: Kim, Joe.",
+		"Utenti: Ada Riva, Leo Dini\nOperatori: Tea Lodi":            "?Utenti: Ada Riva, Leo Dini; ?Operatori: Tea Lodi",
 		"Hanno partecipato Ada e Mirto, con Olga in collegamento":    "Ada; Mirto; ?con Olga in collegamento",
 		"Present: Ann Reed, Tom Hale\nIn attendance: Eve for item 3": "Ann Reed; Tom Hale; ?Eve for item 3",
 	} {

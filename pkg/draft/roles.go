@@ -52,6 +52,11 @@ func constituencyIn(description string) string {
 // Italian "ospite" means a resident in care or a visitor, and "family commitments" is a reason for an absence.
 var vagueRolePattern = lazy(`(?i)\b(?:director|council(?:lor)?|staff|ospit[ei]|universit\pL+|association|family \pL+)`)
 
+// servesSidePattern matches a description that has the word for service users or families, but may not mean one of
+// them: "responsabile utenti", "carer support worker", "non utente".
+var servesSidePattern = lazy(`(?i)^\W*(?:non|not|responsabile|referente|coordinat\pL+|sportello|ufficio|servizio|area)\b` +
+	`|^\W*(?:service )?(?:users?|carers?)'? (?:support|lead|involvement|liaison|officer|manager|worker|co-?ordinator)`)
+
 // certainConstituencyIn is like constituencyIn, but returns "" if the description has an ambiguous role word, or if its
 // first two words name no stakeholder group.
 func certainConstituencyIn(description string) string {
@@ -65,7 +70,7 @@ func certainConstituencyIn(description string) string {
 	if side != "user" && side != "family" {
 		return side
 	}
-	if namesSeveralSides(description) {
+	if namesSeveralSides(description) || servesSidePattern().MatchString(description) {
 		return ""
 	}
 

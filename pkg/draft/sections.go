@@ -55,6 +55,7 @@ type outline struct {
 	continuesBelow  map[int]bool // by line number: the line's text may go on in the next line
 	allBlocks       []block
 	attendanceHints []sentence // the sentences that may list participants, judged by their position
+	afterLists      []sentence // the sentences that follow an attendance list in its paragraph
 	decisionHints   []sentence // the lines below a heading or a column heading such as "Decisions"
 }
 

@@ -148,11 +148,16 @@ func (o *outliner) takeAttendance(firstBlock block) bool {
 		return false
 	}
 
+	followsList := false
 	for i, s := range sentences {
 		if labels[i].presence == presenceUnstated {
+			if followsList && beforeFirstItem {
+				o.afterLists = append(o.afterLists, s)
+			}
 			o.addText(s)
 			continue
 		}
+		followsList = true
 		o.addList(labels[i].presence, s, sentence{s.line, labels[i].rest})
 	}
 

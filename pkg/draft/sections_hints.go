@@ -27,7 +27,7 @@ var finalTickPattern = lazy(`\s[xX` + ticks + `]$`)
 // "members_present", or "Call to order", under which minutes often give the roll call.
 var peopleLabelPattern = lazy(`(?i)\b(?:members|directors|trustees|councill?ors|officers|observers|visitors|delegates|staff` +
 	`|apology|missing|chair(?:man|person)?|roll-call|to order|introductions|presidenza` +
-	`|membri|componenti|soci|consiglieri|ospiti|invitati|uditori)\b|_(?:present|absent|attend)`)
+	`|membri|componenti|soci|consiglieri|ospiti|invitati|uditori|utenti|familiari|operatori|users|carers)\b|_(?:present|absent|attend)`)
 
 // findAttendanceHints returns the sentences that may list participants: sentences with a word such as "present", ticked
 // names, and lines of names. A line of names must closely follow a label or another line of names.

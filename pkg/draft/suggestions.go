@@ -81,6 +81,11 @@ func (b *draftBuilder) suggestRemainder(doc outline) {
 }
 
 func (b *draftBuilder) suggestPeople(doc outline) {
+	for _, s := range doc.afterLists {
+		if namesSomeone(b.withoutKnownValues(s.text)) {
+			b.suggestPeopleIn(s)
+		}
+	}
 	if b.isMarkedByUser && len(b.draft.People) > 0 { // readList has suggested the parts that it could not read
 		return
 	}
