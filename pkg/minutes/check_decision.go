@@ -1,6 +1,11 @@
 package minutes
 
 func (c *checker) checkDecision(d *Decision, n *node) {
+	if d.MemberRequest || d.AskedBy != "" {
+		c.checkMemberRequest(d, n)
+		return
+	}
+
 	electorateNode := n.get("electorate")
 	if d.Charter != nil {
 		c.checkParticipant(d.Charter.PrecommittedBy, n.get("charter").get("precommitted_by"))
@@ -19,6 +24,7 @@ func (c *checker) checkDecision(d *Decision, n *node) {
 
 	c.checkTallies(d, n)
 	c.checkClaimedConsensus(d, n)
+	c.checkFollowed(d, n)
 	c.checkActs(d.Acts, n.get("acts"))
 	if d.Charter != nil {
 		c.checkRatifier(d.Charter, n.get("charter"))

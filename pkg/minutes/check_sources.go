@@ -47,7 +47,7 @@ func (c *checker) checkSources(item *Item, n *node) {
 
 func (c *checker) checkDecisionSources(item *Item, n *node, sourceIDs idSet, hasSessionDates bool) {
 	for j, decisionNode := range decisionNodes(n) {
-		if j >= len(item.Decisions) || !decodedOK(decisionNode) {
+		if j >= len(item.Decisions) || !decodedOK(decisionNode) || item.Decisions[j].MemberRequest {
 			continue
 		}
 

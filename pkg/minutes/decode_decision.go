@@ -13,6 +13,8 @@ var decisionCodec = objectCodec[Decision]{
 	fields: []fieldCodec[Decision]{
 		idField("id", func(d *Decision) *string { return &d.ID }).asRequired(),
 		textField("question", func(d *Decision) *string { return &d.Question }),
+		boolField("member_request", false, func(d *Decision) *bool { return &d.MemberRequest }),
+		idField("asked_by", func(d *Decision) *string { return &d.AskedBy }),
 		decisionSourcesField,
 		listField("options", &optionCodec, func(d *Decision) *[]Option { return &d.Options }),
 		listField("amendments", &amendmentCodec, func(d *Decision) *[]Amendment { return &d.Amendments }),
@@ -31,6 +33,7 @@ var decisionCodec = objectCodec[Decision]{
 		listField("disputes", &disputeCodec, func(d *Decision) *[]Dispute { return &d.Disputes }),
 		textsField("corrected_because", func(d *Decision) *[]string { return &d.CorrectedBecause }),
 	},
+	afterRead: func(_ *reader, n *node, d *Decision) { d.completeMemberRequest(n) },
 }
 
 // constituencyMapField returns the codec for a YAML key whose value is a map keyed by constituency (stakeholder group).
@@ -90,6 +93,7 @@ var charterCodec = objectCodec[Charter]{
 		boolField("only_advises", false, func(c *Charter) *bool { return &c.OnlyAdvises }),
 		boolField("to_other_body", false, func(c *Charter) *bool { return &c.ToOtherBody }),
 		boolField("open_question", false, func(c *Charter) *bool { return &c.OpenQuestion }),
+		followedField(),
 	},
 }
 
@@ -310,5 +314,6 @@ var actCodec = objectCodec[Act]{
 		deadlineField("due", func(a *Act) *Deadline { return &a.Due }),
 		dayOrTimeField("at", func(a *Act) (*time.Time, *bool) { return &a.At, &a.WholeDay }),
 		textField("reason", func(a *Act) *string { return &a.Reason }),
+		boolField("from_tasks", false, func(a *Act) *bool { return &a.FromTasks }),
 	},
 }

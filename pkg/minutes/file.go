@@ -272,6 +272,10 @@ type Contribution struct {
 type Decision struct {
 	ID       string `json:"id"` // unique within the session
 	Question string `json:"question,omitempty"`
+	// MemberRequest is true if one member asked, and the group was not asked. Charter then only says who is asked.
+	MemberRequest bool `json:"member_request,omitempty"`
+	// AskedBy is the id of that member, if it is known.
+	AskedBy string `json:"asked_by,omitempty"`
 	// Sources lists the ids of the questionnaires and focus groups that informed the decision. These are the ones that
 	// closed before voting opened. Nil means all sources of the agenda item.
 	Sources *[]string `json:"sources,omitempty"`
@@ -331,6 +335,8 @@ type Charter struct {
 	ToOtherBody bool `json:"to_other_body,omitempty"`
 	// OpenQuestion is true if the group asks a question, which ends with "answered".
 	OpenQuestion bool `json:"open_question,omitempty"`
+	// Followed says whether an outside decision followed the group that was heard. It is empty if that is not known.
+	Followed Followed `json:"followed,omitempty"`
 }
 
 // Rule determines when a proposal is adopted. Parse fills in the default values for the voting method, so a rule that
@@ -481,4 +487,6 @@ type Act struct {
 	At       time.Time `json:"at,omitzero"` // zero = not stated; never before the session was opened
 	WholeDay bool      `json:"-"`           // only the day of At is known
 	Reason   string    `json:"reason,omitempty"`
+	// FromTasks marks in an export what follows from the decision's tasks. It is ignored where the tasks are recorded.
+	FromTasks bool `json:"from_tasks,omitempty"`
 }

@@ -94,6 +94,10 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 		omitNothing := func(string, string) bool { return false } // a comparison needs all names and texts
 		baseline.Session = r.buildFile(decrypt, forImportDiff, omitNothing)
 		baseline.Notes = r.paragraphs(decrypt)
+		baseline.Acts = r.actOrigins(shortIDs, baseline.Session.sessionEnd())
+		for _, seat := range r.extraAttendanceEntries(forImportDiff) {
+			baseline.OnlyMentioned = append(baseline.OnlyMentioned, shortIDs[seat.Participant])
+		}
 	}
 
 	for _, item := range r.Items {
@@ -203,7 +207,7 @@ func (d DecisionRecord) isIncluded(includeUnclosed bool) bool {
 	if includeUnclosed {
 		return d.Phase != decision.Struck
 	}
-	return d.Phase == decision.Closed
+	return d.Phase == decision.Closed || d.Phase == decision.Asked
 }
 
 // extraAttendanceEntries returns an entry (seat) for each member who appears in the minutes but is missing from the
@@ -253,7 +257,7 @@ func (r *Record) peopleInMinutes(includeUnclosed bool) (mentioned, disputants ma
 			continue
 		}
 
-		addToMentioned(d.Charter.GetPrecommittedBy(), d.Charter.GetImplementer(), d.Charter.GetConfirmer())
+		addToMentioned(d.Charter.GetPrecommittedBy(), d.Charter.GetImplementer(), d.Charter.GetConfirmer(), d.AskedBy)
 		for _, elector := range slices.Concat(d.Electors, d.Planned) {
 			addToMentioned(elector.Participant, elector.Proxy.GetTo())
 		}
@@ -326,7 +330,7 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 				// Export the charter as its author wrote it, so that the group's default rule is not repeated.
 				exported.Charter = exportCharter(d.WrittenCharter(), shortIDs)
 			}
-			if exported.Charter != nil && exported.Charter.Ratification != RatificationNone {
+			if exported.Charter != nil {
 				exported.Charter.Ratifier = decrypt(d.Ratifier)
 			}
 			item.Decisions = append(item.Decisions, exported)

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/workspace"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -68,6 +69,11 @@ type Recorded struct {
 	HeldHere []string
 	// Notes holds the paragraphs of the session's notes, by the short id of their item.
 	Notes map[string][]RecordedParagraph
+	// Acts says where the acts of the session's decisions come from, by the decision's local id.
+	Acts map[string]ActOrigins
+	// OnlyMentioned lists the short ids of the participants of Session who are not on the attendance list, such as the
+	// director who answered later.
+	OnlyMentioned []string
 	// AsApproved is the baseline at the time when the minutes were approved, which is what an export has. It is nil for
 	// a draft.
 	AsApproved *Recorded
@@ -114,11 +120,8 @@ type importPlan struct {
 func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 	f = normalize(f)
 	keepRecordedNames(f, recorded)
-	if approved := recorded.AsApproved; approved != nil {
-		if len(Steps(f, approved, pseudonyms)) == 0 {
-			return nil
-		}
-		keepLaterActs(f, normalize(approved.Session), normalize(recorded.Session))
+	if approved := recorded.AsApproved; approved != nil && len(Steps(f, approved, pseudonyms)) == 0 {
+		return nil
 	}
 
 	p := &importPlan{
@@ -202,11 +205,11 @@ func normalizeActs(acts []Act, voteClosesAt time.Time) []Act {
 // precedesClose reports whether an act (a step such as an objection) must be recorded before the vote closes. This is
 // true for deferrals and for all objection steps, unless they happened after sessionEnd.
 func precedesClose(act Act, sessionEnd time.Time) bool {
-	switch act.Kind {
-	case ActDeferred, ActObjectionRaised, ActObjectionIntegrated, ActObjectionWithdrawn, ActObjectionDismissed:
-		return !act.At.After(sessionEnd)
-	}
-	return false
+	return act.Kind.concernsVote() && !act.At.After(sessionEnd)
+}
+
+func (k ActKind) concernsVote() bool {
+	return k == ActDeferred || decision.IsObjection(toProto[eventv1.ActKind](k))
 }
 
 func newStep(path string, occurredAt *timestamppb.Timestamp, body proto.Message) Step {

@@ -74,30 +74,15 @@ func (p *importPlan) deleteRemovedParts(
 	}
 }
 
-// keepLaterActs adds to the decisions of f what followed them after the approval, because a corrected export of the
-// approved minutes lacks it. f must be a copy from normalize.
-func keepLaterActs(f, approved, current *File) {
-	actsIn := func(file *File, id string) []Act {
-		for _, item := range file.Items {
-			if i := slices.IndexFunc(item.Decisions, func(d Decision) bool { return d.ID == id }); i >= 0 {
-				return item.Decisions[i].Acts
-			}
-		}
-		return nil
-	}
-
-	for _, item := range f.Items {
-		for i := range item.Decisions {
-			if d := &item.Decisions[i]; equalJSON(d.Acts, actsIn(approved, d.ID)) {
-				d.Acts = actsIn(current, d.ID)
-			}
-		}
-	}
-}
-
 func (p *importPlan) correctSessionDetails(recorded *File) {
 	session := p.file.Session
-	sameAttendance := equalJSON(participantsWithoutNames(p.file), participantsWithoutNames(recorded))
+	listed := p.file.participantsByID()
+	attendance := slices.DeleteFunc(participantsWithoutNames(recorded), func(participant Participant) bool {
+		_, isListed := listed[participant.ID]
+		return !isListed && slices.Contains(p.baseline.OnlyMentioned, participant.ID)
+	})
+	sameAttendance := slices.EqualFunc(participantsWithoutNames(p.file), attendance,
+		func(a, b Participant) bool { return equalJSON(a, b) })
 	sameAgenda := slices.EqualFunc(p.file.Items, recorded.Items, func(a, b Item) bool { return a.ID == b.ID })
 	if sameAttendance && sameAgenda && equalJSON(session, recorded.Session) {
 		return
@@ -139,9 +124,16 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	fileDecision.Sources = recorded.Sources   // already compared by correctedSources
 	fileDecision.Disputes = recorded.Disputes // importing a file never changes recorded disputes
 	fileDecision.CorrectedBecause = recorded.CorrectedBecause
-	if changedSources == nil && equalJSON(recorded.Decision, fileDecision) && p.sameVoterAffiliations(fileDecision) {
+	fileDecision.Acts = recorded.Acts // compared by mergeActs
+	isRestUnchanged := changedSources == nil && equalJSON(recorded.Decision, fileDecision) &&
+		p.sameVoterAffiliations(fileDecision)
+
+	inFile := &item.Decisions[decisionIndex]
+	acts := mergeActs(inFile.Acts, recorded.Acts, p.baseline.Acts[inFile.ID])
+	if isRestUnchanged && !acts.changed && (len(newReasons) == 0 || !acts.dropOldestOmitted()) {
 		return
 	}
+	inFile.Acts = slices.Concat(acts.stated, acts.later)
 
 	if len(newReasons) == 0 {
 		newReasons = []string{""} // one correction without a reason

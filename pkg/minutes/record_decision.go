@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -35,6 +36,14 @@ func (p *importPlan) decisionSteps(itemIndex, decisionIndex int) []Step {
 	}
 
 	plan.poseQuestion(item.ID)
+	if d.MemberRequest {
+		plan.add("", p.closedAt, &commandv1.RecordMemberRequest{
+			Workspace: p.workspaceID(), Decision: plan.id, Item: p.itemID(item.ID), By: p.pseudonyms[d.AskedBy],
+		})
+		plan.recordActs(0, len(d.Acts))
+		return plan.steps
+	}
+
 	plan.openVoting()
 	const present, absent = true, false
 	arrivedLate := func(e Elector) bool { return e.Late }
@@ -223,18 +232,23 @@ func (p *decisionImport) recordActs(start, end int) {
 
 func (p *importPlan) actMessage(act Act) *eventv1.ActRecorded {
 	event := &eventv1.ActRecorded{
-		Kind: toProto[eventv1.ActKind](act.Kind), Owner: p.pseudonyms[act.Owner], Due: act.Due.stringOrEmpty(),
-		Objector: p.pseudonyms[act.Objector], AllowedByRule: act.AllowedByRule, WholeDay: act.WholeDay,
+		Kind: toProto[eventv1.ActKind](act.Kind), Owner: p.pseudonymInAct(act.Owner), Due: act.Due.stringOrEmpty(),
+		Objector: p.pseudonymInAct(act.Objector), AllowedByRule: act.AllowedByRule, WholeDay: act.WholeDay,
 		SameAsOutcome: act.SameAsOutcome != nil && *act.SameAsOutcome, InPart: act.InPart,
 	}
 
 	if act.By == Electorate {
 		event.ByElectorate = true
 	} else {
-		event.By = p.pseudonyms[act.By]
+		event.By = p.pseudonymInAct(act.By)
 	}
 
 	return event
+}
+
+// pseudonymInAct also finds members whom the file does not list, because a later act may name them.
+func (p *importPlan) pseudonymInAct(shortID string) string {
+	return cmp.Or(p.pseudonyms[shortID], p.baseline.Members[shortID].Participant)
 }
 
 // CharterOf holds the voting setup of one decision in a minutes file: its voting rule and its voters.
@@ -246,8 +260,8 @@ type CharterOf struct {
 	Electors []*eventv1.Elector
 }
 
-// Charters returns the voting setup (rule and voters) of every decision in f. Each voter has the participant's
-// constituency, and is identified by the id that the file uses.
+// Charters returns the voting setup (rule and voters) of every decision in f but a member's request. Each voter has
+// the participant's constituency, and is identified by the id that the file uses.
 func Charters(f *File) []CharterOf {
 	p := &importPlan{file: f, baseline: &Recorded{}, pseudonyms: map[string]string{}}
 	participants := f.participantsByID()
@@ -258,6 +272,10 @@ func Charters(f *File) []CharterOf {
 	var votingSetups []CharterOf
 	for i, item := range f.Items {
 		for j, d := range item.Decisions {
+			if d.MemberRequest {
+				continue
+			}
+
 			setup := CharterOf{Decision: p.decisionID(d.ID), Path: f.DecisionPath(i, j), Rule: p.defaultRule()}
 			// Take the rule and the voters from the commands that an import would send.
 			for _, step := range p.decisionSteps(i, j) {

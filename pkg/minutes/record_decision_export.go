@@ -17,6 +17,7 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, 
 		Charter: exportCharter(d.Charter, shortIDs), Electorate: exportElectorate(d, shortIDs),
 		PresentCount: exportHeadCount(d.Unnamed()), StatedOutcome: fromProto[Outcome](d.StatedOutcome),
 		Lot: exportLot(d.State), Disputes: exportDisputes(d, shortIDs, decrypt),
+		MemberRequest: d.Phase == decision.Asked, AskedBy: shortIDs[d.AskedBy],
 	}
 
 	totalsOnly := d.ReportedTotals()
@@ -103,6 +104,7 @@ func exportAct(recorded decision.Act, shortIDs map[string]string, decrypt Open, 
 		Kind: fromProto[ActKind](recorded.Kind), By: shortIDs[recorded.By], Objector: shortIDs[recorded.Objector],
 		AllowedByRule: recorded.AllowedByRule, Owner: shortIDs[recorded.Owner], At: exportActTime(recorded, sessionEnd),
 		WholeDay: recorded.WholeDay, Reason: decrypt(recorded.Words), InPart: recorded.InPart,
+		FromTasks: recorded.FromTasks,
 	}
 
 	if recorded.ByElectorate {
@@ -173,7 +175,7 @@ func exportCharter(c *eventv1.Charter, shortIDs map[string]string) *Charter {
 		PrecommittedBy: shortIDs[c.PrecommittedBy], Electorate: fromProto[ElectorateRule](c.GetElectorate().GetRule()),
 		Confirmer: shortIDs[c.Confirmer], ConfirmWithinDays: int64(c.ConfirmWithinDays),
 		ConfirmFromSending: c.ConfirmFromSending, OnlyAdvises: c.OnlyAdvises,
-		ToOtherBody: c.ToOtherBody, OpenQuestion: c.OpenQuestion,
+		ToOtherBody: c.ToOtherBody, OpenQuestion: c.OpenQuestion, Followed: fromProto[Followed](c.Followed),
 	}
 }
 

@@ -49,8 +49,9 @@ func (r *Record) addSources(
 	}
 
 	for i, d := range decisions {
-		sourceIDs := list.addDecisionSources(d.Sources, allSources)
-		list.item.Decisions[i].Sources = &sourceIDs
+		if !list.item.Decisions[i].MemberRequest {
+			list.item.Decisions[i].Sources = new(list.addDecisionSources(d.Sources, allSources))
+		}
 	}
 
 	for _, source := range nativeSources {
@@ -123,7 +124,7 @@ func (l *sourceList) omitDefaults() {
 	}
 
 	for i, d := range l.item.Decisions {
-		if len(*d.Sources) == len(l.item.Sources) {
+		if !d.MemberRequest && len(*d.Sources) == len(l.item.Sources) {
 			l.item.Decisions[i].Sources = nil
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -81,7 +82,7 @@ func exportStandingRule(s *initiative.StandingRule, decrypt Open) StandingRule {
 func (r *Record) sharedDefaultRule(includeUnclosed bool) *initiative.StandingRule {
 	var ruleSoFar *initiative.StandingRule
 	for _, d := range r.Decisions {
-		if !d.isIncluded(includeUnclosed) || d.WrittenCharter().GetRule() != nil {
+		if !d.isIncluded(includeUnclosed) || d.WrittenCharter().GetRule() != nil || d.Phase == decision.Asked {
 			continue
 		}
 		if usesDefaultRule := d.Charter.GetStandingRule(); !usesDefaultRule {

@@ -28,8 +28,10 @@ type loggedStateJSON struct {
 	HeldHere     []string            `json:",omitempty"` // ids of the decisions voted on live, not imported
 	Places       []workspace.Place   `json:",omitempty"` // history of the regions that the department belonged to
 
-	Notes      map[string][]RecordedParagraph `json:",omitempty"`
-	AsApproved *Recorded                      `json:",omitempty"`
+	Notes         map[string][]RecordedParagraph `json:",omitempty"`
+	Acts          map[string]ActOrigins          `json:",omitempty"`
+	OnlyMentioned []string                       `json:",omitempty"`
+	AsApproved    *Recorded                      `json:",omitempty"`
 }
 
 // MarshalJSON encodes r, including its unexported fields, so that it can be sent to the importer. It copies the fields
@@ -39,7 +41,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		Department: r.Department, Initiative: r.Initiative, Members: r.Members, Items: r.Items, Frozen: r.Frozen,
 		Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided,
 		FixedSources: r.FixedSources, HeldHere: r.HeldHere, Places: r.regionHistory, Notes: r.Notes,
-		AsApproved: r.AsApproved,
+		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, AsApproved: r.AsApproved,
 	}
 
 	if r.Session != nil {
@@ -66,6 +68,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		Frozen: state.Frozen, Unfinished: state.Unfinished, Unsaid: state.Unsaid, Mended: state.Mended,
 		StandingRules: state.StandingRules, Decided: state.Decided, FixedSources: state.FixedSources,
 		HeldHere: state.HeldHere, regionHistory: state.Places, Notes: state.Notes, AsApproved: state.AsApproved,
+		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned,
 	}
 
 	if len(state.Session) == 0 {

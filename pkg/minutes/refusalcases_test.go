@@ -340,6 +340,22 @@ var refusals = []refusal{
 		"an outside decision with voters", "u1, standing: consulted}]", "u1, standing: consent}]",
 		"heard-or-told", "items[5].decisions[1].charter.rule.method", "method: elsewhere",
 	},
+	{
+		"followed without a hearing", "u2, standing: consulted}]", "u2, standing: informed}]",
+		"followed-without-hearing", "items[5].decisions[2].charter.followed", "followed",
+	},
+	{
+		"a member's name on the group's question", "member_request: true", "member_request: false",
+		"asked-by-without-request", "items[5].decisions[3].asked_by", "asked_by",
+	},
+	{
+		"a member's request with an outcome", "asked_by: u3,", "asked_by: u3, stated_outcome: rejected,",
+		"member-request-key", "items[5].decisions[3].stated_outcome", "stated_outcome: rejected",
+	},
+	{
+		"a member's request that is put off", "kind: not_yet, reason: Si", "kind: deferred, reason: Si",
+		"member-request-act", "items[5].decisions[3].acts[0].kind", "kind: deferred, reason: Si",
+	},
 	// YAML.
 	{"anchor", "name: DSM-DP Bologna", "name: &a DSM", "yaml-reference", "department.name", "name: &a"},
 	{"alias of nothing", "name: DSM-DP Bologna", "name: *a", "yaml-reference", "", "*a"},

@@ -172,7 +172,7 @@ func (s *Source) hasFullBreakdown() bool {
 // sourcesFor returns all of the item's sources if d.Sources is nil.
 func (item *Item) sourcesFor(d *Decision) []Source {
 	return slices.DeleteFunc(slices.Clone(item.Sources), func(s Source) bool {
-		return d.Sources != nil && !slices.Contains(*d.Sources, s.ID)
+		return d.MemberRequest || d.Sources != nil && !slices.Contains(*d.Sources, s.ID)
 	})
 }
 

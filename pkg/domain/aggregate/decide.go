@@ -171,7 +171,7 @@ func decideVoteCommand(
 		return events, err
 	}
 
-	if cmd.GetRecordAgreement().GetReplace() {
+	if cmd.GetRecordAgreement().GetReplace() || cmd.GetCorrectDecision() != nil {
 		events = append(events, keepTasks(vote, group.Initiative, events)...)
 	}
 

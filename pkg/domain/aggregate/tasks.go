@@ -57,7 +57,7 @@ func updateDecisionOfTask(
 	return []SideEffect{{Key: vote.Key, Events: decider.Events(taskEvents[0].OccurredAt, facts...)}}, nil
 }
 
-// keepTasks returns the events that give a replaced outcome the due date and the result of its tasks again.
+// keepTasks returns the events that give a replaced or corrected outcome the due date and the result of its tasks.
 func keepTasks(vote *Aggregate, group *initiative.State, replacement []*eventv1.Event) []*eventv1.Event {
 	facts := vote.after(replacement).Decision.FollowTasks(group.TaskProgress(vote.ID))
 	return decider.Events(replacement[0].OccurredAt, facts...)

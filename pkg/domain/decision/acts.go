@@ -47,7 +47,7 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Ro
 	act := &eventv1.ActRecorded{}
 	proto.Merge(act, c.Act)
 	act.Reason = c.Reason.GetSealed()
-	act.InSession, act.FromTasks, act.Corrected = "", false, false
+	act.InSession, act.FromTasks, act.Corrected, act.FirstRecorded = "", false, false, 0
 	if err := checkEnrolled(roster, act.By, act.Owner, act.Objector); err != nil {
 		return nil, err
 	}
@@ -114,7 +114,10 @@ func (s *State) foldAct(e *eventv1.ActRecorded, at time.Time, f decider.Fact) {
 	encryptedReason := f.SealedText("reason", e.Reason).By(reasonOwner(e))
 	act := Act{
 		ActRecorded: e, At: at, Words: encryptedReason, Seq: f.Seq, Actor: f.Actor,
-		Number: len(s.Acts), Round: s.ConsentRound, Late: s.Phase == Closed || s.Phase == Asked,
+		Number: len(s.Acts), Round: s.ConsentRound, Late: s.hasOutcome(),
+	}
+	if e.FirstRecorded != 0 {
+		s.restoreOrigin(&act)
 	}
 
 	if !e.Corrected {
@@ -147,7 +150,7 @@ func (s *State) checkActPhase(kind eventv1.ActKind) error {
 			return decider.Refuse("decision/not-open")
 		}
 	default:
-		if s.Phase != Closed && s.Phase != Asked {
+		if !s.hasOutcome() {
 			return decider.Refuse("decision/not-closed")
 		}
 	}

@@ -41,7 +41,15 @@ func correct(
 	events := decider.Events(at, &eventv1.DecisionCorrected{
 		Reason: c.Reason.GetSealed(), KeepsDisputes: len(s.Disputes) > 0,
 	})
-	corrected := &State{}
+	corrected := &State{actsBeforeCorrection: s.Acts}
+	record := func(stepEvents []*eventv1.Event) {
+		for _, e := range stepEvents {
+			Evolve(corrected, decider.Fact{Actor: actor, Event: e})
+		}
+		events = append(events, stepEvents...)
+	}
+
+	earlier := s.earlierActs()
 	// The steps may use the group's roster, default rule and chair, but not the meeting's current attendance.
 	groupContext := Room{Roll: room.Roll, StandingRule: room.StandingRule, Chair: room.Chair}
 	for _, step := range c.Steps {
@@ -59,18 +67,18 @@ func correct(
 			step.Actor = actor
 		}
 
-		stepEvents, err := DecideIn(corrected, step, groupContext, now)
+		stepEvents, err := earlier.decideStep(corrected, step, groupContext, now)
 		if err != nil {
 			return nil, err
 		}
-
-		for _, e := range stepEvents {
-			Evolve(corrected, decider.Fact{Actor: actor, Event: e})
-		}
-		events = append(events, stepEvents...)
+		record(stepEvents)
 	}
+	record(earlier.keepOmitted(corrected))
 
-	if err := cmp.Or(s.checkProtectedBallots(corrected), s.checkSecretResultUnchanged(corrected)); err != nil {
+	err := cmp.Or(
+		s.checkProtectedBallots(corrected), s.checkSecretResultUnchanged(corrected), s.checkAnswerUnchanged(corrected),
+	)
+	if err != nil {
 		return nil, err
 	}
 
@@ -88,9 +96,11 @@ func isCorrectionStep(step *commandv1.Command) bool {
 		*commandv1.Command_MakeInquiry, *commandv1.Command_AnswerInquiry, *commandv1.Command_NoteMissedDeadline,
 		*commandv1.Command_RequestConfirmation, *commandv1.Command_AnswerConfirmation,
 		*commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision, *commandv1.Command_TakeBackOutcome,
-		*commandv1.Command_RecordFollowUp, *commandv1.Command_RecordMemberRequest,
+		*commandv1.Command_RecordFollowUp,
 		*commandv1.Command_AnswerAgreement, *commandv1.Command_CountAgreementAnswers:
 		return false
+	case *commandv1.Command_RecordMemberRequest:
+		return step.GetRecordMemberRequest().Wording == nil && step.Box == nil
 	}
 	return step.Box == nil // Box holds secret-ballot data, which the services never attach to a step
 }
@@ -106,8 +116,8 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		FirstSeq: old.FirstSeq, Removed: old.Removed, RemovedMembers: old.RemovedMembers, Settled: old.Settled,
 		PaperCodes: old.PaperCodes, Sources: old.Sources, Inquiries: old.Inquiries, heldInTavolo: old.heldInTavolo,
 		confirmationEdits: old.confirmationEdits, missedDeadline: old.missedDeadline, waitedLong: old.waitedLong,
-		CorrectedActs: old.CorrectedActs,
-		RecordedBy:    old.RecordedBy, Answers: old.Answers, AnswersCounted: old.AnswersCounted,
+		CorrectedActs: old.CorrectedActs, actsBeforeCorrection: old.Acts,
+		RecordedBy: old.RecordedBy, Answers: old.Answers, AnswersCounted: old.AnswersCounted,
 		AnswersCountedAt: old.AnswersCountedAt,
 	}
 

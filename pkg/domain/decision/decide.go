@@ -54,6 +54,9 @@ func decide(
 	case *commandv1.Command_TakeBackOutcome:
 		return emit(takeBackOutcome(s, c.TakeBackOutcome.Decision))
 	case *commandv1.Command_RecordMemberRequest:
+		if c.RecordMemberRequest.Wording == nil && s.isBeforeVoting() && !isLive(cmd.Actor) {
+			return emit(stateMemberRequest(s, c.RecordMemberRequest, room))
+		}
 		return recordMemberRequest(s, c.RecordMemberRequest, room, at)
 	case *commandv1.Command_CountAgreementAnswers:
 		return emit(countAnswers(s, c.CountAgreementAnswers, room))

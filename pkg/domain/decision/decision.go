@@ -249,6 +249,8 @@ type State struct {
 	// ballotsBeforeCorrection holds, by voter, the ballots as they were before the decision was last corrected. It
 	// includes only the ballots that signed-in users cast.
 	ballotsBeforeCorrection map[string]Ballot
+	// actsBeforeCorrection holds the acts as they were before the decision was last corrected.
+	actsBeforeCorrection []Act
 	// secretOptionResult is the result of a secret choice among options, which cannot be recounted from Ballots.
 	secretOptionResult *options.Result
 	// secretClosingEvent is the event that closed a secret vote. Corrections keep it, and must not change its result.

@@ -226,7 +226,7 @@ type TaskProgress struct {
 // FollowTasks returns the facts that give the group's own decision the due date and the result of its tasks. The tasks
 // of a request, such as writing the letter, do not carry it out.
 func (s *State) FollowTasks(tasks TaskProgress) []proto.Message {
-	if !s.IsAdopted() || s.Kind() != KindDecision {
+	if !s.followsTasks() {
 		return nil
 	}
 
@@ -250,3 +250,5 @@ func (s *State) FollowTasks(tasks TaskProgress) []proto.Message {
 
 	return facts
 }
+
+func (s *State) followsTasks() bool { return s.IsAdopted() && s.Kind() == KindDecision }

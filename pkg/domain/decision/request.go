@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -166,6 +167,15 @@ func recordMemberRequest(
 	return decider.Events(at, append(facts, &eventv1.MemberAsked{By: room.canonicalID(c.By)})...), nil
 }
 
+// stateMemberRequest ends the steps with which minutes pose a member's request and state its terms. These terms get no
+// defaults, so a request from past minutes is dormant.
+func stateMemberRequest(s *State, c *commandv1.RecordMemberRequest, room Room) (proto.Message, error) {
+	if !s.Charter.GetOnlyAdvises() || s.Charter.Rule != nil || len(s.Options) > 0 {
+		return nil, decider.Refuse("decision/not-a-vote")
+	}
+	return &eventv1.MemberAsked{By: room.canonicalID(c.By)}, checkEnrolled(room.Roll, c.By)
+}
+
 func (s *State) foldMemberRequest(e *eventv1.MemberAsked, f decider.Fact) {
 	s.Phase, s.AskedBy = Asked, e.By
 	s.ClosedAt, s.ClosedSeq = f.Event.OccurredAt.AsTime(), f.Seq
@@ -173,6 +183,7 @@ func (s *State) foldMemberRequest(e *eventv1.MemberAsked, f decider.Fact) {
 	if isLive(f.Actor) {
 		s.RecordedBy = cmp.Or(s.RecordedBy, f.Actor.Participant)
 	}
+	s.finishCorrection()
 }
 
 // awaitsAnswer is also true before the request is sent, and after the group has stopped waiting.

@@ -36,7 +36,7 @@ type Rewrite struct {
 // beginCorrection returns the record (a Rewrite) of a correction that starts with event f. Its field Was is a snapshot
 // of the current state. If the decision is not closed, it returns the correction that is already pending, or nil.
 func (s *State) beginCorrection(f decider.Fact) *Rewrite {
-	if s.Phase != Closed {
+	if !s.hasOutcome() {
 		return s.pendingCorrection
 	}
 	snapshot := *s

@@ -207,6 +207,12 @@ items:
         question: Non si ripara
         charter: {rule: {method: elsewhere, by_management: true}}
         electorate: [{participant: u1, standing: consulted}]
+      - id: d22
+        question: Si sposta in cucina
+        charter: {rule: {method: elsewhere}, followed: in_part}
+        electorate: [{participant: u2, standing: consulted}]
+        acts: [{kind: implemented, from_tasks: true}]
+      - {id: d23, question: Un bollitore, member_request: true, asked_by: u3, acts: [{kind: not_yet, reason: Si vedrà}]}
 refused_items:
   - id: i5
     title: Un cinema in giardino

@@ -33,7 +33,7 @@ type RecordMemberRequest struct {
 	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
 	// Full id of an item on the session's agenda.
 	Item string `protobuf:"bytes,3,opt,name=item,proto3" json:"item,omitempty"`
-	// What is asked. Required.
+	// What is asked. Required, except in imports and corrections, where PoseDecision and WriteCharter state the request.
 	Wording *Text `protobuf:"bytes,4,opt,name=wording,proto3" json:"wording,omitempty"`
 	// Pseudonym of the member who asks. Empty: not recorded.
 	By string `protobuf:"bytes,5,opt,name=by,proto3" json:"by,omitempty"`

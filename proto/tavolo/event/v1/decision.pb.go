@@ -2530,7 +2530,10 @@ type ActRecorded struct {
 	FromTasks bool `protobuf:"varint,803,opt,name=from_tasks,json=fromTasks,proto3" json:"from_tasks,omitempty"`
 	// It was written down without a connection, and the management had answered when it arrived. It counts for nothing.
 	// RecordAct does not set it.
-	Corrected     bool `protobuf:"varint,804,opt,name=corrected,proto3" json:"corrected,omitempty"`
+	Corrected bool `protobuf:"varint,804,opt,name=corrected,proto3" json:"corrected,omitempty"`
+	// Only in a correction: sequence number of the commit that first recorded it. It keeps who recorded it then and, if
+	// files cannot change it, its reason. 0: it is new. RecordAct does not set it.
+	FirstRecorded uint64 `protobuf:"varint,805,opt,name=first_recorded,json=firstRecorded,proto3" json:"first_recorded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2668,6 +2671,13 @@ func (x *ActRecorded) GetCorrected() bool {
 		return x.Corrected
 	}
 	return false
+}
+
+func (x *ActRecorded) GetFirstRecorded() uint64 {
+	if x != nil {
+		return x.FirstRecorded
+	}
+	return 0
 }
 
 // DecisionCorrected voids the earlier record of this decision. The events after it in the same commit replace it. The
@@ -5168,7 +5178,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\"8\n" +
 	"\bLotDrawn\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x18\n" +
-	"\awinners\x18\x02 \x03(\tR\awinners\"\xf6\x03\n" +
+	"\awinners\x18\x02 \x03(\tR\awinners\"\x9e\x04\n" +
 	"\vActRecorded\x12,\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x18.tavolo.event.v1.ActKindR\x04kind\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12#\n" +
@@ -5187,7 +5197,8 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x10reason_may_leave\x18\xa2\x06 \x01(\bR\x0ereasonMayLeave\x12\x1e\n" +
 	"\n" +
 	"from_tasks\x18\xa3\x06 \x01(\bR\tfromTasks\x12\x1d\n" +
-	"\tcorrected\x18\xa4\x06 \x01(\bR\tcorrected\"k\n" +
+	"\tcorrected\x18\xa4\x06 \x01(\bR\tcorrected\x12&\n" +
+	"\x0efirst_recorded\x18\xa5\x06 \x01(\x04R\rfirstRecorded\"k\n" +
 	"\x11DecisionCorrected\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12%\n" +
 	"\x0ekeeps_disputes\x18\x02 \x01(\bR\rkeepsDisputes\"R\n" +

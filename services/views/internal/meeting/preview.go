@@ -52,6 +52,11 @@ func previewMinutes(
 	for _, item := range file.Items {
 		for _, d := range item.Decisions {
 			vote := run.changed[aggregate.Key{Kind: aggregate.Decision, ID: sessionID + ":" + d.ID}].Decision
+			if d.MemberRequest { // it has no outcome and gives no role
+				resp.Decisions = append(resp.Decisions, &apiv1.PreviewedDecision{Id: d.ID})
+				continue
+			}
+
 			topic, err := run.load(aggregate.Key{Kind: aggregate.Item, ID: vote.Item})
 			if err != nil {
 				return nil, err

@@ -35,7 +35,7 @@ export declare type RecordMemberRequestJson = {
   item?: string;
 
   /**
-   * What is asked. Required.
+   * What is asked. Required, except in imports and corrections, where PoseDecision and WriteCharter state the request.
    *
    * @generated from field: tavolo.command.v1.Text wording = 4;
    */

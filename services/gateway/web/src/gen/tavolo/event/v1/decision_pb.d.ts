@@ -711,6 +711,14 @@ export declare type ActRecordedJson = {
    * @generated from field: bool corrected = 804;
    */
   corrected?: boolean;
+
+  /**
+   * Only in a correction: sequence number of the commit that first recorded it. It keeps who recorded it then and, if
+   * files cannot change it, its reason. 0: it is new. RecordAct does not set it.
+   *
+   * @generated from field: uint64 first_recorded = 805;
+   */
+  firstRecorded?: string;
 };
 
 /**
