@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -32,6 +33,8 @@ type Words struct {
 	Tone string
 	// Whose says who decided, or who asked whom.
 	Whose string
+	// To is whom a request goes to, such as "the management".
+	To string
 	// Course says how far a request has come, and who wrote that down.
 	Course string
 	// Reason is the reason of the answer or the latest news, as it was typed.
@@ -60,6 +63,9 @@ func Of(lang string, summary *feedv1.Summary, names Names) Words {
 	words := Words{Label: o.labelText(), Tone: tones[label]}
 	if label.IsAdopted() {
 		words.Whose, words.Course, words.Reason, words.Result = o.whose(), o.course(), o.Request.GetReason(), o.result()
+	}
+	if o.Request != nil {
+		words.To = o.addressee()
 	}
 	return words
 }
@@ -213,4 +219,9 @@ func (o outcome) result() string {
 
 func join(sentences ...string) string {
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}
+
+// Waited says how long a request has waited.
+func Waited(lang string, summary *feedv1.Summary, now time.Time) string {
+	return waited(lang, summary, now)
 }

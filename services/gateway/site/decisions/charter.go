@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/ruletext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -204,7 +205,11 @@ func (b Builder) followUpLine(view *apiv1.ActView) doc.Line {
 
 // FollowUp describes a follow-up action on the decision, without its date.
 func (b Builder) FollowUp(view *apiv1.ActView) doc.Line {
-	return append(doc.Strong(b.Label(view.Act.GetKind())+"."), b.followUpDetails(view)...)
+	title := b.Label(view.Act.GetKind()) + "."
+	if b.isStep(view) {
+		title = outcometext.Step(string(b.Locale), view.Step, "")
+	}
+	return append(doc.Strong(title), b.followUpDetails(view)...)
 }
 
 // followUpDetails describes who took a follow-up action on the decision, with what effect and why. Each sentence starts
@@ -230,9 +235,11 @@ func (b Builder) followUpDetails(view *apiv1.ActView) (line doc.Line) {
 
 	switch followUp.GetKind() {
 	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
-		if followUp.SameAsOutcome {
+		switch {
+		case b.isStep(view): // its title says yes or no
+		case followUp.SameAsOutcome:
 			addSentence(b.Say("page/act-same"))
-		} else {
+		default:
 			addSentence(b.Say("page/act-other"))
 		}
 	case eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:

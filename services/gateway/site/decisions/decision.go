@@ -3,9 +3,11 @@ package decisions
 import (
 	"cmp"
 	"io"
+	"net/url"
 	"slices"
 	"strings"
 
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
@@ -44,13 +46,14 @@ type Input struct {
 type Page struct {
 	Status              *doc.Status
 	Title, StateSummary string
-	// Notices appear above the timeline: warnings, the full proposal, and the management's reason for a rejection.
+	// Notices appear above the timeline: warnings, the full proposal, and the reason of an answer.
 	Notices []doc.Block
 	// MainAction is the primary button, such as "Vote". NoScriptHref, if set, is its URL in browsers without JavaScript.
 	MainAction   doc.Link
 	NoScriptHref string
 	// Steps is the decision's timeline.
 	Steps []timelineStep
+	Tasks []doc.Row
 	Roles []sidePanelRole
 	// RolesExplanationHref is the URL of the page that explains the roles. It is empty on public pages.
 	RolesExplanationHref string
@@ -77,7 +80,7 @@ func Decision(loc doc.Locale, input Input) Page {
 	page := Page{
 		Status: loc.StatusOf(b.Decision), Title: b.title(), StateSummary: b.stateSummary(),
 		Notices: b.topNotices(), Steps: b.timeline(input.Origin), Roles: b.sidePanelRoles(input.Me),
-		Details: b.detailSections(input),
+		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input),
 	}
 	if !input.Public {
 		page.setMainAction(loc, input)
@@ -104,35 +107,30 @@ func (b Builder) title() string {
 	return cmp.Or(typed.Isolate(feedv1.Wording(b.Decision)), b.Say("page/decision"))
 }
 
-// stateExplanationKeys maps each state of a decision to the catalogue key of the sentence that explains it.
-var stateExplanationKeys = map[decision.Status]string{
-	decision.StatusPreparing: "page/means-preparing", decision.StatusVoting: "page/means-voting",
-	decision.StatusNoDecision: "page/means-no-decision", decision.StatusRejected: "page/means-rejected",
-	decision.StatusAdopted: "page/means-adopted", decision.StatusAwaitingManagement: "page/means-awaiting",
-	decision.StatusRefused: "page/means-refused", decision.StatusReplaced: "page/means-replaced",
-	decision.StatusReversed: "page/means-reversed", decision.StatusInProgress: "page/means-in-progress",
-	decision.StatusOverdue: "page/means-overdue", decision.StatusDone: "page/means-done",
-	decision.StatusNotDone: "page/means-not-done", decision.StatusStruck: "page/struck",
+// labelExplanationKeys has a sentence for each label that the outcome's own words do not explain.
+var labelExplanationKeys = map[decision.Label]string{
+	decision.LabelPreparing: "page/means-preparing", decision.LabelVoting: "page/means-voting",
+	decision.LabelNoDecision: "page/means-no-decision", decision.LabelRejected: "page/means-rejected",
+	decision.LabelReplaced: "page/means-replaced", decision.LabelReversed: "page/means-reversed",
+	decision.LabelNotDone: "page/means-not-done", decision.LabelStruck: "page/struck",
+	decision.LabelQuestioned: "page/agreement-denied",
 }
 
 func (b Builder) stateSummary() string {
-	key := stateExplanationKeys[decision.Status(feedv1.State(b.Decision))]
-	wasInterrupted := b.Decision.Stopped || b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED
-	if key == "" || wasInterrupted {
+	if b.Decision.Stopped || b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		return b.State()
 	}
 
-	explanation, deadline := cmp.Or(b.whoDecided(), b.Say(key)), b.FormatDay(b.Decision.Summary.GetUntil())
-	switch {
-	case b.Decision.Summary.GetUnsent():
-		return b.Say("page/answer-unsent")
-	case deadline == "":
-		return explanation
-	case b.Decision.Summary.Late:
-		return explanation + " " + b.Say("page/deadline-was", "day", deadline)
-	default:
-		return explanation + " " + b.Say("page/deadline-is", "day", deadline)
+	words := b.Words()
+	words.Reason = "" // see reasonPanel
+	text := words.Sentences()
+	if key := labelExplanationKeys[b.label()]; key != "" {
+		text += " " + b.Say(key)
 	}
+	if until := b.Decision.Summary.GetUntil(); b.label() == decision.LabelVoting && until != "" {
+		text += " " + b.Say("page/deadline-is", "day", b.FormatDay(until))
+	}
+	return cmp.Or(strings.TrimSpace(text), b.State())
 }
 
 func (b Builder) topNotices() (blocks []doc.Block) {
@@ -141,13 +139,7 @@ func (b Builder) topNotices() (blocks []doc.Block) {
 		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: b.Labelled("page/chosen", b.Result()...), Class: "lead"}})
 	}
 
-	managementReason := b.quoteWithoutAuthor(view.Confirmation.GetReason())
-	if managementReason != nil && !view.Confirmation.Confirmed {
-		line := append(doc.Strong(b.Say("page/refusal-reason")+" "), managementReason...)
-		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: line, Class: "panel stop"}})
-	}
-
-	blocks = append(blocks, b.DisputeWarnings()...)
+	blocks = slices.Concat(blocks, b.reasonPanel(), b.DisputeWarnings())
 	if b.Anonymous { // a public page: instead of the rest, say that individuals are left out
 		return append(blocks, b.Note("page/public-what"))
 	}
@@ -199,7 +191,7 @@ func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
 
 	if b.hadNoVote() {
 		addCollapsible("page/details-agreement", b.detailsWithoutVote()...)
-	} else {
+	} else if !b.isMemberRequest() {
 		addCollapsible("page/details-votes",
 			b.Section("outcome", "page/outcome", b.Outcome()...),
 			b.Section("charter", "page/charter", b.Charter()),
@@ -284,8 +276,7 @@ func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	isParticipant := input.Me != ""
 	// A vote is Stopped if its meeting ended before the vote was closed.
 	acceptsBallots := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !view.Stopped
-	awaitsManagement := view.Summary.GetWaitsFor() == decision.NextStepConfirmation
-	managementRefused := decision.Status(feedv1.State(view)) == decision.StatusRefused
+	label := outcometext.LabelOf(view.Summary)
 	replacementLink := replacementVoteLink(loc, input.Workspace, input.ReplacementID)
 
 	switch {
@@ -295,13 +286,13 @@ func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	case acceptsBallots && isParticipant:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-ballot"), Href: basePath + "/live"}
 		p.NoScriptHref = basePath + "/ballot"
-	case awaitsManagement && isParticipant && view.Confirmation.GetConfirmer() == input.Me:
+	case awaitsAnswer(view) && isParticipant && view.Request.GetConfirmer() == input.Me:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-confirm"), Href: basePath + "/confirm"}
-	case view.Summary.GetUnsent() && input.Leads:
+	case label == decision.LabelUnsent && input.Leads:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-request"), Href: basePath + "/request"}
 	case view.Contested && input.Leads:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-settle"), Href: basePath + "/change"}
-	case managementRefused && input.MayTakePart:
+	case label == decision.LabelRefused && input.MayTakePart:
 		groupID, _, _ := decision.Split(view.Id)
 		newItemAddress := doc.InitiativeAddress(input.Workspace, groupID, "/items/new")
 		p.MainAction = doc.Link{Text: loc.Say("page/to-reopen"), Href: newItemAddress}
@@ -322,12 +313,20 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 	}
 	leadsMeeting := input.Leads
 	isClosed := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
-	isStruckFromMinutes := decision.Status(feedv1.State(view)) == decision.StatusStruck
+	label := outcometext.LabelOf(view.Summary)
+	isRequest := view.Request != nil
 	isImplementer := input.Me != "" && implementer(view) == input.Me
-	awaitsManagement := view.Summary.GetWaitsFor() == decision.NextStepConfirmation
 
-	addIf(leadsMeeting && !isClosed && !isStruckFromMinutes, "page/to-lead-vote", "/live")
-	addIf(leadsMeeting && awaitsManagement && !view.Summary.Unsent, "page/to-request", "/request")
+	addIf(leadsMeeting && isRequest && label != decision.LabelUnsent, "page/to-write-answer", "/request")
+	if leadsMeeting && label.IsAdopted() && !input.GroupHasEnded {
+		groupID, _, _ := decision.Split(view.Id)
+		address := doc.InitiativeAddress(input.Workspace, groupID, "/tasks/new?"+url.Values{"decision": {view.Id}}.Encode())
+		p.Links = append(p.Links, doc.Link{Text: loc.Say("page/decision-add-task"), Href: address})
+	}
+	if view.Phase == apiv1.DecisionPhase_DECISION_PHASE_ASKED {
+		return
+	}
+	addIf(leadsMeeting && !isClosed && label != decision.LabelStruck, "page/to-lead-vote", "/live")
 	if !isClosed {
 		addIf(leadsMeeting, "page/to-change", "/change")
 		return

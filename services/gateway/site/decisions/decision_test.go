@@ -50,6 +50,7 @@ func TestTimeline_FollowsTheSummary(t *testing.T) {
 	view.Tally, view.Charter.Due = &eventv1.Tally{For: 7, Against: 2}, "2027-01-09"
 	view.Summary = &feedv1.Summary{
 		Wording: view.Proposal, Amended: true, State: "awaiting_management", WaitsFor: "management", Until: "2026-12-04",
+		Kind: "request", Label: "waiting", Request: &feedv1.RequestSummary{AnswerDue: "2026-12-04"},
 	}
 	input.Origin = &apiv1.DecisionOrigin{ProposedAt: view.OpenedAt, Speakers: 6, Session: &apiv1.SessionSummary{}}
 
@@ -61,7 +62,7 @@ func TestTimeline_FollowsTheSummary(t *testing.T) {
 
 	doctest.Want(t, "steps", steps, []string{
 		"Proposed", "Discussed", "Changed after an objection", "Voted: 7 for, 2 against",
-		"Now: waiting for management now wait", "Next: to be carried out later",
+		"Waiting for management now wait", "Next: to be carried out later",
 	})
 	doctest.Want(t, "title and state", []string{page.Title, page.Status.Text}, []string{"Di pomeriggio", "Waiting for management"})
 	doctest.WantTexts(t, "page", pageText(t, page), "Non passa il bus", "It used to say: Di mattina?", "4 December 2026")
@@ -123,8 +124,9 @@ func TestRoles_OmitPeopleWhoHadLeftTheGroup(t *testing.T) {
 
 func TestDecisionMatchesTheGoldenFile(t *testing.T) {
 	t.Parallel()
-	doctest.Golden(t, "decision.it.html.golden", doctest.HTML(t, "it", Decision("it", recordedDecision(t))))
 	input := recordedDecision(t)
+	input.Decision.Summary = &feedv1.Summary{State: "done", Kind: "decision", Label: "done"}
+	doctest.Golden(t, "decision.it.html.golden", doctest.HTML(t, "it", Decision("it", input)))
 	input.Public = true
 	doctest.Golden(t, "public.it.html.golden", doctest.HTML(t, "it", Decision("it", input)))
 }

@@ -6,7 +6,6 @@ import (
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
@@ -23,11 +22,11 @@ func (b Builder) RuleAndFinalDecider() string {
 	var finalDecider string
 	switch {
 	case b.isOutside():
-		return b.whoDecided()
+		return b.Words().Whose
 	case charter.OnlyAdvises:
 		return b.ruleSummary(rule) + ". " + b.ratificationKind() + "."
 	case decision.NeedsConfirmation(charter):
-		finalDecider = b.managementLabel(charter.Confirmer)
+		finalDecider = b.addresseeLabel(charter.Confirmer)
 	case rule.Method == eventv1.Method_METHOD_SOLE:
 		finalDecider = b.Name(rule.Holder)
 	default:
@@ -55,19 +54,21 @@ func (b Builder) ruleSummary(rule *eventv1.Rule) string {
 	return b.Label(rule.Method)
 }
 
-// managementLabel names the managers who must confirm the decision. It uses their title from the decision's rules, or
-// else "the management", and adds the confirmer's name if confirmerID is set. Public pages get only "the management".
-func (b Builder) managementLabel(confirmerID string) string {
+// addresseeLabel names those who answer, with the member who does so for them. Public pages get no title or name.
+func (b Builder) addresseeLabel(confirmerID string) string {
+	usualTitle := b.Say("page/management")
+	if b.Decision.Charter.GetToOtherBody() {
+		usualTitle = b.Words().To
+	}
 	if b.Anonymous {
-		return b.Say("page/management")
+		return usualTitle
 	}
 
-	managerTitle := cmp.Or(typed.Isolate(b.Decision.Ratifier), b.Say("page/management"))
+	title := cmp.Or(typed.Isolate(b.Decision.Ratifier), usualTitle)
 	if confirmerID == "" {
-		return managerTitle
+		return title
 	}
-
-	return managerTitle + " (" + b.Name(confirmerID) + ")"
+	return title + " (" + b.Name(confirmerID) + ")"
 }
 
 // RemovedMembersWarning says how many people were removed from the group shortly before the vote. It returns "" if
@@ -88,57 +89,33 @@ func (b Builder) Totals() string {
 	return ""
 }
 
-// answerOriginKeys maps each way in which the management's answer can arrive to the catalogue key that describes it.
-var answerOriginKeys = map[apiv1.AnswerOrigin]string{
-	apiv1.AnswerOrigin_ANSWER_ORIGIN_IN_PERSON: "page/answer-in-person",
-	apiv1.AnswerOrigin_ANSWER_ORIGIN_LINK:      "page/answer-by-link",
-	apiv1.AnswerOrigin_ANSWER_ORIGIN_RECORDED:  "page/answer-recorded",
+// ConfirmationStatus renders how far a request has come. It returns nil if no answer is expected.
+func (b Builder) ConfirmationStatus() []doc.Block {
+	if b.Decision.Request == nil {
+		return nil
+	}
+	words := b.Words()
+	return append([]doc.Block{doc.Notice(words.Label + ". " + words.Course)}, b.reasonPanel()...)
 }
 
-// ConfirmationStatus renders whether the management has confirmed the decision: who must answer and by when, or what
-// the answer was. It returns nil if no answer is pending or recorded.
-func (b Builder) ConfirmationStatus() []doc.Block {
-	confirmation, summary := b.Decision.Confirmation, b.Decision.Summary
-
-	if summary.GetUnsent() {
-		return []doc.Block{b.Notice("page/answer-unsent")}
+// reasonPanel quotes the reason of the answer, or the latest news. Members also read a reason that may not leave the
+// group.
+func (b Builder) reasonPanel() []doc.Block {
+	words, request := b.Words(), b.Decision.Request
+	labelKey, reason := "page/latest-news", words.Reason
+	if request.GetAnsweredAt() != nil {
+		labelKey = "page/answer-reason"
 	}
-	if summary.GetWaitsFor() == decision.NextStepConfirmation {
-		text := b.Say("page/answer-awaited", "who", b.managementLabel(confirmation.GetConfirmer()))
-		dueDate := b.FormatDay(confirmation.GetDue())
-		if summary.Late {
-			text += " " + b.Say("page/answer-overdue", "day", dueDate)
-		} else if dueDate != "" {
-			text += " " + b.Say("page/answer-until", "day", dueDate)
-		}
-		return []doc.Block{doc.Notice(text)}
+	if !b.Anonymous {
+		reason = cmp.Or(request.GetReason(), reason)
 	}
-	if confirmation.GetAnsweredAt() == nil {
+	if reason == "" {
 		return nil
 	}
 
-	translationKey := "page/answer-refused"
-	if confirmation.Confirmed {
-		translationKey = "page/answer-confirmed"
+	line, class := append(doc.Strong(b.Say(labelKey)+" "), doc.UserText(reason)...), "panel"
+	if b.label() == decision.LabelRefused {
+		class = "panel stop"
 	}
-
-	blocks := []doc.Block{b.Notice(translationKey, "day", b.Date(confirmation.AnsweredAt))}
-	if reason := b.quoteWithoutAuthor(confirmation.Reason); reason != nil {
-		blocks = append(blocks, doc.Paragraph(b.Labelled("page/because", reason...)))
-	}
-
-	return append(blocks, doc.Note(b.managementAnswerNote()))
-}
-
-func (b Builder) managementAnswerNote() string {
-	confirmation := b.Decision.Confirmation
-	note := b.Say(answerOriginKeys[confirmation.Origin], "who", b.managementLabel(confirmation.Confirmer))
-
-	deadline, err := decision.DueEnd(confirmation.Due)
-	wasLate := err == nil && !confirmation.AnsweredAt.AsTime().Before(deadline)
-	if wasLate {
-		note += " " + b.Say("page/answer-overdue", "day", b.FormatDay(confirmation.Due))
-	}
-
-	return note
+	return []doc.Block{{Para: &doc.Para{Line: line, Class: class}}}
 }

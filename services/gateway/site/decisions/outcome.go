@@ -21,7 +21,7 @@ func (b Builder) Outcome() (blocks []doc.Block) {
 	}
 
 	if b.isOutside() {
-		return []doc.Block{doc.Paragraph(doc.Plain(b.whoDecided()))}
+		return []doc.Block{doc.Paragraph(doc.Plain(b.Words().Whose))}
 	}
 
 	isYesNo := len(decision.Options) == 0
@@ -203,7 +203,7 @@ func (b Builder) State() string {
 		return b.Say("page/open-until", "when", b.Moment(decision.ClosesAt))
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
 		return b.Say("page/open")
-	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && b.hadNoVote():
+	case b.isMemberRequest(), decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && b.hadNoVote():
 		return b.Say("page/without-vote")
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && b.hasOnlyOutcome():
 		return b.Say("page/stated-on", "day", b.Date(decision.ClosedAt))

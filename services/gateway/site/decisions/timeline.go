@@ -8,7 +8,6 @@ import (
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -32,9 +31,8 @@ func (b Builder) timeline(origin *apiv1.DecisionOrigin) []timelineStep {
 		steps = append(steps, pending)
 	}
 
-	statusCode := feedv1.State(b.Decision)
-	if badge := b.Status(statusCode); badge != nil {
-		if statusCode == string(decision.StatusStruck) {
+	if badge := b.StatusOf(b.Decision); badge != nil {
+		if b.label() == decision.LabelStruck {
 			steps = append(steps, newStep(badge.Text))
 		}
 		currentStep := &steps[len(steps)-1]
@@ -43,9 +41,8 @@ func (b Builder) timeline(origin *apiv1.DecisionOrigin) []timelineStep {
 	}
 
 	voteSettings := b.Decision.Charter
-	awaitsConfirmation := b.Decision.Summary.GetWaitsFor() == decision.NextStepConfirmation
 	hasImplementationPlan := voteSettings.GetImplementer() != "" || voteSettings.GetDue() != ""
-	if awaitsConfirmation && hasImplementationPlan {
+	if awaitsAnswer(b.Decision) && hasImplementationPlan {
 		futureStep := newStep(b.Say("page/step-then"), b.ownerAndDeadline(voteSettings.Implementer, voteSettings.Due))
 		futureStep.Class, futureStep.Icon = "later", ""
 		steps = append(steps, futureStep)
@@ -132,6 +129,8 @@ func (b Builder) voteStep() timelineStep {
 		return newStep(b.Say("page/step-cancelled"), doc.Plain(b.Date(view.CancelledAt)))
 	case view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
 		return newStep(b.Say("page/step-voting"), doc.Plain(b.State()), doc.Plain(b.RuleAndFinalDecider()))
+	case b.isMemberRequest():
+		return b.stepWithoutVote()
 	case view.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED:
 		return newStep(b.Say("page/step-posed"), doc.Plain(b.RuleAndFinalDecider()))
 	case b.hadNoVote():
@@ -160,66 +159,6 @@ func (b Builder) voteStep() timelineStep {
 	}
 
 	return newStep(title, doc.Plain(stepText), doc.Plain(b.OutcomeReason()))
-}
-
-// followUpSteps leaves out objections.
-func (b Builder) followUpSteps() (steps []timelineStep) {
-	awaitsImplementation := b.Decision.Summary.GetWaitsFor() == decision.NextStepImplementation
-	for i, followUp := range b.Decision.Acts {
-		kind := followUp.Act.GetKind()
-		isAssignmentAtEnd := kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE && i == len(b.Decision.Acts)-1
-		switch {
-		case slices.Contains(objectionKinds, kind):
-			continue
-		case isAssignmentAtEnd && awaitsImplementation && followUp.Reason == "": // it has no comment to show
-			continue // the timeline's pending step already says who must implement the decision, and by when
-		case b.isManagementAnswer(followUp):
-			steps = append(steps, b.managementAnswerStep(followUp.At))
-		default:
-			details := doc.Plain(b.Date(followUp.At)+".").Add("", b.followUpDetails(followUp)...)
-			steps = append(steps, newStep(b.Label(kind), details))
-		}
-	}
-
-	return steps
-}
-
-// isManagementAnswer matches by time and verdict, because an action has no link to the management's answer.
-func (b Builder) isManagementAnswer(followUp *apiv1.ActView) bool {
-	confirmation := b.Decision.Confirmation
-	// A final act is an authority's formal ruling on the decision.
-	if followUp.Act.GetKind() != eventv1.ActKind_ACT_KIND_FINAL_ACT || confirmation.GetAnsweredAt() == nil {
-		return false
-	}
-	// SameAsOutcome means that the ruling agrees with the group's vote, which is what a confirmation does.
-	return confirmation.AnsweredAt.AsTime().Equal(followUp.At.AsTime()) &&
-		confirmation.Confirmed == followUp.Act.SameAsOutcome
-}
-
-func (b Builder) managementAnswerStep(answeredAt *timestamppb.Timestamp) timelineStep {
-	confirmation := b.Decision.Confirmation
-	whenAndHow := doc.Plain(b.Date(answeredAt) + ". " + b.managementAnswerNote())
-	if !confirmation.Confirmed {
-		return newStep(b.Say("outcome/refused"), whenAndHow)
-	}
-	return newStep(b.Say("page/step-confirmed"), whenAndHow, b.quoteWithoutAuthor(confirmation.Reason))
-}
-
-func (b Builder) pendingStep() (step timelineStep, ok bool) {
-	summary := b.Decision.Summary
-	switch summary.GetWaitsFor() {
-	case decision.NextStepConfirmation:
-		if summary.Unsent {
-			return newStep(b.Say("page/step-management"), b.Plain("page/request-unsent")), true
-		}
-		deadline := b.ownerAndDeadline("", summary.Until)
-		confirmerSentence := b.Say("page/step-answers", "who", b.managementLabel(b.Decision.Confirmation.GetConfirmer()))
-		return newStep(b.Say("page/step-management"), deadline, doc.Plain(confirmerSentence)), true
-	case decision.NextStepImplementation:
-		return newStep(b.Say("page/step-implementation"), b.ownerAndDeadline(implementer(b.Decision), summary.Until)), true
-	}
-
-	return timelineStep{}, false
 }
 
 // ownerAndDeadline omits an empty part, and on public pages the owner.
@@ -252,6 +191,8 @@ func (b Builder) stepWithoutVote() timelineStep {
 	}
 
 	switch {
+	case b.isMemberRequest():
+		return newStep(b.Say("page/step-member-asked"), when)
 	case b.isOutside():
 		return newStep(b.methodName(), when)
 	case view.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION:

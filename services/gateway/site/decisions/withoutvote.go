@@ -8,12 +8,15 @@ import (
 	"tavolo/pkg/ruletext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // This file describes agreements and outside decisions. Their record has the events of a vote, but no one voted.
 
 func (b Builder) hadNoVote() bool { return decision.WithoutVote(b.Decision.Charter.GetRule()) }
+
+func (b Builder) isMemberRequest() bool {
+	return b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_ASKED
+}
 
 func (b Builder) hasOnlyOutcome() bool {
 	view := b.Decision
@@ -30,26 +33,6 @@ func (b Builder) isOutside() bool {
 func (b Builder) methodName() string {
 	rule := b.Decision.Charter.GetRule()
 	return ruletext.Method(string(b.Locale), rule.GetMethod(), rule.GetByManagement())
-}
-
-// whoDecided replaces the explanation of a state where that would wrongly say that the group decided.
-func (b Builder) whoDecided() string {
-	switch {
-	case b.isOutside():
-		return b.methodName() + ". " + b.hearing()
-	case b.Decision.Charter.GetOnlyAdvises() && feedv1.State(b.Decision) == string(decision.StatusAdopted):
-		return b.Say("page/means-advice")
-	}
-	return ""
-}
-
-func (b Builder) hearing() string {
-	wasHeard := func(e *eventv1.Elector) bool { return e.Standing == eventv1.Standing_STANDING_CONSULTED }
-	if b.Decision.Charter.GetElectorate().GetStanding() == eventv1.Standing_STANDING_CONSULTED ||
-		slices.ContainsFunc(b.Decision.Electors, wasHeard) {
-		return b.Say("page/outside-heard")
-	}
-	return b.Say("page/outside-told")
 }
 
 // membersAnswers is empty until the answers are counted, and if only a few members answered and none denied.

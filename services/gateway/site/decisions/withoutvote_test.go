@@ -12,18 +12,24 @@ func TestDecisionsWithoutVoteMentionNoBallots(t *testing.T) {
 	t.Parallel()
 
 	agreement := &eventv1.Rule{Method: eventv1.Method_METHOD_AGREEMENT}
-	for want, charter := range map[string]*eventv1.Charter{
-		"Someone who was present says that it was not so.": {Rule: agreement},
-		"This is the group's advice.":                      {Rule: agreement, OnlyAdvises: true},
+	for want, outcome := range map[string]struct {
+		charter *eventv1.Charter
+		summary *feedv1.Summary
+	}{
+		"Someone who was present says that it was not so.": {
+			&eventv1.Charter{Rule: agreement}, &feedv1.Summary{Kind: "decision", Label: "questioned"},
+		},
+		"Request or opinion of the group": {
+			&eventv1.Charter{Rule: agreement, OnlyAdvises: true}, &feedv1.Summary{Kind: "request", Label: "unsent"},
+		},
 		"The group was heard first.": {
-			Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_ELSEWHERE, ByManagement: true},
-			Electorate: &eventv1.Electorate{Standing: eventv1.Standing_STANDING_CONSULTED},
+			&eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_ELSEWHERE, ByManagement: true}},
+			&feedv1.Summary{Kind: "outside", Label: "decided_by_others", Outside: &feedv1.OutsideSummary{Heard: true}},
 		},
 	} {
 		input := recordedDecision(t)
 		view := input.Decision
-		view.Charter, view.Answers = charter, &eventv1.AgreementAnswers{AnyDenied: true}
-		view.Summary, view.Electors, input.Roles = &feedv1.Summary{State: "adopted"}, nil, nil
+		view.Charter, view.Summary, view.Electors, input.Roles = outcome.charter, outcome.summary, nil, nil
 
 		text := pageText(t, Decision("en", input))
 		if !strings.Contains(text, want) || strings.Contains(text, "Voting") || strings.Contains(text, "could vote") {

@@ -3,7 +3,9 @@ package group
 import (
 	"io"
 	"net/url"
+	"strings"
 
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -16,12 +18,13 @@ import (
 type decisionsTab struct {
 	// FormAction is the URL that the search form posts to. CountText says how many decisions match.
 	FormAction, SearchWords, CountText string
-	Years, States                      []forms.Option
+	Years, Labels                      []forms.Option
 	// ClearFilters is the link to the unfiltered list. Its Href is "" if no filter is set.
 	ClearFilters link
 	Rows         []decisionsTabRow
 	Pager        *doc.Pager
 	Links        []link
+	Answers      link
 }
 
 // decisionsTabRow is a decision in the list, with the role that service users had in it.
@@ -43,7 +46,8 @@ func (req groupRequest) loadDecisions(request *apiv1.ListGroupDecisionsRequest) 
 
 func buildDecisionsTab(req groupRequest) (doc.Page, error) {
 	request := &apiv1.ListGroupDecisionsRequest{
-		Page: req.requestedPage(), State: req.http.URL.Query().Get("state"), Words: decryptSearchWords(req.http),
+		Page: req.requestedPage(), Words: decryptSearchWords(req.http),
+		Label: req.http.URL.Query().Get("label"), State: req.http.URL.Query().Get("state"), // older links have a state
 	}
 	list, err := req.loadDecisions(request)
 	if err != nil {
@@ -67,7 +71,10 @@ func (s pageState) newDecisionsTab(
 	page := decisionsTab{
 		FormAction: s.address("/decisions"), SearchWords: request.Words, CountText: s.Say("page/register-n", "n", total),
 		Years: yearOptions(pageURL, list.Extent), Pager: doc.NewPager(pageURL, list.Extent),
-		Links: []link{s.pageLink("page/unlogged", "/unlogged")},
+		Links: []link{s.pageLink("page/unlogged", "/unlogged")}, Answers: s.pageLink("page/board-link", "/answers"),
+	}
+	if year := request.Page.GetYear(); year != 0 {
+		page.Answers.Href += "?year=" + doc.Itoa(year)
 	}
 	if page.Years == nil && total > 0 { // all decisions are from one year, but this tab always shows the year filter
 		onlyYear := doc.Itoa(list.Extent.GetLastYear())
@@ -77,14 +84,14 @@ func (s pageState) newDecisionsTab(
 	if request.Words != "" {
 		page.CountText = s.Say("page/register-n-with", "n", total, "words", request.Words)
 	}
-	if request.Words != "" || request.State != "" || request.Page.GetYear() != 0 {
+	if request.Words != "" || request.State != "" || request.Label != "" || request.Page.GetYear() != 0 {
 		page.ClearFilters = s.pageLink("page/group-all-decisions", "/decisions")
 	}
 
-	for _, status := range decision.Statuses() {
-		code := string(status)
-		page.States = append(page.States,
-			forms.Option{Value: code, Text: s.Say("outcome/" + code), Chosen: code == request.State})
+	for _, label := range decision.Labels() {
+		page.Labels = append(page.Labels, forms.Option{
+			Value: string(label), Text: outcometext.Label(string(s.Locale), label), Chosen: string(label) == request.Label,
+		})
 	}
 
 	for _, entry := range list.Decisions {
@@ -113,6 +120,11 @@ func (s pageState) decisionRow(entry *apiv1.GroupDecision) doc.Row {
 		row.Lines = []string{s.Say("page/chosen") + " " + s.List(apiv1.Titles(summary.Winners, summary.WinnerTitles))}
 	} else if len(summary.Tied) > 0 {
 		row.Lines = []string{s.Say("page/level") + " " + s.List(apiv1.Titles(summary.Tied, summary.TiedTitles))}
+	}
+	if kind := decision.Kind(summary.Summary.GetKind()); kind != decision.KindDecision {
+		if words := s.OutcomeWords(summary.Summary, outcometext.Names{}); words.Whose != "" {
+			row.Lines = append(row.Lines, strings.TrimSpace(words.Whose+" "+words.Course))
+		}
 	}
 
 	return row

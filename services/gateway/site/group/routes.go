@@ -33,6 +33,7 @@ var Routes = []site.Route{
 	site.FormPageRoute(groupPattern+"/items/new", loadNewItemFormPage),
 
 	{Path: groupPattern + "/decisions", Get: pageRoute("", buildDecisionsTab).Get, Post: redirectToResults},
+	pageRoute("/answers", buildAnswersPage),
 	pageRoute("/unlogged", buildMissingDecisionReports),
 	site.FormPageRoute(groupPattern+"/unlogged/new", loadReportFormPage),
 

@@ -168,7 +168,7 @@ var resultKindKeys = map[string]string{
 func (r searchResult) row() doc.Row {
 	group := r.group
 	row := doc.Row{
-		Title: group.displayTitle(r.Title), Href: r.address(), Status: group.Status(r.Summary.GetState()),
+		Title: group.displayTitle(r.Title), Href: r.address(), Status: group.Outcome(r.Summary),
 		Note: group.Say(resultKindKeys[r.Kind]) + " · " + group.ShortDate(r.At),
 	}
 	if r.Excerpt != "" {

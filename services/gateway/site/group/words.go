@@ -39,7 +39,7 @@ func redirectToResults(r *site.Request) error {
 	}
 
 	query := url.Values{}
-	for _, filter := range []string{"year", "state"} {
+	for _, filter := range []string{"year", "state", "label"} {
 		if value := form.Get(filter); value != "" {
 			query.Set(filter, value)
 		}

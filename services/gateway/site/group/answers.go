@@ -1,0 +1,174 @@
+package group
+
+import (
+	"cmp"
+	"io"
+	"strings"
+
+	"tavolo/internal/audience"
+	"tavolo/internal/outcometext"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file builds "We asked. Here are the answers.", a group's year for the notice board (docs/rules/requests.md).
+
+// linesPerSheet is how many lines of outcomes fit on one A4 page. A request with its answer takes two.
+const linesPerSheet = 22
+
+type answersPage struct {
+	Group, Year, Summary, NextMeeting, Updated string
+	Answered, Waiting, Unsent, Decided         []answersRow
+	// DecidedCount stands in for Decided in a long year.
+	DecidedCount string
+	Years        []link
+}
+
+type answersRow struct {
+	Wording, Origin string
+	// Icon is the name of the answer's icon in frame.css.
+	Icon, Answer, Reason, AnswerNote string
+	Result, ResultNote               string
+}
+
+// answerStyles has the icon of each RequestSummary.answer, in the order of the page's first sentence.
+var answerStyles = []struct{ code, icon, countKey string }{
+	{"yes", "check", "page/board-n-yes"}, {"in_part", "half", "page/board-n-in-part"},
+	{"no", "cross", "page/board-n-no"}, {"answered", "check", "page/board-n-answered"},
+	{"", "dash", "page/board-n-unanswered"},
+}
+
+var answersTemplate = doc.NewTemplate(templates, "section.html", "answers.html")
+
+func (p answersPage) Render(w io.Writer, frame doc.Frame) error {
+	return frame.Write(w, answersTemplate, doc.Head{Title: frame.Lang.Say("page/board-title"), Script: true}, p)
+}
+
+func buildAnswersPage(req groupRequest) (doc.Page, error) {
+	year := req.requestedPage().Year
+	if thisYear := uint32(req.now.In(doc.Rome).Year()); year == 0 || year > thisYear {
+		year = thisYear
+	}
+
+	// pageRoute has checked that the caller may read the group. The page leaves it, so its texts lose their names.
+	ctx := audience.ForOutsiders(req.http.Context())
+	list, listErr := rpc.ListOutcomes.Unredacted(ctx, req.http.API,
+		&apiv1.ListOutcomesRequest{Workspace: req.Workspace, Initiative: req.groupID, Year: year})
+	titles, titlesErr := rpc.GetTitles.Unredacted(ctx, req.http.API,
+		&apiv1.GetTitlesRequest{Workspace: req.Workspace, Initiative: req.groupID})
+	upcoming, upcomingErr := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_AHEAD, &apiv1.ListPage{Size: 2})
+	if err := cmp.Or(listErr, titlesErr, upcomingErr); err != nil {
+		return nil, err
+	}
+
+	page := req.newAnswersPage(year, list.Outcomes)
+	page.Group = req.displayTitle(titles.Group)
+	for _, meeting := range upcoming.Meetings {
+		if session := meeting.Session; session.StartsAt.AsTime().After(req.now) && page.NextMeeting == "" &&
+			session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED {
+			page.NextMeeting = req.Say("page/board-next", "when", req.Start(session))
+		}
+	}
+	return page, nil
+}
+
+func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) answersPage {
+	page := answersPage{
+		Year: s.Say("page/board-year", "year", year), Updated: s.Say("page/board-updated", "day", s.Day(s.now)),
+	}
+	for _, other := range []uint32{year - 1, year + 1} {
+		if other > 0 && int(other) <= s.now.In(doc.Rome).Year() {
+			page.Years = append(page.Years, link{Text: s.Say("page/board-year", "year", other), Href: "?year=" + doc.Itoa(other)})
+		}
+	}
+
+	answerCounts, done := map[string]int{}, 0
+	for _, outcome := range outcomes {
+		summary := outcome.Summary
+		row, label, request := s.answersRow(summary), outcometext.LabelOf(summary), summary.Request
+		switch kind := decision.Kind(summary.Kind); {
+		case kind == decision.KindOutside, label == decision.LabelQuestioned, label == decision.LabelReplaced:
+		case kind == decision.KindDecision:
+			page.Decided = append(page.Decided, row)
+			if label == decision.LabelDone {
+				done++
+			}
+		case label == decision.LabelUnsent:
+			page.Unsent = append(page.Unsent, row)
+		case label == decision.LabelWaiting:
+			row.Result = outcometext.Waited(string(s.Locale), summary, s.now)
+			page.Waiting = append(page.Waiting, row)
+			answerCounts[""]++
+		default:
+			page.Answered = append(page.Answered, row)
+			answerCounts[request.GetAnswer()]++
+		}
+	}
+
+	page.Summary = s.answersSummary(len(page.Answered)+len(page.Waiting), answerCounts)
+	requestLines := 2 * (len(page.Answered) + len(page.Waiting) + len(page.Unsent))
+	if len(page.Decided) > 1 && requestLines+len(page.Decided) > linesPerSheet {
+		page.DecidedCount, page.Decided = s.Say("page/board-decided-n", "n", len(page.Decided), "done", done), nil
+	}
+	return page
+}
+
+func (s pageState) answersSummary(total int, answerCounts map[string]int) string {
+	if total == 0 {
+		return s.Say("page/board-none")
+	}
+
+	var parts []string
+	for _, style := range answerStyles {
+		if count := answerCounts[style.code]; count > 0 {
+			parts = append(parts, s.Say(style.countKey, "n", count))
+		}
+	}
+	return s.Say("page/board-summary", "n", total, "answers", s.List(parts))
+}
+
+func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
+	words, request := s.OutcomeWords(summary, outcometext.Names{}), summary.Request
+	originKey := "page/board-origin"
+	if decision.Kind(summary.Kind) == decision.KindMemberRequest {
+		originKey = "page/board-origin-member"
+	}
+	row := answersRow{
+		Wording: s.displayTitle(summary.Wording), Origin: s.Say(originKey, "to", words.To, "day", s.Date(summary.DecidedAt)),
+		Answer: words.Label, Result: words.Label, ResultNote: words.Result,
+	}
+
+	if !s.isEvaluator {
+		row.Reason = typed.Isolate(strings.Join(strings.Fields(words.Reason), " "))
+	}
+	if request.GetAnswer() != "" {
+		row.Answer = s.Say("follow_up_step/" + request.Answer)
+	}
+	if request.GetWrittenDown() {
+		row.AnswerNote = s.Say("page/board-written-down")
+	} else if request.GetHandedOver() && request.Answer == "" {
+		row.AnswerNote = s.Say("page/board-handed-over", "day", s.Date(request.SentAt))
+	}
+	for _, style := range answerStyles {
+		if style.code == request.GetAnswer() {
+			row.Icon = style.icon
+		}
+	}
+
+	// Without a day or a sending, no meeting asks whether it was done, so the record does not know.
+	switch outcometext.LabelOf(summary) {
+	case decision.LabelAccepted, decision.LabelAcceptedInPart, decision.LabelDecided:
+		if row.Result = ""; summary.Due != "" || request.GetSentAt() != nil {
+			row.Result = s.Say("page/board-not-done-yet")
+		}
+	case decision.LabelRefused, decision.LabelAnswered, decision.LabelUnanswered:
+		if decision.Kind(summary.Kind) != decision.KindDecision {
+			row.Result = ""
+		}
+	}
+	return row
+}

@@ -1,0 +1,61 @@
+package group
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/internal/doctest"
+)
+
+var (
+	inMarch    = timestamppb.New(time.Date(2027, time.March, 4, 15, 0, 0, 0, time.UTC))
+	inDecember = pageState{Locale: "en", now: time.Date(2027, time.December, 2, 9, 0, 0, 0, time.UTC)}
+)
+
+func listed(wording, kind, label string, request *feedv1.RequestSummary) *apiv1.ListedOutcome {
+	return &apiv1.ListedOutcome{
+		Summary: &feedv1.Summary{Wording: wording, Kind: kind, Label: label, Request: request, DecidedAt: inMarch},
+	}
+}
+
+func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
+	t.Parallel()
+
+	page := inDecember.newAnswersPage(2027, []*apiv1.ListedOutcome{
+		listed("Lockers", "request", "done", &feedv1.RequestSummary{Answer: "yes"}),
+		listed("A shuttle", "member_request", "accepted_in_part",
+			&feedv1.RequestSummary{Answer: "in_part", Reason: "One <driver>", WrittenDown: true, SentAt: inMarch}),
+		listed("Sundays", "request", "unanswered", &feedv1.RequestSummary{StoppedAt: inMarch}),
+		listed("A bench", "request", "waiting", &feedv1.RequestSummary{SentAt: inMarch, ToOtherBody: true, Body: "the town"}),
+		listed("A fountain", "request", "unsent", &feedv1.RequestSummary{}),
+		listed("The lake", "decision", "decided", nil),
+		listed("The bus ends", "outside", "decided_by_others", nil),
+	})
+
+	doctest.Want(t, "summary", page.Summary, "Of 4 requests: 1 yes, 1 in part and 2 without an answer.")
+	doctest.Want(t, "answered, waiting, unsent and decided",
+		[]int{len(page.Answered), len(page.Waiting), len(page.Unsent), len(page.Decided)}, []int{3, 1, 1, 1})
+	doctest.Want(t, "result of a decision without a day", page.Decided[0].Result, "")
+
+	html := doctest.HTML(t, "en", page)
+	doctest.WantTexts(t, "page", html, "one member asked the management", "One &lt;driver&gt;", "Written down by the group",
+		"for the town", "No answer for 9 months", "Never answered", "Not done yet")
+	doctest.WantNoTexts(t, "page", html, "The bus ends")
+}
+
+func TestAnswersPage_LongYearCountsItsOwnDecisions(t *testing.T) {
+	t.Parallel()
+
+	page := inDecember.newAnswersPage(2027, slices.Concat(
+		slices.Repeat([]*apiv1.ListedOutcome{listed("Lockers", "request", "refused", &feedv1.RequestSummary{Answer: "no"})}, 11),
+		[]*apiv1.ListedOutcome{listed("The lake", "decision", "done", nil), listed("A garden", "decision", "decided", nil)},
+	))
+
+	doctest.Want(t, "rows of requests and of decisions", []int{len(page.Answered), len(page.Decided)}, []int{11, 0})
+	doctest.Want(t, "count", page.DecidedCount, "We took 2 decisions. Recorded as done: 1.")
+}
