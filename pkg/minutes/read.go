@@ -27,7 +27,7 @@ func Parse(name string, data []byte) (*File, error) {
 		return nil, r.err()
 	}
 
-	data = r.decodeText(data)
+	data = withoutJSONHeader(r.decodeText(data))
 	minutesFile, wasRecognized := r.parse(data)
 	if minutesFile != nil || isJSON(data) {
 		return minutesFile, r.err()
@@ -46,6 +46,19 @@ func Parse(name string, data []byte) (*File, error) {
 	}
 
 	return minutesFile, retryReader.err()
+}
+
+// withoutJSONHeader empties the comment lines that some editors put above JSON, which would else be read as YAML.
+func withoutJSONHeader(data []byte) []byte {
+	rest, lines := data, 0
+	for bytes.HasPrefix(rest, []byte("//")) {
+		_, rest, _ = bytes.Cut(rest, []byte("\n"))
+		lines++
+	}
+	if lines == 0 || !isJSON(rest) {
+		return data
+	}
+	return append(bytes.Repeat([]byte("\n"), lines), rest...)
 }
 
 func isJSON(data []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("{")) }

@@ -199,6 +199,14 @@ func TestParse_ReportsJSONProblemsWithTheirPosition(t *testing.T) {
 	}
 }
 
+func TestParse_SkipsCommentsAboveJSON(t *testing.T) {
+	t.Parallel()
+	found := parseProblems(t, "minutes.json", []byte("// exported today\n{\"format\": \"tavolo-minutes/2\"}"))
+	if got := found[0]; got.Code != "minutes/format" || got.Line != 2 {
+		t.Errorf("got %v, want minutes/format in line 2", got)
+	}
+}
+
 func TestEveryProblemCodeHasAnExample(t *testing.T) {
 	t.Parallel()
 

@@ -238,7 +238,7 @@ func TestLaterChangesStandBesideApprovedMinutes(t *testing.T) {
 	sheet, beside, _ := strings.Cut(marta.ExpectPage(notedMinutes, nil, http.StatusOK), "</article>")
 	ExpectTexts(t, "the minutes", sheet, "Chiedere il pulmino", "Approved on", "!Vedere se serve")
 	ExpectTexts(t, "the rest of the page", beside, "After the approval", "Vedere se serve un mezzo",
-		"Final decision by the management")
+		"The answer is yes")
 
 	// An export of the approved minutes lacks the final act. Importing it neither removes that nor ends the approval.
 	exported := e.minutes()["JSON"]

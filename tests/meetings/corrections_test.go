@@ -58,6 +58,34 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 	}
 }
 
+func TestCorrectedMemberRequestKeepsItsLaterAnswer(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta := e.devices["Marta"]
+	e.send(marta, &commandv1.RecordMemberRequest{
+		Workspace: DSM, Decision: notedDecision, Item: tripItem, By: e.ids["Ada"],
+		Wording: ClearText("Una pensilina"), OtherBody: ClearText("Il Comune"),
+	})
+	older := e.minutes()["JSON"]
+	e.send(marta, &commandv1.RecordFollowUp{
+		Workspace: DSM, Decision: notedDecision, InSession: notedSession,
+		Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART, Reason: ClearText("Solo una panchina"),
+	})
+
+	receipt := MustCallAs[commandv1.Receipt](marta, &apiv1.ImportMinutesRequest{
+		Name: "verbale.json", File: []byte(strings.Replace(older, "Una pensilina", "Due pensiline", 1)),
+	})
+	view := MustCallAs[apiv1.DecisionView](marta, &apiv1.GetDecisionRequest{
+		Workspace: DSM, Decision: notedDecision, AtLeastSequence: receipt.Sequence,
+	})
+	if len(view.Acts) != 1 || view.Acts[0].RecordedBy != e.ids["Marta"] || view.Acts[0].Act.InSession != notedSession {
+		t.Errorf("acts = %v, want the answer that Marta wrote down in the meeting", view.Acts)
+	}
+	marta.ExpectPage("/w/"+DSM+"/d/"+notedDecision+"/page", nil, http.StatusOK, "Due pensiline", "Solo una panchina")
+	marta.ExpectPage(notedFile+"json", nil, http.StatusOK, "asked_by", "Il Comune", "Solo una panchina")
+}
+
 func TestImport_SaysThatACorrectionNeedsAReason(t *testing.T) {
 	t.Parallel()
 
