@@ -103,6 +103,7 @@ var mayChangeApprovedMinutes = map[protoreflect.Name]string{
 	"SetPublication": "a group that chooses minutes without names protects its earlier members too",
 	"CorrectSession": isCorrection, "CorrectDecision": isCorrection, "CorrectContributions": isCorrection,
 	"StrikeDecision": isCorrection, "ReopenSession": isCorrection, "TakeBackOpening": isCorrection,
+	"AdoptMinutes": "the meeting that approved them can take that back",
 }
 
 // The commands come from the contract, and their fields are filled by name and type.

@@ -20,6 +20,7 @@ import (
 //	RecordAgreement    does the same, and so does RecordOutsideDecision
 //	TakeBackOutcome    drops the outcome's open tasks
 //	TakeTask           gives the task's decision its due date and its result, like the other commands of tasks
+//	RecordFollowUp     ends the members' approvals if its meeting has closed, and so does ReviewTask
 //	AnswerCircle       notes in the item of a round that the participant spoke on it
 //	CorrectAttendance  takes people who were not there out of the session's agreements and outside decisions
 //	CloseSession       suspends the session's open votes that have no deadline of their own
@@ -84,7 +85,11 @@ func SideEffects(
 		return dropOpenTasks(target, load, ownEvents[0].OccurredAt)
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
 		*commandv1.Command_ReviewTask:
-		return updateDecisionOfTask(target, cmd, ownEvents, load)
+		ofDecision, decisionErr := updateDecisionOfTask(target, cmd, ownEvents, load)
+		ofMeeting, meetingErr := outdateApprovals(target.Key, cmd, load, at)
+		return append(ofDecision, ofMeeting...), cmp.Or(decisionErr, meetingErr)
+	case *commandv1.Command_RecordFollowUp:
+		return outdateApprovals(target.Key, cmd, load, at)
 	case *commandv1.Command_CorrectAttendance:
 		return removeFromAgreements(target, ownEvents, load)
 	case *commandv1.Command_CloseSession, *commandv1.Command_CallOffSession:
@@ -191,6 +196,8 @@ func InvolvesOtherAggregates(cmd *commandv1.Command) bool {
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
 		*commandv1.Command_ReviewTask:
 		return true
+	case *commandv1.Command_RecordFollowUp:
+		return reportingSession(cmd) != ""
 	case *commandv1.Command_CorrectAttendance:
 		return len(cmd.GetCorrectAttendance().Absent) > 0
 	case *commandv1.Command_AnswerCircle:
@@ -239,7 +246,10 @@ func RelatedKeys(target Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 		if err != nil {
 			return nil, err
 		}
-		return keysWithin(target, Decision, []string{decisionOfTask(group.Initiative, cmd)}), nil
+		votes := keysWithin(target, Decision, []string{decisionOfTask(group.Initiative, cmd)})
+		return append(votes, keysWithin(target, Session, []string{reportingSession(cmd)})...), nil
+	case *commandv1.Command_RecordFollowUp:
+		return keysWithin(target, Session, []string{reportingSession(cmd)}), nil
 	case *commandv1.Command_AnswerCircle:
 		meeting, err := load(target)
 		if err != nil {

@@ -131,7 +131,7 @@ func decideSession(
 	case *commandv1.Command_CorrectAttendance:
 		return correctAttendance(a, cmd, group, load, now)
 	case *commandv1.Command_AdoptMinutes:
-		return adoptMinutes(a, c.AdoptMinutes, load, now)
+		return adoptMinutes(a, cmd, load, now)
 	case *commandv1.Command_ApproveMinutes:
 		return approveMinutes(a, cmd, group, load, now)
 	case *commandv1.Command_AssignWorkingGroups:

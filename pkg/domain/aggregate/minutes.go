@@ -1,6 +1,7 @@
 package aggregate
 
 import (
+	"cmp"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -18,10 +19,16 @@ import (
 
 // adoptMinutes lets a later meeting formally accept the minutes. It refuses the command while a decision in them is
 // disputed.
-func adoptMinutes(meeting *Aggregate, c *commandv1.AdoptMinutes, load Load, now time.Time) ([]*eventv1.Event, error) {
+func adoptMinutes(meeting *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*eventv1.Event, error) {
+	c := cmd.GetAdoptMinutes()
 	laterMeeting, err := loadWithin(meeting.Key, Key{Session, c.InSession}, load)
 	if err != nil {
 		return nil, err
+	}
+
+	emit := decider.Emitter(timestamppb.New(now))
+	if c.Undo {
+		return emit(meeting.Session.TakeBackAdoption(laterMeeting.ID), checkWrittenInMeeting(laterMeeting.Session, cmd))
 	}
 
 	_, hasDispute, err := minutesStatus(meeting, load)
@@ -32,7 +39,6 @@ func adoptMinutes(meeting *Aggregate, c *commandv1.AdoptMinutes, load Load, now 
 		return nil, decider.Refuse("session/minutes-contested")
 	}
 
-	emit := decider.Emitter(timestamppb.New(now))
 	return emit(meeting.Session.AdoptMinutes(laterMeeting.ID, laterMeeting.Session, now))
 }
 
@@ -106,6 +112,30 @@ func endApproval(
 		return nil, err
 	}
 	return []SideEffect{{Key: corrected, Events: decider.Events(at, &eventv1.ApprovalEnded{})}}, nil
+}
+
+// reportingSession returns the id of the session whose minutes get a line from a command about an earlier outcome or
+// task, or "".
+func reportingSession(cmd *commandv1.Command) string {
+	if isImport(cmd) {
+		return ""
+	}
+	return cmp.Or(cmd.GetRecordFollowUp().GetInSession(), cmd.GetReviewTask().GetInSession())
+}
+
+// outdateApprovals ends the members' approvals of minutes that get a line after the close. The line is stored with its
+// outcome or task, where the session cannot see it.
+func outdateApprovals(target Key, cmd *commandv1.Command, load Load, at *timestamppb.Timestamp) ([]SideEffect, error) {
+	id := reportingSession(cmd)
+	if id == "" {
+		return nil, nil
+	}
+
+	meeting, err := loadWithin(target, Key{Session, id}, load)
+	if err != nil || meeting.Session.Phase != session.Closed {
+		return nil, err
+	}
+	return []SideEffect{{Key: meeting.Key, Events: decider.Events(at, &eventv1.ApprovalEnded{})}}, nil
 }
 
 // AsApproved returns a filter for the events of one aggregate, in log order. It selects those that minutes show which

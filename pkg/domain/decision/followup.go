@@ -38,6 +38,9 @@ func IsAnswer(step eventv1.FollowUpStep) bool {
 
 // Step returns the step that an act records, or 0 if it is none, such as an objection or a due date.
 func (s *State) Step(a Act) eventv1.FollowUpStep {
+	if a.isAskedAgain() {
+		return stepAskedAgain
+	}
 	if a.Kind != eventv1.ActKind_ACT_KIND_FINAL_ACT {
 		for step, kind := range actKindOfStep {
 			if kind == a.Kind {
@@ -94,6 +97,9 @@ func (s *State) stepActs(
 }
 
 func recordFollowUp(s *State, c *commandv1.RecordFollowUp) ([]proto.Message, error) {
+	if c.Step == stepAskedAgain {
+		return recordAskedAgain(s, c)
+	}
 	if !s.IsAdopted() || s.isUndone() {
 		return nil, decider.Refuse("decision/nothing-to-follow")
 	}

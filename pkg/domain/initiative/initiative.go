@@ -240,7 +240,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_TaskEnded:
 		s.evolveTaskEnded(e.TaskEnded, f)
 	case *eventv1.Event_TaskReviewed:
-		s.evolveTaskReviewed(e.TaskReviewed)
+		s.evolveTaskReviewed(e.TaskReviewed, f.Actor)
 	case *eventv1.Event_ManagementNamed:
 		s.evolveManagementNamed(e.ManagementNamed)
 	case *eventv1.Event_SeatsMerged:

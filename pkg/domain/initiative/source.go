@@ -1,6 +1,7 @@
 package initiative
 
 import (
+	"slices"
 	"time"
 
 	"tavolo/pkg/decider"
@@ -53,6 +54,13 @@ func newSource(f decider.Fact, participant string) Source {
 		source.By = f.Actor.Participant
 	}
 	return source
+}
+
+// SignedInBefore reports whether a member is known to have signed in before a time, with an identity that no one else
+// could use.
+func (m *Member) SignedInBefore(at time.Time) bool {
+	isOwn := func(source Source) bool { return source.Kind == OwnAnswer && source.At.Before(at) }
+	return isOwn(m.SideSource) || slices.ContainsFunc(m.Consents, func(c Consent) bool { return isOwn(c.Source) })
 }
 
 // needsNoProof reports whether a facilitator could have recorded the answer without the member.

@@ -16,6 +16,8 @@ import (
 type TaskReview struct {
 	Session string
 	Step    eventv1.FollowUpStep
+	// By is the participant who wrote it down, or empty.
+	By string
 	// endedTask is false if the task had ended before, so that taking the review back does not reopen it.
 	endedTask bool
 }
@@ -49,7 +51,7 @@ func (s *State) reviewTask(c *commandv1.ReviewTask, actor *eventv1.Actor) ([]pro
 	return facts, nil
 }
 
-func (s *State) evolveTaskReviewed(e *eventv1.TaskReviewed) {
+func (s *State) evolveTaskReviewed(e *eventv1.TaskReviewed, actor *eventv1.Actor) {
 	if int(e.Number) > len(s.Tasks) || e.Number == 0 {
 		return
 	}
@@ -62,15 +64,17 @@ func (s *State) evolveTaskReviewed(e *eventv1.TaskReviewed) {
 	task.Reviews = slices.DeleteFunc(slices.Clone(task.Reviews), func(r TaskReview) bool { return r.Session == e.InSession })
 	if e.Step != 0 {
 		endsTask := e.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE && task.Open()
-		task.Reviews = append(task.Reviews, TaskReview{Session: e.InSession, Step: e.Step, endedTask: endsTask})
+		task.Reviews = append(task.Reviews, TaskReview{
+			Session: e.InSession, Step: e.Step, By: actor.GetParticipant(), endedTask: endsTask,
+		})
 	}
 }
 
 // TasksOf returns the tasks that belong to a decision or a request, without dropped ones.
 func (s *State) TasksOf(decisionID string) (tasks []Task) {
-	for _, task := range s.Tasks {
-		if task.Decision == decisionID && task.End != eventv1.TaskEnd_TASK_END_DROPPED {
-			tasks = append(tasks, task)
+	for i := range s.Tasks {
+		if task := &s.Tasks[i]; task.Decision == decisionID && task.End != eventv1.TaskEnd_TASK_END_DROPPED {
+			tasks = append(tasks, *task)
 		}
 	}
 	return tasks

@@ -102,6 +102,14 @@ func (s *State) AdoptMinutes(laterID string, later *State, now time.Time) (proto
 	return &eventv1.MinutesAdopted{InSession: laterID, ApprovedAt: timestamppb.New(approvedAt)}, nil
 }
 
+// TakeBackAdoption returns the event that undoes a later session's approval, or nil if that session recorded none.
+func (s *State) TakeBackAdoption(laterID string) proto.Message {
+	if s.Adoption.BySession != laterID {
+		return nil
+	}
+	return &eventv1.ApprovalEnded{}
+}
+
 // ReviewsPreviousMinutes reports whether this session should begin by approving the minutes of the previous session. It
 // is false for a cancelled session, and for a breakout session within a larger meeting.
 func (s *State) ReviewsPreviousMinutes() bool { return s.PartOf == "" && s.Phase != CalledOff }

@@ -213,7 +213,7 @@ var (
 	_ = command[*commandv1.AgreeToLead](onBehalfOf("participant"), selfOnly)
 	_ = command[*commandv1.HandOverLead](allowTempLeader)
 	_ = command[*commandv1.ApproveMinutes](onBehalfOf("participant"))
-	_ = command[*commandv1.AdoptMinutes](allowTempLeader)
+	_ = command[*commandv1.AdoptMinutes](allowTempLeader, writtenOffline)
 	// The ledger checks who owns the document.
 	_ = command[*commandv1.WithdrawDocument](allowParticipants, afterCommit((*API).removeFiles))
 	_ = command[*commandv1.ForgetDocument](afterCommit((*API).removeFiles))

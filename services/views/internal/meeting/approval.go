@@ -8,6 +8,7 @@ import (
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
@@ -92,21 +93,46 @@ func (r *sessionRecord) loadPreviousAgreements(
 	ctx context.Context, ws *store.Workspace, earlier *aggregate.Aggregate,
 ) error {
 	decisions, err := ws.Linked(ctx, tables.AgreementToSession, earlier.ID)
+	var itemIDs []string
 	for _, agg := range decisions {
-		if r.previousSession == earlier || agg.Decision.AnswersCounted.GetAnswers().GetAnyDenied() {
+		isDenied := agg.Decision.Before(r.meeting.ID).IsDenied()
+		wasAskedAgain := agg.Decision.AnswersCounted.GetAnswers().GetAnyDenied() && !isDenied
+		if isDenied || r.previousSession == earlier && !wasAskedAgain {
 			r.previousAgreements = append(r.previousAgreements, agg)
 		}
+		if isDenied {
+			itemIDs = append(itemIDs, agg.Decision.Item)
+		}
 	}
-	return err
+
+	items, itemsErr := ws.FindAll(ctx, aggregate.Item, itemIDs...)
+	r.deniedItems = append(r.deniedItems, items...)
+	return cmp.Or(err, itemsErr)
 }
 
-func previousAgreementViews(
-	agreements []*aggregate.Aggregate, decrypt present.Decrypt,
-) (views []*apiv1.PreviousAgreement) {
-	for _, agg := range agreements {
-		views = append(views, &apiv1.PreviousAgreement{
-			Decision: agg.ID, Wording: decrypt(agg.Decision.Question), Answers: agg.Decision.AnswersCounted.GetAnswers(),
-		})
+func (r *sessionRecord) previousAgreementViews(decrypt present.Decrypt) (views []*apiv1.PreviousAgreement) {
+	for _, agg := range r.previousAgreements {
+		vote := agg.Decision
+		view := &apiv1.PreviousAgreement{
+			Decision: agg.ID, Wording: decrypt(vote.Question), Answers: vote.AnswersCounted.GetAnswers(), Item: vote.Item,
+			CouldBeDenied: couldBeDenied(vote, r.group.Initiative),
+		}
+		if agendaItem := findByID(r.deniedItems, vote.Item); agendaItem != nil {
+			view.ItemTitle = decrypt(agendaItem.Item.Title)
+		}
+		views = append(views, view)
 	}
 	return views
+}
+
+func couldBeDenied(vote *decision.State, group *initiative.State) bool {
+	answers := vote.AnswersCounted.GetAnswers()
+	if answers == nil {
+		return false
+	}
+
+	return answers.AnyDenied || answers.Confirmed != nil ||
+		slices.ContainsFunc(group.Members, func(member initiative.Member) bool {
+			return member.SignedInBefore(vote.AnswersCountedAt) && vote.MayAnswer(member.Participant, group.CanonicalID)
+		})
 }

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"testing"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/projection"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/viewstest"
@@ -52,6 +54,36 @@ func BenchmarkRoom(b *testing.B) {
 					b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N)/float64(voters), "µs/voter")
 				})
 			}
+		})
+	}
+}
+
+// BenchmarkSessionWithAge reads a meeting with five decisions, in a group that has had four requests and four tasks at
+// each earlier monthly meeting. Those of the last meeting are still open.
+func BenchmarkSessionWithAge(b *testing.B) {
+	for _, years := range []int{3, 30} {
+		b.Run(fmt.Sprint(years, "-years"), func(b *testing.B) {
+			server, last := viewstest.Meeting(b), 12*years
+			server.ServePeople("words")
+			for n := 1; n < last; n++ {
+				for i := range 4 {
+					request := fmt.Sprintf("%s:d%d", sessionID(n), i)
+					server.Do(ask(request), takeTask(n, request))
+					if n < last-1 {
+						server.Do(report(request, n, stepNo), &commandv1.EndTask{
+							Workspace: "dsm", Initiative: "csm", Number: uint32(4*n + i - 3), End: eventv1.TaskEnd_TASK_END_DONE,
+						})
+					}
+				}
+				beginMeeting(server, n+1)
+			}
+			for i := range 5 {
+				server.Do(ask(fmt.Sprintf("%s:d%d", sessionID(last), i)))
+			}
+
+			b.ReportAllocs()
+			req := &apiv1.GetSessionRequest{Workspace: "dsm", Session: sessionID(last), AtLeastSequence: server.Seq}
+			benchmarkSession(audience.ForMembers(b.Context(), audience.Everywhere), b, server, req)
 		})
 	}
 }

@@ -185,9 +185,9 @@ func wordingViews(topic *item.State, decrypt present.Decrypt) (views []*apiv1.Wo
 // group's other open tasks, because a meeting begins by reviewing them.
 func meetingTasks(meeting *aggregate.Aggregate, group *initiative.State) (tasks []initiative.Task) {
 	ended := meeting.Session.Phase == session.Closed || meeting.Session.Phase == session.CalledOff
-	for _, task := range group.Tasks {
-		if task.Session == meeting.ID || (!ended && task.Open()) {
-			tasks = append(tasks, task)
+	for i := range group.Tasks {
+		if task := &group.Tasks[i]; task.Session == meeting.ID || (!ended && task.Open()) {
+			tasks = append(tasks, *task)
 		}
 	}
 

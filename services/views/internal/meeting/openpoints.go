@@ -22,6 +22,9 @@ import (
 // yearsOfSilence is how long an outcome stays open without any step. It keeps the list from growing with a group's age.
 const yearsOfSilence = 2
 
+// endOfTime is a constant upper bound, so that the store can cache a lookup.
+var endOfTime = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
+
 type openPoint struct {
 	kind    apiv1.OpenPointKind
 	outcome *aggregate.Aggregate // nil for a task that stands alone
@@ -49,14 +52,15 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 		return err
 	}
 
-	hasTaskRow := map[string]bool{}
-	for _, task := range r.group.Initiative.Tasks {
+	hasTaskRow, tasks := map[string]bool{}, r.group.Initiative.Tasks
+	for i := range tasks {
+		task := &tasks[i]
 		isOpen := task.Open() && meeting.Phase != session.Closed && task.Session != r.meeting.ID
 		if !isOpen && task.ReviewIn(r.meeting.ID).Step == 0 {
 			continue
 		}
 
-		point := openPoint{kind: apiv1.OpenPointKind_OPEN_POINT_KIND_TASK, task: &task, due: task.Due, since: task.TakenAt}
+		point := openPoint{kind: apiv1.OpenPointKind_OPEN_POINT_KIND_TASK, task: task, due: task.Due, since: task.TakenAt}
 		if point.outcome, err = r.outcomeOfTask(ctx, ws, task); err != nil {
 			return err
 		}
@@ -65,7 +69,8 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 
 	for _, outcome := range outcomes {
 		vote := outcome.Decision
-		isDoneByTasks := hasTaskRow[outcome.ID] && vote.Kind() == decision.KindDecision
+		isReported := slices.ContainsFunc(vote.Acts, func(a decision.Act) bool { return a.InSession == r.meeting.ID })
+		isDoneByTasks := hasTaskRow[outcome.ID] && vote.Kind() == decision.KindDecision && !isReported
 		if !strings.HasPrefix(outcome.ID, r.meeting.ID+":") && !isDoneByTasks {
 			r.openPoints = append(r.openPoints, r.outcomePoint(outcome))
 		}
@@ -84,18 +89,15 @@ func (r *sessionRecord) earlierOutcomes(ctx context.Context, ws *store.Workspace
 	meeting := r.meeting.Session
 	start := cmp.Or(meeting.OpenedAt, r.now)
 
-	var unfinished, answered []*aggregate.Aggregate
-	var errs [4]error
-	reported, err := ws.Linked(ctx, tables.OutcomeToReportingSession, r.meeting.ID)
-	if errs[0] = err; meeting.Phase != session.Closed {
+	var reported, unfinished, answered []*aggregate.Aggregate
+	var errs [3]error
+	reported, errs[0] = ws.Linked(ctx, tables.OutcomeToReportingSession, r.meeting.ID)
+	if meeting.Phase != session.Closed {
 		from := start.AddDate(-yearsOfSilence, 0, 0)
-		unfinished, errs[1] = ws.LinkedDuring(ctx, tables.UnfinishedOutcomeToGroup, r.group.ID, from, r.now.AddDate(1, 0, 0))
+		unfinished, errs[1] = ws.LinkedDuring(ctx, tables.UnfinishedOutcomeToGroup, r.group.ID, from, endOfTime)
 	}
-
-	last, err := ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, start)
-	if errs[2] = err; len(last) > 0 && (meeting.Phase != session.Closed || meeting.HeldLive()) {
-		from, until := last[0].Session.ClosedAt.Add(time.Millisecond), cmp.Or(meeting.ClosedAt, r.now)
-		answered, errs[3] = ws.LinkedDuring(ctx, tables.AnsweredRequestToGroup, r.group.ID, from, until)
+	if meeting.Phase != session.Closed || meeting.HeldLive() {
+		answered, errs[2] = r.answeredSinceLastMeeting(ctx, ws)
 	}
 
 	// A meeting that was left open does not ask about later ones.
@@ -103,8 +105,45 @@ func (r *sessionRecord) earlierOutcomes(ctx context.Context, ws *store.Workspace
 	return store.Union(reported, slices.DeleteFunc(slices.Concat(answered, unfinished), isLater)), cmp.Or(errs[:]...)
 }
 
+func (r *sessionRecord) answeredSinceLastMeeting(
+	ctx context.Context, ws *store.Workspace,
+) ([]*aggregate.Aggregate, error) {
+	start := cmp.Or(r.meeting.Session.OpenedAt, r.now)
+	earlier, err := ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, start)
+	if err == nil && len(earlier) == 0 && ws.ApprovalSeq() > 0 {
+		// Approved minutes do not see a meeting that was entered afterwards.
+		from, until := start.AddDate(-yearsOfSilence, 0, 0), start.Add(-time.Millisecond)
+		earlier, err = ws.LinkedDuring(ctx, tables.ClosedSessionToGroup, r.group.ID, from, until)
+	}
+	if err != nil || len(earlier) == 0 {
+		return nil, err
+	}
+
+	last := slices.MaxFunc(earlier, func(a, b *aggregate.Aggregate) int {
+		return a.Session.OpenedAt.Compare(b.Session.OpenedAt)
+	})
+	from, until := last.Session.ClosedAt, endOfTime
+	if r.meeting.Session.Phase == session.Closed {
+		until = r.meeting.Session.ClosedAt
+	}
+	answered, err := ws.LinkedDuring(ctx, tables.AnsweredRequestToGroup, r.group.ID, from, until)
+
+	return slices.DeleteFunc(answered, func(outcome *aggregate.Aggregate) bool {
+		request := r.knownState(outcome).Request()
+		return request == nil || request.Answer == nil || !request.Answer.At.After(from)
+	}), err
+}
+
+// knownState returns an outcome as the meeting knows it, which does not change after the close.
+func (r *sessionRecord) knownState(outcome *aggregate.Aggregate) *decision.State {
+	if r.meeting.Session.Phase != session.Closed {
+		return outcome.Decision
+	}
+	return outcome.Decision.AtClose(r.meeting.ID, r.meeting.Session.ClosedAt)
+}
+
 func (r *sessionRecord) outcomeOfTask(
-	ctx context.Context, ws *store.Workspace, task initiative.Task,
+	ctx context.Context, ws *store.Workspace, task *initiative.Task,
 ) (*aggregate.Aggregate, error) {
 	if task.Decision == "" {
 		return nil, nil
@@ -118,7 +157,7 @@ func (r *sessionRecord) outcomeOfTask(
 }
 
 func (r *sessionRecord) outcomePoint(outcome *aggregate.Aggregate) openPoint {
-	before := outcome.Decision.Before(r.meeting.ID)
+	before := r.knownState(outcome).Before(r.meeting.ID)
 	point := openPoint{kind: openPointKinds[before.Pending()], outcome: outcome, since: before.ClosedAt}
 	switch before.Pending() {
 	case decision.AnswerPending:
@@ -150,18 +189,18 @@ func (p openPoint) urgency(start time.Time) int {
 }
 
 func (r *sessionRecord) openPointViews(decrypt present.Decrypt) (views []*apiv1.OpenPoint) {
+	group := r.group.Initiative
 	for _, point := range r.openPoints {
-		view := &apiv1.OpenPoint{Kind: point.kind, Late: point.isLate(cmp.Or(r.meeting.Session.OpenedAt, r.now))}
+		view := &apiv1.OpenPoint{}
 		if point.outcome != nil {
-			view.Decision, view.Summary = point.outcome.ID, present.Summary(point.outcome.Decision, r.now, decrypt)
+			view = r.outcomeView(point.outcome, decrypt)
 		}
+		view.Kind, view.Late = point.kind, point.isLate(cmp.Or(r.meeting.Session.OpenedAt, r.now))
 
-		if point.task == nil {
-			view.Steps = reportedSteps(point.outcome.Decision, r.meeting.ID, decrypt)
-		} else {
-			view.Task = present.Tasks(r.group.Initiative, []initiative.Task{*point.task}, decrypt)[0]
-			if step := point.task.ReviewIn(r.meeting.ID).Step; step != 0 {
-				view.Steps = []*apiv1.ReportedStep{{Step: step}}
+		if point.task != nil {
+			view.Task, view.Steps = present.Tasks(group, []initiative.Task{*point.task}, decrypt)[0], nil
+			if review := point.task.ReviewIn(r.meeting.ID); review.Step != 0 {
+				view.Steps = []*apiv1.ReportedStep{{Step: review.Step, RecordedBy: group.CanonicalID(review.By)}}
 			}
 		}
 		views = append(views, view)
@@ -169,13 +208,29 @@ func (r *sessionRecord) openPointViews(decrypt present.Decrypt) (views []*apiv1.
 	return views
 }
 
-func reportedSteps(vote *decision.State, sessionID string, decrypt present.Decrypt) (steps []*apiv1.ReportedStep) {
+func (r *sessionRecord) outcomesAtClose(decrypt present.Decrypt) (views []*apiv1.OpenPoint) {
+	for _, outcome := range r.decisions {
+		if outcome.Decision.IsAdopted() && r.meeting.Session.Phase == session.Closed {
+			views = append(views, r.outcomeView(outcome, decrypt))
+		}
+	}
+	return views
+}
+
+func (r *sessionRecord) outcomeView(outcome *aggregate.Aggregate, decrypt present.Decrypt) *apiv1.OpenPoint {
+	vote, now := r.knownState(outcome), r.now
+	if r.meeting.Session.Phase == session.Closed {
+		now = r.meeting.Session.ClosedAt
+	}
+
+	view := &apiv1.OpenPoint{Decision: outcome.ID, Summary: present.Summary(vote, now, decrypt)}
 	for i, act := range slices.Concat(vote.CorrectedActs, vote.Acts) {
-		if step := vote.Step(act); step != 0 && act.InSession == sessionID {
-			steps = append(steps, &apiv1.ReportedStep{
+		if step := vote.Step(act); step != 0 && act.InSession == r.meeting.ID {
+			view.Steps = append(view.Steps, &apiv1.ReportedStep{
 				Step: step, Reason: decrypt(act.Words), Due: vote.DueOf(act), Corrected: i < len(vote.CorrectedActs),
+				RecordedBy: r.group.Initiative.CanonicalID(act.Actor.GetParticipant()),
 			})
 		}
 	}
-	return steps
+	return view
 }

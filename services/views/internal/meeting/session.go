@@ -37,8 +37,8 @@ type sessionRecord struct {
 
 	// previousSession is the earlier session whose minutes are approved at the start of this session, or nil.
 	previousSession *aggregate.Aggregate
-	// previousAgreements holds the agreements that come up with those minutes.
-	previousAgreements []*aggregate.Aggregate
+	// previousAgreements holds the agreements that come up with those minutes, and deniedItems the items of denied ones.
+	previousAgreements, deniedItems []*aggregate.Aggregate
 	// earlierSessions holds the sessions before previousSession whose minutes come up too, oldest first.
 	earlierSessions []*aggregate.Aggregate
 	openPoints      []openPoint
@@ -134,13 +134,15 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 			view.EarlierMinutes = append(view.EarlierMinutes,
 				summaryWithApproval(earlier, record.contestedSessionIDs, decrypt, now))
 		}
-		view.PreviousAgreements = previousAgreementViews(record.previousAgreements, decrypt)
+		view.PreviousAgreements = record.previousAgreementViews(decrypt)
 		view.UsualRule = present.StandingRule(usualRule(group, cmp.Or(meeting.OpenedAt, now)), decrypt)
 		view.Tasks = present.Tasks(group, meetingTasks(record.meeting, group), decrypt)
 		view.Documents, view.Dates = documentViews(meeting, group, decrypt), datesView(meeting, group, decrypt)
 		view.Themes = survey.Themes(meeting.Themes, decrypt)
 		view.AttendanceCorrections = attendanceCorrections(meeting, decrypt)
-		view.MinutesFrame = record.frame.view(decrypt, now)
+		if view.MinutesFrame = record.frame.view(decrypt, now); view.MinutesFrame != nil {
+			view.MinutesFrame.OutcomesAtClose = record.outcomesAtClose(decrypt)
+		}
 
 		view.Waiting = todos
 		for _, todo := range todos {

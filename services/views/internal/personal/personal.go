@@ -51,7 +51,7 @@ func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRe
 	}
 
 	return resp, eachStreamOfInitiative(ctx, ws, group.ID, func(s stream) error {
-		resp.Keys = append(resp.Keys, aggregate.TextKeyIDs(req.Participant, s.commits)...)
+		resp.Keys = append(resp.Keys, aggregate.KeysToErase(req.Participant, s.commits)...)
 		return nil
 	})
 }

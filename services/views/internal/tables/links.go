@@ -43,7 +43,7 @@ const (
 	DraftMinutesToGroup       Relation = "draft"      // a plenary session held in Tavolo whose minutes await approval
 	UnfinishedOutcomeToGroup  Relation = "unfinished" // see decision.Pending; Link.At is the time of its last step
 	OutcomeToReportingSession Relation = "reported"   // the session wrote down one of its steps
-	AnsweredRequestToGroup    Relation = "answered"   // Link.At is the time of the answer
+	AnsweredRequestToGroup    Relation = "answered"   // Link.At is the time of an answer, also of a corrected one
 	AdoptedOutcomeToGroup     Relation = "adopted"    // Link.At is the time of the outcome, as in the next relation
 	WaitingRequestToGroup     Relation = "waiting"
 	AbandonedRequestToGroup   Relation = "abandoned" // Link.At is when the group stopped waiting
@@ -158,6 +158,9 @@ func outcomeLinks(vote *decision.State, initiativeID string) []Link {
 		links = append(links, Link{UnfinishedOutcomeToGroup, initiativeID, lastStepAt})
 	}
 	for _, act := range slices.Concat(vote.Acts, vote.CorrectedActs) {
+		if vote.Request() != nil && decision.IsAnswer(vote.Step(act)) {
+			links = append(links, Link{AnsweredRequestToGroup, initiativeID, act.At.UnixMilli()})
+		}
 		if act.InSession != "" {
 			links = append(links, Link{Relation: OutcomeToReportingSession, Target: act.InSession})
 		}

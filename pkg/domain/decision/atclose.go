@@ -1,0 +1,42 @@
+package decision
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// AtClose returns the state without what became of the outcome after a session closed. What imported minutes state
+// stays, whatever its day.
+func (s *State) AtClose(sessionID string, closedAt time.Time) *State {
+	isLater := func(a Act) bool { return a.InSession != sessionID && !isImport(a.Actor) && a.At.After(closedAt) }
+	isAnswer := func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !a.Corrected }
+
+	then := *s
+	then.Acts = slices.DeleteFunc(slices.Clone(s.Acts), isLater)
+	then.CorrectedActs = slices.DeleteFunc(slices.Clone(s.CorrectedActs), isLater)
+
+	// An answer that was corrected later still stood.
+	if slices.ContainsFunc(s.Acts, isAnswer) && !slices.ContainsFunc(then.Acts, isAnswer) {
+		for i, act := range slices.Backward(then.CorrectedActs) {
+			if isAnswer(act) {
+				then.Acts, then.CorrectedActs = append(then.Acts, act), slices.Delete(then.CorrectedActs, i, i+1)
+				break
+			}
+		}
+	}
+	slices.SortStableFunc(then.Acts, func(a, b Act) int { return cmp.Compare(a.Seq, b.Seq) })
+	for i := range then.Acts {
+		then.Acts[i].Number = i
+	}
+
+	if s.confirmationEdits.SentAt.After(closedAt) {
+		then.confirmationEdits = ConfirmationRequest{}
+	}
+	if s.AnswersCountedAt.After(closedAt) {
+		then.AnswersCounted = nil
+	}
+	return &then
+}

@@ -1,0 +1,35 @@
+package decision
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file lets a later meeting replace an agreement that a member denied (docs/rules/agreements.md).
+
+const stepAskedAgain = eventv1.FollowUpStep_FOLLOW_UP_STEP_ASKED_AGAIN
+
+// IsDenied reports whether a member says that the agreement did not happen as recorded, and it still stands.
+func (s *State) IsDenied() bool { return s.label() == LabelQuestioned }
+
+func (a Act) isAskedAgain() bool {
+	return a.Kind == eventv1.ActKind_ACT_KIND_REVERSED && a.ByElectorate && a.InSession != ""
+}
+
+func recordAskedAgain(s *State, c *commandv1.RecordFollowUp) ([]proto.Message, error) {
+	remaining, undoing := s.takeBack(func(a Act) bool { return a.isAskedAgain() && a.InSession == c.InSession }, c.InSession)
+	switch {
+	case c.Undo:
+		return undoing, nil
+	case c.InSession == "" || !remaining.IsDenied():
+		return nil, decider.Refuse("decision/nothing-to-follow")
+	case len(undoing) > 0:
+		return nil, nil
+	}
+
+	replaced := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true, InSession: c.InSession}
+	return []proto.Message{replaced}, nil
+}
