@@ -98,6 +98,7 @@ var stepKeys = map[eventv1.FollowUpStep]string{
 	eventv1.FollowUpStep_FOLLOW_UP_STEP_NOT_YET:         "page/outcome-step-not-yet",
 	eventv1.FollowUpStep_FOLLOW_UP_STEP_STOPPED_WAITING: "page/outcome-step-stopped",
 	eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE:            "page/outcome-step-done",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_ASKED_AGAIN:     "page/outcome-step-asked-again",
 }
 
 var tones = map[decision.Label]string{

@@ -174,8 +174,8 @@ func (b builder) agenda() []doc.Block {
 		items = append(items, line)
 	}
 
-	if approvalLine := previousMinutesLine(b.Locale, b.input.Session); approvalLine != nil {
-		return []doc.Block{doc.Paragraph(approvalLine), doc.Numbered(items)} // unnumbered, as on the meeting's screen
+	if line := previousMinutesLine(b.Locale, b.input.Session); line != nil {
+		return []doc.Block{doc.Paragraph(line), doc.Numbered(items)} // unnumbered, as on the meeting's screen
 	}
 	if len(items) == 0 {
 		return []doc.Block{b.Empty("page/no-agenda")}

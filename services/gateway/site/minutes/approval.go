@@ -48,15 +48,18 @@ func previousMinutesLine(loc doc.Locale, view *apiv1.SessionView) doc.Line {
 		return nil
 	}
 
-	title := loc.Plain("page/previous-minutes", "day", loc.Date(previous.OpenedAt))
-	if previous.Approval.GetApprovedIn() != "" { // say "approved" even if the minutes were disputed later
-		return title.Add(" – " + loc.Say("page/minutes-approved-on", "day", loc.Date(previous.Approval.ApprovedAt)))
-	}
-	if hasEnded := view.GetSession().GetClosedAt() != nil; hasEnded {
+	if hasEnded := view.GetSession().GetClosedAt() != nil; hasEnded && previous.Approval.GetApprovedIn() == "" {
 		return nil
 	}
+	return approvalLine(loc, previous)
+}
 
-	return title.Add(" – " + State(loc, previous.Approval))
+func approvalLine(loc doc.Locale, earlier *apiv1.SessionSummary) doc.Line {
+	title := loc.Plain("page/previous-minutes", "day", loc.Date(earlier.OpenedAt))
+	if earlier.Approval.GetApprovedIn() != "" { // say "approved" even if the minutes were disputed later
+		return title.Add(" – " + loc.Say("page/minutes-approved-on", "day", loc.Date(earlier.Approval.ApprovedAt)))
+	}
+	return title.Add(" – " + State(loc, earlier.Approval))
 }
 
 func (b builder) approvalExplanation() []doc.Block {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	rules "tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/decisions"
@@ -86,8 +87,18 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	renderer.Roles = b.roles(decision)
 
 	sectionID := "decision-" + strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
-	title := append(doc.Plain(b.Say("page/decision")+": "), doc.UserText(feedv1.Wording(decision))...)
-	state := strings.TrimSpace(renderer.State() + " " + b.LaterState(decision))
+	title, whose := doc.UserText(feedv1.Wording(decision)), b.outcomeWords(decision).Whose
+	if kind := rules.Kind(decision.Summary.GetKind()); kind == "" || kind == rules.KindDecision {
+		title, whose = append(doc.Plain(b.Say("page/decision")+": "), title...), ""
+	}
+
+	followUp := b.Section(sectionID+"-follow-up", "page/follow-up", renderer.FollowUpActions()...)
+	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_ASKED { // there was no vote, and there are no roles
+		state := joinSentences(whose, b.LaterState(decision))
+		return doc.NewSection(sectionID, title, doc.Facts(b.Fact("page/state", state)), followUp)
+	}
+
+	state := joinSentences(renderer.State(), whose, b.LaterState(decision))
 	blocks := slices.Concat(
 		[]doc.Block{doc.Facts(b.Fact("page/state", state))},
 		renderer.ConfirmationStatus(), renderer.DisputeWarnings(), b.prematureVoteNote(decision),
@@ -116,7 +127,7 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 		b.Section(sectionID+"-charter", "page/charter", renderer.Charter()),
 		b.Section(sectionID+"-electorate", "page/electorate", electorate...),
 		b.Section(sectionID+"-roles", "page/roles", b.roleTable(renderer)),
-		b.Section(sectionID+"-follow-up", "page/follow-up", renderer.FollowUpActions()...),
+		followUp,
 	)
 
 	return doc.NewSection(sectionID, title, blocks...)

@@ -96,8 +96,10 @@ func (b builder) laterInDecision(approved, now *apiv1.DecisionView) (changes []l
 	if now.ClosedAt != nil && approved.ClosedAt == nil {
 		add(now.ClosedAt, renderer.Result().Add(". "+renderer.ShownTally())...)
 	}
-	for _, act := range now.Acts[min(len(now.Acts), len(approved.Acts)):] {
-		add(act.At, renderer.FollowUp(act)...)
+	for _, act := range now.Acts {
+		if !slices.ContainsFunc(approved.Acts, func(earlier *apiv1.ActView) bool { return earlier.Sequence == act.Sequence }) {
+			add(act.At, renderer.FollowUp(act)...)
+		}
 	}
 	for _, ballot := range now.CorrectedBallots[min(len(now.CorrectedBallots), len(approved.CorrectedBallots)):] {
 		add(ballot.At, b.Plain("page/later-ballot").Add(" "+renderer.ShownTally())...)

@@ -36,6 +36,7 @@ func (b builder) minutes() Sheet {
 
 	if session.GetOpenedAt() != nil {
 		sheet.Opening = append(sheet.Opening, b.presence()...)
+		sheet.Items = append(b.sinceLastTime(), sheet.Items...)
 		sheet.Outlook = append(b.staysOpen(), b.Section("next", "page/next-session", b.nextSession()))
 		sheet.Roles = b.usersRoles()
 	}
@@ -147,9 +148,6 @@ func (b builder) presence() (blocks []doc.Block) {
 		blocks = append(blocks, b.Note("page/presence-corrected", "day", b.Date(corrections[len(corrections)-1].At)))
 	}
 
-	if view.GetPreviousMinutes().GetApproval().GetApprovedIn() != "" {
-		blocks = append(blocks, doc.Paragraph(previousMinutesLine(b.Locale, view).Add(".")))
-	}
 	return blocks
 }
 
@@ -176,7 +174,8 @@ func (b builder) items() (blocks []doc.Block) {
 	if notes := b.paragraphs(isOffAgenda); len(notes) > 0 {
 		blocks = append(blocks, b.Section("other-notes", "page/other-notes", ownParagraphs(notes)...))
 	}
-	if tasks := b.tasks(isOffAgenda); len(tasks) > 0 {
+	standsAlone := func(task *apiv1.TaskView) bool { return isOffAgenda(task.Item) && !b.isOwnOutcome(task.Decision) }
+	if tasks := b.tasks("", standsAlone); len(tasks) > 0 {
 		blocks = append(blocks, b.Section("tasks", "page/tasks", outcomeList(tasks)...))
 	}
 

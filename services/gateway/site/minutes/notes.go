@@ -8,6 +8,7 @@ import (
 
 	"tavolo/internal/notetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -80,8 +81,8 @@ func removeLastSentence(paragraphs []string, sentence string) {
 	}
 }
 
-// withoutHiddenNames returns a copy of view whose titles, decisions and tasks say "a person" for everyone whom the
-// minutes hide. The view lacks only the names that the room may not read, and only those that were sealed apart.
+// withoutHiddenNames returns a copy of view whose titles, outcomes, reasons and tasks say "a person" for everyone whom
+// the minutes hide. The view lacks only the names that the room may not read, and only those that were sealed apart.
 func withoutHiddenNames(people doc.People, view *apiv1.SessionView) *apiv1.SessionView {
 	if view == nil {
 		return nil
@@ -114,6 +115,16 @@ func withoutHiddenNames(people doc.People, view *apiv1.SessionView) *apiv1.Sessi
 		}
 	}
 
+	hideInSummary := func(summary *feedv1.Summary) {
+		if summary != nil {
+			hide(&summary.Wording)
+		}
+		if request := summary.GetRequest(); request != nil {
+			hide(&request.Body)
+			hide(&request.Reason)
+		}
+	}
+
 	view = proto.CloneOf(view)
 	if view.Session != nil {
 		hide(&view.Session.Title)
@@ -126,9 +137,24 @@ func withoutHiddenNames(people doc.People, view *apiv1.SessionView) *apiv1.Sessi
 		for _, decision := range item.Decisions {
 			hide(&decision.Question)
 			hide(&decision.Proposal)
-			if decision.Summary != nil {
-				hide(&decision.Summary.Wording)
+			hideInSummary(decision.Summary)
+			for _, act := range decision.Acts {
+				hide(&act.Reason)
 			}
+			for _, request := range []*apiv1.ConfirmationView{decision.Request, decision.Confirmation} {
+				if request != nil {
+					hide(&request.Reason)
+				}
+			}
+		}
+	}
+	for _, point := range slices.Concat(view.OpenPoints, view.MinutesFrame.GetOutcomesAtClose()) {
+		hideInSummary(point.Summary)
+		if point.Task != nil {
+			hide(&point.Task.Text)
+		}
+		for _, step := range point.Steps {
+			hide(&step.Reason)
 		}
 	}
 

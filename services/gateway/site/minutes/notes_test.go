@@ -6,6 +6,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 )
 
@@ -47,18 +48,21 @@ func TestMinutes_HideANameInNotesDecisionsAndTasks(t *testing.T) {
 	doctest.Want(t, "times that the decision is printed", strings.Count(page, "Una persona compra la macchina."), 1)
 }
 
-func TestMinutes_SayDecidedOnlyOfAFinalAgreement(t *testing.T) {
+func TestMinutes_SayDecidedOnlyOfTheGroupsDecision(t *testing.T) {
 	t.Parallel()
 
-	agreement := &eventv1.Rule{Method: eventv1.Method_METHOD_AGREEMENT}
-	for charter, want := range map[*eventv1.Charter]string{
-		{Rule: agreement}: ">Deciso<",
-		{Rule: agreement, Ratification: eventv1.Ratification_RATIFICATION_MERIT}: ">Accordo<",
-		{Rule: agreement, OnlyAdvises: true}:                                     ">Accordo<",
+	for want, summary := range map[string]*feedv1.Summary{
+		">Decisa<":               {Kind: "decision", Label: "decided"},
+		">Aspetta la direzione<": {Kind: "request", Label: "waiting"},
+		">Da mandare<":           {Kind: "member_request", Label: "unsent"},
 	} {
 		input := demoInput(t)
-		input.Session.Items[0].Decisions[0].Charter = charter
-		doctest.WantTexts(t, charter.String(), doctest.HTML(t, "it", minutesPage("it", input, false)), want)
+		view := input.Session.Items[0].Decisions[0]
+		view.Charter.Rule, view.Summary = &eventv1.Rule{Method: eventv1.Method_METHOD_AGREEMENT}, summary
+
+		page := doctest.HTML(t, "it", minutesPage("it", input, false))
+		doctest.WantTexts(t, summary.Kind, page, want)
+		doctest.Want(t, summary.Kind+" is the group's", strings.Contains(page, "Ha deciso il gruppo"), summary.Kind == "decision")
 	}
 }
 

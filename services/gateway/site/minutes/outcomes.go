@@ -1,12 +1,15 @@
 package minutes
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 )
@@ -18,19 +21,61 @@ func outcomeList(outcomes []doc.Fact) []doc.Block {
 	return []doc.Block{{Facts: outcomes, AreOutcomes: true}}
 }
 
+// outcomes lists each task below the outcome that it belongs to, and the other tasks last.
 func (b builder) outcomes(item *apiv1.ItemView) (outcomes []doc.Fact) {
 	for _, view := range item.Decisions {
 		if view.Phase != apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
 			outcomes = append(outcomes, b.decisionOutcome(view))
+			outcomes = append(outcomes, b.tasks(decisionWording(view), func(task *apiv1.TaskView) bool {
+				return task.Decision == view.Id && view.Id != ""
+			})...)
 		}
 	}
 
-	outcomes = append(outcomes, b.tasks(func(id string) bool { return id == item.Id && id != "" })...)
+	outcomes = append(outcomes, b.tasks("", func(task *apiv1.TaskView) bool {
+		return task.Item == item.Id && item.Id != "" && !b.isOwnOutcome(task.Decision)
+	})...)
 	if item.Postponed {
 		outcomes = append(outcomes, b.Fact("page/outcome-postponed", b.Say("page/postponed-what")))
 	}
 
 	return outcomes
+}
+
+func (b builder) isOwnOutcome(id string) bool {
+	return id != "" && slices.ContainsFunc(b.input.Session.GetItems(), func(item *apiv1.ItemView) bool {
+		return slices.ContainsFunc(item.Decisions, func(view *apiv1.DecisionView) bool {
+			return view.Id == id && view.Phase != apiv1.DecisionPhase_DECISION_PHASE_STRUCK
+		})
+	})
+}
+
+// atClose returns an outcome as the meeting knew it, and who wrote down its answer or its sending.
+func (b builder) atClose(view *apiv1.DecisionView) (summary *feedv1.Summary, recordedBy string) {
+	for _, outcome := range b.input.Session.GetMinutesFrame().GetOutcomesAtClose() {
+		if outcome.Decision != view.Id {
+			continue
+		}
+		for _, step := range outcome.Steps {
+			if decision.IsAnswer(step.Step) || step.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT && recordedBy == "" {
+				recordedBy = step.RecordedBy
+			}
+		}
+		return outcome.Summary, recordedBy
+	}
+
+	return view.Summary, cmp.Or(view.Request.GetAnswerRecordedBy(), view.Request.GetSendingRecordedBy())
+}
+
+func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {
+	summary, recordedBy := b.atClose(view)
+	names := outcometext.Names{RecordedBy: b.shownName(recordedBy)}
+
+	// A request beside a name quotes that member.
+	if quote := b.Quote(view.AskedBy, decisionWording(view)); len(quote) > 0 && quote[0].Verbatim {
+		names.AskedBy = b.shownName(view.AskedBy)
+	}
+	return b.OutcomeWords(cmp.Or(summary, &feedv1.Summary{State: feedv1.State(view)}), names)
 }
 
 func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
@@ -44,47 +89,49 @@ func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
 		return b.FactLines("page/outcome-open", []doc.Line{wording, why})
 	}
 
-	label, how := b.howDecided(renderer)
-	lines := []doc.Line{wording}
+	words := b.outcomeWords(view)
+	fact := doc.Fact{Name: words.Label, Values: []doc.Line{wording}}
 	if len(view.Options) > 0 {
-		lines = append(lines, renderer.Result())
+		fact.Values = append(fact.Values, renderer.Result())
 	}
 
-	sentences := slices.DeleteFunc(append(how, b.whatFollows(view)...), func(s string) bool { return s == "" })
-	if len(sentences) > 0 {
-		lines = append(lines, doc.Line{{Text: strings.Join(sentences, " "), Quiet: true}})
+	voteKey, sentences := b.howDecided(renderer)
+	if voteKey != "" {
+		fact.Name = b.Say(voteKey)
+		summary, _ := b.atClose(view)
+		sentences = append(sentences, asSentence(b.LaterState(&apiv1.DecisionView{Summary: summary})))
+	}
+	sentences = append(sentences, words.Whose, words.Course, quoted(words.Reason), words.Result)
+	if view.Contested {
+		sentences = append(sentences, b.Say("page/contested"))
 	}
 
-	return b.FactLines(label, lines)
+	if details := joinSentences(sentences...); details != "" {
+		fact.Values = append(fact.Values, doc.Line{{Text: details, Quiet: true}})
+	}
+	return fact
 }
 
-func (b builder) howDecided(renderer decisions.Builder) (label string, sentences []string) {
+// howDecided returns no key if there was no vote.
+func (b builder) howDecided(renderer decisions.Builder) (voteKey string, sentences []string) {
 	view := renderer.Decision
+	switch method := view.Charter.GetRule().GetMethod(); {
+	case method == eventv1.Method_METHOD_AGREEMENT:
+		return "", []string{b.Say("page/nobody-against"), b.membersAnswers(view.Answers)}
+	case method == eventv1.Method_METHOD_ELSEWHERE, view.Phase == apiv1.DecisionPhase_DECISION_PHASE_ASKED:
+		return "", nil
+	}
+
 	totals := renderer.ShownTally()
 	sentences = []string{totals, asSentence(renderer.OutcomeReason())}
-
-	switch rule := view.Charter.GetRule(); {
-	case rule.GetMethod() == eventv1.Method_METHOD_AGREEMENT:
-		label := "page/outcome-decided"
-		if decision.NeedsConfirmation(view.Charter) || view.Charter.GetOnlyAdvises() {
-			label = "page/outcome-agreed"
-		}
-		return label, []string{b.Say("page/nobody-against"), b.membersAnswers(view.Answers)}
-	case rule.GetMethod() == eventv1.Method_METHOD_ELSEWHERE:
-		label, sentence := "page/outcome-by-others", "page/group-only-told"
-		if rule.ByManagement {
-			label = "page/outcome-by-management"
-		}
-		if view.Charter.GetElectorate().GetStanding() == eventv1.Standing_STANDING_CONSULTED {
-			sentence = "page/group-heard-first"
-		}
-		return label, []string{b.Say(sentence)}
+	switch {
 	case len(view.Options) > 0:
 		return "page/outcome-chosen", sentences
 	case view.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
 		return "page/outcome-no", sentences
-	case totals == "" && len(view.Ballots) == 0 && view.Box == nil:
-		return "page/outcome-decided", sentences
+	case totals == "" && len(view.Ballots) == 0 && view.Box == nil,
+		view.Summary.GetKind() == string(decision.KindOutside):
+		return "", sentences
 	}
 	return "page/outcome-yes", sentences
 }
@@ -101,27 +148,6 @@ func (b builder) membersAnswers(answers *eventv1.AgreementAnswers) string {
 	return ""
 }
 
-func (b builder) whatFollows(view *apiv1.DecisionView) (sentences []string) {
-	summary := view.Summary
-	switch {
-	case summary.GetWaitsFor() == decision.NextStepConfirmation:
-		sentences = append(sentences, b.Say("page/management-decides"))
-	case view.Charter.GetOnlyAdvises():
-		sentences = append(sentences, asSentence(b.Say("last_word/advice")))
-	case len(view.Options) == 0:
-		sentences = append(sentences, asSentence(b.LaterState(view)))
-	}
-
-	if deadline := summary.GetUntil(); deadline != "" && !summary.Unsent {
-		sentences = append(sentences, b.Say("page/last-day", "day", b.FormatDay(deadline)))
-	}
-	if view.Contested {
-		sentences = append(sentences, b.Say("page/contested"))
-	}
-
-	return sentences
-}
-
 func (b builder) whyUndecided(renderer decisions.Builder) string {
 	if renderer.Decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 		return renderer.State()
@@ -129,25 +155,50 @@ func (b builder) whyUndecided(renderer decisions.Builder) string {
 	return strings.TrimSpace(b.Label(renderer.Decision.Outcome) + ". " + asSentence(renderer.OutcomeReason()))
 }
 
-// tasks lists who does what by when. Until a session ends, its view also has the open tasks of earlier sessions.
-func (b builder) tasks(isOfItem func(id string) bool) (tasks []doc.Fact) {
+// tasks lists who does what by when. It does not repeat the wording of the outcome above.
+func (b builder) tasks(wordingAbove string, matches func(*apiv1.TaskView) bool) (tasks []doc.Fact) {
 	for _, task := range b.input.Session.GetTasks() {
-		if isOfItem(task.Item) && task.End != eventv1.TaskEnd_TASK_END_DROPPED && task.Text != "" {
-			tasks = append(tasks, b.FactLines("page/outcome-task", []doc.Line{b.taskLine(task)}))
+		if !matches(task) || task.End == eventv1.TaskEnd_TASK_END_DROPPED || task.Text == "" || b.isEarlier(task) {
+			continue
 		}
+
+		line := b.taskLine(task)
+		if task.Text == wordingAbove {
+			line = doc.Plain(b.whoAndWhen(task))
+		}
+		tasks = append(tasks, b.FactLines("page/outcome-task", []doc.Line{line}))
 	}
 	return tasks
 }
 
+// isEarlier reports whether a task is from another meeting. An open session's view has those too.
+func (b builder) isEarlier(task *apiv1.TaskView) bool {
+	return b.input.Session.GetSession().GetOpenedAt() != nil &&
+		slices.ContainsFunc(b.input.Session.OpenPoints, func(point *apiv1.OpenPoint) bool {
+			return point.Task != nil && point.Task.Number == task.Number && task.Session != b.input.Session.Session.Id
+		})
+}
+
 func (b builder) taskLine(task *apiv1.TaskView) doc.Line {
-	owner := b.Say("page/task-nobody")
-	if task.Participant != "" {
-		owner = b.nameAtStart(task.Participant)
+	return doc.UserText(asSentence(task.Text)).Add(" " + b.whoAndWhen(task))
+}
+
+func (b builder) whoAndWhen(task *apiv1.TaskView) string {
+	who := b.Say("page/task-nobody")
+	if len(task.Others) > 0 {
+		var names []string
+		for _, id := range append([]string{task.Participant}, task.Others...) {
+			names = append(names, b.Name(id))
+		}
+		who = capitalized(b.listPeople(names, 0))
+	} else if task.Participant != "" {
+		who = b.nameAtStart(task.Participant)
 	}
+
 	if task.Due != "" {
-		owner += ", " + b.Say("page/task-due", "day", b.FormatDay(task.Due))
+		who += ", " + b.Say("page/task-due", "day", b.FormatDay(task.Due))
 	}
-	return doc.UserText(asSentence(task.Text)).Add(" " + owner + ".")
+	return who + "."
 }
 
 func (b builder) emptyItemText(item *apiv1.ItemView) string {
@@ -176,10 +227,10 @@ func (b builder) staysOpen() []doc.Block {
 		}
 
 		for _, view := range item.Decisions {
-			if view.Summary.GetUnsent() {
-				blocks = append(blocks, doc.Paragraph(doc.UserText(item.Title).Add(": "+b.Say("page/open-unsent"))))
-			} else if view.Summary.GetWaitsFor() == decision.NextStepConfirmation {
-				blocks = append(blocks, doc.Paragraph(doc.UserText(item.Title).Add(": "+b.Say("page/open-awaited"))))
+			summary, _ := b.atClose(view)
+			label := outcometext.LabelOf(summary)
+			if label == decision.LabelWaiting || label == decision.LabelUnsent && !summary.Request.GetDormant() {
+				blocks = append(blocks, doc.Paragraph(doc.UserText(item.Title).Add(": "+b.outcomeWords(view).Label)))
 			}
 		}
 	}

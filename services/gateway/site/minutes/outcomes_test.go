@@ -9,6 +9,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 )
 
@@ -48,12 +49,12 @@ func TestMinutes_NameTheTaskOwner(t *testing.T) {
 	input := demoInput(t)
 	input.Session.Tasks = []*apiv1.TaskView{
 		{Text: "Telefonare", Participant: "pseudonym-of-u1"}, {Text: "Scrivere", Participant: "pseudonym-of-u2"},
-		{Text: "Aprire"},
+		{Text: "Aprire"}, {Text: "Pulire", Participant: "pseudonym-of-u2", Others: []string{"pseudonym-of-u1"}},
 	}
 	text := doctest.Markdown(t, buildMinutes("en", input))
 
 	doctest.WantTexts(t, "page", text,
-		"Telefonare. Ada.", "Scrivere. Someone.", "Aprire. Needs a volunteer.",
+		"Telefonare. Ada.", "Scrivere. Someone.", "Aprire. Needs a volunteer.", "Pulire. Ada and one other person.",
 	)
 }
 
@@ -63,11 +64,13 @@ func TestMinutes_SayHowTheyDecidedWithoutAVote(t *testing.T) {
 	agreement := &eventv1.Rule{Method: eventv1.Method_METHOD_AGREEMENT}
 	elsewhere := &eventv1.Rule{Method: eventv1.Method_METHOD_ELSEWHERE, ByManagement: true}
 	for want, view := range map[string]*apiv1.DecisionView{
-		"No one was against.":       {Charter: &eventv1.Charter{Rule: agreement}},
-		"Decided by the management": {Charter: &eventv1.Charter{Rule: elsewhere}},
-		"The group was heard first.": {Charter: &eventv1.Charter{
-			Rule: elsewhere, Electorate: &eventv1.Electorate{Standing: eventv1.Standing_STANDING_CONSULTED},
-		}},
+		"No one was against.": {Charter: &eventv1.Charter{Rule: agreement}},
+		"The management decided. The group was heard first.": {
+			Charter: &eventv1.Charter{Rule: elsewhere},
+			Summary: &feedv1.Summary{
+				Kind: "outside", Label: "decided_by_others", Outside: &feedv1.OutsideSummary{ByManagement: true, Heard: true},
+			},
+		},
 		"Someone says that this is not how it went.": {
 			Charter: &eventv1.Charter{Rule: agreement}, Answers: &eventv1.AgreementAnswers{AnyDenied: true},
 		},

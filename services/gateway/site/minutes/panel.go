@@ -3,6 +3,7 @@ package minutes
 import (
 	"slices"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
@@ -58,7 +59,9 @@ func (b builder) groupHasEnded() bool { return b.input.Initiative.GetInitiative(
 func (b builder) unsentRequests() (links doc.Line) {
 	for _, item := range b.current().GetItems() {
 		for _, view := range item.Decisions {
-			if view.Summary.GetUnsent() && b.input.Reader.Facilitates && !b.groupHasEnded() {
+			request := view.Summary.GetRequest()
+			isUnsent := view.Summary.GetLabel() == string(decision.LabelUnsent) && !request.GetDormant()
+			if isUnsent && !request.GetToOtherBody() && b.input.Reader.Facilitates && !b.groupHasEnded() {
 				href := doc.DecisionAddress(b.input.Workspace, view.Id) + "/request"
 				links = append(links, doc.Piece{Text: typed.Isolate(item.Title), Href: href})
 			}

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -30,8 +31,8 @@ func (b builder) roles(decision *apiv1.DecisionView) []*apiv1.Judgement {
 }
 
 func hasResult(decision *apiv1.DecisionView) bool {
-	return decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED &&
-		decision.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION
+	return decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_ASKED ||
+		decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && decision.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION
 }
 
 // decisionWording returns the adopted text in full. The summary has only its first line.
@@ -65,6 +66,14 @@ func (b builder) listPeople(names []string, unnamed int) string {
 	return b.List(shown)
 }
 
+// shownName returns "" for a person whom the minutes do not name.
+func (b builder) shownName(participant string) string {
+	if b.HidesName(participant) {
+		return ""
+	}
+	return b.Name(participant)
+}
+
 func (b builder) nameAtStart(participant string) string {
 	if b.HidesName(participant) {
 		return capitalized(b.Name(participant))
@@ -96,4 +105,15 @@ func asSentence(text string) string {
 		return text
 	}
 	return text + "."
+}
+
+func joinSentences(sentences ...string) string {
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}
+
+func quoted(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "«" + typed.Isolate(text) + "»"
 }

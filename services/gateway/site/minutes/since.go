@@ -1,0 +1,62 @@
+package minutes
+
+import (
+	"slices"
+
+	"tavolo/internal/outcometext"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// sinceLastTime has a line for all minutes that the meeting approved, for each step that it wrote down about an earlier
+// outcome or task, and for each answer that had arrived since the meeting before.
+func (b builder) sinceLastTime() []doc.Block {
+	view := b.input.Session
+
+	var lines []doc.Line
+	for _, earlier := range append(slices.Clone(view.GetEarlierMinutes()), view.GetPreviousMinutes()) {
+		if earlier.GetApproval().GetApprovedIn() != "" {
+			lines = append(lines, approvalLine(b.Locale, earlier).Add("."))
+		}
+	}
+
+	for _, point := range view.GetOpenPoints() {
+		for _, step := range point.Steps {
+			lines = append(lines, b.stepLine(point, step))
+		}
+
+		// An open session also lists answers of long ago, whose requests remain to be carried out.
+		isNews := point.Kind == apiv1.OpenPointKind_OPEN_POINT_KIND_ANSWERED || view.Session.GetClosedAt() != nil
+		if isNews && point.Task == nil && len(point.Steps) == 0 && point.Summary.GetRequest().GetAnswer() != "" {
+			words := b.OutcomeWords(point.Summary, outcometext.Names{})
+			lines = append(lines, reportLine(words.Label+".", point.Summary.Wording,
+				words.Whose, words.Course, quoted(words.Reason), words.Result))
+		}
+	}
+
+	return b.OptionalList("since", "page/since", lines)
+}
+
+func (b builder) stepLine(point *apiv1.OpenPoint, step *apiv1.ReportedStep) doc.Line {
+	writer := b.Say("page/since-written-by-group")
+	if name := b.shownName(step.RecordedBy); name != "" {
+		writer = b.Say("page/since-written-by", "who", name)
+	}
+
+	what := outcometext.Step(string(b.Locale), step.Step, step.Due)
+	if point.Task != nil {
+		return reportLine(what, point.Task.Text, b.whoAndWhen(point.Task), writer)
+	}
+
+	var corrected string
+	if step.Corrected {
+		corrected = b.Say("page/since-corrected")
+	}
+	whose := b.OutcomeWords(point.Summary, outcometext.Names{}).Whose
+	return reportLine(what, point.Summary.GetWording(), whose, quoted(step.Reason), writer, corrected)
+}
+
+func reportLine(what, wording string, details ...string) doc.Line {
+	line := doc.Strong(what).Add(" ", doc.UserText(asSentence(wording))...)
+	return line.Add(" ", doc.Piece{Text: joinSentences(details...), Quiet: true})
+}

@@ -1,0 +1,117 @@
+package meetings
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	. "tavolo/internal/systemtest"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+const shuttleRequest, lockerRequest = notedSession + ":navetta", notedSession + ":armadietti"
+
+// askAndMeetAgain records a request of the group, one of Ada's and a shared task, and opens the next meeting.
+func (e *notedMeeting) askAndMeetAgain() {
+	e.send(e.devices["Marta"],
+		&commandv1.RecordAgreement{
+			Workspace: DSM, Decision: shuttleRequest, Item: tripItem, Wording: ClearText("Una navetta"),
+			LastWord: eventv1.LastWord_LAST_WORD_ADVICE,
+		},
+		&commandv1.RecordMemberRequest{
+			Workspace: DSM, Decision: lockerRequest, Item: tripItem, Wording: ClearText("Un armadietto"), By: e.ids["Ada"],
+		},
+		&commandv1.TakeTask{
+			Workspace: DSM, Initiative: Orari, Session: notedSession, Item: tripItem, Decision: shuttleRequest,
+			Text: ClearText("Scrivere la lettera"), Participant: e.ids["Ada"], Others: []string{e.ids["Piero"]},
+		},
+		&commandv1.CloseSession{Workspace: DSM, Session: notedSession},
+		&commandv1.PrepareSession{Workspace: DSM, Session: nextSession},
+		&commandv1.OpenSession{Workspace: DSM, Session: nextSession},
+		&commandv1.SeatParticipants{Workspace: DSM, Session: nextSession, Seats: []*eventv1.ParticipantSeated{
+			{Participant: e.ids["Marta"]}, {Participant: e.ids["Piero"]},
+		}})
+}
+
+func answerInPart(reason string) *commandv1.RecordFollowUp {
+	return &commandv1.RecordFollowUp{
+		Workspace: DSM, Decision: shuttleRequest, InSession: nextSession,
+		Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART, Reason: ClearText(reason),
+	}
+}
+
+func TestStandInsReportsAreLinesOfTheMinutes(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.askAndMeetAgain()
+	marta, piero := e.devices["Marta"], e.devices["Piero"]
+	review := &commandv1.ReviewTask{
+		Workspace: DSM, Initiative: Orari, Number: 1, InSession: nextSession, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE,
+	}
+	answer := answerInPart("Una al mese, dice Mino")
+	if piero.Call(review, &commandv1.Receipt{}) == "" || piero.Call(answer, &commandv1.Receipt{}) == "" {
+		t.Fatal("a member's report was accepted, want a refusal")
+	}
+
+	e.send(marta, &commandv1.HandOverLead{Workspace: DSM, Session: nextSession, Participant: e.ids["Piero"]})
+	e.send(piero, answer, review, &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextSession})
+	if answer.InSession = ""; piero.Call(answer, &commandv1.Receipt{}) == "" {
+		t.Error("the stand-in's answer outside the meeting was accepted, want a refusal")
+	}
+	e.send(piero, &commandv1.CloseSession{Workspace: DSM, Session: nextSession})
+
+	for _, address := range []string{
+		"/w/" + DSM + "/s/" + nextSession + "/minutes", "/v1/workspaces/" + DSM + "/sessions/" + nextSession + "/minutes.md",
+	} {
+		marta.ExpectPage(address, nil, http.StatusOK, "Since last time", "Approved on",
+			"The answer is yes, in part.", "Una navetta.", "«Una al mese, dice someone» Written down by Piero.", "!Mino",
+			"Scrivere la lettera.", "Ada and Piero. Written down by Piero.", "!armadietto")
+	}
+
+	// The first minutes were approved after the answer had been written down.
+	ExpectTexts(t, "the first minutes", e.minutes()["page"], "Request or opinion of the group", "Request of Ada",
+		"Ada and Piero.", "!in part", "!The group decided", "!Not decided")
+}
+
+func TestReasonLeavesTheGroupAtItsMeetingsClose(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.askAndMeetAgain()
+	e.send(e.devices["Marta"], answerInPart("Una al mese, dice Ada"))
+	published := func(text string) (page string) {
+		Until(t, "the public page has "+text, func() bool {
+			page, _, _ = e.server.Browser().Page("/public/"+DSM, nil)
+			return strings.Contains(page, text)
+		})
+		return page
+	}
+
+	ExpectTexts(t, "the public page during the meeting", published("Una navetta"), "!Una al mese")
+	e.send(e.devices["Marta"], &commandv1.CloseSession{Workspace: DSM, Session: nextSession})
+	published("Una al mese, dice […]")
+}
+
+func TestSharedTaskKeepsItsWordsAfterAnErasure(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.askAndMeetAgain()
+	erase := func(name string) *apiv1.TaskView {
+		MustCallAs[apiv1.ForgetPersonResponse](e.operator, &apiv1.ForgetPersonRequest{
+			Workspace: DSM, Initiative: Orari, Participant: e.ids[name], Reason: "Chiesto", AtOnce: true,
+		})
+		Until(t, name+" is erased", func() bool { return FindParticipant(e.operator.Initiative(), e.ids[name]).Forgotten })
+		return e.room(e.devices["Marta"]).Tasks[0]
+	}
+
+	if task := erase("Ada"); task.Text != "Scrivere la lettera" || task.Participant != e.ids["Piero"] {
+		t.Errorf("task = %v, want Piero's, with its text", task)
+	}
+	erase("Piero")
+	Until(t, "the text is destroyed", func() bool { return e.room(e.devices["Marta"]).Tasks[0].Text == "" })
+}
