@@ -220,13 +220,13 @@ test("The next meeting begins with the approval of the minutes", async () => {
   await tavolo.call("SessionService/PrepareSession", { workspace, session, title: { clear: "Incontro dopo" } });
   await tavolo.call("SessionService/OpenSession", { workspace, session });
   await turn(phone, next);
-  await becomes(() => text(phone), /Approvazione del verbale del.*Bozza/s);
+  await becomes(() => text(phone), /Verbale del.*Bozza/s);
   await photograph(phone, "previous-minutes");
 
   await readable(group.contexts.giulia, `${tavolo.base}${next}/approval`, "approval");
   await visit("giulia", `${next}/approval`);
   await press("Il gruppo approva il verbale");
-  await becomes(() => text(phone), /Approvato (il |l')/);
+  await becomes(() => text(phone), /Approvato in questo incontro/);
   assert.match(await visit("bruno", `${group.path}/minutes`), /Approvato (il |l')/);
 });
 

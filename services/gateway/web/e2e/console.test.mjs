@@ -56,7 +56,7 @@ test("The console begins with the previous minutes, and shows what was written w
   const seats = ["giulia", "ada", "bruno", "dario", "elena", "franco"].map((who) => ({ participant: group.of[who] }));
   await call("SessionService/SeatParticipants", { session: group.session, seats });
   await lead.getByRole("heading", { name: /^Chi c'è 6 su/ }).waitFor();
-  await press(lead, "Il gruppo approva il verbale");
+  await press(lead, "Lo approviamo");
   await until("the approval", async () => (await view()).previousMinutes.approval.state === "MINUTES_STATE_APPROVED");
 
   await turnTo(lead, titles[0]);

@@ -348,14 +348,27 @@ test("The notes of a closed meeting can be corrected", async () => {
 test("A denied agreement comes back when its minutes come up", async () => {
   const next = await committee.hold([]);
   await lead.goto(tavolo.base + next.path);
-  const row = lead.locator(".opening li", { hasText: "«Compriamo una macchina nuova.»" });
+  const row = lead.locator(".since li", { hasText: "Compriamo una macchina nuova." });
   await row.getByText("Qualcuno dice che non è andata così.").waitFor();
   assert.doesNotMatch(await row.innerText(), /\d/, "totals below five answers");
   await inspect(lead, "it");
   await tidy(lead, "notebook-denied");
 
-  await press(row, "Mettilo tra i punti di oggi");
-  await notesOf(lead, "Compriamo una macchina nuova.").waitFor();
+  const { decision, itemTitle } = (await next.view()).previousAgreements.find(({ answers }) => answers.anyDenied);
+  for (const state of ["visible", "detached"]) {
+    await press(row, "Ne parliamo oggi");
+    await notesOf(lead, itemTitle).waitFor({ state });
+  }
+
+  const label = async () => (await call("DecisionService/GetDecision", { decision })).summary.label;
+  await press(row, "Chiedi di nuovo");
+  await press(lead, "Nessuno è contrario");
+  await row.getByText("Chiesto di nuovo oggi. Nessuno era contrario.").waitFor();
+  await becomes(label, "replaced");
+
+  const [{ id }] = (await next.view()).items[0].decisions;
+  await call("DecisionService/TakeBackOutcome", { decision: id });
+  await becomes(label, "questioned");
   await lead.close();
   await call("SessionService/CloseSession", { session: next.session });
 });

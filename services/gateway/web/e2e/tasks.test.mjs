@@ -300,12 +300,11 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   await then.getByText("Telefonare al Comune <per la sala>").waitFor();
   await then.locator(".task", { hasText: "Aprire la sala" }).getByText("Bruno").waitFor();
 
-  // The next meeting opens with the decisions and tasks of the last one, and an invitation that still runs leads to it.
+  // The next meeting opens with the open tasks, and an invitation that still runs leads to it.
   await tavolo.call("SessionService/OpenSession", { workspace, session: next });
   const begins = await show("giulia", `/w/${workspace}/s/${next}`),
-    last = begins.getByRole("region", { name: "Dall'ultimo incontro" });
-  await last.getByRole("link", { name: "Il giardino" }).waitFor();
-  await becomes(() => last.innerText(), /Il giardino.*Decisa.*Telefonare al Comune <per la sala>/s);
+    last = begins.getByRole("region", { name: "Dall'ultima volta" });
+  await last.getByText("Telefonare al Comune <per la sala>").waitFor();
   await photograph(begins, "last-time");
   const late = await browser.newContext({ viewport: phone, reducedMotion: "reduce" }),
     door = await open(late, tavolo.base, `/enter#${invitation.secret}`, "it", []);

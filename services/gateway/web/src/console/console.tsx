@@ -9,16 +9,15 @@ import { type Here, agendaOf } from "../meeting/here";
 import { Leader } from "../meeting/leading";
 import { Line } from "../meeting/line";
 import { AskPause, Paused } from "../meeting/pause";
-import { PreviousMinutes } from "../meeting/previousminutes";
 import { Button } from "../parts/form";
 import { frame } from "../parts/frame";
-import { Loaded, bring } from "../parts/loaded";
+import { bring } from "../parts/loaded";
 import { useOpened } from "../parts/opened";
 import { Loading, useHeading } from "../parts/screen";
 import { moment } from "../parts/sessions";
 import { weekday } from "../parts/weekday";
 import { own } from "../typed";
-import { t, time, withWords } from "../words";
+import { t, time } from "../words";
 import { addItem } from "./agenda";
 import { Attendance } from "./attendance";
 import { type Book, useBook } from "./book";
@@ -26,18 +25,17 @@ import { Drawer, type DrawerState } from "./drawer";
 import { unsentEntries } from "./entries";
 import { Item, loadVotes } from "./item";
 import { Menu } from "./menu";
-import { NewItem, maxTitle } from "./newitem";
+import { NewItem } from "./newitem";
 import { notesId } from "./notes";
 import { useCopy } from "./offline";
 import { hasOutcome } from "./phase";
 import { UsersRoles, useUsersRoles } from "./roles";
 import { Side } from "./side";
+import { Since } from "./since";
 import { closeTool, opens, tool } from "./tool";
 import { ToolSheet } from "./tools";
 import { sendDrafts } from "./typing";
 import "./console.css";
-
-const lastTime = () => withWords(import("../meeting/lasttime"), "tasks");
 
 interface Props {
   here: Here;
@@ -95,7 +93,7 @@ function Notebook({ here, book, title, questionnaires }: Props & { book: Book })
         <Leader here={here} />
         <Paused here={here} />
         <Attendance book={book} />
-        <Opening book={book} />
+        <Since book={book} />
         <Agenda book={book} activeId={activeId} activate={activate} details={drawers.decisions} />
         <End book={book} />
       </div>
@@ -126,27 +124,6 @@ function whenAndWhere({ view: { session } }: Here): string {
   const facts = [weekday(Date.parse(moment(session) ?? openedAt)), place && own(place)].filter(Boolean).join(", ");
   const end = minutes > 0 && time(new Date(Date.parse(openedAt) + minutes * 60_000).toISOString());
   return end ? `${facts}. ${t("web/console-ends", { time: end })}` : facts;
-}
-
-// Opening has the previous minutes and, in a notebook that was opened before the first item, what was decided then.
-function Opening({ book }: { book: Book }) {
-  const [isBeginning] = useState(!book.view.currentItem);
-  const discuss = (wording: string) => {
-    const title = [...wording].slice(0, maxTitle).join("");
-    if (book.view.items?.some((item) => item.title === title)) return <p class="small">{t("web/answers-on-agenda")}</p>;
-    return (
-      <Button look="small" onClick={() => addItem(book, title)}>
-        {t("web/answers-to-agenda")}
-      </Button>
-    );
-  };
-
-  return (
-    <div class="opening">
-      <PreviousMinutes here={book} discuss={discuss} />
-      {isBeginning && <Loaded file={lastTime}>{(m) => <m.LastTime here={book} />}</Loaded>}
-    </div>
-  );
 }
 
 interface AgendaProps {

@@ -5,7 +5,7 @@ import { fieldKey, useKept } from "../parts/kept";
 import { over } from "../typed";
 import { t } from "../words";
 
-export const maxTitle = 400; // characters
+const maxTitle = 400; // characters
 
 export function NewItem({ add }: { add: (title: string) => void }) {
   const [title, setTitle] = useState("");

@@ -94,18 +94,20 @@ const changes: { [C in Command]?: Change<C> } = {
   }),
 };
 
-// withNewItem takes the title of an item from the entry that puts it on the agenda.
-function withNewItem(view: SessionViewJson, { request, text }: Pick<Unsent, "request" | "text">): SessionViewJson {
+// withAgenda takes the title of a new item from the entry that puts it on the agenda.
+function withAgenda(view: SessionViewJson, { request, text }: Pick<Unsent, "request" | "text">): SessionViewJson {
   const { items = [] } = view;
-  const { session, items: [id = ""] = [] } = request as Commands["SessionService/SetAgenda"];
-  return session !== view.session?.id || items.some((item) => item.id === id)
-    ? view
-    : { ...view, items: [...items, { id, title: text }] };
+  const { session, append, items: ids = [] } = request as Commands["SessionService/SetAgenda"];
+  if (session !== view.session?.id) return view;
+  if (!append) return { ...view, items: items.filter(({ id = "" }) => ids.includes(id)) };
+
+  const [id = ""] = ids;
+  return items.some((item) => item.id === id) ? view : { ...view, items: [...items, { id, title: text }] };
 }
 
 export function viewWith(view: SessionViewJson, entries: (Entry & { text: string })[], members: People) {
   return entries.reduce((before, entry) => {
-    if (entry.name === "SessionService/SetAgenda") return withNewItem(before, entry);
+    if (entry.name === "SessionService/SetAgenda") return withAgenda(before, entry);
     return changes[entry.name]?.(before, entry.request as never, members) ?? before;
   }, view);
 }

@@ -15,13 +15,17 @@ import { PreviousMinutes } from "./previousminutes";
 
 export const important = () => withWords(import("./important"), "important");
 export const prepare = () => withWords(import("../preparing/prepare"), "preparing");
+export const since = () => withWords(import("../since/block"), "since");
 export const prepares = (here: Here): boolean => here.takesPart || here.facilitates;
 
 export function Agenda({ here }: { here: Here }) {
   const items = here.view.items ?? [];
   return (
     <>
-      {(!here.open || here.view.currentItem) && <PreviousMinutes here={here} />}
+      {!here.open && <PreviousMinutes here={here} />}
+      {here.open && here.view.currentItem && !here.facilitates && (
+        <Loaded file={since}>{(m) => <m.SinceLastTime here={here} />}</Loaded>
+      )}
       {items.length === 0 ? (
         <Empty>{t("web/no-items")}</Empty>
       ) : (

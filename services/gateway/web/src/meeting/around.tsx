@@ -12,7 +12,7 @@ import { Section } from "../parts/screen";
 import { moment } from "../parts/sessions";
 import { own } from "../typed";
 import { day, dayAndTime, label, t, time, withWords } from "../words";
-import { Agenda, prepare, prepares } from "./agenda";
+import { Agenda, prepare, prepares, since } from "./agenda";
 import { Agreements, afterwards } from "./aside";
 import { Part, documents, judged, tasksOf } from "./behind";
 import { Trouble, useDoing } from "./doing";
@@ -30,7 +30,6 @@ const talk = () => import("./talk"),
   inMinutes = () => withWords(import("./inminutes"), "entering"),
   plan = () => withWords(import("../preparing/plan"), "preparing", "entering", "group"),
   unsent = () => withWords(import("../deciding/unsentrequests"), "charter"),
-  lastTime = () => withWords(import("./lasttime"), "tasks"),
   perceived = () => withWords(import("./perceived"), "tasks"),
   summary = () => withWords(import("./summary"), "tasks"),
   tasks = () => withWords(import("./tasks"), "tasks");
@@ -94,7 +93,7 @@ export function Around({ workspace, view, news }: { workspace: string; view: Ses
         </Section>
       )}
       {here.prepared && here.takesPart && !here.facilitates && (
-        <Loaded file={lastTime}>{(m) => <m.LastTime here={here} tasks={false} />}</Loaded>
+        <Loaded file={since}>{(m) => <m.SinceLastTime here={here} />}</Loaded>
       )}
       <Rest here={here} />
     </KeepFocus>

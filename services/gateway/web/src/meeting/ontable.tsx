@@ -14,9 +14,9 @@ import type { Here } from "./here";
 import { standing } from "./said";
 
 const told = () => import("../deciding/told"),
+  since = () => withWords(import("../since/block"), "since"),
   cancelled = () => withWords(import("../deciding/cancelled"), "charter"),
   terms = () => import("../deciding/terms"),
-  previous = () => withWords(import("./previousminutes"), "behind"),
   writing = () => withWords(import("./writing"), "entering");
 
 export function OnTable({ here, item }: { here: Here; item: ItemViewJson | undefined }) {
@@ -50,8 +50,8 @@ export function OnTable({ here, item }: { here: Here; item: ItemViewJson | undef
       {d?.phase === "DECISION_PHASE_OPEN" && (
         <Loaded file={terms}>{(m) => <m.OpenObjections d={d} all={here.all} />}</Loaded>
       )}
-      {!item && !here.closed && !here.facilitates && here.view.previousMinutes && (
-        <Loaded file={previous}>{(m) => <m.PreviousMinutes here={here} />}</Loaded>
+      {!item && !here.closed && !here.facilitates && (here.view.previousMinutes || here.view.openPoints?.[0]) && (
+        <Loaded file={since}>{(m) => <m.SinceLastTime here={here} />}</Loaded>
       )}
     </div>
   );

@@ -29,7 +29,7 @@ export function useHere(workspace: string, view: SessionViewJson): Here {
   const { items = [], tasks = [], documents = [] } = view;
   const spokenOf = [
     ...items.map((i) => i.proposedBy),
-    ...tasks.map((t) => t.participant),
+    ...tasks.flatMap((t) => [t.participant, ...(t.others ?? [])]),
     ...[...documents, ...items.flatMap((i) => i.contributions ?? [])].map((d) => d.by),
   ];
   const people = [...new Set(spokenOf)].filter((p): p is string => !view.seatsOmitted && Boolean(p) && !seated.has(p));
@@ -68,7 +68,7 @@ const questions = () => withWords(import("./questions"), "tasks");
 const facilitator = async () =>
   (
     await Promise.all([
-      withWords(import("../console/console"), "behind", "leading", "notebook", "charter"),
+      withWords(import("../console/console"), "behind", "leading", "notebook", "charter", "since"),
       loadFrame(),
     ])
   )[0];

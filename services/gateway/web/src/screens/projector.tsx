@@ -19,7 +19,7 @@ import { own } from "../typed";
 import { t, withWords } from "../words";
 import "./projector.css";
 
-const notes = () => withWords(import("../meeting/wallnotes"), "notebook"), questions = () => withWords(import("../meeting/questions"), "tasks"), joining = () => import("../meeting/joining"), result = () => import("../meeting/wallresult"), terms = () => import("../deciding/terms"), previous = () => withWords(import("../meeting/previousminutes"), "behind");
+const notes = () => withWords(import("../meeting/wallnotes"), "notebook"), questions = () => withWords(import("../meeting/questions"), "tasks"), joining = () => import("../meeting/joining"), result = () => import("../meeting/wallresult"), terms = () => import("../deciding/terms"), since = () => withWords(import("../since/block"), "since");
 
 export function Projector({ workspace, id }: { workspace: string; id: string }) {
   const asked = useRoom(workspace, id);
@@ -46,7 +46,7 @@ function Wall({ here }: { here: Here }) {
       </header>
       <div class="wall-body">
         <div class="wall-main">
-          {here.closed ? <p class="wall-big">{t("web/news-over")}</p> : paused ? <p class="wall-big">{t("web/room-paused")}</p> : !here.open ? <p class="wall-big">{t("web/room-not-begun")}</p> : item ? <Item here={here} item={item} hasNotes={notesShown[0]} /> : here.view.previousMinutes ? <Loaded file={previous}>{(m) => <m.PreviousMinutes here={here} onWall />}</Loaded> : <p class="wall-big">{t("web/room-no-item")}</p>}
+          {here.closed ? <p class="wall-big">{t("web/news-over")}</p> : paused ? <p class="wall-big">{t("web/room-paused")}</p> : !here.open ? <p class="wall-big">{t("web/room-not-begun")}</p> : item ? <Item here={here} item={item} hasNotes={notesShown[0]} /> : here.view.previousMinutes || here.view.openPoints?.length ? <Loaded file={since}>{(m) => <m.SinceLastTime here={here} onWall />}</Loaded> : <p class="wall-big">{t("web/room-no-item")}</p>}
           {(here.view.questionnaires ?? []).length > 0 && <Loaded file={questions}>{(m) => <m.QuestionsOnWall here={here} />}</Loaded>}
         </div>
         {made && <Loaded file={joining}>{(m) => <m.Joining made={made} />}</Loaded>}

@@ -1,0 +1,222 @@
+// The controls of "Since last time". One tap writes an entry, and a second tap on the same chip takes it back.
+import type { ComponentChildren } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { PreviousAgreementJson } from "../gen/tavolo/api/v1/agreement_pb";
+import type { OpenPointJson, SessionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
+import { runs } from "../me";
+import { Field } from "../parts/form";
+import { fieldKey, keep } from "../parts/kept";
+import { address } from "../route";
+import { Chip } from "../sheets/chips";
+import { SinceLastTime, stepNames, titleId } from "../since/block";
+import { withReports } from "../since/pending";
+import * as rows from "../since/rows";
+import { over } from "../typed";
+import { t } from "../words";
+import type { Book } from "./book";
+import { entriesAfter, write } from "./entries";
+import { decisionsOf, hasOutcome } from "./phase";
+import { opens, tool } from "./tool";
+
+const maxReason = 500; // characters
+
+interface Of {
+  book: Book;
+  row: rows.Row;
+}
+
+export function Since({ book: recorded }: { book: Book }) {
+  const entries = entriesAfter(recorded.session, recorded.view.sequence);
+  const book = { ...recorded, view: withReports(recorded.view, entries) };
+  return <SinceLastTime here={book} controls={(row) => <Controls book={book} row={row} />} />;
+}
+
+function Controls({ book, row }: Of) {
+  const { minutes, denied, point } = row;
+  const isOpen = point && rows.choicesOf(point).length > 0 && !rows.hasStep(point, rows.askedAgain);
+  return (
+    <>
+      {minutes && <Approval book={book} row={row} minutes={minutes} />}
+      {denied && <Denial book={book} row={row} denied={denied} />}
+      {isOpen && point.task && <TaskReview book={book} row={row} point={point} />}
+      {isOpen && !point.task && <FollowUp book={book} row={row} point={point} />}
+    </>
+  );
+}
+
+function Chips({ row, children }: { row: rows.Row; children: ComponentChildren }) {
+  return (
+    // biome-ignore lint/a11y/useSemanticElements: a fieldset would need a legend, and the row has its title already.
+    <div class="pills" role="group" aria-labelledby={titleId(row)}>
+      {children}
+    </div>
+  );
+}
+
+function Choices({ row, point, press }: { row: rows.Row; point: OpenPointJson; press: (step: rows.Step) => void }) {
+  return (
+    <Chips row={row}>
+      {rows.choicesOf(point).map((step) => (
+        <Chip key={step} on={rows.hasStep(point, step)} press={() => press(step)}>
+          {t(stepNames[step] ?? "web/since-done")}
+        </Chip>
+      ))}
+    </Chips>
+  );
+}
+
+function Approval({ book, row, minutes: { id = "", approval } }: Of & { minutes: SessionSummaryJson }) {
+  const { workspace, initiative, session } = book;
+  if (approval?.state === "MINUTES_STATE_CONTESTED") return null;
+
+  const undo = approval?.approvedIn === session;
+  const press = () =>
+    write(session, "SessionService/AdoptMinutes", { workspace, session: id, inSession: session, undo });
+  return (
+    <Chips row={row}>
+      {!undo && runs(workspace, initiative) && (
+        <a href={`${address.session(workspace, id)}?notes`}>{t("web/since-correct")}</a>
+      )}
+      <Chip on={undo} press={press}>
+        {t("web/since-approve")}
+      </Chip>
+    </Chips>
+  );
+}
+
+function TaskReview({ book: { workspace, initiative, session }, row, point }: Of & { point: OpenPointJson }) {
+  const review = { workspace, initiative, number: point.task?.number ?? 0, inSession: session };
+  const press = (step: rows.Step) =>
+    write(session, "InitiativeService/ReviewTask", rows.hasStep(point, step) ? review : { ...review, step });
+  return <Choices row={row} point={point} press={press} />;
+}
+
+function report({ book: { workspace, session }, row }: Of, step: rows.Step, { undo = false, reason = "" }): void {
+  const followUp = { workspace, decision: row.id, inSession: session, step, undo };
+  write(
+    session,
+    "DecisionService/RecordFollowUp",
+    reason ? { ...followUp, reason: { clear: reason } } : followUp,
+    reason,
+  );
+}
+
+const takesWords = (step: rows.Step | undefined): boolean => step !== rows.sent && step !== rows.done;
+
+function FollowUp({ point, ...of }: Of & { point: OpenPointJson }) {
+  const id = `${titleId(of.row)}-words`;
+  const { step: current, reason: recorded = "" } = rows.stepsOf(point).find(({ step }) => takesWords(step)) ?? {};
+
+  // unsaved holds words that no step has: while they are typed, and after their step was taken back.
+  const [unsaved, setUnsaved] = useState<string>();
+  const words = unsaved ?? recorded;
+  const isTooLong = over(words, maxReason) > 0;
+
+  const save = (step: rows.Step) => {
+    report(of, step, { reason: isTooLong ? recorded : words.trim() });
+    if (isTooLong) return;
+    keep(fieldKey(id), undefined);
+    setUnsaved(undefined);
+  };
+  const finishTyping = () => {
+    if (current && unsaved !== undefined && unsaved.trim() !== recorded && !isTooLong) save(current);
+  };
+  const press = (step: rows.Step) => {
+    const undo = rows.hasStep(point, step);
+    if (!undo && takesWords(step)) return save(step);
+    if (words) setUnsaved(words);
+    report(of, step, { undo });
+  };
+
+  // After a reload, the field restores words that were still being typed.
+  useEffect(() => {
+    if (document.activeElement?.id !== id) finishTyping();
+  }, [unsaved]);
+
+  const next = rows.isGrant(current) ? rows.done : !rows.isAnswer(current) && rows.stopped;
+  const submit = (event: Event) => {
+    event.preventDefault();
+    finishTyping();
+  };
+
+  return (
+    <>
+      <Choices row={of.row} point={point} press={press} />
+      {current && (
+        <div class="since-words">
+          <form onSubmit={submit} onFocusOut={finishTyping}>
+            <Field
+              id={id}
+              label={t(rows.isAnswer(current) ? "web/since-reason" : "web/since-news")}
+              hint={t("web/since-outsiders")}
+              value={words}
+              set={setUnsaved}
+              max={maxReason}
+            />
+          </form>
+          {next && rows.awaitsAnswer(point) && (
+            <Chip on={rows.hasStep(point, next)} press={() => press(next)}>
+              {t(next === rows.done ? "web/since-already-done" : "web/since-stop")}
+            </Chip>
+          )}
+        </div>
+      )}
+    </>
+  );
+}
+
+// Denial brings the agreement's item back. Only a new agreement on it can replace the denied one.
+function Denial({ denied, ...of }: Of & { denied: PreviousAgreementJson }) {
+  const { book, row } = of;
+  const { workspace, session, view } = book;
+  const { item: itemId = "", itemTitle = "", wording } = denied;
+  const item = view.items?.find(({ id }) => id === itemId);
+  const agreements = decisionsOf(item).filter((d) => d.summary?.way === "agreement").length;
+  const isReplaced = rows.hasStep(row.point, rows.askedAgain);
+
+  // The number of agreements before the sheet opened, while it is open.
+  const [agreementsBefore, setAgreementsBefore] = useState<number>();
+  useEffect(() => {
+    if (agreementsBefore === undefined || tool.value) return;
+    if (agreements > agreementsBefore) report(of, rows.askedAgain, {});
+    setAgreementsBefore(undefined);
+  }, [tool.value, agreementsBefore]);
+  useEffect(() => {
+    if (isReplaced && agreements === 0) report(of, rows.askedAgain, { undo: true });
+  }, [isReplaced, agreements]);
+
+  const addItem = () =>
+    write(session, "SessionService/SetAgenda", { workspace, session, items: [itemId], append: true }, itemTitle);
+  const removeItem = () => {
+    const items = (view.items ?? []).map(({ id = "" }) => id).filter((id) => id !== itemId);
+    write(session, "SessionService/SetAgenda", { workspace, session, items });
+  };
+  const askAgain = () => {
+    if (!item) addItem();
+    opens("agreement", { item: itemId, wording })();
+    setAgreementsBefore(agreements);
+  };
+  const hasBegun =
+    item && (hasOutcome(view, item) || item.decisions?.length || item.contributions?.length || book.notes.has(itemId));
+
+  return (
+    <Chips row={row}>
+      {!isReplaced && (
+        <button type="button" class="pill" onClick={askAgain}>
+          {t("web/since-again")}
+        </button>
+      )}
+      {agreements > 0 ? (
+        <Chip on={isReplaced} press={() => report(of, rows.askedAgain, { undo: isReplaced })}>
+          {t("web/since-replace")}
+        </Chip>
+      ) : hasBegun ? (
+        t("web/since-on-agenda")
+      ) : (
+        <Chip on={Boolean(item)} press={item ? removeItem : addItem}>
+          {t("web/since-talk")}
+        </Chip>
+      )}
+    </Chips>
+  );
+}

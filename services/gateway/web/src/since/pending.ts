@@ -1,0 +1,61 @@
+// Shows the entries of "Since last time" before the server does. As in console/pending.ts, applying one twice changes
+// nothing.
+import type { Commands } from "../api";
+import type { OpenPointJson, SessionSummaryJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { ReportedStepJson } from "../gen/tavolo/api/v1/request_pb";
+import type { Unsent } from "../outbox";
+import { type Step, askedAgain, done, isAnswer, isGrant, notYet, sent, stepsOf } from "./rows";
+
+type FollowUp = Commands["DecisionService/RecordFollowUp"];
+
+// isReplacedBy is the rule of pkg/domain/decision/followup.go for the steps of one meeting.
+function isReplacedBy(old: Step | undefined, { step, undo }: FollowUp): boolean {
+  if (old === step) return true;
+  if (undo) return isAnswer(step) && old === done;
+  if (old === sent || step === askedAgain) return false;
+  if (step === sent || step === done) return old === notYet;
+  return old !== done || !isGrant(step);
+}
+
+function withFollowUp(points: OpenPointJson[], followUp: FollowUp): OpenPointJson[] {
+  const { decision = "", step, reason, undo } = followUp;
+  const isAbout = (point: OpenPointJson) => point.decision === decision && !point.task;
+  const added: ReportedStepJson[] = step && !undo ? [{ step, reason: reason?.clear ?? "" }] : [];
+  if (step === askedAgain && !undo && !points.some(isAbout)) return [...points, { decision, steps: added }];
+
+  return points.map((point) => {
+    if (!isAbout(point)) return point;
+    return { ...point, steps: [...stepsOf(point).filter((old) => !isReplacedBy(old.step, followUp)), ...added] };
+  });
+}
+
+function withApproval(minutes: SessionSummaryJson, adoption: Commands["SessionService/AdoptMinutes"]) {
+  if (minutes.id !== adoption.session) return minutes;
+  const approval: SessionSummaryJson["approval"] = adoption.undo
+    ? { state: "MINUTES_STATE_DRAFT" }
+    : { state: "MINUTES_STATE_APPROVED", approvedIn: adoption.inSession ?? "" };
+  return { ...minutes, approval };
+}
+
+function withEntry(view: SessionViewJson, { name, request }: Pick<Unsent, "name" | "request">): SessionViewJson {
+  const { openPoints = [], previousMinutes, earlierMinutes = [] } = view;
+  switch (name) {
+    case "DecisionService/RecordFollowUp":
+      return { ...view, openPoints: withFollowUp(openPoints, request) };
+    case "InitiativeService/ReviewTask": {
+      const { number, step } = request as Commands[typeof name];
+      const steps = step ? [{ step }] : [];
+      return { ...view, openPoints: openPoints.map((p) => (p.task?.number === number ? { ...p, steps } : p)) };
+    }
+    case "SessionService/AdoptMinutes":
+      return {
+        ...view,
+        ...(previousMinutes && { previousMinutes: withApproval(previousMinutes, request) }),
+        earlierMinutes: earlierMinutes.map((minutes) => withApproval(minutes, request)),
+      };
+  }
+  return view;
+}
+
+export const withReports = (view: SessionViewJson, entries: Pick<Unsent, "name" | "request">[]): SessionViewJson =>
+  entries.reduce(withEntry, view);
