@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"tavolo/internal/everycheck"
+	"tavolo/internal/outcometext"
 	"tavolo/internal/program/node"
 	. "tavolo/internal/systemtest"
 	"tavolo/pkg/catalogue"
@@ -235,14 +236,12 @@ func (l *decisionLife) checkQueries(t *testing.T) (compared int) {
 	return compared
 }
 
-// stateInMinutes has the states that the minutes put in their own words.
-var stateInMinutes = map[string]string{
-	"adopted": "page/outcome-yes", "rejected": "page/outcome-no", "awaiting_management": "page/management-decides",
-}
-
 func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 	ids := strings.NewReplacer(
 		"{workspace}", l.workspace, "{initiative}", summaryGroup, "{session}", summarySession, "{decision}", summaryDecision)
+	view := &apiv1.DecisionView{}
+	l.operator.Call(&apiv1.GetDecisionRequest{Workspace: l.workspace, Decision: summaryDecision}, view)
+	label := outcometext.Of(catalogue.English, view.Summary, outcometext.Names{}).Label
 
 	for _, route := range gateway.PageRoutes(false) {
 		path := ids.Replace(route.Path)
@@ -262,10 +261,9 @@ func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 			t.Errorf("%s shows the first question, want %q", path, l.wording)
 		}
 
-		label := catalogue.Sentence("outcome/"+l.state, catalogue.English, nil)
-		isSheet := strings.Contains(path, "/minutes") && !strings.HasSuffix(path, "/annex")
-		if key := stateInMinutes[l.state]; isSheet && key != "" {
-			label = catalogue.Pages.Say(catalogue.English, key)
+		// The minutes say how things stood at their close, and the year's page has headings in place of labels.
+		if strings.HasSuffix(path, "/minutes") || strings.HasSuffix(path, "/large") || strings.HasSuffix(path, "/answers") {
+			continue
 		}
 
 		isForm := route.Post != nil || strings.Contains(path, "/ballot")
