@@ -56,6 +56,8 @@ func TestNoNameLeavesTheGroup(t *testing.T) {
 	}
 	_, page := record.Get("", "/confirm/"+exchangeWorkspace+"/"+exchangeDecisions[0]+"/"+managementLink)
 	expectNoName(t, "management", map[string]string{"its link": string(page)}, inDecisions)
+	_, page = record.Get("", "/confirm/"+exchangeWorkspace+"/"+exchangeGroup+"/requests/"+managementLink)
+	expectNoName(t, "management", map[string]string{"the group's link": string(page)}, inDecisions)
 
 	record.send("facilitator",
 		&commandv1.AnswerConfirmation{Decision: exchangeDecisions[0]},

@@ -223,6 +223,8 @@ func (r *namingRecord) decide() {
 			Decision: agreement + "-town", InSession: exchangeSession, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART,
 		},
 		&commandv1.RequestConfirmation{Decision: agreement, LinkHash: linkHash[:]},
+		&commandv1.RecordFollowUp{Decision: agreement, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT},
+		&commandv1.NameManagement{Initiative: exchangeGroup, LinkHash: linkHash[:]},
 		&commandv1.RecordOutsideDecision{
 			Decision: outside, Item: item, Present: people, Hearing: commandv1.Hearing_HEARING_ONLY_TOLD,
 		},

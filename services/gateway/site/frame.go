@@ -52,7 +52,7 @@ func (r *Request) headerUser() doc.User {
 // not listed highlight the start tab.
 var tabByPathSegment = map[string]doc.Tab{
 	"meetings": doc.MeetingsTab, "items": doc.MeetingsTab,
-	"decisions": doc.DecisionsTab, "unlogged": doc.DecisionsTab,
+	"decisions": doc.DecisionsTab, "unlogged": doc.DecisionsTab, "requests": doc.DecisionsTab,
 	"documents": doc.DocumentsTab, "texts": doc.DocumentsTab, "questions": doc.DocumentsTab,
 	"people": doc.PeopleTab, "organisations": doc.PeopleTab, "membership": doc.PeopleTab,
 }

@@ -136,6 +136,9 @@ func (r *Request) CheckSameAccount(form url.Values) error {
 // the input again after a refusal.
 func (r *Request) SetInput(input *forms.Input) { r.input, r.bodyRead = input, true }
 
+// MarkSaved says that some fields of the form from ReadForm were recorded, although the page may report a failure.
+func (r *Request) MarkSaved(names ...string) { r.input.Remove(names...) }
+
 // unsavedInput returns the submitted input if the page must show it again, which is the case after a failed POST and
 // after a change of language. Otherwise it returns nil. status is the HTTP status of the response.
 func (r *Request) unsavedInput(status int) *forms.Input {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -99,11 +100,13 @@ func (r *Meeting) focusGroupCommands() []proto.Message {
 		}
 	}
 
+	groupID, _, _ := strings.Cut(r.Session, ":")
 	voteID, linkHash := r.Session+":d1", sha256.Sum256([]byte(linkSecret))
 	return append(commands,
 		r.contribution(r.Item, r.People[0], 200),
 		r.ballot(voteID, r.People[0], eventv1.Choice_CHOICE_FOR),
 		&commandv1.CloseVoting{Workspace: r.Workspace, Decision: voteID},
 		&commandv1.RequestConfirmation{Workspace: r.Workspace, Decision: voteID, LinkHash: linkHash[:]},
+		&commandv1.NameManagement{Workspace: r.Workspace, Initiative: groupID, LinkHash: linkHash[:]},
 	)
 }

@@ -1,62 +1,49 @@
 package confirmation
 
 import (
+	"cmp"
 	"embed"
 	"io"
 	"slices"
 
+	"tavolo/internal/outcometext"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
 )
 
-// This file builds the page on which the department's management confirms or rejects a group's decision.
+// This file builds the page on which the management answers.
 
-// viewerRole says what the person who views the confirmation page may do there.
-type viewerRole int
-
-const (
-	member      viewerRole = iota // may only read the page
-	confirmer                     // the group member who may confirm or reject the decision for the management
-	linkHolder                    // may confirm or reject the decision through the secret link, without an account
-	facilitator                   // may enter a confirmation or rejection that managers gave outside Tavolo
-)
-
-// confirmationRequest is a decision that needs the management's confirmation, together with its group and the role of
-// the person viewing it.
-type confirmationRequest struct {
-	workspace  string
-	decision   *apiv1.DecisionView
-	group      *apiv1.InitiativeView
-	viewerRole viewerRole
-}
-
-func (req confirmationRequest) awaitsAnswer() bool {
-	return req.decision.Summary.GetWaitsFor() == decision.NextStepConfirmation
-}
-
-// answerForm is the form in which the management confirms or rejects a decision, with the values that were last
-// entered.
-type answerForm struct {
-	// Command is a UUID from which the command id is derived, so that a form that is sent twice runs only once.
-	Command string
-	// Answer is "yes" to confirm the decision or "no" to reject it, and Reason is the explanation.
-	Answer, Reason string
-	// Question is the form's heading, and Effect is a sentence that explains what submitting the form does.
-	Question, Effect string
-}
-
-// The values of answerForm.Answer.
-const answerYes, answerNo = "yes", "no"
-
-// answerPage is the template data for the page on which the management confirms or rejects a decision.
 type answerPage struct {
-	Kind, Title, Problem string // the label above the heading, the heading, and an error message
-	Blocks, After        []doc.Block
-	// Form is nil if the reader cannot answer.
-	Form *answerForm
+	Kind, Title   string
+	Blocks, After []doc.Block
+	// Problem says what became of a form that failed, and Problems why.
+	Problem  string
+	Problems []doc.Link
+	// Recorded lists what the last form has recorded. StillWaiting and Again follow it if the form was recorded whole.
+	Recorded     []doc.Row
+	StillWaiting []string
+	Again        string
+
+	// Written are the steps that the group wrote down, which the management can correct.
+	Waiting, Written []requestFields
+	// Command is the form's id, from which each command's id is derived.
+	Command, Effect, Button string
+}
+
+// requestFields is a request with its part of the form.
+type requestFields struct {
+	entry
+	Key, Wording, About, Href, Problem string
+	Status                             *doc.Status
+	// Choices is empty if the fields ask only when the request arrived.
+	Choices  []forms.Option
+	TakesDay bool
+	// Fold is the title under which the choices are folded away, or "".
+	Fold string
 }
 
 //go:embed answer.html
@@ -69,82 +56,184 @@ func (p answerPage) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, answerTemplate, doc.Titled(p.Kind, p.Title), p)
 }
 
-func buildAnswerPage(loc doc.Locale, req confirmationRequest, form answerForm) answerPage {
-	people := doc.NewGroupPeople(loc, req.group.GetParticipants())
-	cameBySecretLink := req.viewerRole == linkHolder // such a visitor is not signed in, and may see no names
-	people.Anonymous = cameBySecretLink
-	builder := decisions.Builder{People: people, Decision: req.decision}
-
-	page := answerPage{
-		Kind: loc.Say("page/confirm-answer"), Title: feedv1.Wording(req.decision), Blocks: req.decisionSummary(builder),
-	}
-	if !cameBySecretLink {
-		page.After = linkBlock(loc, "page/confirm-history", doc.DecisionAddress(req.workspace, req.decision.Id))
+// buildAnswerPage shows the entries of a form that failed: the recorded ones as a list, the others in their fields.
+func buildAnswerPage(loc doc.Locale, box inbox, formID string, entries []*entry) answerPage {
+	page := answerPage{Command: formID, Effect: loc.Say("page/confirm-effect"), Button: loc.Say("page/confirm-send")}
+	if box.link != "" {
+		page.Effect = loc.Say("page/confirm-effect-link")
 	}
 
-	if req.decision.Confirmation.GetAnsweredAt() == nil && !req.awaitsAnswer() {
-		page.Blocks = append(page.Blocks, loc.Notice("page/confirm-not-awaited", "state", loc.DecisionState(req.decision)))
+	canAnswer := (box.isAddressee || box.facilitates) && box.group.GetInitiative().GetEndedAt() == nil
+	if canAnswer {
+		for _, request := range box.requests {
+			page.addFields(loc, box, request, entries)
+		}
+	}
+	for _, answer := range entries {
+		page.addOutcomeOfEntry(loc, box.find(answer.Decision), answer)
+	}
+
+	if box.decision != nil {
+		page.describeOne(loc, box)
 		return page
 	}
-	if !req.awaitsAnswer() || req.viewerRole == member {
-		page.Blocks = append(page.Blocks, builder.ConfirmationStatus()...)
-		return page
-	}
 
-	if req.viewerRole == facilitator {
-		page.Blocks = slices.Concat(page.Blocks, builder.ConfirmationStatus(),
-			linkBlock(loc, "page/request", req.path()+"/request"))
-		form.Question, form.Effect = loc.Say("page/confirm-record"), loc.Say("page/confirm-record-effect")
-	} else {
-		page.Kind = loc.Say("page/confirm-asks")
-		page.Blocks = append(page.Blocks, req.deadlineNotice(loc)...)
-		form.Question, form.Effect = loc.Say("page/confirm-question"), loc.Say("page/confirm-effect")
+	page.Kind, page.Title = groupLabel(box), loc.Say("page/confirm-none-waits")
+	if count := len(page.Waiting); count > 0 {
+		page.Title = loc.Say("page/confirm-waits", "n", count)
 	}
-
-	page.Form = &form
+	if len(page.Waiting) > 1 {
+		page.Blocks, page.Button = []doc.Block{loc.Paragraph("page/confirm-only-some")}, loc.Say("page/confirm-send-all")
+	}
 	return page
 }
 
-func (req confirmationRequest) decisionSummary(builder decisions.Builder) (blocks []doc.Block) {
-	decisionText := feedv1.Wording(req.decision)
-	if proposal := req.decision.Proposal; proposal != "" && proposal != decisionText {
-		blocks = append(blocks, doc.Paragraph(doc.UserText(proposal)))
+// groupLabel is empty for members, whose header names the group.
+func groupLabel(box inbox) string {
+	if box.link == "" {
+		return ""
+	}
+	return box.group.GetInitiative().GetTitle()
+}
+
+func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedOutcome, entries []*entry) {
+	var answer, arrival entry
+	for _, sent := range entries {
+		if sent.Decision == request.Id && sent.Choice == choiceArrived {
+			arrival = *sent
+		} else if sent.Decision == request.Id {
+			answer = *sent
+		}
+	}
+	if answer.recorded {
+		return
 	}
 
-	var winningOptions []doc.Line
-	for _, option := range req.decision.Options {
+	summary, words := request.Summary, box.words(loc, request)
+	fields := requestFields{
+		entry: answer, Key: fieldKey(request.Id), Wording: wording(loc, summary), Problem: answer.problem,
+		Choices: answerChoices(loc, summary, answer.Choice), TakesDay: !isLegalityCheck(summary),
+	}
+	if summary.Kind == string(decision.KindRequest) && !summary.Request.GetOpenQuestion() {
+		words.Whose = "" // the usual case needs no word
+	}
+	if box.decision == nil {
+		fields.About, fields.Href = words.Sentences(), box.address(request.Id)
+	} else {
+		fields.Wording = loc.Say("page/confirm-question")
+	}
+
+	switch isOpen := requeststage.IsOpen(summary); {
+	case requeststage.IsWaiting(summary), isOpen && box.decision != nil:
+		p.Waiting = append(p.Waiting, fields)
+	case isOpen:
+		fields.Status, fields.Fold = loc.Outcome(summary), loc.Say("page/confirm-anyway")
+		p.Written = append(p.Written, fields)
+	case requeststage.HasWrittenAnswer(summary):
+		fields.Wording = wording(loc, summary)
+		fields.Status, fields.Fold = loc.Outcome(summary), loc.Say("page/confirm-correct")
+		p.Written = append(p.Written, fields)
+	}
+
+	if requeststage.HasWrittenSending(summary) && !arrival.recorded {
+		p.Written = append(p.Written, requestFields{
+			entry: arrival, Key: fields.Key, Wording: wording(loc, summary), About: words.Course, Problem: arrival.problem,
+		})
+	}
+}
+
+// addOutcomeOfEntry takes nil for a request that has left the page.
+func (p *answerPage) addOutcomeOfEntry(loc doc.Locale, request *apiv1.ListedOutcome, answer *entry) {
+	title := wording(loc, request.GetSummary())
+	if answer.recorded {
+		step := outcometext.Step(string(loc), stepOfChoice[answer.Choice], answer.day())
+		p.Recorded = append(p.Recorded, doc.Row{Title: title, Lines: []string{step}})
+	}
+	if answer.problem == "" {
+		return
+	}
+
+	problem := doc.Link{Text: title + ": " + answer.problem}
+	hasProblem := func(f requestFields) bool { return f.Decision == answer.Decision && f.Choice == answer.Choice }
+	if answer.Choice != choiceArrived && slices.ContainsFunc(slices.Concat(p.Waiting, p.Written), hasProblem) {
+		problem.Href = "#r-" + fieldKey(answer.Decision)
+	}
+	p.Problems = append(p.Problems, problem)
+}
+
+func wording(loc doc.Locale, summary *feedv1.Summary) string {
+	return cmp.Or(summary.GetWording(), loc.Say("page/confirm-one-request"))
+}
+
+// describeOne adds the whole text of the page's one request, but no counts.
+func (p *answerPage) describeOne(loc doc.Locale, box inbox) {
+	view := box.decision
+	p.Kind, p.Title = cmp.Or(groupLabel(box), loc.Say("page/confirm-answer")), wording(loc, view.Summary)
+	if view.Proposal != "" && view.Proposal != p.Title {
+		p.Blocks = append(p.Blocks, doc.Paragraph(doc.UserText(view.Proposal)))
+	}
+
+	var chosen []doc.Line
+	for _, option := range view.Options {
 		if option.Place > 0 {
-			winningOptions = append(winningOptions, doc.UserText(option.Title))
+			chosen = append(chosen, doc.UserText(option.Title))
+		}
+	}
+	if len(chosen) > 0 {
+		p.Blocks = append(p.Blocks, doc.Facts(loc.FactLines("page/confirm-chosen", chosen)))
+	}
+
+	p.Blocks, p.After = append(p.Blocks, box.status(loc)), onwardLinks(loc, box)
+}
+
+func onwardLinks(loc doc.Locale, box inbox) (blocks []doc.Block) {
+	if box.allPath != "" {
+		blocks = append(blocks, doc.Block{Link: new(loc.Link("page/confirm-all", box.allPath))})
+	}
+	if box.link == "" && box.decision != nil {
+		blocks = append(blocks, doc.Block{Link: new(loc.Link("page/confirm-history", box.address(box.decision.Id)))})
+	}
+	return blocks
+}
+
+// buildReceiptPage reports false unless the page has one of the requests in sentIDs.
+func buildReceiptPage(loc doc.Locale, box inbox, sentIDs []string, path string) (page answerPage, ok bool) {
+	for _, request := range box.requests {
+		summary := request.Summary
+		if slices.Contains(sentIDs, request.Id) {
+			words := box.words(loc, request)
+			words.Whose = ""
+			page.Recorded = append(page.Recorded, doc.Row{
+				Title: wording(loc, summary), Href: box.address(request.Id), Status: loc.Outcome(summary),
+				Lines: []string{words.Sentences()},
+			})
+		}
+		if requeststage.IsWaiting(summary) {
+			page.StillWaiting = append(page.StillWaiting, wording(loc, summary))
 		}
 	}
 
-	if len(winningOptions) > 0 {
-		blocks = append(blocks, doc.Facts(builder.FactLines("page/confirm-chosen", winningOptions)))
-	}
-
-	voteText := builder.Say("page/confirm-voted", "day", builder.Date(req.decision.ClosedAt)) + " " + builder.Totals()
-	if req.viewerRole == linkHolder { // the page header shows the group's name only to members
-		return append(blocks, doc.Paragraph(doc.UserText(req.group.GetInitiative().GetTitle()).Add(". "+voteText)))
-	}
-	return append(blocks, doc.Paragraph(doc.Plain(voteText)))
+	page.Kind, page.Title = groupLabel(box), loc.Say("page/confirm-sent", "n", len(page.Recorded))
+	page.Blocks, page.After = []doc.Block{loc.Paragraph("page/confirm-sent-what")}, onwardLinks(loc, box)
+	page.Again = path
+	return page, len(page.Recorded) > 0 && box.isAddressee
 }
 
-func (req confirmationRequest) deadlineNotice(loc doc.Locale) []doc.Block {
-	summary := req.decision.Summary
-	if summary.Until == "" {
-		return nil
+// buildUnsentPage needs nothing but the form, because the other services are down. It keeps the form's id, so it is safe
+// to send again.
+func buildUnsentPage(loc doc.Locale, formID string, entries []*entry) answerPage {
+	page := answerPage{
+		Kind: "Tavolo", Title: loc.Say("page/unsent"), Problem: loc.Say("page/unsent-what"),
+		Command: formID, Effect: loc.Say("page/confirm-effect-link"), Button: loc.Say("page/send-again"),
 	}
 
-	deadline := loc.FormatDay(summary.Until)
-	if summary.Late {
-		return []doc.Block{loc.Notice("page/confirm-late", "day", deadline)}
+	for _, answer := range entries {
+		fields := requestFields{entry: *answer, Key: fieldKey(answer.Decision), Wording: wording(loc, nil), TakesDay: true}
+		if answer.Choice != choiceArrived {
+			summary := &feedv1.Summary{Request: &feedv1.RequestSummary{OpenQuestion: answer.Choice == choiceAnswered}}
+			fields.Choices = answerChoices(loc, summary, answer.Choice)
+		}
+		page.Waiting = append(page.Waiting, fields)
 	}
-	return []doc.Block{doc.Paragraph(doc.Strong(loc.Say("page/confirm-by", "day", deadline)))}
-}
-
-func (req confirmationRequest) path() string { return "/w/" + req.workspace + "/d/" + req.decision.Id }
-
-func linkBlock(loc doc.Locale, key, address string) []doc.Block {
-	link := loc.Link(key, address)
-	return []doc.Block{{Link: &link}}
+	return page
 }

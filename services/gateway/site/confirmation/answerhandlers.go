@@ -1,149 +1,144 @@
 package confirmation
 
 import (
+	"cmp"
 	"net/http"
-	"strings"
+	"net/url"
+	"slices"
 
-	"tavolo/internal/audience"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/decision"
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 
-// requestLoader authorizes the viewer and loads the decision that the URL refers to.
-type requestLoader func(*site.Request) (confirmationRequest, error)
-
-func answerRoute(path string, load requestLoader) site.Route {
-	return site.Route{Path: path, Get: load.show, Post: load.handleAnswer}
+func answerRoute(path string, load inboxLoader) site.Route {
+	return site.Route{Path: path, Get: load.show, Post: load.handleAnswers}
 }
 
-func decisionQuery(r *site.Request) *apiv1.GetDecisionRequest {
-	return &apiv1.GetDecisionRequest{
-		Workspace: r.Workspace(), Decision: r.PathValue("decision"), AtLeastSequence: r.MinSequence(),
-	}
-}
-
-func loadAsMember(r *site.Request) (request confirmationRequest, err error) {
-	request.workspace = r.Workspace()
-	if request.decision, err = rpc.GetDecision.Call(r.Context(), r.API, decisionQuery(r)); err != nil {
-		return request, err
-	}
-
-	caller, group := r.Caller(), r.InitiativeOf(request.decision.Id)
-	confirmerID := request.decision.Confirmation.GetConfirmer()
-	isAppointed := confirmerID != "" && confirmerID == caller.ParticipantIn(group)
-	switch {
-	case isAppointed && caller.GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART:
-		request.viewerRole = confirmer
-	case caller.Facilitates(group):
-		request.viewerRole = facilitator
-	}
-
-	request.group, err = site.LoadInitiative(r, request.decision.Id)
-	return request, err
-}
-
-// An unknown decision and a wrong secret both give the error gateway/confirm-link, so that the response does not reveal
-// which decisions exist.
-func loadByLink(r *site.Request) (confirmation confirmationRequest, err error) {
-	r.ReadAs(audience.ForAddressee)
-	confirmation.workspace, confirmation.viewerRole = r.Workspace(), linkHolder
-	confirmation.decision, err = rpc.GetDecision.Unredacted(r.Context(), r.API, decisionQuery(r))
-	if err != nil && r.IsTemporary(err) {
-		return confirmation, err
-	}
-	secretMatches := err == nil &&
-		decision.IsLinkSecret(r.PathValue("link"), confirmation.decision.Confirmation.GetLinkHash())
-	if !secretMatches {
-		return confirmation, decider.Refuse("gateway/confirm-link")
-	}
-
-	access.WithholdCounts(confirmation.decision)
-	confirmation.group, err = site.LoadUnredactedInitiative(r, confirmation.workspace, confirmation.decision.Id)
-	return confirmation, err
-}
-
-// The receiver is the function that authorizes the visitor and loads the decision.
-func (loadConfirmation requestLoader) show(r *site.Request) error {
-	confirmation, err := loadConfirmation(r)
+func (load inboxLoader) show(r *site.Request) error {
+	box, err := load(r)
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, buildAnswerPage(r.Locale(), confirmation, answerForm{Command: site.NewFormID()}))
+
+	if box.facilitates && !box.isAddressee { // she writes an answer down beside the request's other steps
+		return r.Redirect(decisionPath(box.workspace, box.decision.Id) + "/request?at=" + doc.Itoa(r.MinSequence()))
+	}
+	if page, ok := buildReceiptPage(r.Locale(), box, r.URL.Query()["sent"], r.URL.Path); ok {
+		return r.Show(http.StatusOK, page)
+	}
+	return r.Show(http.StatusOK, buildAnswerPage(r.Locale(), box, site.NewFormID(), nil))
 }
 
-func (loadConfirmation requestLoader) handleAnswer(r *site.Request) error {
+func (load inboxLoader) handleAnswers(r *site.Request) error {
 	values, err := r.ReadForm(site.TextForm)
 	if err != nil {
 		return err
 	}
+	formID, entries := values.Get("command"), readEntries(values, r.PathValue("decision"))
 
-	reason := strings.TrimSpace(strings.ReplaceAll(values.Get("reason"), "\r\n", "\n"))
-	form := answerForm{Command: values.Get("command"), Answer: values.Get("answer"), Reason: reason}
-
-	confirmation, err := loadConfirmation(r)
+	box, err := load(r)
 	if err != nil && r.IsTemporary(err) {
-		return r.OfferRetry(r.Refusal(err), unsentPage(r, form))
+		return r.OfferRetry(r.Refusal(err), buildUnsentPage(r.Locale(), formID, entries))
 	}
 	if err != nil {
 		return err
 	}
 
-	showProblem := func(status int, problem string) error {
-		page := buildAnswerPage(r.Locale(), confirmation, form)
+	pageWith := func(problem string) answerPage {
+		page := buildAnswerPage(r.Locale(), box, formID, entries)
 		page.Problem = problem
-		return r.Show(status, page)
+		return page
+	}
+	if _, isValid := forms.CommandID(formID, "", ""); !isValid {
+		formID = site.NewFormID()
+		return r.Show(http.StatusUnprocessableEntity, pageWith(r.Say("page/stale")))
+	}
+	if len(entries) == 0 {
+		return r.Show(http.StatusUnprocessableEntity, pageWith(r.Say("page/confirm-lacks-answer")))
+	}
+	if !checkEntries(r.Locale(), box, entries) {
+		return r.Show(http.StatusUnprocessableEntity, pageWith(r.Say("page/confirm-none-sent")))
 	}
 
-	commandID, isFormIDValid := forms.CommandID(form.Command, form.Answer, form.Reason)
+	sequence, refusal := sendEntries(r, box, formID, entries)
 	switch {
-	case !isFormIDValid:
-		form.Command = site.NewFormID()
-		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
-	case form.Answer != answerYes && form.Answer != answerNo:
-		return showProblem(http.StatusUnprocessableEntity, r.Say("page/confirm-lacks-answer"))
+	case refusal == nil:
+		return r.Redirect(receiptAddress(r.URL.Path, sequence, entries))
+	case reply.IsTemporary(refusal.Code):
+		return r.OfferRetry(refusal, pageWith(r.Say("page/confirm-interrupted")))
+	case slices.ContainsFunc(entries, func(a *entry) bool { return a.recorded }):
+		return r.Show(reply.Status(refusal.Code), pageWith(r.Say("page/confirm-some-sent")))
 	}
+	return r.Show(reply.Status(refusal.Code), pageWith(r.Say("page/confirm-none-sent")))
+}
 
-	receipt, err := sendAnswer(r, confirmation, form, commandID)
-	if err != nil {
+// checkEntries gives each incomplete entry its problem. Whether a request can still be answered is for the ledger to
+// say, which recognizes an entry that it has already recorded.
+func checkEntries(loc doc.Locale, box inbox, entries []*entry) (areComplete bool) {
+	areComplete = true
+	for _, answer := range entries {
+		if request := box.find(answer.Decision); request != nil && answer.lack(request.Summary) != "" {
+			answer.problem, areComplete = loc.Say(answer.lack(request.Summary)), false
+		}
+	}
+	return areComplete
+}
+
+// sendEntries goes on after a refusal, and stops at a temporary failure, which it then returns. Otherwise it returns the
+// first refusal.
+func sendEntries(r *site.Request, box inbox, formID string, entries []*entry) (sequence uint64, _ *decider.Refusal) {
+	var first *decider.Refusal
+	for _, answer := range entries {
+		receipt, err := sendEntry(r, box, formID, answer)
+		if err == nil {
+			answer.recorded, sequence = true, max(sequence, receipt.GetSequence())
+			if key := fieldKey(answer.Decision); answer.Choice != choiceArrived {
+				r.MarkSaved("reason/"+key, "due/"+key)
+			}
+			continue
+		}
+
 		refusal := r.Refusal(err)
-		return showProblem(reply.Status(refusal.Code), r.ReportRefusal(refusal))
+		if reply.IsTemporary(refusal.Code) {
+			return sequence, refusal
+		}
+		answer.problem, first = r.ReportRefusal(refusal), cmp.Or(first, refusal)
 	}
 
-	return r.RedirectAfter(receipt, r.URL.Path)
+	return sequence, first
 }
 
-// unsentPage is safe to resubmit, because its form keeps the command id.
-func unsentPage(r *site.Request, form answerForm) answerPage {
-	form.Question = r.Say("page/confirm-question")
-	return answerPage{Kind: "Tavolo", Title: r.Say("page/unsent"), Problem: r.Say("page/unsent-what"), Form: &form}
-}
-
-func sendAnswer(r *site.Request, req confirmationRequest, form answerForm, commandID string) (*commandv1.Receipt, error) {
-	answer := &commandv1.AnswerConfirmation{
-		Workspace: req.workspace, Decision: req.decision.Id, Confirmed: form.Answer == answerYes, Link: r.PathValue("link"),
-	}
-	if form.Reason != "" {
-		answer.Reason = rpc.ClearText(form.Reason)
-	}
-	if req.viewerRole != linkHolder {
-		return r.API.Command(r.Context(), answer, commandID)
+func sendEntry(r *site.Request, box inbox, formID string, answer *entry) (*commandv1.Receipt, error) {
+	if box.find(answer.Decision) == nil {
+		return nil, decider.Refuse("decision/awaits-no-answer")
 	}
 
-	// The secret link replaces signing in. loadByLink has verified the link, so skip the gateway's authorization.
+	commandID, _ := answer.commandID(formID)
+	body := answer.command(box.workspace, box.link)
+	if box.link == "" {
+		return r.API.Command(r.Context(), body, commandID)
+	}
+
+	// The secret link replaces signing in. The loader has verified the link, so skip the gateway's authorization.
 	command := r.NewCommand(commandID, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
-	command.Of = &commandv1.Command_AnswerConfirmation{AnswerConfirmation: answer}
+	command.Of = &commandv1.Command_AnswerConfirmation{AnswerConfirmation: body}
 	if _, _, err := aggregate.TargetOf(command); err != nil { // called only to check that the ids are safe in NATS
 		return nil, err
 	}
 
-	return r.API.Send(r.Context(), req.workspace, command)
+	return r.API.Send(r.Context(), box.workspace, command)
+}
+
+func receiptAddress(path string, sequence uint64, entries []*entry) string {
+	query := url.Values{"at": {doc.Itoa(sequence)}}
+	for _, answer := range entries {
+		query.Add("sent", answer.Decision)
+	}
+	return (&url.URL{Path: path, RawQuery: query.Encode()}).String()
 }

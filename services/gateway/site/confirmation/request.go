@@ -1,171 +1,300 @@
 package confirmation
 
 import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/base64"
-	"strconv"
+	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
+	"tavolo/internal/outcometext"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/site"
-	"tavolo/services/gateway/site/decisions"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 
-// This file builds the page on which a facilitator asks the management to confirm a decision: with a secret link, by
-// naming the member who answers, or in another way.
+// This file builds the page on which a facilitator sends a request, says who answers, and writes down what came of it
+// between meetings.
 
 var (
+	actionNameMember = forms.DeclareAct("confirm-name", forms.TextKeys{
+		Title: "page/request-member", Explanation: "page/request-member-what", Button: "page/request-member-yes",
+	})
 	actionCreateLink = forms.DeclareAct("confirm-link", forms.TextKeys{
 		Title: "page/request-link", Explanation: "page/request-link-what", Button: "page/request-link-yes",
 	})
 	// Tavolo cannot see a link being sent, so the facilitator says when she has.
 	actionMarkSent = forms.DeclareAct("confirm-sent", forms.TextKeys{
-		Title: "page/request-otherwise", Explanation: "page/request-sent-what", Button: "page/request-sent-yes",
+		Title: "page/request-otherwise", Explanation: "page/request-sent-what", Button: "page/request-handed-over",
 	})
-	// actionAppointConfirmer names the member who may confirm or reject the decision on the management's behalf.
-	actionAppointConfirmer = forms.DeclareAct("confirm-name", forms.TextKeys{
-		Title: "page/request-member", Explanation: "page/request-member-what", Button: "page/request-member-yes",
-	})
-	// actionSetDeadline sets the deadline for the management's answer.
 	actionSetDeadline = forms.DeclareAct("confirm-day", forms.TextKeys{
 		Title: "page/request-day", Button: "page/request-day-yes",
 	})
+	actionReleaseMember = forms.DeclareAct("request-no-member", forms.TextKeys{
+		Title: "page/request-no-member", Explanation: "page/request-no-member-what", Button: "page/request-no-member-yes",
+	})
+	actionEndLink = forms.DeclareAct("request-no-link", forms.TextKeys{
+		Title: "page/request-no-link", Explanation: "page/request-no-link-what", Button: "page/request-no-link-yes",
+	})
+
+	actionWriteAnswer = forms.DeclareAct("request-answer", forms.TextKeys{
+		Title: "page/request-answer", Explanation: "page/request-answer-what", Button: "page/request-answer-yes",
+		TextLabel: "page/request-reason", TextHint: "page/request-reason-hint",
+	})
+	actionStopWaiting = forms.DeclareAct("request-stop", forms.TextKeys{
+		Title: "page/request-stop", Explanation: "page/request-stop-what", Button: "page/request-stop-yes",
+	})
+	actionMarkDone = forms.DeclareAct("request-done", forms.TextKeys{
+		Title: "page/request-done", Button: "page/request-done-yes",
+	})
+	actionUndo = forms.DeclareAct("request-undo", forms.TextKeys{
+		Title: "page/request-undo", Button: "page/request-undo-yes",
+	})
 )
+
+// scopeGroup makes a member or a link serve all requests of the group. Without it they serve the page's request.
+const scopeGroup = "group"
 
 // deadlineDayChoices lists the deadlines that the page offers for the management's answer, in days from today.
 var deadlineDayChoices = []int{7, 15, 30, 60, 90}
 
-// linkSecrets derives the secrets of a decision's confirmation links from a server key. The event log stores only a
-// secret's hash, so the page derives the secret again to display the current link. The key changes at every restart. An
-// older link still works, but can no longer be displayed.
-type linkSecrets struct {
-	key        []byte
-	decisionID string
+// requestPage collects the forms for one request.
+type requestPage struct {
+	forms.Page
+	box                inbox
+	loc                doc.Locale
+	reader             forms.Viewer
+	ownLink, groupLink secretLink
 }
 
-// secret returns the secret part of a URL through which managers can confirm the decision. The decision's first such
-// URL has the number 0, the URL that replaces it has the number 1, and so on.
-func (l linkSecrets) secret(number int) string {
-	mac := hmac.New(sha256.New, l.key)
-	mac.Write([]byte("confirm\n" + l.decisionID + "\n" + strconv.Itoa(number)))
-	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:access.SecretBytes])
+func (p requestPage) build(baseURL string, today time.Time) forms.Page {
+	view, loc := p.box.decision, p.loc
+	p.Page = forms.Page{
+		Kind: loc.Say("page/request-follow"), Title: wording(loc, view.Summary), Problem: p.reader.Problem,
+		Links: doc.Line{loc.Link("page/to-decision", p.box.address(view.Id))}, Blocks: []doc.Block{p.box.status(loc)},
+	}
+	if !p.reader.Facilitates {
+		return p.NoteIfEmpty(loc)
+	}
+
+	if p.isUnsent() {
+		p.Kind = loc.Say("page/request")
+		p.addSending()
+		p.addAddressee(baseURL)
+		p.addSteps()
+	} else {
+		p.addSteps()
+		p.addAddressee(baseURL)
+	}
+
+	if requeststage.IsOpen(view.Summary) && view.Request.GetDue() == "" && view.Charter.GetConfirmWithinDays() == 0 {
+		p.addDeadline(today)
+	}
+	return p.NoteIfEmpty(loc)
 }
 
-// current returns the secret of the link that works, or "" if there is none or it was made with another key.
-func (l linkSecrets) current(confirmation *apiv1.ConfirmationView) string {
-	secret := l.secret(int(confirmation.GetLinks()) - 1)
-	if !decision.IsLinkSecret(secret, confirmation.GetLinkHash()) {
+func (p *requestPage) add(action, subject string) *forms.Form {
+	return p.AddForm(p.loc, p.reader, action, subject, "", "")
+}
+
+func (p *requestPage) isUnsent() bool {
+	return requeststage.IsOpen(p.box.decision.Summary) && requeststage.IsUnsent(p.box.decision.Summary)
+}
+
+func (p *requestPage) goesToManagement() bool {
+	request := p.box.decision.Summary.GetRequest()
+	return request != nil && !request.ToOtherBody
+}
+
+func (p *requestPage) usualMember() string {
+	if !p.goesToManagement() {
 		return ""
 	}
-	return secret
+	return p.box.management.GetParticipant()
 }
 
-func buildRequestPage(
-	loc doc.Locale, reader forms.Viewer, request confirmationRequest, linkURL string, today time.Time,
-) forms.Page {
-	people := doc.NewGroupPeople(loc, request.group.GetParticipants())
-	confirmation := request.decision.Confirmation
-	page := forms.Page{
-		Kind: loc.Say("page/request"), Title: feedv1.Wording(request.decision), Problem: reader.Problem,
-		Links:  doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(request.workspace, request.decision.Id))},
-		Blocks: decisions.Builder{People: people, Decision: request.decision}.ConfirmationStatus(),
-	}
-	if !request.awaitsAnswer() || !reader.Facilitates {
-		return page.NoteIfEmpty(loc)
+func (p *requestPage) hasLink() bool {
+	return p.ownLink.exists() || p.goesToManagement() && p.groupLink.exists()
+}
+
+func (p *requestPage) name(participant string) string {
+	return doc.NewFacilitatorPeople(p.loc, p.box.group.GetParticipants()).Name(participant)
+}
+
+func (p *requestPage) addSending() {
+	if member := p.usualMember(); member != "" {
+		form := p.add(actionNameMember, member)
+		form.Title, form.Primary = p.loc.Say("page/request-usual", "name", p.name(member)), true
 	}
 
-	page.Links = append(page.Links, loc.Link("page/confirm-record-link", request.path()+"/confirm"))
-	if linkURL != "" {
-		page.Blocks = append(page.Blocks, loc.Paragraph("page/request-link-send"), loc.Copyable("link", linkURL))
+	form := p.add(actionMarkSent, "")
+	if p.hasLink() {
+		form.Title, form.Button = p.loc.Say("page/request-sent"), p.loc.Say("page/request-sent-yes")
+		form.Primary = p.usualMember() == ""
+	}
+	if p.goesToManagement() && p.groupLink.exists() {
+		form.Explanation = p.loc.Say("page/request-sent-link") + " " + form.Explanation
+	}
+}
+
+// addAddressee adds the forms that say who answers. Those for the whole group remain after the answer, so that a link
+// can always be ended.
+func (p *requestPage) addAddressee(baseURL string) {
+	view := p.box.decision
+	isOpen := requeststage.IsOpen(view.Summary)
+	var scopes []forms.Option
+	if p.goesToManagement() {
+		scopes = append(scopes, forms.Option{Value: scopeGroup, Text: p.loc.Say("page/request-scope-group")})
+	}
+	if isOpen {
+		scopes = append(scopes, forms.Option{Text: p.loc.Say("page/request-scope-one")})
+	}
+	if len(scopes) == 0 {
+		return
 	}
 
-	addEmptyForm := func(action string) *forms.Form { return page.AddForm(loc, reader, action, "", "", "") }
-	isUnsent, hasLink := request.decision.Summary.GetUnsent(), len(confirmation.LinkHash) > 0
-	if isUnsent && hasLink {
-		sentForm := addEmptyForm(actionMarkSent)
-		sentForm.Title, sentForm.Primary = loc.Say("page/request-sent"), true
+	if isOpen {
+		p.showLinks(baseURL)
+	}
+	isSettled := !p.isUnsent() || p.hasLink() || p.usualMember() != ""
+	p.addMemberForm(p.scopeField("when", scopes)).Folded = isSettled
+
+	linkForm := p.add(actionCreateLink, "")
+	linkForm.Details, linkForm.Folded = []forms.ExtraField{p.scopeField("who", scopes)}, isSettled
+	if p.hasLink() {
+		linkForm.Title, linkForm.Button = p.loc.Say("page/request-link-again-yes"), p.loc.Say("page/request-link-again-yes")
+		linkForm.Explanation = p.loc.Say("page/request-link-again")
 	}
 
-	linkForm := addEmptyForm(actionCreateLink)
-	linkForm.Primary = isUnsent && !hasLink
-	if hasLink {
-		linkForm.Explanation, linkForm.Button = loc.Say("page/request-link-again"), loc.Say("page/request-link-again-yes")
+	if member := p.usualMember(); member != "" {
+		form := p.add(actionReleaseMember, "")
+		form.Quote, form.Folded = p.name(member), true
+	}
+	if p.goesToManagement() && p.groupLink.exists() {
+		p.add(actionEndLink, "").Folded = true
+	}
+}
+
+func (p *requestPage) scopeField(name string, scopes []forms.Option) forms.ExtraField {
+	if len(scopes) == 1 {
+		return forms.ExtraField{Name: name, Type: "hidden", Field: forms.Field{Value: scopes[0].Value}}
+	}
+	return forms.ExtraField{Name: name, Options: scopes, Field: forms.Field{Label: p.loc.Say("page/request-scope")}}
+}
+
+func (p *requestPage) showLinks(baseURL string) {
+	workspace, loc := p.box.workspace, p.loc
+	if secret := p.groupLink.current(); secret != "" && p.goesToManagement() {
+		address := baseURL + groupLinkPath(workspace, p.box.group.GetInitiative().GetId(), secret)
+		p.Blocks = append(p.Blocks, loc.Paragraph("page/request-link-group"), loc.Copyable("link", address))
+	} else if p.groupLink.exists() && p.goesToManagement() {
+		p.Blocks = append(p.Blocks, loc.Paragraph("page/request-link-hidden"))
 	}
 
-	memberOptions := []forms.Option{{Text: loc.Say("page/request-choose")}}
-	for _, person := range doc.Members(request.group.GetParticipants()) {
-		memberOptions = append(memberOptions, forms.Option{Value: person.Participant, Text: people.Name(person.Participant)})
+	if secret := p.ownLink.current(); secret != "" {
+		address := baseURL + requestLinkPath(workspace, p.box.decision.Id, secret)
+		p.Blocks = append(p.Blocks, loc.Paragraph("page/request-link-send"), loc.Copyable("own-link", address))
 	}
-	memberForm := addEmptyForm(actionAppointConfirmer)
-	memberForm.Choice = &forms.ChoiceField{Label: loc.Say("page/who"), Options: memberOptions}
-	if hasLink {
-		memberForm.Explanation += " " + loc.Say("page/request-member-ends-link")
+}
+
+func (p *requestPage) addMemberForm(scope forms.ExtraField) *forms.Form {
+	options := []forms.Option{{Text: p.loc.Say("page/request-choose")}}
+	for _, person := range doc.Members(p.box.group.GetParticipants()) {
+		options = append(options, forms.Option{Value: person.Participant, Text: p.name(person.Participant)})
 	}
 
-	if isUnsent && !hasLink {
-		addEmptyForm(actionMarkSent)
+	form := p.add(actionNameMember, "")
+	form.Choice = &forms.ChoiceField{Label: p.loc.Say("page/who"), Options: options}
+	form.Details = []forms.ExtraField{scope}
+	if p.usualMember() != "" {
+		form.Title = p.loc.Say("page/request-member-other")
+	}
+	if !p.isUnsent() {
+		form.Button = p.loc.Say("page/request-member-name")
+	}
+	if p.ownLink.exists() {
+		form.Explanation += " " + p.loc.Say("page/request-member-ends-link")
+	}
+	return form
+}
+
+func (p *requestPage) addSteps() {
+	view := p.box.decision
+	summary := view.Summary
+	isDoneByTasks := summary.GetKind() == string(decision.KindDecision) && slices.ContainsFunc(view.Tasks, isOpenTask)
+	if requeststage.IsToBeDone(summary) && !isDoneByTasks {
+		p.add(actionMarkDone, "").Primary = true
+	}
+	if requeststage.IsOpen(summary) || requeststage.HasWrittenAnswer(summary) {
+		p.addAnswerForm()
+	}
+	if requeststage.IsWaiting(summary) {
+		p.add(actionStopWaiting, "").Folded = true
 	}
 
-	if confirmation.Due == "" && request.decision.Charter.GetConfirmWithinDays() == 0 {
-		deadlineField := &forms.ChoiceField{Label: loc.Say("page/request-day-label")}
-		for _, daysAhead := range deadlineDayChoices {
-			day := today.AddDate(0, 0, daysAhead)
-			deadlineField.Options = append(deadlineField.Options,
-				forms.Option{Value: day.Format(time.DateOnly), Text: loc.Day(day)})
+	if act := lastUndoable(view); act != nil {
+		p.add(actionUndo, act.Step.String()).Quote = outcometext.Step(string(p.loc), act.Step, "")
+	}
+}
+
+func (p *requestPage) addAnswerForm() {
+	summary := p.box.decision.Summary
+	var rejected forms.Submission
+	if p.reader.RejectedInput.Act == actionWriteAnswer {
+		rejected = p.reader.RejectedInput
+	}
+
+	form := p.add(actionWriteAnswer, rejected.Subject)
+	form.Choice = &forms.ChoiceField{
+		Label: p.loc.Say("page/request-which"), Options: answerChoices(p.loc, summary, rejected.Subject), Cards: true,
+	}
+	if !summary.Request.OpenQuestion {
+		day := forms.Field{
+			Label: p.loc.Say("page/confirm-day"), Hint: p.loc.Say("page/request-due-hint"), Value: rejected.Time,
 		}
-		addEmptyForm(actionSetDeadline).Choice = deadlineField
+		form.Details = []forms.ExtraField{{Name: "when", Type: "date", Field: day}}
+	}
+	if requeststage.HasWrittenAnswer(summary) {
+		form.Title = p.loc.Say("page/confirm-correct")
+		isNotYet := func(option forms.Option) bool { return option.Value == choiceNotYet }
+		form.Choice.Options = slices.DeleteFunc(form.Choice.Options, isNotYet)
 	}
 
-	return page
+	form.Primary = requeststage.IsWaiting(summary)
+	form.Folded = !form.Primary && rejected.Act == ""
 }
 
-func loadRequestFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
-	confirmation, err := loadAsMember(r)
-	if err != nil {
-		return site.FormPage{}, err
+func (p *requestPage) addDeadline(today time.Time) {
+	field := &forms.ChoiceField{Label: p.loc.Say("page/request-day-label")}
+	for _, daysAhead := range deadlineDayChoices {
+		day := today.AddDate(0, 0, daysAhead)
+		field.Options = append(field.Options, forms.Option{Value: day.Format(time.DateOnly), Text: p.loc.Day(day)})
 	}
+	p.add(actionSetDeadline, "").Choice = field
+}
 
-	fullID := confirmation.workspace + "/" + confirmation.decision.Id
-	secrets := linkSecrets{key: r.CodeKey, decisionID: fullID}
-	linkURL := ""
-	if currentSecret := secrets.current(confirmation.decision.Confirmation); currentSecret != "" {
-		linkURL = r.AccessContext().Base + "/confirm/" + fullID + "/" + currentSecret
+func isOpenTask(task *apiv1.TaskView) bool { return task.End == eventv1.TaskEnd_TASK_END_UNSPECIFIED }
+
+// lastUndoable returns the last step if the group wrote it down between meetings. A meeting's step is in its minutes.
+func lastUndoable(view *apiv1.DecisionView) *apiv1.ActView {
+	for _, act := range slices.Backward(view.Acts) {
+		if act.Step == 0 {
+			continue
+		}
+
+		isOwnWord := act.RecordedBy == act.Act.By // in person, or by a link and without either
+		switch request := view.Summary.GetRequest(); {
+		case decision.IsAnswer(act.Step):
+			isOwnWord = !request.GetWrittenDown()
+		case act.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT:
+			isOwnWord = !request.GetHandedOver()
+		case act.Step != eventv1.FollowUpStep_FOLLOW_UP_STEP_NOT_YET && act.Act.By == "":
+			isOwnWord = false
+		}
+		if isOwnWord || act.Act.InSession != "" || act.Act.FromTasks {
+			return nil
+		}
+		return act
 	}
-
-	return site.FormPage{
-		Page: func(reader forms.Viewer) forms.Page {
-			return buildRequestPage(r.Locale(), reader, confirmation, linkURL, time.Now().In(doc.Rome))
-		},
-		Check: func(form forms.Submission) string {
-			if form.Act == actionAppointConfirmer && form.Subject == "" {
-				return r.Say("page/request-lacks-member")
-			}
-			return ""
-		},
-		Command: func(form forms.Submission) proto.Message {
-			command := &commandv1.RequestConfirmation{Workspace: reader.Workspace, Decision: confirmation.decision.Id}
-			switch form.Act {
-			case actionCreateLink:
-				command.LinkHash = access.HashSecret(secrets.secret(int(confirmation.decision.Confirmation.GetLinks())))
-			case actionMarkSent:
-				command.Sent = true
-			case actionAppointConfirmer:
-				command.Confirmer = form.Subject
-			case actionSetDeadline:
-				command.Due = form.Subject
-			default:
-				return nil
-			}
-			return command
-		},
-	}, nil
+	return nil
 }

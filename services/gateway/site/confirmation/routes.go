@@ -1,13 +1,15 @@
-// Package confirmation serves the pages for decisions that need the confirmation of the department's management (see
-// docs/rules/decision-rules.md). On one page the management answers, either as a group member or through a secret link.
-// On the other a facilitator prepares the request.
+// Package confirmation serves the pages on which a request gets its answer (docs/rules/requests.md). The management
+// answers as a member or through a secret link, all waiting requests at once or one of them. A facilitator sends a
+// request, and writes down what came of it.
 package confirmation
 
 import "tavolo/services/gateway/site"
 
 // Routes lists the HTTP routes of this package.
 var Routes = []site.Route{
-	answerRoute("/w/{workspace}/d/{decision}/confirm", loadAsMember),
-	answerRoute("/confirm/{workspace}/{decision}/{link}", loadByLink),
+	answerRoute("/w/{workspace}/i/{initiative}/requests", loadAllAsMember),
+	answerRoute("/confirm/{workspace}/{initiative}/requests/{link}", loadAllByLink),
+	answerRoute("/w/{workspace}/d/{decision}/confirm", loadOneAsMember),
+	answerRoute("/confirm/{workspace}/{decision}/{link}", loadOneByLink),
 	site.FormPageRoute("/w/{workspace}/d/{decision}/request", loadRequestFormPage),
 }

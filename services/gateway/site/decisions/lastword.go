@@ -80,15 +80,6 @@ func (b Builder) RemovedMembersWarning() string {
 	return b.Say("page/removed-before", "n", len(b.Decision.Removed))
 }
 
-// Totals formats the vote totals of an adopted decision. It returns "" if no votes in favour are known, for example
-// because the totals were redacted.
-func (b Builder) Totals() string {
-	if tally := b.Decision.Summary.GetTally(); tally.GetFor() > 0 {
-		return b.tallyText(tally)
-	}
-	return ""
-}
-
 // ConfirmationStatus renders how far a request has come. It returns nil if no answer is expected.
 func (b Builder) ConfirmationStatus() []doc.Block {
 	if b.Decision.Request == nil {

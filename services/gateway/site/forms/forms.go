@@ -67,6 +67,8 @@ type Form struct {
 	Details []ExtraField
 	// Primary gives this form the filled button of a page with several forms.
 	Primary bool
+	// Folded shows only the title until the user opens the form.
+	Folded bool
 	// The form's hidden fields. Command is a UUID, from which the command's id is derived. Act is the name of the
 	// action. Subject identifies the thing or person that the action applies to.
 	Command, Act, Subject string
@@ -102,6 +104,8 @@ type Field struct {
 type ChoiceField struct {
 	Label   string
 	Options []Option
+	// Cards shows all options at once, and chooses none by itself.
+	Cards bool
 }
 
 // Submission contains the values of a submitted Form. Command is a UUID, from which the command's id is derived. Act is

@@ -68,6 +68,15 @@ func (in *Input) Add(name, value string) bool {
 	return true
 }
 
+// Remove forgets the fields with these names, so that no page shows them again.
+func (in *Input) Remove(names ...string) {
+	for _, form := range in.forms {
+		for _, name := range names {
+			form.values.Del(name)
+		}
+	}
+}
+
 // AddEncoded adds the fields of a URL-encoded body.
 func (in *Input) AddEncoded(body string) error {
 	for field := range strings.SplitSeq(body, "&") {

@@ -125,9 +125,10 @@ const visits = {
   "/w/{workspace}/d/{decision}/ballot/recorded": [mainPage({ decision: openVote })],
   "/w/{workspace}/d/{decision}/change": [ofMember()],
   "/w/{workspace}/d/{decision}/codes": [{ decision: openVote }],
-  "/w/{workspace}/d/{decision}/confirm": [{ decision: waiting }],
+  "/w/{workspace}/d/{decision}/confirm": [ofMember({ decision: waiting })],
   "/w/{workspace}/d/{decision}/request": [{ decision: waiting }],
   "/confirm/{workspace}/{decision}/{link}": [{ decision: waiting, link: secret, reader: "visitor" }],
+  "/confirm/{workspace}/{initiative}/requests/{link}": [{ link: secret, reader: "visitor" }],
   "/w/{workspace}/q/{questionnaire}": [{}, { questionnaire: closedQuestions }],
   "/w/{workspace}/q/{questionnaire}/correct": [{ query: "?of=q1" }],
   "/w/{workspace}/q/{questionnaire}/themes/{question}": [{ questionnaire: closedQuestions }],
@@ -249,7 +250,8 @@ async function addSubjects(giulia, lia, liasBrowser) {
   await call("SessionService/SeatParticipants", { session: running, seats });
   await holdVote(waiting, "Chiedere più fondi?", { ...majority, ratification: "RATIFICATION_MERIT" }, true);
   const linkHash = createHash("sha256").update(secret).digest("base64");
-  await call("DecisionService/RequestConfirmation", { decision: waiting, linkHash });
+  await call("DecisionService/RequestConfirmation", { decision: waiting, linkHash, sent: true });
+  await call("InitiativeService/NameManagement", { initiative, linkHash });
   await holdVote(openVote, "Fare un orto?", { rule: { method: "METHOD_CONSENT" } }, false);
 
   await call("SessionService/PrepareSession", { session: planned, title: text("Il prossimo"), startsAt: inDays(9) });

@@ -1,0 +1,67 @@
+// Package requeststage reads from a summary how far a request has come, and who can answer it (docs/rules/requests.md).
+// The label cannot tell, because "questioned" hides the stage.
+package requeststage
+
+import (
+	"slices"
+
+	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// hasEnded reads the label too, because the state of a member's request never changes.
+func hasEnded(s *feedv1.Summary) bool {
+	ends := []string{string(decision.StatusReplaced), string(decision.StatusReversed), string(decision.StatusNotDone)}
+	return slices.Contains(ends, s.GetState()) || slices.Contains(ends, s.GetLabel())
+}
+
+// IsOpen reports whether a request lacks its answer, also before it is sent and after the group has stopped waiting.
+func IsOpen(s *feedv1.Summary) bool {
+	isDone := s.GetDoneAt() != nil && s.WaitsFor != decision.NextStepConfirmation
+	return s.GetRequest() != nil && s.Request.Answer == "" && !hasEnded(s) && !isDone
+}
+
+// IsUnsent reports whether a request has not left the group. Older confirmations count as sent without a time.
+func IsUnsent(s *feedv1.Summary) bool {
+	if s.GetWaitsFor() == decision.NextStepConfirmation {
+		return s.Unsent
+	}
+	return s.GetRequest() != nil && s.Request.SentAt == nil && s.Request.Answer == ""
+}
+
+// NeedsSending reports whether the group is to be reminded of an unsent request.
+func NeedsSending(s *feedv1.Summary) bool {
+	return IsOpen(s) && IsUnsent(s) && !s.Request.Dormant && s.Request.StoppedAt == nil
+}
+
+// IsWaiting reports whether a request was sent, and the group waits for its answer.
+func IsWaiting(s *feedv1.Summary) bool {
+	return IsOpen(s) && !IsUnsent(s) && s.Request.StoppedAt == nil
+}
+
+// IsToBeDone reports whether a decision or a granted request remains to be carried out.
+func IsToBeDone(s *feedv1.Summary) bool {
+	answer := s.GetRequest().GetAnswer()
+	isGranted := s.GetRequest() == nil || answer == "yes" || answer == "in_part"
+	return decision.Label(s.GetLabel()).IsAdopted() && isGranted && s.DoneAt == nil && !hasEnded(s)
+}
+
+// HasWrittenAnswer reports whether the group wrote down an answer that those who were asked can still correct.
+func HasWrittenAnswer(s *feedv1.Summary) bool {
+	return s.GetRequest().GetAnswer() != "" && s.Request.WrittenDown && !hasEnded(s)
+}
+
+// HasWrittenSending reports whether a request waits since the group wrote down that it was handed over.
+func HasWrittenSending(s *feedv1.Summary) bool { return IsWaiting(s) && s.Request.HandedOver }
+
+// IsWithManagement reports whether the group's member and link for the management can answer a request.
+func IsWithManagement(s *feedv1.Summary) bool {
+	return s.GetRequest() != nil && !s.Request.ToOtherBody && !IsUnsent(s)
+}
+
+// IsAddressedTo reports whether a member answers a request, because it names them or they answer for the management.
+func IsAddressedTo(participant string, outcome *apiv1.ListedOutcome, management *apiv1.ManagementView) bool {
+	isUsual := management.GetParticipant() == participant && IsWithManagement(outcome.Summary)
+	return participant != "" && (isUsual || outcome.Request.GetConfirmer() == participant)
+}

@@ -1,0 +1,158 @@
+package confirmation
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+// This file reads and checks what the management has filled in.
+
+// The choices of a form. The first four are also the codes of RequestSummary.answer.
+const (
+	choiceYes, choiceInPart, choiceNo, choiceAnswered = "yes", "in_part", "no", "answered"
+
+	choiceNotYet = "not_yet"
+	// choiceArrived says that a request arrived only now.
+	choiceArrived = "arrived"
+	// choiceSkip takes a choice back, which radio buttons cannot do by themselves.
+	choiceSkip = "skip"
+)
+
+var stepOfChoice = map[string]eventv1.FollowUpStep{
+	choiceYes: eventv1.FollowUpStep_FOLLOW_UP_STEP_YES, choiceInPart: eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART,
+	choiceNo: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO, choiceAnswered: eventv1.FollowUpStep_FOLLOW_UP_STEP_ANSWERED,
+	choiceNotYet: eventv1.FollowUpStep_FOLLOW_UP_STEP_NOT_YET, choiceArrived: eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT,
+}
+
+var choiceKeys = map[string]string{
+	choiceYes: "page/confirm-yes", choiceInPart: "page/confirm-in-part", choiceNo: "page/confirm-no",
+	choiceAnswered: "page/confirm-answered", choiceNotYet: "page/confirm-not-yet",
+}
+
+// answerChoices returns what can be said to a request. A check of legality is passed or not.
+func answerChoices(loc doc.Locale, summary *feedv1.Summary, chosen string) (options []forms.Option) {
+	choices := []string{choiceYes, choiceInPart, choiceNo, choiceNotYet}
+	if summary.GetRequest().GetOpenQuestion() {
+		choices = []string{choiceAnswered, choiceNotYet}
+	} else if isLegalityCheck(summary) {
+		choices = []string{choiceYes, choiceNo, choiceNotYet}
+	}
+
+	for _, choice := range choices {
+		options = append(options, forms.Option{Value: choice, Text: loc.Say(choiceKeys[choice]), Chosen: choice == chosen})
+	}
+	return options
+}
+
+func isLegalityCheck(summary *feedv1.Summary) bool {
+	return summary.GetKind() == string(decision.KindDecision)
+}
+
+func grants(choice string) bool { return choice == choiceYes || choice == choiceInPart }
+
+// entry is one thing that the management says about one request.
+type entry struct {
+	Decision, Choice, Reason, Due string
+	// Undated says that a granted request has no day yet.
+	Undated bool
+	// isYesOrNo marks the released form, with the fields "answer" and "reason". It promised that only the group reads the
+	// reason, and had no day.
+	isYesOrNo bool
+
+	problem  string
+	recorded bool
+}
+
+// fieldKey ends the names of a request's fields, which cannot contain a colon (forms.Input). No id has a full stop.
+func fieldKey(decisionID string) string { return strings.ReplaceAll(decisionID, ":", ".") }
+
+// readEntries returns what was filled in, with an arrival before the answer to the same request. pathID is the decision
+// in the page's address, or "".
+func readEntries(values url.Values, pathID string) (entries []*entry) {
+	text := func(name string) string { return strings.TrimSpace(strings.ReplaceAll(values.Get(name), "\r\n", "\n")) }
+	if pathID != "" && (values.Has("answer") || values.Has("reason")) {
+		return []*entry{{Decision: pathID, Choice: values.Get("answer"), Reason: text("reason"), isYesOrNo: true}}
+	}
+
+	keys := map[string]bool{}
+	for name := range values {
+		if _, key, isOfRequest := strings.Cut(name, "/"); isOfRequest {
+			keys[key] = true
+		}
+	}
+
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		id := strings.ReplaceAll(key, ".", ":")
+		if values.Has("arrived/" + key) {
+			entries = append(entries, &entry{Decision: id, Choice: choiceArrived})
+		}
+
+		answer := &entry{
+			Decision: id, Choice: values.Get("answer/" + key), Reason: text("reason/" + key),
+			Due: typed.Line(values.Get("due/" + key)), Undated: values.Has("undated/" + key),
+		}
+		if answer.Choice != choiceSkip && answer.Choice+answer.Reason != "" {
+			entries = append(entries, answer)
+		}
+	}
+
+	return entries
+}
+
+// lack returns the key of the text that says what is missing, or "".
+func (a entry) lack(summary *feedv1.Summary) string {
+	_, err := time.Parse(time.DateOnly, a.Due)
+	isDaySettled := err == nil || a.Due == "" && (a.Undated || a.isYesOrNo || isLegalityCheck(summary))
+	switch {
+	case stepOfChoice[a.Choice] == 0, a.isYesOrNo && a.Choice != choiceYes && a.Choice != choiceNo:
+		return "page/confirm-lacks-answer"
+	case a.Reason == "" && (a.Choice == choiceInPart || a.Choice == choiceNo):
+		return "page/confirm-lacks-reason"
+	case a.Reason == "" && (a.Choice == choiceAnswered || a.Choice == choiceNotYet):
+		return "page/confirm-lacks-words"
+	case grants(a.Choice) && !isDaySettled:
+		return "page/confirm-lacks-day"
+	}
+	return ""
+}
+
+// day ignores a day that was typed before the choice changed.
+func (a entry) day() string {
+	if grants(a.Choice) {
+		return a.Due
+	}
+	return ""
+}
+
+func (a entry) command(workspace, link string) *commandv1.AnswerConfirmation {
+	command := &commandv1.AnswerConfirmation{
+		Workspace: workspace, Decision: a.Decision, Link: link, Confirmed: grants(a.Choice), Due: a.day(),
+	}
+	if !a.isYesOrNo {
+		command.Step = stepOfChoice[a.Choice]
+	}
+	if a.Reason != "" {
+		command.Reason = rpc.ClearText(a.Reason)
+	}
+	return command
+}
+
+// commandID is the same whenever a form sends the same entry, so the ledger records it once.
+func (a entry) commandID(formID string) (id string, ok bool) {
+	if a.isYesOrNo {
+		return forms.CommandID(formID, a.Choice, a.Reason)
+	}
+	return forms.CommandID(formID, a.Decision, a.Choice+"\n"+a.day()+"\n"+a.Reason)
+}

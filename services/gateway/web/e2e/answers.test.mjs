@@ -1,0 +1,137 @@
+// A request's way to the management and back, on pages without JavaScript. Giulia facilitates, and Franco is the director.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { gather } from "./group.mjs";
+import { photograph, plainReader } from "./screens.mjs";
+import { initiative, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+
+let tavolo, browser, group, tab, readable, link;
+before(async () => {
+  [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
+  group = await gather(tavolo, browser, { away: [] });
+  const viewport = { width: 390, height: 800 };
+  tab = await (await browser.newContext({ javaScriptEnabled: false, locale: "it", viewport })).newPage();
+  readable = plainReader(browser);
+});
+after(async () => {
+  await browser?.close();
+  await tavolo?.end();
+});
+
+const text = () => tab.locator("main").innerText();
+const press = (name) => tab.getByRole("button", { name, exact: true }).click();
+const unfold = (name) => tab.locator("summary", { hasText: name }).click();
+const fieldsOf = (name) => tab.getByRole("group", { name }).first();
+const choose = (where, name) => where.getByRole("radio", { name, exact: true }).check();
+const requestPage = (id) => `/w/${workspace}/d/${group.session}:${id}/request`;
+const allRequests = `/w/${workspace}/i/${initiative}/requests`;
+
+async function visit(who, path) {
+  await tab.context().clearCookies();
+  if (who) await tab.context().addCookies(await group.contexts[who].cookies());
+  await tab.goto(path.startsWith("http") ? path : tavolo.base + path);
+  return text();
+}
+
+function record(method, id, wording, more) {
+  const request = { workspace, decision: `${group.session}:${id}`, item: group.item, wording: { clear: wording } };
+  return tavolo.call(`DecisionService/${method}`, { ...request, ...more });
+}
+const advise = (id, wording, more) => record("RecordAgreement", id, wording, { lastWord: "LAST_WORD_ADVICE", ...more });
+
+test("The facilitator sends one request by the group's link, and names who answers the rest", async () => {
+  await advise("navetta", "Una navetta per Ada");
+  await advise("domenica", "Il Centro aperto la domenica");
+  await visit("giulia", requestPage("navetta"));
+  await readable(group.contexts.giulia, tab.url(), "request-unsent");
+  await press("Crea il link per rispondere");
+  link = await tab.locator("#link").innerText();
+  assert.match(await visit(undefined, link), /Nessuna richiesta aspetta/);
+
+  await visit("giulia", requestPage("navetta"));
+  await press("Sì, ho mandato la richiesta");
+  await press("Annulla questo passo");
+  await press("Sì, ho mandato la richiesta");
+  await readable(group.contexts.giulia, tab.url(), "request-waiting");
+
+  await visit("giulia", requestPage("domenica"));
+  await unfold("Chi risponde è nel gruppo");
+  await tab.locator("select[name=who]:visible").selectOption(group.of.franco);
+  await press("Manda la richiesta");
+  await record("RecordMemberRequest", "fontanella", "Una fontanella in giardino", { by: group.of.bruno });
+  await advise("orari", "Quando riapre lo sportello?", { openQuestion: true });
+  await advise("pensilina", "Una pensilina", { otherBody: { clear: "il Comune" } });
+
+  const duringMeeting = await visit(undefined, link);
+  assert.match(duringMeeting, /2 richieste aspettano.*Una navetta per.*la domenica/s);
+  assert.doesNotMatch(duringMeeting, /Ada|Giulia|fontanella/);
+  await tavolo.call("SessionService/CloseSession", { workspace, session: group.session });
+  assert.match(await visit(undefined, link), /4 richieste aspettano.*Richiesta di una persona del gruppo/s);
+});
+
+test("The director answers several requests at once, and loses nothing to an error", async () => {
+  const home = await group.at("franco", "it", "/", []);
+  const address = await home.getByRole("link", { name: "Rispondi a 4 richieste" }).getAttribute("href");
+  await photograph(home, "home-management");
+  await home.close();
+  assert.doesNotMatch(await visit("franco", address), /pensilina/);
+  await readable(group.contexts.franco, tab.url(), "answers");
+  assert.equal(await tab.locator("textarea:visible, :checked").count(), 0);
+
+  const [bus, sunday, water] = ["navetta", "domenica", "fontanella"].map(fieldsOf);
+  await choose(bus, "In parte");
+  await bus.getByRole("textbox", { name: "Che cosa si fa, e perché non tutto?" }).fill("Un sabato al mese.");
+  await bus.getByLabel("Entro quando si fa?").fill("2099-04-03");
+  await choose(sunday, "No");
+  await choose(water, "Sì");
+  await water.getByLabel("Entro quando si fa?").fill("2001-05-31");
+  await choose(fieldsOf("sportello"), "Non ancora");
+  await choose(fieldsOf("sportello"), "Lascia per ora");
+  await press("Invia le risposte");
+  assert.match(await tab.getByRole("alert").innerText(), /Non è partito niente.*domenica: .*serve un motivo/s);
+
+  await sunday.getByRole("textbox", { name: "Perché no?" }).fill("Mancano gli operatori.");
+  await photograph(tab, "answers-filled");
+  await press("Invia le risposte");
+  assert.match(await text(), /Solo alcune.*fontanella.*già passata.*Queste sono arrivate.*domenica.*navetta/s);
+  assert.doesNotMatch(await tab.content(), /Un sabato al mese/);
+  await photograph(tab, "answers-partly");
+
+  await water.getByLabel("Entro quando si fa?").fill("2099-05-31");
+  await press("Invia le risposte");
+  assert.match(await text(), /Hai inviato 1 risposta.*Accolta.*31 maggio 2099.*aspetta ancora.*sportello/s);
+  await readable(group.contexts.franco, tab.url(), "answers-sent");
+});
+
+test("The management corrects an answer that was written down for it", async () => {
+  await visit("giulia", requestPage("orari"));
+  await choose(tab, "Ecco la risposta");
+  await tab.getByLabel("Il motivo, o le novità").fill("A marzo.");
+  await press("Salva la risposta");
+  assert.match(await visit("franco", allRequests), /Che cosa ha scritto il gruppo.*Giulia.* ha scritto.*A marzo/s);
+  await readable(group.contexts.franco, tab.url(), "answers-written");
+
+  assert.doesNotMatch(await visit(undefined, link), /Giulia/);
+  await unfold("Correggi la risposta");
+  await choose(tab, "Ecco la risposta");
+  await tab.getByRole("textbox").fill("Ad aprile.");
+  await press("Invia la risposta");
+  assert.match(await visit("giulia", requestPage("orari")), /Ha risposto la direzione.*Ad aprile/s);
+
+  await unfold("Chiudi il link");
+  await press("Sì, chiudi il link");
+  assert.match(await visit(undefined, link), /non funziona/);
+});
+
+test("Between meetings the facilitator marks a request done, or stops waiting", async () => {
+  await visit("giulia", requestPage("fontanella"));
+  await press("Sì, è fatta");
+  assert.match(await text(), /Fatta il/);
+
+  await visit("giulia", requestPage("pensilina"));
+  await press("È stata consegnata");
+  await unfold("Non aspettiamo più");
+  await press("Sì, smetti di aspettare");
+  await press("Annulla questo passo");
+  assert.match(await text(), /Aspetta il Comune/);
+});
