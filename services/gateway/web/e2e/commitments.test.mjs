@@ -89,16 +89,13 @@ test("The ballot and the wall state rule and last word, and the director refuses
 
   await readable(group.contexts.franco, `${tavolo.base}${vote.path}/confirm`, "confirm");
   assert.match(
-    await visit("franco", await homeLink("franco", "Conferma o rifiuta")),
-    /chiede la tua conferma.*Rispondi entro (il |l')/is,
+    await visit("franco", await homeLink("franco", "Rispondi a 1 richiesta")),
+    /aspetta la tua risposta.*Risposta attesa entro (il |l')/is,
   );
-  assert.equal(await tab.getByLabel("Motivo", { exact: true }).isVisible(), false, "the reason shows before a refusal");
-  await tab.getByRole("radio", { name: "Rifiuta" }).check();
+  await tab.getByRole("radio", { name: "No", exact: true }).check();
+  await tab.getByRole("textbox", { name: "Perché no?" }).fill("Manca un operatore.");
   await press("Invia la risposta");
-  assert.match(await tab.getByRole("alert").innerText(), /serve un motivo/);
-  await tab.getByLabel("Motivo", { exact: true }).fill("Manca un operatore.");
-  await press("Invia la risposta");
-  assert.match(await text(tab), /ha rifiutato.*Manca un operatore.*di persona/s);
+  assert.match(await text(tab), /Rifiutata.*Manca un operatore/s);
   await becomes(() => text(phone), /Rifiutata/);
 });
 
@@ -108,18 +105,23 @@ test("A director without a seat confirms by a link, once", async () => {
   await vote.send("CloseVoting");
 
   await visit("giulia", await homeLink("giulia", "Manda la richiesta"));
+  const onlyThis = () => tab.locator("form:has([value=confirm-link]) select").selectOption({ label: "Solo questa" });
+  await onlyThis();
   await press("Crea il link per rispondere");
-  const old = await tab.locator("#link").innerText();
+  const old = await tab.locator("#own-link").innerText();
+  await tab.locator("summary", { hasText: "Crea un link nuovo" }).click();
+  await onlyThis();
   await press("Crea un link nuovo");
-  const link = await tab.locator("#link").innerText();
+  const link = await tab.locator("#own-link").innerText();
   await readable(group.contexts.giulia, tab.url().split("?")[0], "request");
   await press("Sì, ho mandato la richiesta");
 
   assert.match(await visit(undefined, old), /non funziona/);
   const request = await visit(undefined, link);
-  assert.match(request, /Fare un orto\?.*Rispondi entro (il |l')/s);
+  assert.match(request, /Fare un orto\?.*Risposta attesa entro (il |l')/s);
   assert.doesNotMatch(request, /Ada|Giulia|A favore 7/);
-  await tab.getByRole("radio", { name: "Conferma" }).check();
+  await tab.getByRole("radio", { name: "Sì", exact: true }).check();
+  await tab.getByLabel("Non c'è ancora un giorno").check();
   await press("Invia la risposta");
   assert.doesNotMatch(await visit(undefined, link), /Invia la risposta/);
   assert.match(await visit("bruno", `${group.path}/minutes?all`), /ha confermato.*con il link/s);

@@ -155,13 +155,13 @@ test("The start page lists what waits, each one tap away, and follows the meetin
   await as("giulia", "SessionService/CloseSession", { session: group.session });
 
   await franco.getByRole("link", { name: /^Approva il verbale/ }).waitFor();
-  assert.deepEqual(await acts(), ["Ricorda il tuo impegno", "Conferma o rifiuta", "Approva il verbale"]);
+  assert.deepEqual(await acts(), ["Ricorda il tuo impegno", "Rispondi a 1 richiesta", "Approva il verbale"]);
   await inspect(franco, "it");
   await photograph(franco, "home");
 
   const pages = {
     "Ricorda il tuo impegno": task.text.clear,
-    "Conferma o rifiuta": titles[0],
+    "Rispondi a 1 richiesta": titles[0],
     "Approva il verbale": "Approvo il verbale",
   };
   for (const [act, text] of Object.entries(pages)) {

@@ -140,7 +140,7 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   await call("DecisionService/CloseVoting", { decision });
   await call("SessionService/CloseSession", { session });
   await visit("/", lia);
-  await lia.getByText("Richiesta non ancora mandata").waitFor();
+  await lia.getByText("Non è ancora stata mandata").waitFor();
 
   await page
     .getByRole("link", { name: /Chi va in cucina\?/ })
@@ -153,7 +153,7 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   const { unsent, until: deadline } = await summary();
   assert.ok(unsent && !deadline, `got unsent ${unsent} and the deadline ${deadline}`);
   await press("Sì, ho mandato la richiesta");
-  await lia.getByText(/Risposta entro/).waitFor();
+  await lia.getByText(/Risposta attesa entro/).waitFor();
 });
 
 test("Entries of the start page lead to their action, and answered questions leave it", async () => {

@@ -1,7 +1,6 @@
 package notify
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -9,10 +8,9 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-func TestNoticesOfTheLastWordAndOfARemoval(t *testing.T) {
+func TestNoticeOfARemoval(t *testing.T) {
 	t.Parallel()
 
 	day := func(n int) time.Time { return time.Date(2026, 3, n, 12, 0, 0, 0, time.UTC) }
@@ -24,28 +22,6 @@ func TestNoticesOfTheLastWordAndOfARemoval(t *testing.T) {
 			{Participant: "removed", MembershipEnd: ended(eventv1.MembershipEnd_MEMBERSHIP_END_REMOVED)},
 			{Participant: "left", MembershipEnd: ended(eventv1.MembershipEnd_MEMBERSHIP_END_LEFT)},
 		},
-		Decisions: []*apiv1.DecisionSummary{
-			{Summary: &feedv1.Summary{WaitsFor: "management"}, Confirmation: &apiv1.ConfirmationView{Confirmer: "dir", Due: "2026-03-20"}},
-			{Confirmation: &apiv1.ConfirmationView{Confirmer: "dir", AnsweredAt: timestamppb.New(day(10))}},
-		},
-	}
-
-	for _, c := range []struct {
-		participant string
-		day         int
-		want        []string
-	}{
-		{"dir", 11, []string{noticeConfirmByDate}}, {"dir", 18, []string{noticeConfirmDueSoon}},
-		{"dir", 28, []string{noticeConfirmDueSoon}},
-		{"member", 11, []string{noticeManagementAnswered}}, {"member", 18, nil},
-	} {
-		var got []string
-		for _, n := range confirmationNotices(group, c.participant, day(c.day)) {
-			got = append(got, n.kind)
-		}
-		if !slices.Equal(got, c.want) {
-			t.Errorf("notices of %s on day %d = %v, want %v", c.participant, c.day, got, c.want)
-		}
 	}
 
 	for participant, want := range map[string]int{"removed": 1, "left": 0, "member": 0} {

@@ -46,6 +46,7 @@ type fixture struct {
 	initiative      atomic.Pointer[apiv1.InitiativeView]
 	survey          atomic.Pointer[apiv1.QuestionnaireView]
 	vote            atomic.Pointer[apiv1.DecisionView]
+	requests        atomic.Pointer[apiv1.ListOutcomesResponse]
 	ownBallots      sync.Map // *apiv1.GetOwnBallotsResponse by pseudonym
 	initiativeReads atomic.Int32
 }
@@ -70,6 +71,7 @@ func newFixture(t *testing.T) *fixture {
 		}),
 		stub(query.GetDecision, func(*apiv1.GetDecisionRequest) *apiv1.DecisionView { return f.vote.Load() }),
 		stub(query.AwaitedAnswers, func(*apiv1.AwaitedAnswersRequest) *apiv1.AwaitedAnswersResponse { return nil }),
+		stub(query.ListOutcomes, func(*apiv1.ListOutcomesRequest) *apiv1.ListOutcomesResponse { return f.requests.Load() }),
 		stub(query.GetRetention, func(*apiv1.GetRetentionRequest) *apiv1.RetentionView { return nil }),
 	))(t))
 

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"tavolo/internal/italy"
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -89,7 +90,9 @@ func (l messageBuilder) newsMessage(to channel, notices []notice) message {
 			when = n.obsoleteAt
 		}
 
-		lines = append(lines, "- "+translate("news/"+n.kind, "day", formatDay(to.language, when), "time", formatTime(when)))
+		text := translate("news/"+n.kind, "day", formatDay(to.language, when), "time", formatTime(when))
+		whose := outcometext.Of(to.language, n.outcome, outcometext.Names{}).Whose
+		lines = append(lines, strings.TrimSpace("- "+text+" "+whose))
 		for _, page := range n.pages {
 			lines = append(lines, "  "+l.publicURL+page)
 		}

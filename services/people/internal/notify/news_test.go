@@ -343,15 +343,16 @@ func TestLongLastingNews_AreSentOnce(t *testing.T) {
 	}})
 	f.initiative.Store(&apiv1.InitiativeView{Decisions: []*apiv1.DecisionSummary{
 		{Id: "csm-orari:s1:d1", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Awaited: []string{"u9"}},
-		{
-			Id: "csm-orari:s1:d2", ClosedAt: inHours(-1), Summary: &feedv1.Summary{WaitsFor: "management"},
-			Confirmation: &apiv1.ConfirmationView{Confirmer: Pseudonym(ada)},
-		},
 	}})
-	WantContains(t, "news", f.waitForEmail(1).text(t), "2 updates")
+	f.waitForEmail(1)
+	f.requests.Store(&apiv1.ListOutcomesResponse{Outcomes: []*apiv1.ListedOutcome{{
+		Id: "csm-orari:s1:d2", Request: &apiv1.ConfirmationView{Confirmer: Pseudonym(ada)},
+		Summary: &feedv1.Summary{DecidedAt: inHours(-1), Request: &feedv1.RequestSummary{SentAt: inHours(-1)}},
+	}}})
+	WantContains(t, "news", f.waitForEmail(2).text(t), "requests that wait for your answer")
 
 	clockOffset.Store(int64(9 * 24 * time.Hour))
 	f.waitForNextCheck()
 	f.waitForNextCheck()
-	WantEqual(t, "number of e-mails with news", len(f.mailServer.received()[1:]), 1)
+	WantEqual(t, "number of e-mails with news", len(f.mailServer.received()[1:]), 2)
 }

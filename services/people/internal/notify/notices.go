@@ -7,12 +7,14 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // This file derives a person's notices from the views of an initiative. The result depends only on the event log, the
@@ -36,6 +38,10 @@ type notice struct {
 	suppressed bool
 	// manual is set for a reminder that a facilitator triggered by hand. Such a reminder is sent at once.
 	manual bool
+	// outcome is the decision or request that the notice is about, or nil. The message says only whose it is.
+	outcome *feedv1.Summary
+	// line is the same for notices that share one line of a message. It is "" for a notice with a line of its own.
+	line string
 
 	// fact is what the notice says about a meeting, a task or a proxy. It is zero for other notices.
 	fact fact
@@ -79,6 +85,9 @@ const (
 	noticeConfirmByDate      = "confirm-by"
 	noticeConfirmDueSoon     = "confirm-due"
 	noticeManagementAnswered = "last-word"
+	noticeRequestUnsent      = "unsent"
+	noticeAnswerWritten      = "written-answer"
+	noticeSendingWritten     = "written-sent"
 	noticeMembershipEnded    = "removed"
 )
 
@@ -124,6 +133,15 @@ func (n notice) stating(f fact) notice {
 	return n
 }
 
+// about leaves out the name of the body that was asked, because a message names no place or topic.
+func (n notice) about(outcome *feedv1.Summary) notice {
+	n.outcome = proto.CloneOf(outcome)
+	if request := n.outcome.GetRequest(); request != nil {
+		request.Body = ""
+	}
+	return n
+}
+
 func groupPagePath(initiative *apiv1.InitiativeView) string {
 	return "i/" + initiative.GetInitiative().GetId()
 }
@@ -142,6 +160,7 @@ func (n notice) key() string {
 func (n notice) isUrgent(now time.Time) bool {
 	neverUrgent := []string{
 		noticeMinutesReady, noticeProposalAnswered, noticeProposalDecided, noticeReplyReceived, noticeQuestionnaireOpen,
+		noticeRequestUnsent,
 	}
 	isSoonOrPast := n.when.Sub(now) <= reminderLead || (!n.earlierTime.IsZero() && n.earlierTime.Sub(now) <= reminderLead)
 	return n.manual || (isSoonOrPast && !slices.Contains(neverUrgent, n.kind))
@@ -153,6 +172,7 @@ func (n notice) isProxyOrConfirmation() bool {
 	kinds := []string{
 		noticeProxyRecorded, noticeProxyEnded, noticeProxyOnAgain,
 		noticeConfirmRequest, noticeConfirmByDate, noticeConfirmDueSoon, noticeManagementAnswered,
+		noticeRequestUnsent, noticeAnswerWritten, noticeSendingWritten,
 	}
 	return slices.Contains(kinds, n.kind)
 }
@@ -167,6 +187,10 @@ func (n notice) isReminder() bool {
 func (n notice) withFullPaths(workspace string) notice {
 	pathsWithinWorkspace := n.pages
 	n.pages = nil
+	if n.line != "" {
+		n.line = workspace + " " + n.line
+	}
+
 	idParts := append(strings.Split(n.subjectID, ":"), workspace)
 	if idMayRevealTopic := slices.ContainsFunc(idParts, aggregate.ContainsWord); idMayRevealTopic {
 		return n
@@ -194,9 +218,10 @@ func proposalNotices(initiative *apiv1.InitiativeView, participant string, now t
 	}
 
 	for _, vote := range initiative.GetDecisions() {
-		if proposedByParticipant[vote.Item] && vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-			notices = append(notices,
-				recentNotice(noticeProposalDecided, vote.Id, vote.ClosedAt.AsTime(), decisionPagePath(vote.Id)))
+		isClosed := vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+		if proposedByParticipant[vote.Item] && isClosed && !vote.Summary.GetRequest().GetDormant() {
+			decided := recentNotice(noticeProposalDecided, vote.Id, vote.ClosedAt.AsTime(), decisionPagePath(vote.Id))
+			notices = append(notices, decided.about(vote.Summary))
 		}
 	}
 
@@ -318,6 +343,9 @@ func sortAndDeduplicate(notices []notice) (distinct []notice) {
 	byTimeThenKind := func(a, b notice) int { return cmp.Or(a.when.Compare(b.when), cmp.Compare(b.kind, a.kind)) }
 	for _, next := range slices.SortedFunc(slices.Values(notices), byTimeThenKind) {
 		isDuplicate := func(earlier notice) bool {
+			if earlier.line != "" && next.line != "" {
+				return earlier.line == next.line
+			}
 			return earlier.subjectID == next.subjectID && earlier.isProxyOrConfirmation() == next.isProxyOrConfirmation()
 		}
 		if !slices.ContainsFunc(distinct, isDuplicate) {

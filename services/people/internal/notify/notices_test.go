@@ -154,7 +154,7 @@ func TestNotices_TellAnsweredProposalsAndDueTasks(t *testing.T) {
 	notices := append(proposalNotices(initiative, "u1", now), taskNotices(initiative, "u1", toldNothing(), now)...)
 	wantNotices(t, notices, "answered a-1", "replied a-5", "decided d-1", "due t1")
 	wantMessage(t, notices, "/", "C'è una risposta a una tua proposta.", "C'è una risposta a un tuo parere.",
-		"Il gruppo ha votato su una tua proposta.", "Un tuo impegno scade martedì 3 marzo.")
+		"La tua proposta ha un esito.", "Un tuo impegno scade martedì 3 marzo.")
 }
 
 // A questionnaire is open from 15 January to 28 February. People who have answered get no reminder.

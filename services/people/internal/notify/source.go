@@ -19,16 +19,17 @@ type noticeSource struct {
 	eraser *erasure.Eraser
 	now    time.Time
 
-	retentions  map[string]*apiv1.RetentionView  // by workspace
-	initiatives map[string]*apiv1.InitiativeView // by workspace and initiative
-	votes       map[string]*apiv1.DecisionView   // by workspace and decision
+	retentions  map[string]*apiv1.RetentionView        // by workspace
+	initiatives map[string]*apiv1.InitiativeView       // by workspace and initiative
+	votes       map[string]*apiv1.DecisionView         // by workspace and decision
+	requests    map[string]*apiv1.ListOutcomesResponse // by workspace and initiative
 }
 
 func newNoticeSource(db *accountdb.DB, eraser *erasure.Eraser) *noticeSource {
 	return &noticeSource{
 		db: db, eraser: eraser, now: db.Now(),
 		retentions: map[string]*apiv1.RetentionView{}, initiatives: map[string]*apiv1.InitiativeView{},
-		votes: map[string]*apiv1.DecisionView{},
+		votes: map[string]*apiv1.DecisionView{}, requests: map[string]*apiv1.ListOutcomesResponse{},
 	}
 }
 
@@ -131,6 +132,15 @@ func (s *noticeSource) participantNotices(
 		return nil, err
 	}
 
+	if s.requests[initiativeKey] == nil {
+		requests, err := callViews(ctx, s.db, query.ListOutcomes,
+			&apiv1.ListOutcomesRequest{Workspace: member.Workspace, Initiative: member.Initiative})
+		if err != nil {
+			return nil, err
+		}
+		s.requests[initiativeKey] = requests
+	}
+
 	return slices.Concat(
 		deletionNotices(s.retentions[member.Workspace], s.now),
 		meetingNotices(initiative, h, s.now),
@@ -139,7 +149,8 @@ func (s *noticeSource) participantNotices(
 		proxyChanges,
 		proposalNotices(initiative, member.Participant, s.now),
 		taskNotices(initiative, member.Participant, h, s.now),
-		confirmationNotices(initiative, member.Participant, s.now),
+		requestNotices(initiative, s.requests[initiativeKey], member.Participant, s.now),
+		unsentNotices(initiative, member.Grant, s.now),
 		membershipNotices(initiative, member.Participant, s.now),
 	), nil
 }

@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -11,7 +12,8 @@ import (
 
 func taskNotices(initiative *apiv1.InitiativeView, participant string, h history, now time.Time) (notices []notice) {
 	for _, task := range initiative.GetTasks() {
-		if task.End == eventv1.TaskEnd_TASK_END_DONE && task.Participant == participant {
+		isOwn := task.Participant == participant || slices.Contains(task.Others, participant)
+		if task.End == eventv1.TaskEnd_TASK_END_DONE && isOwn {
 			continue
 		}
 
@@ -19,7 +21,7 @@ func taskNotices(initiative *apiv1.InitiativeView, participant string, h history
 		lastDay, err := time.Parse(time.DateOnly, task.Due)
 		truth := fact{status: statusOn, when: lastDay}
 		switch {
-		case task.Participant != participant || task.End == eventv1.TaskEnd_TASK_END_DROPPED:
+		case !isOwn || task.End == eventv1.TaskEnd_TASK_END_DROPPED:
 			truth.status = statusOff
 		case err != nil:
 			truth.status = statusUndated

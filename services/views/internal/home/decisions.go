@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -26,7 +27,7 @@ func (p *groupPage) addDecisions(ctx context.Context) error {
 			if p.participant != "" && p.isWithin(tables.CancellationDisplayPeriod, vote.CancelledAt) {
 				p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE_CANCELLED, agg.ID, titleOf(vote), vote.CancelledAt)
 			}
-		case decision.Closed:
+		case decision.Closed, decision.Asked:
 			isFromLastMeeting := lastMeeting != nil && strings.HasPrefix(agg.ID, lastMeeting.ID+":")
 			p.addClosedDecision(agg, isFromLastMeeting)
 			p.addAgreement(agg)
@@ -35,7 +36,7 @@ func (p *groupPage) addDecisions(ctx context.Context) error {
 		p.addDisputes(agg)
 	}
 
-	return nil
+	return p.addWaitingRequests(ctx)
 }
 
 func titleOf(vote *decision.State) decider.Words {
@@ -85,7 +86,7 @@ func (p *groupPage) hasYetToVote(ctx context.Context, agg *aggregate.Aggregate) 
 }
 
 func (p *groupPage) addClosedDecision(agg *aggregate.Aggregate, isFromLastMeeting bool) {
-	vote, summary := agg.Decision, agg.Decision.Summary()
+	vote := agg.Decision
 	if corrections := vote.CorrectedBallots; len(corrections) > 0 {
 		correctedAt := corrections[len(corrections)-1].At
 		if p.isWithin(tables.CorrectionDisplayPeriod, correctedAt) { // gets its own news entry
@@ -93,21 +94,23 @@ func (p *groupPage) addClosedDecision(agg *aggregate.Aggregate, isFromLastMeetin
 		}
 	}
 
+	stage, hasPendingStep := present.StoredSummary(vote), p.now.Before(tables.PendingStepShownUntil(vote))
+	if p.addRequest(agg, stage, hasPendingStep) {
+		return
+	}
+
 	implementer, _ := vote.Implementation()
-	hasPendingStep := p.now.Before(tables.PendingStepShownUntil(vote))
-	awaitsConfirmation := hasPendingStep && summary.WaitsFor == decision.NextStepConfirmation
-	awaitsImplementation := hasPendingStep && summary.WaitsFor == decision.NextStepImplementation
+	isUnanswered := requeststage.IsOpen(stage) && !stage.Request.Dormant
+	awaitsImplementation := hasPendingStep && stage.WaitsFor == decision.NextStepImplementation && !isUnanswered
 	changedAt := tables.LastChange(vote)
 	hasRecentFollowUp := changedAt.After(vote.ClosedAt) && p.isWithin(tables.FollowUpDisplayPeriod, changedAt)
 	switch {
-	case awaitsConfirmation && p.isMe(confirmerOf(vote)):
-		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_CONFIRMATION, agg.ID, titleOf(vote), summary.Until)
-	case awaitsConfirmation && p.facilitates && p.needsSending(vote.Confirmation()):
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, titleOf(vote), vote.ClosedAt.Add(decision.SendWithin))
+	case vote.Kind() == decision.KindDecision && slices.ContainsFunc(p.group.Initiative.TasksOf(agg.ID), p.isMyOpenTask):
+		// The task's entry stands for the decision.
 	case awaitsImplementation && p.isMe(implementer):
-		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_IMPLEMENTATION, agg.ID, titleOf(vote), summary.Until)
-	case hasPendingStep || hasRecentFollowUp || isFromLastMeeting:
-		p.addDecidedNews(agg)
+		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_IMPLEMENTATION, agg.ID, titleOf(vote), stage.Until)
+	case (hasPendingStep || hasRecentFollowUp || isFromLastMeeting) && !stage.Request.GetDormant():
+		p.addOutcomeNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DECIDED, agg)
 	}
 }
 
@@ -123,24 +126,7 @@ func (p *groupPage) addAgreement(agg *aggregate.Aggregate) {
 	})
 }
 
-func (p *groupPage) needsSending(request *decision.Confirmation) bool {
-	if request.Unsent || len(request.LinkHash) > 0 {
-		return request.Unsent
-	}
-	if request.Confirmer == "" {
-		return request.SentAt.IsZero()
-	}
-	return p.group.Initiative.IsFormer(request.Confirmer)
-}
-
-func confirmerOf(vote *decision.State) string {
-	if confirmation := vote.Confirmation(); confirmation != nil {
-		return confirmation.Confirmer
-	}
-	return ""
-}
-
-func (p *groupPage) addDecidedNews(agg *aggregate.Aggregate) {
+func (p *groupPage) addOutcomeNews(kind apiv1.HomeEntryKind, agg *aggregate.Aggregate) {
 	vote := agg.Decision
 	result := &apiv1.DecisionSummary{
 		Outcome: vote.Final(), Options: uint32(len(vote.Options)), Winners: present.Winners(vote), Tied: vote.Tied,
@@ -151,7 +137,7 @@ func (p *groupPage) addDecidedNews(agg *aggregate.Aggregate) {
 		result.WinnerTitles, result.TiedTitles = encryptedTitles.Decrypt(len(result.Winners), decrypt)
 	})
 
-	entry := p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DECIDED, agg.ID, titleOf(vote), tables.LastChange(vote))
+	entry := p.addNews(kind, agg.ID, titleOf(vote), tables.LastChange(vote))
 	entry.Decision = result
 }
 

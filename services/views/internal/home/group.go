@@ -23,6 +23,9 @@ type groupPage struct {
 	recentByKind map[aggregate.Kind][]*aggregate.Aggregate // the aggregates that are recent enough to show, oldest first
 	now          time.Time
 
+	// awaitsMyAnswer is true if a recent request to the management waits for the person.
+	awaitsMyAnswer bool
+
 	todos, news []*apiv1.HomeEntry
 	meetings    []*apiv1.HomeMeeting
 	// textFillers are callbacks that fill in the decrypted texts of the entries and meetings. They run at the end, so

@@ -8,6 +8,7 @@ import (
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/session"
@@ -24,11 +25,15 @@ const maxProposals = 3
 
 func (p *groupPage) addTasks() {
 	for _, task := range p.group.Initiative.Tasks {
-		if task.Open() && p.isMe(task.Participant) {
+		if p.isMyOpenTask(task) {
 			entry := p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_TASK, p.initiative, task.Text, task.Due)
 			entry.Number = task.Number
 		}
 	}
+}
+
+func (p *groupPage) isMyOpenTask(task initiative.Task) bool {
+	return task.Open() && (p.isMe(task.Participant) || slices.ContainsFunc(task.Others, p.isMe))
 }
 
 func (p *groupPage) addEndorsements() {

@@ -81,7 +81,7 @@ func decisionShownUntil(vote *decision.State) time.Time {
 		return untilFurtherNotice
 	case vote.Phase == decision.Cancelled:
 		return vote.CancelledAt.Add(CancellationDisplayPeriod)
-	case vote.Phase != decision.Closed:
+	case vote.Phase != decision.Closed && vote.Phase != decision.Asked:
 		return time.Time{}
 	}
 
@@ -96,15 +96,20 @@ func decisionShownUntil(vote *decision.State) time.Time {
 	return shownUntil
 }
 
-// PendingStepShownUntil returns the time until which home pages show that a decision awaits the management's answer or
-// its implementation. It returns the zero time if the decision awaits neither.
+// PendingStepShownUntil returns the time until which home pages show that a decision awaits its sending, an answer or
+// its implementation. It returns the zero time if the decision awaits none of them.
 func PendingStepShownUntil(vote *decision.State) time.Time {
 	summary := vote.Summary()
-	if summary.WaitsFor == "" {
+	due := summary.Until
+	if pending := vote.Pending(); pending == decision.SendingPending || pending == decision.AnswerPending {
+		due = vote.Request().Due
+	} else if pending == decision.ImplementationPending && vote.Phase == decision.Asked {
+		due = summary.Due
+	} else if summary.WaitsFor == "" {
 		return time.Time{}
 	}
 
-	deadline, _ := decision.DueEnd(summary.Until) // zero without a deadline
+	deadline, _ := decision.DueEnd(due) // zero without a deadline
 	return latest(vote.ClosedAt, deadline).Add(PendingStepDisplayPeriod)
 }
 

@@ -2,7 +2,9 @@
 import type { HomeEntryJson } from "../gen/tavolo/api/v1/home_pb";
 import { address, initiativeOf } from "../route";
 
-export function addressOf({ kind, workspace = "", id = "", number, link }: HomeEntryJson): string {
+export function addressOf({ kind, workspace = "", id = "", number, link, decision }: HomeEntryJson): string {
+  const allRequests = `${address.initiative(workspace, initiativeOf(id))}/requests`;
+  const oneRequest = `${address.decision(workspace, id)}/confirm`;
   switch (kind) {
     case "HOME_ENTRY_KIND_MINUTES":
       return `${address.session(workspace, id)}/approval`;
@@ -19,7 +21,9 @@ export function addressOf({ kind, workspace = "", id = "", number, link }: HomeE
     case "HOME_ENTRY_KIND_ENDORSEMENT":
       return `/w/${workspace}/t/${id}/${number}`;
     case "HOME_ENTRY_KIND_CONFIRMATION":
-      return `${address.decision(workspace, id)}/confirm`;
+      return number ? allRequests : oneRequest;
+    case "HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT":
+      return decision?.summary?.request?.toOtherBody ? oneRequest : allRequests;
     case "HOME_ENTRY_KIND_VOTE":
     case "HOME_ENTRY_KIND_COUNT":
     case "HOME_ENTRY_KIND_IMPLEMENTATION":

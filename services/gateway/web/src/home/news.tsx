@@ -1,15 +1,16 @@
 // What happened recently and asks for nothing: decisions, results, and the answers to one's own proposals.
 import type { HomeEntryJson, HomeEntryKindJson } from "../gen/tavolo/api/v1/home_pb";
 import { Came } from "../parts/badges";
+import { outcomeWords, sentences } from "../parts/outcomewords";
 import { Section } from "../parts/screen";
 import { titleOf } from "../parts/summary";
-import { weekday } from "../parts/weekday";
 import { type Key, day, t } from "../words";
 import { addressOf } from "./address";
 import { type Start, whichGroup } from "./groups";
 import { Details, Row } from "./row";
 
 const reports: Partial<Record<HomeEntryKindJson, Key>> = {
+  HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT: "web/home-written",
   HOME_ENTRY_KIND_VOTE_CANCELLED: "web/home-cancelled",
   HOME_ENTRY_KIND_BALLOT_CORRECTED: "web/home-corrected",
   HOME_ENTRY_KIND_ANSWERED: "web/home-answered",
@@ -29,7 +30,8 @@ export function News({ start }: { start: Start }) {
         {news.map((entry) => (
           <li key={`${entry.kind} ${entry.workspace} ${entry.id}`}>
             <Row href={addressOf(entry)} heading={titleOf(entry)}>
-              <Report entry={entry} /> <Details parts={[due(entry), whichGroup(start, entry.workspace, entry.id)]} />
+              <Report entry={entry} /> <Details parts={[sentences(outcomeWords(entry.decision?.summary))]} />{" "}
+              <Details parts={[whichGroup(start, entry.workspace, entry.id)]} />
             </Row>
           </li>
         ))}
@@ -42,17 +44,7 @@ function Report({ entry: { kind, decision, at, reason } }: { entry: HomeEntryJso
   const key = kind && reports[kind];
   return (
     <span>
-      {decision && <Came d={decision} />}
-      {key && t(key, { day: at ? day(at) : "" })} {reason && <q>{reason}</q>}
+      {decision && <Came d={decision} />} {key && t(key, { day: at ? day(at) : "" })} {reason && <q>{reason}</q>}
     </span>
   );
-}
-
-// due returns the day by which a decision is to be confirmed or carried out.
-function due({ decision }: HomeEntryJson): string | undefined {
-  const { until, waitsFor, unsent } = decision?.summary ?? {};
-  if (unsent) return t("web/home-unsent");
-
-  const key = waitsFor === "management" ? "web/home-answer-by" : "web/home-do-by";
-  return until && t(waitsFor === "votes" ? "web/home-by" : key, { day: weekday(Date.parse(until)) });
 }

@@ -96,7 +96,7 @@ export function Waiting({ start }: { start: Start }) {
 function Entry({ start, entry, button }: { start: Start; entry: HomeEntryJson; button: string | undefined }) {
   const [act, icon] = acts[entry.kind ?? "HOME_ENTRY_KIND_UNSPECIFIED"] ?? ["web/home-look", "i-doc"];
   return (
-    <Row href={addressOf(entry)} mark={<Disc icon={icon} />} heading={t(act)} button={button}>
+    <Row href={addressOf(entry)} mark={<Disc icon={icon} />} heading={t(act, { n: entry.number ?? 1 })} button={button}>
       <span>{titleOf(entry)}</span> {entry.late && <span class="status stop i-warn">{t("web/home-late")}</span>}{" "}
       <Details parts={[deadline(entry), whichGroup(start, entry.workspace, entry.id)]} />
     </Row>
