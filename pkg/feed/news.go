@@ -80,9 +80,16 @@ func (l translator) roleOfUsers(entry *feedv1.Entry) string {
 	}
 
 	for _, role := range entry.Roles {
-		if role.Who == serviceUsers {
-			return l.text("feed/role", "role", l.text("role/"+role.Role), "reason", l.text("reason/"+role.Reason))
+		if role.Who != serviceUsers {
+			continue
 		}
+
+		// The reasons of this role say that others decided, which can contradict a request's wait or its answer.
+		reason := l.text("reason/" + role.Reason)
+		if role.Role == "consultative" && decision.Kind(Summary(entry).Kind) == decision.KindRequest {
+			reason = ""
+		}
+		return strings.TrimSpace(l.text("feed/role", "role", l.text("role/"+role.Role), "reason", reason))
 	}
 
 	return ""

@@ -21,7 +21,7 @@ import (
 // recordRequests records two meetings of a public group, and leaves the second open.
 func recordRequests(server *NodeServer) {
 	const ws, first, second, item = "dsm", "g:s1", "g:s2", "g:i"
-	const ada, bruno = "p-0000000a", "p-0000000b"
+	ada, bruno := NewID(), NewID()
 	conn, err := server.Node.Dial(bus.Operator)
 	if err != nil {
 		server.T.Fatal(err)
@@ -57,10 +57,10 @@ func recordRequests(server *NodeServer) {
 		}},
 		&commandv1.PrepareSession{Workspace: ws, Session: first}, &commandv1.ProposeItem{Workspace: ws, Item: item},
 		&commandv1.SetAgenda{Workspace: ws, Session: first, Items: []string{item}},
+		&commandv1.OpenSession{Workspace: ws, Session: first},
 		&commandv1.SeatParticipants{Workspace: ws, Session: first, Seats: []*eventv1.ParticipantSeated{
 			{Participant: ada}, {Participant: bruno},
 		}},
-		&commandv1.OpenSession{Workspace: ws, Session: first},
 		agree("desk", "A peer support desk", eventv1.LastWord_LAST_WORD_ADVICE),
 		agree("bus", "A bus on Saturdays", eventv1.LastWord_LAST_WORD_MANAGEMENT), council,
 		agree("lake", "A trip to the lake", eventv1.LastWord_LAST_WORD_GROUP),
@@ -103,7 +103,8 @@ func TestPublicChannelsTellRequestsAndTheirAnswers(t *testing.T) {
 	visitor.ExpectPage("/summaries?department=dsm&lang=en", url.Values{"address": {"anna@example.it"}}, http.StatusOK)
 	visitor.ExpectPage(summaryLinkPattern.FindString(texts.next(t)), url.Values{"do": {"news-confirm"}}, http.StatusOK)
 
-	page := awaitPage("/public/dsm?group=g", "Waiting for an answer (2)")
+	const firstPart = "Waiting for an answer (2)"
+	_, page, _ := strings.Cut(awaitPage("/public/dsm?group=g", firstPart), firstPart)
 	for channel, text := range map[string]string{
 		"the page": page, "the feed": feed, "the summary": texts.next(t),
 		"the calendar": strings.ReplaceAll(awaitPage("/public/dsm/calendar.ics?group=g", "VEVENT"), `\,`, ","),
