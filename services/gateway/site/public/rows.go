@@ -1,0 +1,58 @@
+package public
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"tavolo/internal/outcometext"
+	"tavolo/internal/publiclist"
+	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+type decisionRow struct {
+	Title, Href  string
+	DateAndGroup string
+	// Chosen names the winners of a vote among several options or, after a tie, the tied options.
+	Chosen doc.Line
+	Status *doc.Status
+	// Story says whose outcome it is, and what has come of it.
+	Story string
+	// Role is that of service users. It is empty if only one took part, because it would then describe that person.
+	Role doc.Line
+	// HasRoles is false for a member's request.
+	HasRoles bool
+}
+
+func decisionRows(
+	loc doc.Locale, filter *feedv1.PublicFilter, departments []*apiv1.WorkspaceView, entries []*apiv1.GroupDecision,
+) (rows []decisionRow) {
+	for _, entry := range entries {
+		origin := publiclist.Origin(filter, departments, entry.Workspace, entry.Decision.Id)
+		rows = append(rows, newDecisionRow(loc, origin, entry, time.Now()))
+	}
+	return rows
+}
+
+func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision, now time.Time) decisionRow {
+	summary := entry.Decision
+	whose := outcometext.Of(string(loc), summary.Summary, outcometext.Names{}).Whose
+	row := decisionRow{
+		Title: cmp.Or(summary.Summary.GetWording(), summary.Id), Href: doc.DecisionAddress(entry.Workspace, summary.Id),
+		DateAndGroup: loc.Date(entry.At) + " · " + origin,
+		Status:       loc.Outcome(summary.Summary),
+		Story:        strings.TrimSpace(whose + " " + outcometext.Progress(string(loc), summary.Summary, now)),
+		HasRoles:     decision.Kind(summary.Summary.GetKind()) != decision.KindMemberRequest,
+	}
+	if len(summary.Winners)+len(summary.Tied) > 0 {
+		row.Chosen = loc.ListedOutcome(summary)
+	}
+	if entry.UsersRole != "" {
+		row.Role = loc.RoleName(entry.UsersRole)
+	}
+
+	return row
+}
