@@ -124,7 +124,7 @@ test("A director without a seat confirms by a link, once", async () => {
   await tab.getByLabel("Non c'è ancora un giorno").check();
   await press("Invia la risposta");
   assert.doesNotMatch(await visit(undefined, link), /Invia la risposta/);
-  assert.match(await visit("bruno", `${group.path}/minutes?all`), /ha confermato.*con il link/s);
+  assert.match(await visit("bruno", `${group.path}/minutes?all`), /Accolta\. Ha risposto la direzione/);
 });
 
 test("An objection appears in the room, and the feed waits for the close", async () => {
