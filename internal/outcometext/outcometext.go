@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -220,9 +219,4 @@ func (o outcome) result() string {
 
 func join(sentences ...string) string {
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
-}
-
-// Waited says how long a request has waited.
-func Waited(lang string, summary *feedv1.Summary, now time.Time) string {
-	return waited(lang, summary, now)
 }

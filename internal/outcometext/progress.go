@@ -31,11 +31,12 @@ func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
 		}
 	}
 
-	return join(waited(lang, summary, now), answer, words.Sentences())
+	return join(Waited(lang, summary, now), answer, words.Sentences())
 }
 
-// waited counts in months from the third on. It is empty on the first day, and if the day of the sending is unknown.
-func waited(lang string, summary *feedv1.Summary, now time.Time) string {
+// Waited says how long a request has waited, in months from the third on. It is empty on the first day, and if the
+// day of the sending is unknown.
+func Waited(lang string, summary *feedv1.Summary, now time.Time) string {
 	const daysPerMonth, maxDays = 30, 59
 
 	sentAt := summary.GetRequest().GetSentAt()

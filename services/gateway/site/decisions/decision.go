@@ -11,7 +11,6 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
@@ -101,10 +100,6 @@ func newBuilder(loc doc.Locale, input Input) Builder {
 	}
 
 	return builder
-}
-
-func (b Builder) title() string {
-	return cmp.Or(typed.Isolate(feedv1.Wording(b.Decision)), b.Say("page/decision"))
 }
 
 // labelExplanationKeys has a sentence for each label that the outcome's own words do not explain.

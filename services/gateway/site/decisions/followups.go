@@ -13,34 +13,6 @@ import (
 
 // This file builds the part of a decision's timeline that says what came of it: answers, tasks and the next step.
 
-// Words words the outcome, with the names that the reader may know.
-func (b Builder) Words() outcometext.Words {
-	request := b.Decision.Request
-	recordedBy := request.GetSendingRecordedBy()
-	if request.GetAnsweredAt() != nil {
-		recordedBy = request.AnswerRecordedBy
-	}
-
-	names := outcometext.Names{AskedBy: b.knownName(b.Decision.AskedBy), RecordedBy: b.knownName(recordedBy)}
-	return b.OutcomeWords(b.Decision.Summary, names)
-}
-
-func (b Builder) knownName(participant string) string {
-	if participant == "" || b.Anonymous {
-		return ""
-	}
-	return b.Name(participant)
-}
-
-func (b Builder) label() decision.Label { return outcometext.LabelOf(b.Decision.Summary) }
-
-// awaitsAnswer is also true of a request that a member questions.
-func awaitsAnswer(view *apiv1.DecisionView) bool {
-	label := outcometext.LabelOf(view.Summary)
-	return label == decision.LabelUnsent || label == decision.LabelWaiting ||
-		view.Summary.GetWaitsFor() == decision.NextStepConfirmation
-}
-
 // followUpSteps leaves out objections.
 func (b Builder) followUpSteps() (steps []timelineStep) {
 	view := b.Decision
@@ -64,11 +36,6 @@ func (b Builder) followUpSteps() (steps []timelineStep) {
 	}
 
 	return steps
-}
-
-// isStep is false for a final act that answers no request.
-func (b Builder) isStep(act *apiv1.ActView) bool {
-	return act.Step != 0 && (b.Decision.Request != nil || !decision.IsAnswer(act.Step))
 }
 
 func (b Builder) stepOfAct(act *apiv1.ActView) timelineStep {
@@ -160,4 +127,26 @@ func (b Builder) taskRows(workspace string) (rows []doc.Row) {
 	}
 
 	return rows
+}
+
+// ownerAndDeadline omits an empty part, and on public pages the owner.
+func (b Builder) ownerAndDeadline(ownerID, due string) (line doc.Line) {
+	if ownerID != "" && !b.Anonymous {
+		line = b.Plain("page/act-owner", "who", b.Name(ownerID)).Add(" ")
+	}
+	if due != "" {
+		line = line.Add(b.Say("page/act-due", "day", b.FormatDay(due)))
+	}
+	return line
+}
+
+// The latest assignment overrides the person named before the vote.
+func implementer(view *apiv1.DecisionView) string {
+	implementerID := view.Charter.GetImplementer()
+	for _, followUp := range view.Acts {
+		if followUp.Act.GetKind() == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
+			implementerID = followUp.Act.Owner
+		}
+	}
+	return implementerID
 }

@@ -11,20 +11,6 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// timelineStep is one entry in a decision's timeline: a past event, the current state, or an upcoming step.
-type timelineStep struct {
-	Title   string
-	Details []doc.Line
-	// Class contains the step's CSS classes from frame.css, and Icon is the name of its icon.
-	Class, Icon string
-	Current     bool
-}
-
-func newStep(title string, details ...doc.Line) timelineStep {
-	isEmpty := func(line doc.Line) bool { return doc.PlainText(line) == "" }
-	return timelineStep{Title: title, Details: slices.DeleteFunc(details, isEmpty), Icon: "check"}
-}
-
 func (b Builder) timeline(origin *apiv1.DecisionOrigin) []timelineStep {
 	steps := slices.Concat(b.originSteps(origin), b.amendmentSteps(), []timelineStep{b.voteStep()}, b.followUpSteps())
 	if pending, ok := b.pendingStep(); ok {
@@ -159,28 +145,6 @@ func (b Builder) voteStep() timelineStep {
 	}
 
 	return newStep(title, doc.Plain(stepText), doc.Plain(b.OutcomeReason()))
-}
-
-// ownerAndDeadline omits an empty part, and on public pages the owner.
-func (b Builder) ownerAndDeadline(ownerID, due string) (line doc.Line) {
-	if ownerID != "" && !b.Anonymous {
-		line = b.Plain("page/act-owner", "who", b.Name(ownerID)).Add(" ")
-	}
-	if due != "" {
-		line = line.Add(b.Say("page/act-due", "day", b.FormatDay(due)))
-	}
-	return line
-}
-
-// The latest assignment overrides the person named before the vote.
-func implementer(view *apiv1.DecisionView) string {
-	implementerID := view.Charter.GetImplementer()
-	for _, followUp := range view.Acts {
-		if followUp.Act.GetKind() == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
-			implementerID = followUp.Act.Owner
-		}
-	}
-	return implementerID
 }
 
 func (b Builder) stepWithoutVote() timelineStep {

@@ -1,0 +1,50 @@
+package decisions
+
+import (
+	"cmp"
+
+	"tavolo/internal/outcometext"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// This file says what a decision is called, and how far it has come.
+
+// Words words the outcome, with the names that the reader may know.
+func (b Builder) Words() outcometext.Words {
+	request := b.Decision.Request
+	recordedBy := request.GetSendingRecordedBy()
+	if request.GetAnsweredAt() != nil {
+		recordedBy = request.AnswerRecordedBy
+	}
+
+	names := outcometext.Names{AskedBy: b.knownName(b.Decision.AskedBy), RecordedBy: b.knownName(recordedBy)}
+	return b.OutcomeWords(b.Decision.Summary, names)
+}
+
+func (b Builder) knownName(participant string) string {
+	if participant == "" || b.Anonymous {
+		return ""
+	}
+	return b.Name(participant)
+}
+
+func (b Builder) label() decision.Label { return outcometext.LabelOf(b.Decision.Summary) }
+
+// awaitsAnswer is also true of a request that a member questions.
+func awaitsAnswer(view *apiv1.DecisionView) bool {
+	label := outcometext.LabelOf(view.Summary)
+	return label == decision.LabelUnsent || label == decision.LabelWaiting ||
+		view.Summary.GetWaitsFor() == decision.NextStepConfirmation
+}
+
+// isStep is false for a final act that answers no request.
+func (b Builder) isStep(act *apiv1.ActView) bool {
+	return act.Step != 0 && (b.Decision.Request != nil || !decision.IsAnswer(act.Step))
+}
+
+func (b Builder) title() string {
+	return cmp.Or(typed.Isolate(feedv1.Wording(b.Decision)), b.Say("page/decision"))
+}
