@@ -5,14 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
-	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
-	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
@@ -117,86 +112,6 @@ func (s pageState) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 	}
 
 	return row
-}
-
-func loadTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
-	req := newGroupRequest(r, reader)
-	taskNumber := parseNumber(r.PathValue("task"))
-	groupResponse, groupErr := req.loadGroup()
-	response, taskErr := req.loadTasks(&apiv1.ListGroupTasksRequest{Task: taskNumber})
-	if err := cmp.Or(groupErr, taskErr); err != nil {
-		return site.FormPage{}, err
-	}
-	if taskNumber == 0 || len(response.Tasks) == 0 {
-		return site.FormPage{}, decider.Refuse("gateway/not-found")
-	}
-
-	task := response.Tasks[0]
-	return site.FormPage{
-		Page: func(reader forms.Viewer) forms.Page {
-			req.Viewer = reader
-			return req.taskPage(groupResponse.Group, task)
-		},
-		Command: func(form forms.Submission) proto.Message { return req.taskCommand(task, form) },
-	}, nil
-}
-
-func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Page {
-	row := s.taskRow(doc.NewGroupPeople(s.Locale, group.GetParticipants()), task)
-	page := forms.Page{Kind: s.Say("page/search-task"), Title: row.Title, Problem: s.Problem, Notes: []string{row.Note}}
-	if row.Status != nil {
-		page.Blocks = []doc.Block{doc.Notice(row.Status.Text)}
-	}
-	backLink := &doc.Piece{Text: s.Say("page/group-open-tasks"), Href: s.address("/tasks")}
-	page.Blocks = append(page.Blocks, doc.Block{Link: backLink})
-	if task.Decision != "" {
-		page.Links = doc.Line{s.Link("page/decision", doc.DecisionAddress(s.Workspace, task.Decision))}
-	}
-
-	isOpen, isAssigned := !hasEnded(task), task.Participant != ""
-	isAssignedToMe := s.doesTask(task)
-	mayManage := isAssignedToMe || s.Facilitates
-	addButtonIf := func(allowed bool, act string) {
-		if allowed {
-			s.addUntitledForm(&page, act, noSubject)
-		}
-	}
-
-	addButtonIf(isOpen && !isAssigned && s.isMember(), actionTakeTask)
-	addButtonIf(isOpen && isAssigned && mayManage, actionFinishTask)
-	addButtonIf(isOpen && isAssignedToMe, actionGiveTaskBack)
-	addButtonIf(isOpen && s.Facilitates, actionDropTask)
-	addButtonIf(!isOpen && mayManage, actionReopenTask)
-	if isOpen && mayManage {
-		page.Forms = append(page.Forms, s.taskForm(group, task))
-	}
-
-	return page
-}
-
-func (s pageState) taskCommand(task *apiv1.TaskView, form forms.Submission) proto.Message {
-	if reason, endsTask := taskEndByAction[form.Act]; endsTask {
-		return &commandv1.EndTask{Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, End: reason}
-	}
-
-	switch form.Act {
-	case actionSaveTask:
-		return s.saveTaskCommand(task, form)
-	case actionTakeTask:
-		return &commandv1.ChangeTask{
-			Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number,
-			People: &commandv1.TaskPeople{Participants: append(taskPeople(task), s.Me)},
-		}
-	case actionReopenTask:
-		reopen := &commandv1.TakeTask{
-			Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, Participant: task.Participant, Due: task.Due,
-		}
-		if s.doesTask(task) { // a member speaks only for herself, and the others keep the task
-			reopen.Participant = s.Me
-		}
-		return reopen
-	}
-	return nil
 }
 
 func taskPeople(task *apiv1.TaskView) []string {
