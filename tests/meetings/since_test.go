@@ -61,6 +61,9 @@ func TestStandInsReportsAreLinesOfTheMinutes(t *testing.T) {
 	if answer.InSession = ""; piero.Call(answer, &commandv1.Receipt{}) == "" {
 		t.Error("the stand-in's answer outside the meeting was accepted, want a refusal")
 	}
+	e.send(marta, &commandv1.RecordFollowUp{
+		Workspace: DSM, Decision: lockerRequest, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO,
+	})
 	e.send(piero, &commandv1.CloseSession{Workspace: DSM, Session: nextSession})
 
 	for _, address := range []string{
@@ -68,7 +71,8 @@ func TestStandInsReportsAreLinesOfTheMinutes(t *testing.T) {
 	} {
 		marta.ExpectPage(address, nil, http.StatusOK, "Since last time", "Approved on",
 			"The answer is yes, in part.", "Una navetta.", "«Una al mese, dice someone» Written down by Piero.", "!Mino",
-			"Scrivere la lettera.", "Ada and Piero. Written down by Piero.", "!armadietto")
+			"Scrivere la lettera.", "Ada and Piero. Written down by Piero.",
+			"The answer is no.", "Un armadietto.", "Request of one member")
 	}
 
 	// The first minutes were approved after the answer had been written down.

@@ -2,9 +2,12 @@ package minutes
 
 import (
 	"slices"
+	"strings"
 
 	"tavolo/internal/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -28,13 +31,18 @@ func (b builder) sinceLastTime() []doc.Block {
 		// An open session also lists answers of long ago, whose requests remain to be carried out.
 		isNews := point.Kind == apiv1.OpenPointKind_OPEN_POINT_KIND_ANSWERED || view.Session.GetClosedAt() != nil
 		if isNews && point.Task == nil && len(point.Steps) == 0 && point.Summary.GetRequest().GetAnswer() != "" {
-			words := b.OutcomeWords(point.Summary, outcometext.Names{})
-			lines = append(lines, reportLine(words.Label+".", point.Summary.Wording,
-				words.Whose, words.Course, quoted(words.Reason), words.Result))
+			lines = append(lines, b.answerLine(point.Summary))
 		}
 	}
 
 	return b.OptionalList("since", "page/since", lines)
+}
+
+func (b builder) answerLine(summary *feedv1.Summary) doc.Line {
+	answer := eventv1.FollowUpStep(eventv1.FollowUpStep_value["FOLLOW_UP_STEP_"+strings.ToUpper(summary.Request.Answer)])
+	words := b.OutcomeWords(summary, outcometext.Names{})
+	return reportLine(outcometext.Step(string(b.Locale), answer, ""), summary.Wording,
+		words.Whose, words.Course, quoted(words.Reason), words.Result)
 }
 
 func (b builder) stepLine(point *apiv1.OpenPoint, step *apiv1.ReportedStep) doc.Line {

@@ -129,7 +129,7 @@ test("The minutes have every note and outcome, and print on one page", async () 
     "Nessuno era contrario.",
     "Chiedere i prezzi del treno. Berto, entro il 19 febbraio 2099.",
     "Ne riparliamo al prossimo incontro.",
-    "Navetta del sabato: la richiesta è ancora da mandare",
+    "Navetta del sabato: Da mandare",
     "Decisionale 2 volte, Consultivo 1 volta.",
   ]) {
     assert.ok(text.includes(wanted), `${wanted} in ${text}`);
@@ -156,7 +156,7 @@ test("The minutes have every note and outcome, and print on one page", async () 
 test("One tap on the group's page prints for those without a phone, large and easy", async () => {
   for (const [link, name, words] of [
     ["Stampa l'invito", "invitation", /Di che cosa si parla.*Turni in cucina/s],
-    ["Stampa il verbale in grande", "minutes-large", /Abbiamo deciso/],
+    ["Stampa il verbale in grande", "minutes-large", /Ha deciso il gruppo/],
   ]) {
     await page.goto(`${tavolo.base}/w/${workspace}/i/${initiative}?lang=it`);
     const paper = page.locator("section").filter({ hasText: "Chi ha bisogno della carta" });

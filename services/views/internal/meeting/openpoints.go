@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 	"tavolo/services/views/internal/tables"
@@ -130,7 +131,11 @@ func (r *sessionRecord) answeredSinceLastMeeting(
 
 	return slices.DeleteFunc(answered, func(outcome *aggregate.Aggregate) bool {
 		request := r.knownState(outcome).Request()
-		return request == nil || request.Answer == nil || !request.Answer.At.After(from)
+		if request == nil || request.Answer == nil {
+			return true
+		}
+		isFromFile := request.Answer.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
+		return isFromFile || !request.Answer.At.After(from)
 	}), err
 }
 
