@@ -102,7 +102,7 @@ test("Eleven people choose among four options", async () => {
     await lead.getByLabel(`Opzione ${i + 1}`, { exact: true }).fill(day);
   await look(lead, "choosing-begin");
   await lead.getByRole("button", { name: "Avanti" }).click();
-  await lead.getByRole("radio", { name: "Il gruppo", exact: true }).check();
+  await lead.getByRole("radio", { name: "Lo decidiamo noi", exact: true }).check();
   await lead.getByRole("button", { name: "Apri il voto" }).click();
   await lead.getByText("Voti dati:").waitFor();
   await leave(lead);
@@ -344,7 +344,7 @@ test("Eleven people choose in secret among four options", async () => {
   await lead.getByLabel("Voto segreto").check();
   await look(lead, "secret-begin");
   await lead.getByRole("button", { name: "Avanti" }).click();
-  await lead.getByRole("radio", { name: "Il gruppo", exact: true }).check();
+  await lead.getByRole("radio", { name: "Lo decidiamo noi", exact: true }).check();
   await lead.getByRole("button", { name: "Apri il voto" }).click();
 
   const { id: decision } = await until("the vote", async () => {

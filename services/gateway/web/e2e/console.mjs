@@ -23,11 +23,11 @@ export async function markPresent(page, name) {
   await page.locator(".attendance").getByRole("button", { name, exact: true, pressed: false }).click();
 }
 
-// agree records an agreement on the active item. A group without a usual last word has to choose one.
-export async function agree(page, { wording, lastWord } = {}) {
+// agree records an agreement on the active item. A group without a usual last word has to choose the kind.
+export async function agree(page, { wording, kind } = {}) {
   await press(activeItem(page), "Siamo d'accordo");
   if (wording) await page.getByLabel("Su che cosa?").fill(wording);
-  if (lastWord) await page.getByRole("radio", { name: lastWord, exact: true }).check();
+  if (kind) await page.getByRole("radio", { name: kind, exact: true }).check();
   await press(page, "Nessuno è contrario");
   await page.getByRole("dialog").waitFor({ state: "detached" });
 }
@@ -39,14 +39,14 @@ export async function beginVote(page) {
 }
 
 // finishVote goes through both steps and opens the vote. Each choice is the label of an option.
-export async function finishVote(page, { question, rule, secret = false, lastWord = "Il gruppo" } = {}) {
+export async function finishVote(page, { question, rule, secret = false, kind = "Lo decidiamo noi" } = {}) {
   const choose = (name) => page.getByRole("radio", { name, exact: true }).check();
   if (question) await page.locator("#decide-question").fill(question);
   if (rule) await choose(rule);
   await press(page, "Avanti");
 
   if (secret) await choose("Segreto");
-  await choose(lastWord);
+  await choose(kind);
   await press(page, "Apri il voto");
   await page.locator(".vote-sheet").waitFor({ state: "detached" });
 }

@@ -96,21 +96,22 @@ test("A vote under another rule, with the management's last word, opens within t
   await fitsScreen("vote-step-1");
   await press(lead, "Avanti");
   await press(lead, "Apri il voto");
-  await lead.getByRole("link", { name: "Scegli chi ha l'ultima parola." }).waitFor();
+  await lead.getByRole("link", { name: "Scegli se lo decidete voi o lo chiedete." }).waitFor();
   await press(lead, "Indietro");
   await press(lead, "Avanti");
-  await lead.getByRole("radio", { name: "La direzione" }).check();
-  await lead.getByLabel("Chi risponde?").selectOption({ label: "Franco" });
+  await lead.getByRole("radio", { name: "Lo chiediamo / È il nostro parere" }).check();
   await lead.getByText("Ruolo possibile: Consultivo").waitFor();
   await fitsScreen("vote-step-2");
+  await press(lead, "Cambia a chi va, ed entro quando");
+  await lead.getByLabel("Chi risponde?").selectOption({ label: "Franco" });
   await inspect(lead, "it");
   await press(lead, "Apri il voto");
 
   await lead.locator(".tally").waitFor();
   const { charter } = (await view()).items[0].decisions[0];
   assert.deepEqual(
-    [charter.rule.method, charter.ratification, charter.confirmer, charter.confirmWithinDays],
-    ["METHOD_CONSTITUENCIES", "RATIFICATION_MERIT", group.of.franco, 30],
+    [charter.rule.method, charter.onlyAdvises, charter.confirmer, charter.confirmWithinDays],
+    ["METHOD_CONSTITUENCIES", true, group.of.franco, 30],
   );
 });
 

@@ -359,18 +359,12 @@ test("Who holds a proxy gives the reason of an objection; the charter names who 
       await p.getByLabel("Ha detto come votare").check();
     },
     rest: async (p) => {
-      await p.locator("input[name=plan-ratification]").last().check();
+      await p.locator("#plan-ratification-RATIFICATION_MERIT").check();
       await p.getByLabel("Di chi?").fill("La direzione del dipartimento");
-      await p.getByLabel("Chi la mette in pratica").selectOption({ value: group.of.ada });
-      await p.getByLabel("Entro quale giorno").fill("2099-01-31");
     },
   });
   await card(ada, question).getByText("La direzione del dipartimento").waitFor();
   await card(ada, question).getByText("Il laboratorio chiude a giugno.").first().waitFor();
-  assert.equal((await call("GetDecision", { decision })).charter.implementer, group.of.ada);
-  const facts = await card(ada, question).locator(".facts").innerText(); // before the vote everyone reads who carries it out, and by when
-  assert.match(facts, /Chi la mette in pratica\s+Ada\s/);
-  assert.match(facts, /Entro quale giorno\s+31 gennaio 2099/);
   await openVote(question); // this gives Carla her place in the minutes
   assert.equal(await lead.locator(".console-stage").getByRole("button", { name: "Metti ai voti" }).count(), 0, "another vote is offered while one is open");
   const other = card(ada, question).locator(".ballot.for-another");
@@ -396,7 +390,7 @@ test("Whoever carries a decision out says what became of it", async () => {
   await ballotsDuringTap(decision, question, { giulia: "FOR", bruno: "FOR" });
   await press(card(lead, question), "Sì, chiudi il voto");
   const where = card(ada, question);
-  await where.locator(".state.follow", { hasText: "Da fare" }).waitFor();
+  await where.getByText("Si fa entro il 31 gennaio 2099.").waitFor();
   await press(where, "Racconta che cosa ne è stato");
   await becomes(() => where.getByRole("radio").count(), 2, "she can say that it is done, or why it is late");
   await where.getByRole("radio", { name: "È fatta" }).check();

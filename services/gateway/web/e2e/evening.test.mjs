@@ -174,7 +174,7 @@ test("On a laptop the evening takes at most 15 taps, and prints on one page", as
     typed: async (page) => {
       await page.getByText("Nel verbale «Mino» diventa «una persona».").waitFor();
       assert.deepEqual(await activeItem(page).locator(".notes u").allTextContents(), ["Enzo", "Mino"]);
-      await page.getByText("Ruolo di chi usa i servizi: Decisionale").waitFor();
+      await page.getByRole("link", { name: agreed[0] }).waitFor();
       await looksAt("typing")(page);
     },
     agreed: everyCheck && inspectInEachLanguage,

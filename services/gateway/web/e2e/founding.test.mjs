@@ -121,9 +121,9 @@ test("The room reads an election before it opens, and the group's quorum applies
       await screen.getByText(text).first().waitFor();
     }
   }
-  await page.getByRole("radio", { name: "Il gruppo", exact: true }).check();
+  await page.getByRole("radio", { name: "Lo decidiamo noi", exact: true }).check();
   await lia.getByText(/Ultima parola: il gruppo/).waitFor();
-  await page.getByRole("radio", { name: "La direzione" }).check();
+  await page.getByRole("radio", { name: "Lo chiediamo" }).check();
   await press("Apri il voto");
 
   const vote = await until("the vote", async () => (await meeting()).items[0].decisions.find((d) => d.openedAt));

@@ -249,7 +249,7 @@ test("Someone else decided: the sheet asks whether the group was heard", async (
   await sheet().getByRole("link", { name: "Di' se prima ha chiesto il vostro parere." }).waitFor();
   await sheet().getByRole("radio", { name: "No, ci ha solo informati" }).check();
   await press(sheet(), "Scrivi la decisione");
-  await activeItem(lead).getByText("Ruolo di chi usa i servizi: Nessuno").waitFor();
+  await activeItem(lead).getByText("Ha deciso la direzione. Ha solo informato il gruppo.").waitFor();
   await olgaPage.getByText("Decisa da altri").first().waitFor();
   await olgaPage.close();
 

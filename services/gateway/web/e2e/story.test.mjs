@@ -108,11 +108,7 @@ async function playWithoutPhones() {
   await hold(hanna, `${ids.initiative}:s3`, "Orari estivi");
   await press(hanna.locator(".console-stage"), "Siamo d'accordo");
   await hanna.getByLabel("Su che cosa?").fill("Aprire anche ad agosto.");
-  await hanna
-    .getByRole("dialog")
-    .getByRole("button", { name: /^Cambia/ })
-    .click();
-  await hanna.getByRole("radio", { name: "Altri", exact: true }).check();
+  await hanna.getByRole("radio", { name: "Lo chiediamo" }).check();
   await press(hanna, "Nessuno è contrario");
   await endMeeting(hanna);
   await endGroup(hanna, ids.group, "Il lavoro è finito.");

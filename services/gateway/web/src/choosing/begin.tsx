@@ -1,8 +1,9 @@
 // The form that opens a vote among several options: the question, one option a line, and the voting method. The ledger
 // adds the group's quorum and voters. The room reads the vote before a second tap opens it.
-import { useEffect, useState } from "preact/hooks";
-import { type Announcement, useAnnouncer } from "../deciding/announcing";
-import { type LastWord, LastWordFields, lastWordCharter } from "../deciding/lastwordfields";
+import { useState } from "preact/hooks";
+import { type Announcement, useAnnouncer, useAnnouncing } from "../deciding/announcing";
+import { KindFields } from "../deciding/kindfields";
+import { type VoteKind, kindProblems, kindTerms } from "../deciding/votekind";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { MethodJson, TieJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Act } from "../meeting/doing";
@@ -29,8 +30,8 @@ export interface BeginProps {
   again?: DecisionViewJson;
   // A prepared vote to change. The form saves it; it is opened elsewhere, like every prepared vote.
   posed?: DecisionViewJson;
-  // The group's usual last word. A prepared vote keeps its own.
-  usual?: LastWord;
+  // The group's usual kind. A prepared vote keeps its own.
+  usual?: VoteKind;
   posing?: (decision: string) => void;
   close: () => void;
 }
@@ -51,14 +52,14 @@ export function Begin({ workspace, session, item, users, voters, again, posed, u
     [secret, setSecret] = useState((posed ?? again)?.charter?.boxed === true),
     [blind, setBlind] = useState(false),
     may = voters >= 5;
-  const [lastWord, setLastWord] = useState(usual);
+  const [voteKind, setVoteKind] = useState(usual);
   const [isAnnounced, setAnnounced] = useState(false);
   const announcer = useAnnouncer({ workspace, session, item, posed, repeats: again?.id, posing });
   const options = titles.map((title) => title.trim()).filter(Boolean);
   const check = (): Problems => ({
     ...(question.trim() ? {} : { "choose-question": { key: "web/lacks-question" } }),
     ...(options.length >= 2 ? {} : { "choose-option-0": { key: "web/lacks-options" } }),
-    ...(isAnnounced && lastWord && !lastWord.holder && { "decide-last": { key: "web/decide-lacks-last" } }),
+    ...(isAnnounced && voteKind && kindProblems(voteKind)),
   });
   const announcement = (): Announcement => {
     // Parts of the rule that this form does not ask, such as the number of winners, stay unchanged.
@@ -71,23 +72,24 @@ export function Begin({ workspace, session, item, users, voters, again, posed, u
       tie: tie as TieJson,
       requires: method === "METHOD_APPROVAL" ? [...others, ...(consent ? ["user"] : [])] : [],
     };
+    const { charter: kindCharter, ...ratifier } = voteKind ? kindTerms(voteKind) : { charter: {} };
     // A prepared vote that is secret stays secret even if too few people are present now; it then cannot be opened.
     const charter = posed
       ? { ...posed.charter, rule, boxed: secret }
-      : { rule, ...(lastWord && lastWordCharter(lastWord)), ...(secret && may && { boxed: true }) };
+      : { rule, ...kindCharter, ...(secret && may && { boxed: true }) };
     return {
       question: question.trim(),
       terms: {
         charter,
+        ...(posed?.ratifier && { ratifier: { clear: posed.ratifier } }),
+        ...ratifier,
         withGroupTerms: !posed,
         electors: posed?.plannedElectors ?? [],
         options: options.map((clear, i) => ({ id: `o${i + 1}`, title: { clear } })),
       },
     };
   };
-  useEffect(() => {
-    if (isAnnounced) announcer.write(announcement()).catch(() => {}); // opening writes it again, and reports what fails
-  }, [JSON.stringify(lastWord), secret]);
+  useAnnouncing(announcer, isAnnounced ? announcement() : undefined);
 
   const send = async () => {
     if (isAnnounced) return announcer.open(announcement(), secret && may && blind).then(close);
@@ -99,21 +101,21 @@ export function Begin({ workspace, session, item, users, voters, again, posed, u
   const change = (at: number, to: string) => setTitles(titles.map((title, i) => (i === at ? to : title)));
   const giveUp = posed ? close : () => void announcer.discard().then(close, close);
 
-  if (isAnnounced && lastWord) {
+  if (isAnnounced && voteKind) {
     return (
       <section class="vote-sheet" aria-label={t("web/choose-among")}>
         <p class="under clipped" tabIndex={-1} ref={focus}>
           {t("web/decide-step", { n: 2 })} · {own(question)}
         </p>
         <Form
-          key="last word"
+          key="kind"
           check={check}
           send={send}
           action={t("web/choose-open")}
           cancel={() => setAnnounced(false)}
           instead={t("web/decide-back")}
         >
-          <LastWordFields workspace={workspace} session={session} value={lastWord} set={setLastWord} />
+          <KindFields workspace={workspace} session={session} value={voteKind} set={setVoteKind} />
         </Form>
       </section>
     );

@@ -11,7 +11,7 @@ const ballot = () => withWords(import("./ballot"), "choosing"),
   secret = () => withWords(import("./secret"), "choosing"),
   papers = () => withWords(import("./papers"), "choosing"),
   hands = () => withWords(import("./hands"), "choosing", "charter"),
-  begin = () => withWords(import("./begin"), "choosing", "charter");
+  begin = () => withWords(import("./begin"), "choosing", "charter", "notebook");
 
 // several reports whether a vote is among options instead of for and against.
 export const several = (d: DecisionViewJson): boolean => (d.options ?? []).length > 0;

@@ -5,7 +5,8 @@ import { now } from "../clock";
 import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { useGroup, useLive } from "../live";
 import type { Here } from "../meeting/here";
-import { people } from "../parts/people";
+import { isMember, people } from "../parts/people";
+import { dayOf } from "../parts/weekday";
 import { entriesAfter } from "./entries";
 import { type NameFinder, nameFinder } from "./names";
 import { type Documents, type Group, nameOnly, takeCopy } from "./offline";
@@ -34,9 +35,7 @@ function useLatest<T>({ data, problem, again }: Asked<T>): { data: T | undefined
 }
 
 function groupIn({ participants = [], sessions = [] }: InitiativeViewJson): Group {
-  const members = participants
-    .filter((p) => !p.forgotten && !p.mergedInto && !p.membershipEnd)
-    .map((p) => ({ ...nameOnly(p), openQuestions: p.openQuestions ?? 0 }));
+  const members = participants.filter(isMember).map((p) => ({ ...nameOnly(p), openQuestions: p.openQuestions ?? 0 }));
   const [nextMeeting] = sessions
     .filter((s) => s.phase === "SESSION_PHASE_PREPARED" && Date.parse(s.startsAt ?? "") > now())
     .map(({ id = "", startsAt = "" }) => ({ id, startsAt }))
@@ -67,6 +66,10 @@ export function useBook(here: Here): { book: Book | undefined; documents: Docume
 
   return { book: { ...here, view, all, members, nextMeeting, notes, findNames }, documents };
 }
+
+// nextMeetingDay returns yyyy-mm-dd, or "" if no later meeting has a day.
+export const nextMeetingDay = ({ nextMeeting }: Book): string =>
+  nextMeeting ? dayOf(Date.parse(nextMeeting.startsAt)) : "";
 
 export const presentIn = ({ view }: Here): string[] =>
   (view.seats ?? []).filter((seat) => seat.present).map((seat) => seat.participant ?? "");

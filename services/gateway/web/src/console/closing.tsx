@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { ask, recordedIn, roomOf } from "../api";
 import { now } from "../clock";
+import { UnsentRequests } from "../deciding/unsentrequests";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { momentOf } from "../hours";
 import { runs } from "../me";
@@ -9,22 +10,20 @@ import { closingMeeting } from "../meeting/closing";
 import { agendaOf } from "../meeting/here";
 import { outbox } from "../outbox";
 import { Form, Select } from "../parts/form";
-import { Loaded } from "../parts/loaded";
-import { titleOf } from "../parts/summary";
+import { isAdopted } from "../parts/outcomelabel";
+import { isOutcome, titleOf } from "../parts/summary";
 import { dayLength, formatDay } from "../parts/weekday";
 import { address } from "../route";
 import { newId } from "../uuid";
-import { list, t, weekdayAndTime, withWords, zone } from "../words";
+import { list, t, weekdayAndTime, zone } from "../words";
 import { Unasked } from "./attendance";
 import { type Book, presentIn } from "./book";
 import { unsentEntries, write, writeUndated } from "./entries";
 import { dropCopy } from "./offline";
 import { useOpenVotes } from "./openvotes";
-import { decisionsOf, hasOutcome, isClosed, openVoteOf, tasksOn } from "./phase";
+import { decisionsOf, hasOutcome, openVoteOf, tasksOn } from "./phase";
 import { refusedEntries } from "./refused";
 import { closeTool } from "./tool";
-
-const requests = () => withWords(import("../deciding/unsentrequests"), "charter");
 
 const weeksAhead = [1, 2, 3, 4, 5];
 const quarterHour = 15 * 60_000; // milliseconds
@@ -75,6 +74,21 @@ async function showMinutes(book: Book): Promise<void> {
   location.assign(`${address.session(workspace, session)}/minutes`);
 }
 
+// outcomeTotals counts a proposal that did not pass among the group's decisions, whatever it would have been.
+function outcomeTotals({ view }: Book): string[] {
+  const outcomes = (view.items ?? []).flatMap(decisionsOf).filter(isOutcome);
+  const count = (...kinds: string[]) =>
+    outcomes.filter(({ summary }) => isAdopted(summary) && kinds.includes(summary?.kind ?? "")).length;
+  const requests = count("request", "member_request");
+  const outside = count("outside");
+
+  return [
+    t("web/closing-decisions", { n: outcomes.length - requests - outside }),
+    ...(requests > 0 ? [t("web/closing-requests", { n: requests })] : []),
+    ...(outside > 0 ? [t("web/closing-outside", { n: outside })] : []),
+  ];
+}
+
 export function Closing({ book }: { book: Book }) {
   const { workspace, initiative, session, view, nextMeeting } = book;
   const [startsAt, setStartsAt] = useState("");
@@ -98,7 +112,7 @@ export function Closing({ book }: { book: Book }) {
 
   const totals = [
     t("web/closing-present", { n: presentIn(book).length }),
-    t("web/closing-decisions", { n: (view.items ?? []).flatMap(decisionsOf).filter(isClosed).length }),
+    ...outcomeTotals(book),
     t("web/closing-tasks", { n: tasksOn(view).length }),
   ];
 
@@ -115,9 +129,7 @@ export function Closing({ book }: { book: Book }) {
         {refusedEntries(session).length > 0 && <p class="wrong">{t("web/closing-refused")}</p>}
       </div>
       <Unasked book={book} />
-      {view.items?.flatMap(decisionsOf).some((d) => d.summary?.unsent) && (
-        <Loaded file={requests}>{(m) => <m.UnsentRequests workspace={workspace} view={view} />}</Loaded>
-      )}
+      <UnsentRequests workspace={workspace} view={view} />
       {votes.questions}
       {nextMeeting && <p>{t("web/closing-next-is", { when: weekdayAndTime(nextMeeting.startsAt) })}</p>}
       {!nextMeeting && mayPlan && (

@@ -6,7 +6,6 @@ import { awaited } from "../deciding/ballots";
 import { ballotsOf, boxed } from "../deciding/box";
 import { type Desk, inRounds } from "../deciding/desk";
 import { useDesk } from "../deciding/itemdecisions";
-import { LastWord } from "../deciding/lastword";
 import { Objections, Rounds, Rule } from "../deciding/later";
 import { CloseVote, Hands, Late, LeadRounds, Missing } from "../deciding/lead";
 import { missing } from "../deciding/missing";
@@ -22,14 +21,17 @@ import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record
 import type { Here } from "../meeting/here";
 import { hush } from "../parts/announce";
 import { closes } from "../parts/closes";
+import { Button } from "../parts/form";
 import { Above } from "../parts/heading";
+import { isAdopted } from "../parts/outcomelabel";
 import { A } from "../parts/screen";
 import { asks } from "../parts/summary";
 import { address } from "../route";
 import { own } from "../typed";
 import { t } from "../words";
 import { Drawer, type DrawerState } from "./drawer";
-import { UsersRole } from "./outcomes";
+import { RequestActs, UsersRole } from "./outcomes";
+import { opens } from "./tool";
 
 const maxSeats = 40; // more seats are too narrow to tell apart
 
@@ -65,7 +67,7 @@ function Decision({ here, item, details, told }: Props & { told: DecisionViewJso
       </h3>
       {isOpen || isClosed ? <Preamble desk={desk} /> : <Standing desk={desk} />}
       {isOpen && <OpenVote desk={desk} />}
-      {isClosed && <Result desk={desk} hasDetails={details[0]} />}
+      {isClosed && <Result desk={desk} />}
       <Drawer name="decisions" state={details}>
         <p>
           <A href={address.decision(desk.workspace, desk.id)}>{t("web/console-decision-page")}</A>
@@ -137,13 +139,23 @@ function Turnout({ desk }: { desk: Desk }) {
   );
 }
 
-function Result({ desk, hasDetails }: { desk: Desk; hasDetails: boolean }) {
+function Result({ desk }: { desk: Desk }) {
+  const { d } = desk;
+  const addTask = opens("task", { item: d.item, belongsTo: d.id, wording: asks(d) });
+
   return (
     <>
       <div class="console-panel">
-        <Outcome d={desk.d} />
+        <Outcome d={d} all={desk.all} />
       </div>
-      {!hasDetails && <LastWord desk={desk} />}
+      {isAdopted(d.summary) && (
+        <div class="console-foot">
+          <RequestActs d={d} />
+          <Button look="small" onClick={addTask}>
+            {t("web/duty-add")}
+          </Button>
+        </div>
+      )}
       <p class="median">
         <UsersRole decision={desk.id} />
       </p>

@@ -1,20 +1,23 @@
 // What came of an item: one row for each show of thumbs, for each decision, for a postponement, and for each task.
 import { useContext } from "preact/hooks";
 import type { DecisionViewJson, ItemViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { deskOf } from "../deciding/desk";
-import { LastWord } from "../deciding/lastword";
 import { Phase, RoleName, StateName } from "../parts/badges";
 import { Button } from "../parts/form";
+import { isAdopted } from "../parts/outcomelabel";
+import { wordsInGroup } from "../parts/outcomenames";
 import { named } from "../parts/people";
+import { tallyWords } from "../parts/result";
 import { A } from "../parts/screen";
-import { asks } from "../parts/summary";
-import { weekday } from "../parts/weekday";
+import { asks, isOutcome } from "../parts/summary";
+import { peopleOf } from "../parts/task";
+import { nearDay } from "../parts/weekday";
 import { address } from "../route";
 import { own } from "../typed";
-import { t } from "../words";
+import { list, t } from "../words";
 import { postpone } from "./agenda";
 import type { Book } from "./book";
-import { decisionsOf, isClosed, isUnderWay, isVote, tasksOn } from "./phase";
+import { ownTask } from "./outcomedraft";
+import { decisionsOf, isUnderWay, isVote, tasksOn } from "./phase";
 import { UsersRoles } from "./roles";
 import { Row } from "./row";
 import { opens } from "./tool";
@@ -26,7 +29,8 @@ interface Of {
 
 export function Outcomes({ book, item, except, activate }: Of & { except: unknown[]; activate: () => void }) {
   const decisions = decisionsOf(item).filter((d) => !except.includes(d.id));
-  const tasks = tasksOn(book.view).filter((task) => task.item === item.id);
+  const inRows = decisions.filter(hasSheet).map((d) => ownTask(book.view, d));
+  const tasks = tasksOn(book.view).filter((task) => task.item === item.id && !inRows.includes(task));
   const thumbs = (book.view.forms ?? []).filter((form) => form.kind === "thumbs" && form.item === item.id);
   if (decisions.length + tasks.length + thumbs.length === 0 && !item.postponed) return null;
 
@@ -57,28 +61,53 @@ export function Outcomes({ book, item, except, activate }: Of & { except: unknow
   );
 }
 
-function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; activate: () => void }) {
-  const isRecorded = d.outcome !== undefined || isVote(d);
-  const sheet = d.summary?.way === "agreement" ? "agreement" : "elsewhere";
-  const title = isRecorded ? <A href={address.decision(book.workspace, d.id ?? "")}>{own(asks(d))}</A> : own(asks(d));
+const hasOwnAnswer = ({ summary }: DecisionViewJson): boolean =>
+  Boolean(summary?.request?.answer && !summary.request.writtenDown);
 
-  const detail = (
+// hasSheet is false for an outcome that others have relied on, which the server would refuse to replace.
+const hasSheet = (d: DecisionViewJson): boolean => !isVote(d) && !hasOwnAnswer(d) && !d.contested;
+
+// A row shows no role, because a green mark would reward one of the sheet's answers.
+function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; activate: () => void }) {
+  const { whose, course, reason, result } = wordsInGroup(d, book.all);
+  const task = hasSheet(d) ? ownTask(book.view, d) : undefined;
+  const page = address.decision(book.workspace, d.id ?? "");
+  const what = asks(d);
+
+  const lines = [
+    reason && `«${own(reason)}»`,
+    (!task || d.summary?.kind !== "decision" || d.summary.label === "done") && result,
+    task && t("web/row-task", { assignment: assignment(book, task) }),
+  ];
+  const isSaved = d.sequence && (!task || task.number);
+  const how = d.summary?.way === "agreement" ? t("web/row-agreed") : tallyWords(d);
+  const facts = (
     <>
-      {howDecided(d)} {isRecorded && isClosed(d) && <UsersRole decision={d.id} />}
-      <LastWord desk={deskOf(book.workspace, d, book.view, [], book.view.sequence ?? "0")} />
+      {[whose, how, course].filter(Boolean).join(" ")} {!isSaved && <NotSaved />}
     </>
   );
 
   return (
-    <Row kind={isRecorded ? <State d={d} /> : <NotSaved />} title={title} detail={detail}>
-      {!isVote(d) && (
+    <Row
+      kind={isOutcome(d) ? <StateName d={d} /> : <Phase phase={d.phase} />}
+      title={d.sequence ? <A href={page}>{own(what)}</A> : own(what)}
+      lines={lines.filter((line): line is string => Boolean(line))}
+      detail={facts}
+    >
+      <RequestActs d={d} />
+      {hasSheet(d) && (
         <Button
           look="small"
-          name={t("web/row-change", { what: asks(d) })}
-          onClick={opens(sheet, { item: item.id, changes: d.id })}
+          name={t("web/row-change", { what })}
+          onClick={opens(d.summary?.way === "elsewhere" ? "elsewhere" : "agreement", { item: item.id, changes: d.id })}
         >
           {t("web/sheet-change")}
         </Button>
+      )}
+      {!hasSheet(d) && isOutcome(d) && (
+        <a class="act" href={page} aria-label={t("web/row-open-what", { what })}>
+          {t("web/row-open")}
+        </a>
       )}
       {isUnderWay(d) && (
         <Button look="small" onClick={activate}>
@@ -89,20 +118,29 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
   );
 }
 
-function State({ d }: { d: DecisionViewJson }) {
-  return isClosed(d) ? <StateName d={d} /> : <Phase phase={d.phase} />;
+// RequestActs lead to the next step of a request.
+export function RequestActs({ d }: { d: DecisionViewJson }) {
+  if (!d.summary?.request || !isAdopted(d.summary) || hasOwnAnswer(d)) return null;
+
+  const about = { item: d.item, changes: d.id };
+  const what = asks(d);
+  return (
+    <>
+      {d.summary.label === "unsent" && (
+        <Button look="small" name={t("web/request-send", { what })} onClick={opens("send", about)}>
+          {t("web/row-send")}
+        </Button>
+      )}
+      {isVote(d) && (
+        <Button look="small" name={t("web/row-answer-what", { what })} onClick={opens("answer", about)}>
+          {t("web/spot-title")}
+        </Button>
+      )}
+    </>
+  );
 }
 
 const NotSaved = () => <span class="state on">{t("web/row-not-saved")}</span>;
-
-function howDecided({ summary, charter }: DecisionViewJson): string {
-  if (summary?.way === "agreement") return t(charter?.onlyAdvises ? "web/row-advice" : "web/row-agreed");
-  if (summary?.way !== "elsewhere") return "";
-
-  const wasHeard = charter?.electorate?.standing === "STANDING_CONSULTED";
-  const by = t(charter?.rule?.byManagement ? "web/row-by-management" : "web/row-by-others");
-  return `${by} ${t(wasHeard ? "web/row-heard" : "web/row-told")}`;
-}
 
 export function UsersRole({ decision = "" }: { decision: string | undefined }) {
   const role = useContext(UsersRoles).get(decision);
@@ -114,14 +152,23 @@ export function UsersRole({ decision = "" }: { decision: string | undefined }) {
   );
 }
 
+function assignment(book: Book, task: TaskViewJson): string {
+  const who = list(peopleOf(task).map((id) => named(book.all, id))) || t("web/duty-free");
+  return task.due ? t("web/duty-by", { who, day: nearDay(task.due) }) : who;
+}
+
 function TaskRow({ book, task }: { book: Book; task: TaskViewJson }) {
-  const who = task.participant ? named(book.all, task.participant) : t("web/duty-free");
   const text = task.text || t("web/text-gone");
-  const detail = task.due ? t("web/duty-by", { who, day: weekday(Date.parse(task.due)) }) : who;
-  const kind = task.number ? <span class="row-kind i-done">{t("web/duty")}</span> : <NotSaved />;
+  const outcome = book.view.items?.flatMap(decisionsOf).find((d) => d.id === task.decision);
+  const facts = (
+    <>
+      {assignment(book, task)}. {outcome && asks(outcome) !== text && t("web/row-task-for", { what: asks(outcome) })}{" "}
+      {!task.number && <NotSaved />}
+    </>
+  );
 
   return (
-    <Row kind={kind} title={own(text)} detail={detail}>
+    <Row kind={<span class="row-kind i-done">{t("web/duty")}</span>} title={own(text)} detail={facts}>
       {task.number && (
         <Button
           look="small"

@@ -1,59 +1,170 @@
-// Opens the sheets of src/sheets for an item of the live meeting, and writes their answers as entries.
+// Opens the sheets of an outcome for an item of the live meeting, and writes their answers as entries. One draft lasts
+// while the note-taker changes between the three sheets.
 import { useState } from "preact/hooks";
-import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { outbox } from "../outbox";
 import { announce } from "../parts/announce";
-import { asks } from "../parts/summary";
-import { AgreementSheet, type Alternative, type LastWord, lastWordOf } from "../sheets/agreement";
-import { ElsewhereSheet, type OutsideDecision } from "../sheets/elsewhere";
-import { type Task, TaskSheet } from "../sheets/task";
+import { Button, type Problems } from "../parts/form";
+import { AgreementSheet, type Alternative } from "../sheets/agreement";
+import { answerProblems } from "../sheets/answerfields";
+import { ElsewhereSheet } from "../sheets/elsewhere";
+import { MemberRequestSheet } from "../sheets/member";
+import { Optional } from "../sheets/optional";
+import { RequestFields } from "../sheets/requestfields";
+import { termsProblems } from "../sheets/requestterms";
+import { WhoAndWhen } from "../sheets/task";
 import { newId } from "../uuid";
-import { t, zone } from "../words";
+import { type Key, t } from "../words";
 import { postpone, turnTo } from "./agenda";
 import { AttendanceChips, Everyone, isMarked, listed } from "./attendance";
-import { type Book, presentIn } from "./book";
+import { type Book, nextMeetingDay, presentIn } from "./book";
 import { write } from "./entries";
 import { notesId } from "./notes";
+import { type OutcomeDraft, type Way, changeEntries, draftOf, isRequest, newDraft, newEntries } from "./outcomedraft";
+import { viewWith } from "./pending";
+import { refusedWith } from "./refused";
+import { type ItemSheetProps, fieldsId, targetOf, writeAll } from "./sheetentries";
 import { OpenQuestionnaires } from "./sources";
-import { type Tool, closeTool, opens } from "./tool";
+import { StepFields } from "./stepsheets";
+import { closeTool, opens } from "./tool";
 
-interface Props {
-  book: Book;
-  item: ItemViewJson;
-  tool: Tool;
-}
+const findDecision = (view: SessionViewJson, id: unknown) =>
+  view.items?.flatMap((item) => item.decisions ?? []).find((d) => d.id === id);
 
-const fieldsId = ({ tool, item }: Props): string => `${tool.name}-${tool.changes ?? item.id}`;
-
-function finish({ retries }: Tool): void {
-  if (retries) outbox().drop(retries);
-  closeTool();
-}
-
-// decisionSheet returns what the two sheets that record a decision have in common.
-function decisionSheet(props: Props) {
-  const { book, item, tool } = props;
-  const { workspace, session } = book;
-  const changed = item.decisions?.find((d) => d.id === tool.changes);
-  const decision = changed?.id ?? `${session}:${newId("d")}`;
-  const present = presentIn(book);
-
-  const takeBack = () => {
-    write(session, "DecisionService/TakeBackOutcome", { workspace, decision });
-    announce({ key: "web/sheet-taken-back" });
-    closeTool();
-  };
+// firstDrafts returns what the meeting has, and what the sheet begins with. They differ after a refusal.
+function firstDrafts({ book, tool }: ItemSheetProps) {
+  const recorded = findDecision(book.view, tool.changes);
+  const wished = viewWith(book.view, refusedWith(book.session, tool.retries), book.all);
+  const shown = findDecision(wished, tool.changes);
+  const way = tool.name === "elsewhere" ? "elsewhere" : "agreement";
 
   return {
-    changed,
-    wording: tool.wording ?? (changed ? asks(changed) : ""),
-    request: { workspace, decision, item: item.id ?? "", present, replace: changed !== undefined },
-    common: { id: fieldsId(props), present: present.length, takeBack: changed && takeBack, close: closeTool },
+    before: recorded && draftOf(book.view, recorded),
+    first: shown ? draftOf(wished, shown) : newDraft(book.view, way, tool.wording ?? ""),
   };
+}
+
+export function OutcomeSheet(props: ItemSheetProps) {
+  const { book, item, tool } = props;
+  const { workspace, session } = book;
+  const id = fieldsId(props);
+  const [{ before, first }] = useState(() => firstDrafts(props));
+  const [draft, setDraft] = useState(first);
+  const change = (changed: Partial<OutcomeDraft>) => setDraft((old) => ({ ...old, ...changed }));
+  const changed = findDecision(book.view, tool.changes);
+
+  const finish = () => {
+    for (const entry of refusedWith(session, tool.retries)) outbox().drop(entry.id);
+    closeTool();
+  };
+  const save = (answers: Partial<OutcomeDraft>) => {
+    const after = { ...draft, ...answers };
+    const unused = `${session}:${newId("d")}`;
+    const entries =
+      changed && before
+        ? changeEntries(targetOf(props, changed.id ?? ""), changed, before, after, unused)
+        : newEntries(targetOf(props, unused), after);
+    writeAll(session, entries);
+    finish();
+  };
+  const takeBack = () => {
+    write(session, "DecisionService/TakeBackOutcome", { workspace, decision: changed?.id ?? "" });
+    announce({ key: "web/sheet-taken-back" });
+    finish();
+  };
+  const checkMore = (): Problems =>
+    isRequest(draft)
+      ? { ...termsProblems(id, draft.terms), ...answerProblems(`${id}-answer`, draft.answer, draft.terms.isQuestion) }
+      : {};
+
+  const common = {
+    id,
+    first: draft,
+    onChange: change,
+    save,
+    checkMore,
+    takeBack: changed && takeBack,
+    close: closeTool,
+    more: <Details book={book} id={id} draft={draft} change={change} />,
+  };
+  if (draft.way === "member") return <MemberRequestSheet {...common} people={listed(book)} />;
+
+  const prerequisites = <Prerequisites book={book} item={item} />;
+  const present = presentIn(book).length;
+  return draft.way === "elsewhere" ? (
+    <ElsewhereSheet {...common} present={present} asksFollowed>
+      {prerequisites}
+    </ElsewhereSheet>
+  ) : (
+    <AgreementSheet {...common} present={present} alternatives={changed ? [] : alternatives(props, draft)}>
+      {prerequisites}
+    </AgreementSheet>
+  );
+}
+
+const ways: [Way, Key][] = [
+  ["agreement", "web/way-group"],
+  ["member", "web/way-member"],
+  ["elsewhere", "web/elsewhere-title"],
+];
+
+interface DetailsProps {
+  book: Book;
+  id: string;
+  draft: OutcomeDraft;
+  change: (changed: Partial<OutcomeDraft>) => void;
+}
+
+function Details({ book, id, draft, change }: DetailsProps) {
+  const { terms, task } = draft;
+  const nextMeeting = nextMeetingDay(book);
+  const otherWays = ways.filter(([way]) => way !== draft.way);
+
+  return (
+    <>
+      <p class="over-ways">
+        <span>{t("web/way-or")}</span>
+        {otherWays.map(([way, says]) => (
+          <Button key={way} look="small" class="as-text" onClick={() => change({ way })}>
+            {t(says)}
+          </Button>
+        ))}
+      </p>
+      {isRequest(draft) && (
+        <RequestFields
+          id={id}
+          value={terms}
+          set={(terms) => change({ terms })}
+          reachesManagement={Boolean(book.view.management?.participant)}
+        />
+      )}
+      <div class="over-options">
+        {(draft.way !== "elsewhere" || task) && (
+          <Optional
+            adds={t("web/duty-add")}
+            removes={t("web/duty-remove")}
+            isThere={task !== undefined}
+            toggle={() => change({ task: task ? undefined : { people: [], due: nextMeeting } })}
+          >
+            {task && (
+              <WhoAndWhen
+                id={id}
+                value={task}
+                set={(task) => change({ task })}
+                people={listed(book)}
+                nextMeeting={nextMeeting}
+              />
+            )}
+          </Optional>
+        )}
+        {isRequest(draft) && <StepFields id={id} value={draft} change={change} isQuestion={terms.isQuestion} />}
+      </div>
+    </>
+  );
 }
 
 // Prerequisites asks for what changes the roles if it comes after the decision.
-function Prerequisites({ book, item }: Omit<Props, "tool">) {
+function Prerequisites({ book, item }: Omit<ItemSheetProps, "tool">) {
   const [asksAttendance] = useState(() => !isMarked(book));
   return (
     <>
@@ -69,19 +180,14 @@ function Prerequisites({ book, item }: Omit<Props, "tool">) {
   );
 }
 
-function lastWordIn({ charter }: DecisionViewJson): LastWord {
-  if (charter?.onlyAdvises) return "LAST_WORD_ADVICE";
-  return charter?.ratification === "RATIFICATION_MERIT" ? "LAST_WORD_MANAGEMENT" : "LAST_WORD_GROUP";
-}
-
-function alternatives({ book, item }: Props): Alternative[] {
+function alternatives({ book, item }: ItemSheetProps, { kind, terms }: OutcomeDraft): Alternative[] {
   const talk = () => {
     closeTool();
     requestAnimationFrame(() => document.getElementById(notesId(item.id))?.focus());
   };
   const vote = (wording: string) => {
     turnTo(book, item);
-    opens("vote", { item: item.id, wording })();
+    opens("vote", { item: item.id, wording, chosen: { kind, terms } })();
   };
   const later = () => {
     postpone(book, item);
@@ -93,95 +199,4 @@ function alternatives({ book, item }: Props): Alternative[] {
     { icon: "i-vote", label: "web/decide-new", hint: "web/agree-vote-what", run: vote },
     { icon: "i-calendar", label: "web/later", hint: "web/later-what", run: later },
   ];
-}
-
-export function Agree(props: Props) {
-  const { book, item, tool } = props;
-  const { changed, wording, request, common } = decisionSheet(props);
-
-  return (
-    <AgreementSheet
-      {...common}
-      first={{ wording, lastWord: changed ? lastWordIn(changed) : lastWordOf(book.view.usualRule?.lastWord) }}
-      alternatives={changed ? [] : alternatives(props)}
-      save={({ wording: clear, lastWord }) => {
-        const agreement = { ...request, wording: { clear }, ...(lastWord && { lastWord }) };
-        write(book.session, "DecisionService/RecordAgreement", agreement, clear);
-        finish(tool);
-      }}
-    >
-      <Prerequisites book={book} item={item} />
-    </AgreementSheet>
-  );
-}
-
-const outsideDecisionIn = ({ charter }: DecisionViewJson): Omit<OutsideDecision, "wording"> => ({
-  by: charter?.rule?.byManagement ? "management" : "others",
-  hearing: charter?.electorate?.standing === "STANDING_CONSULTED" ? "HEARING_HEARD_FIRST" : "HEARING_ONLY_TOLD",
-});
-
-export function Elsewhere(props: Props) {
-  const { book, item, tool } = props;
-  const { changed, wording, request, common } = decisionSheet(props);
-
-  return (
-    <ElsewhereSheet
-      {...common}
-      first={{ wording, ...(changed && outsideDecisionIn(changed)) }}
-      save={({ wording: clear, by, hearing }) => {
-        const decided = {
-          ...request,
-          wording: { clear },
-          byManagement: by === "management",
-          ...(hearing && { hearing }),
-        };
-        write(book.session, "DecisionService/RecordOutsideDecision", decided, clear);
-        finish(tool);
-      }}
-    >
-      <Prerequisites book={book} item={item} />
-    </ElsewhereSheet>
-  );
-}
-
-// Swedish writes a day as yyyy-mm-dd.
-const dayOf = (instant: string): string => instant && new Date(instant).toLocaleDateString("sv", { timeZone: zone });
-
-export function Duty(props: Props) {
-  const { book, item, tool } = props;
-  const { workspace, initiative, session } = book;
-  const changed = book.view.tasks?.find((task) => task.number && task.number === tool.changes);
-  const number = changed?.number ?? 0;
-  const nextMeeting = dayOf(book.nextMeeting?.startsAt ?? "");
-  const { text = tool.wording ?? "", participant = "", due = changed ? "" : nextMeeting } = changed ?? {};
-
-  const save = (task: Task) => {
-    const request = {
-      ...task,
-      workspace,
-      initiative,
-      number,
-      session,
-      item: item.id ?? "",
-      text: { clear: task.text },
-    };
-    write(session, "InitiativeService/TakeTask", request, task.text);
-    finish(tool);
-  };
-  const drop = () => {
-    write(session, "InitiativeService/EndTask", { workspace, initiative, number, end: "TASK_END_DROPPED" });
-    closeTool();
-  };
-
-  return (
-    <TaskSheet
-      id={fieldsId(props)}
-      first={{ text, participant, due }}
-      people={listed(book)}
-      nextMeeting={nextMeeting}
-      save={save}
-      takeBack={changed && drop}
-      close={closeTool}
-    />
-  );
 }

@@ -1,11 +1,12 @@
 // Shows entries in the meeting's documents before the server does. The live document may already contain an entry whose
 // receipt is still on its way, so applying one twice changes nothing. No role or result is computed here.
 import type { Command, Commands } from "../api";
-import type { DecisionViewJson, ItemViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { ItemViewJson, SessionViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { Unsent } from "../outbox";
 import type { People } from "../parts/people";
 import { isShownAs } from "./names";
 import { type Paragraph, withEdits } from "./paragraphs";
+import { withOutcomeEntry } from "./pendingoutcomes";
 
 type Entry = Pick<Unsent, "id" | "name" | "request">;
 type Change<C extends Command> = (view: SessionViewJson, request: Commands[C], members: People) => SessionViewJson;
@@ -15,20 +16,16 @@ const changeItem = (view: SessionViewJson, id: string | undefined, change: (item
   items: (view.items ?? []).map((item) => (item.id === id ? { ...item, ...change(item) } : item)),
 });
 
+const changeTask = (view: SessionViewJson, number: number | undefined, fields: TaskViewJson) => ({
+  ...view,
+  tasks: (view.tasks ?? []).map((task) => (task.number === number ? { ...task, ...fields } : task)),
+});
+
 function withPresence(view: SessionViewJson, who: string[], present: boolean, members: People): SessionViewJson {
   const { seats = [] } = view;
   const unseated = who.filter((participant) => !seats.some((seat) => seat.participant === participant));
   const all = [...seats, ...unseated.map((participant) => ({ ...members.get(participant), participant }))];
   return { ...view, seats: all.map((seat) => (who.includes(seat.participant ?? "") ? { ...seat, present } : seat)) };
-}
-
-function withOutcome(view: SessionViewJson, outcome: DecisionViewJson): SessionViewJson {
-  const closed: DecisionViewJson = { ...outcome, phase: "DECISION_PHASE_CLOSED" };
-  return changeItem(view, outcome.item, ({ decisions = [] }) => ({
-    decisions: decisions.some((d) => d.id === outcome.id)
-      ? decisions.map((d) => (d.id === outcome.id ? closed : d))
-      : [...decisions, closed],
-  }));
 }
 
 const changes: { [C in Command]?: Change<C> } = {
@@ -46,47 +43,38 @@ const changes: { [C in Command]?: Change<C> } = {
   "SessionService/PostponeItem": (view, { item, undo }) => changeItem(view, item, () => ({ postponed: !undo })),
   "ItemService/DescribeItem": (view, { item, proposedBy = "" }) => changeItem(view, item, () => ({ proposedBy })),
 
-  "DecisionService/RecordAgreement": (view, { decision: id = "", item = "", wording, lastWord }) =>
-    withOutcome(view, {
-      id,
-      item,
-      summary: { way: "agreement", wording: wording?.clear ?? "" },
-      charter: {
-        ratification: lastWord === "LAST_WORD_MANAGEMENT" ? "RATIFICATION_MERIT" : "RATIFICATION_NONE",
-        onlyAdvises: lastWord === "LAST_WORD_ADVICE",
-      },
-    }),
-  "DecisionService/RecordOutsideDecision": (view, { decision: id = "", item = "", wording, byManagement, hearing }) =>
-    withOutcome(view, {
-      id,
-      item,
-      summary: { way: "elsewhere", wording: wording?.clear ?? "" },
-      charter: {
-        rule: { byManagement: Boolean(byManagement) },
-        electorate: { standing: hearing === "HEARING_HEARD_FIRST" ? "STANDING_CONSULTED" : "STANDING_INFORMED" },
-      },
-    }),
   "DecisionService/TakeBackOutcome": (view, { decision }) => ({
     ...view,
     items: (view.items ?? []).map((item) => ({
       ...item,
       decisions: (item.decisions ?? []).filter((d) => d.id !== decision),
     })),
+    tasks: (view.tasks ?? []).filter((task) => task.decision !== decision || task.end === "TASK_END_DONE"),
   }),
 
-  "InitiativeService/TakeTask": (view, { number, text, participant = "", due = "", item = "", session = "" }) => {
+  "InitiativeService/TakeTask": (view, { number, text, participant = "", others = [], due = "", ...origin }) => {
     const { tasks = [] } = view;
-    const task = { participant, due, ...(text?.clear && { text: text.clear }) };
-    if (number) return { ...view, tasks: tasks.map((old) => (old.number === number ? { ...old, ...task } : old)) };
+    const { item = "", session = "", decision = "" } = origin;
+    const task = { participant, others, due, ...(text?.clear && { text: text.clear }) };
+    if (number) return changeTask(view, number, task); // an entry of an earlier version
 
     const isThere = tasks.some(
       (old) =>
         !old.end &&
         isShownAs(task.text, old.text) &&
         (old.item ?? "") === item &&
+        (old.decision ?? "") === decision &&
         (old.participant ?? "") === participant,
     );
-    return isThere ? view : { ...view, tasks: [...tasks, { ...task, item, session }] };
+    return isThere ? view : { ...view, tasks: [...tasks, { ...task, item, session, decision }] };
+  },
+  "InitiativeService/ChangeTask": (view, { number, text, people, due }) => {
+    const [participant = "", ...others] = people?.participants ?? [];
+    return changeTask(view, number, {
+      ...(text?.clear && { text: text.clear }),
+      ...(people && { participant, others }),
+      ...(due !== undefined && { due }),
+    });
   },
   "InitiativeService/EndTask": (view, { number }) => ({
     ...view,
@@ -108,7 +96,7 @@ function withAgenda(view: SessionViewJson, { request, text }: Pick<Unsent, "requ
 export function viewWith(view: SessionViewJson, entries: (Entry & { text: string })[], members: People) {
   return entries.reduce((before, entry) => {
     if (entry.name === "SessionService/SetAgenda") return withAgenda(before, entry);
-    return changes[entry.name]?.(before, entry.request as never, members) ?? before;
+    return changes[entry.name]?.(before, entry.request as never, members) ?? withOutcomeEntry(before, entry);
   }, view);
 }
 

@@ -1,12 +1,13 @@
 // What is happening on an agenda item, from its decisions.
 import type { DecisionViewJson, ItemViewJson, SessionViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { isOutcome } from "../parts/summary";
 
 export const isUnderWay = (d: DecisionViewJson): boolean =>
   d.phase === "DECISION_PHASE_OPEN" || d.phase === "DECISION_PHASE_POSED";
 
 export const isClosed = (d: DecisionViewJson): boolean => d.phase === "DECISION_PHASE_CLOSED";
 
-export const isVote = (d: DecisionViewJson): boolean => !d.summary?.way;
+export const isVote = (d: DecisionViewJson): boolean => !d.summary?.way && d.phase !== "DECISION_PHASE_ASKED";
 
 export const decisionsOf = (item: ItemViewJson | undefined): DecisionViewJson[] =>
   (item?.decisions ?? []).filter((d) => d.phase !== "DECISION_PHASE_STRUCK");
@@ -26,5 +27,5 @@ export const tasksOn = (view: SessionViewJson): TaskViewJson[] =>
 
 export function hasOutcome(view: SessionViewJson, item: ItemViewJson): boolean {
   const hasTask = tasksOn(view).some((task) => task.item === item.id);
-  return !openVoteOf(item) && (item.postponed || hasTask || decisionsOf(item).some(isClosed));
+  return !openVoteOf(item) && (item.postponed || hasTask || decisionsOf(item).some(isOutcome));
 }

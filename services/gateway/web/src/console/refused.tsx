@@ -11,35 +11,56 @@ import { type OutcomeName, opens } from "./tool";
 const sheets: Partial<Record<Unsent["name"], OutcomeName>> = {
   "DecisionService/RecordAgreement": "agreement",
   "DecisionService/RecordOutsideDecision": "elsewhere",
+  "DecisionService/RecordMemberRequest": "agreement",
 };
 
 export const refusedEntries = (session: string): Unsent[] => unsentEntries(session).filter((entry) => entry.refused);
 
+const decisionOf = (entry: Unsent): string | undefined => (entry.request as { decision?: string }).decision;
+
+// refusedWith returns a refused entry and, if it is an outcome, the answer and the task that were refused with it.
+export function refusedWith(session: string, id: string | undefined): Unsent[] {
+  const refused = refusedEntries(session);
+  const entry = refused.find((other) => other.id === id);
+  if (!entry || !sheets[entry.name]) return entry ? [entry] : [];
+  return refused.filter((other) => decisionOf(other) === decisionOf(entry));
+}
+
 export function RefusedEntries({ here }: { here: Here }) {
+  const { session } = here;
+  const refused = refusedEntries(session);
+  const hasOutcomeRefused = (entry: Unsent) =>
+    !sheets[entry.name] && refused.some((other) => sheets[other.name] && decisionOf(other) === decisionOf(entry));
+
+  const drop = ({ id }: Unsent) => {
+    for (const entry of refusedWith(session, id)) outbox().drop(entry.id);
+  };
   const retry = ({ id, name, request, text }: Unsent) => {
     const sheet = here.open && here.facilitates && sheets[name];
     const { item, decision } = request as { item?: string; decision?: string };
     if (sheet) opens(sheet, { item, wording: text, changes: decision, retries: id })();
-    else void outbox().again(id);
+    else for (const entry of refusedWith(session, id)) void outbox().again(entry.id);
   };
 
   return (
     <>
-      {refusedEntries(here.session).map((entry) => (
-        <div key={entry.id} class="refused-entry">
-          <b>{t("web/room-refused")}</b>
-          {entry.text && <p class="text">{entry.text}</p>}
-          <Trouble of={{ problem: entry.refused }} all={here.all} />
-          <div class="acts">
-            <Button look="small" onClick={() => retry(entry)}>
-              {t("web/retry")}
-            </Button>
-            <Button look="small" onClick={() => outbox().drop(entry.id)}>
-              {t("web/room-drop")}
-            </Button>
+      {refused
+        .filter((entry) => !hasOutcomeRefused(entry))
+        .map((entry) => (
+          <div key={entry.id} class="refused-entry">
+            <b>{t("web/room-refused")}</b>
+            {entry.text && <p class="text">{entry.text}</p>}
+            <Trouble of={{ problem: entry.refused }} all={here.all} />
+            <div class="acts">
+              <Button look="small" onClick={() => retry(entry)}>
+                {t("web/retry")}
+              </Button>
+              <Button look="small" onClick={() => drop(entry)}>
+                {t("web/room-drop")}
+              </Button>
+            </div>
           </div>
-        </div>
-      ))}
+        ))}
     </>
   );
 }

@@ -1,5 +1,6 @@
 // The sheet that is open over the notebook.
 import { signal } from "@preact/signals";
+import type { ChosenKind } from "../deciding/votekind";
 
 export type ToolName =
   | "vote"
@@ -18,7 +19,7 @@ export type ToolName =
   | "invite"
   | "end";
 
-export type OutcomeName = "agreement" | "elsewhere" | "task";
+export type OutcomeName = "agreement" | "elsewhere" | "task" | "send" | "answer";
 
 export interface Tool {
   name: ToolName | OutcomeName;
@@ -28,6 +29,10 @@ export interface Tool {
   wording?: string | undefined;
   // The id of the decision, or the number of the task, that the sheet changes.
   changes?: string | number | undefined;
+  // The id of the decision that a new task belongs to.
+  belongsTo?: string | undefined;
+  // The kind with which a vote starts.
+  chosen?: ChosenKind;
   // The id of the refused entry that the sheet writes again.
   retries?: string;
 }

@@ -20,10 +20,12 @@ import { setProposer } from "./agenda";
 import type { Book } from "./book";
 import { Closing } from "./closing";
 import { GiveToAnyone } from "./floor";
-import { Agree, Duty, Elsewhere } from "./outcomesheets";
+import { OutcomeSheet } from "./outcomesheets";
 import { openVoteOf } from "./phase";
 import { OpenQuestionnaires } from "./sources";
-import { type Tool, type ToolName, closeTool, posing } from "./tool";
+import { AnswerSheet, SendSheet } from "./stepsheets";
+import { ItemTaskSheet } from "./tasksheet";
+import { type OutcomeName, type Tool, type ToolName, closeTool, posing } from "./tool";
 
 const itemForms = () => withWords(import("../preparing/item"), "preparing");
 const invite = () => withWords(import("../preparing/invite"), "preparing", "entering");
@@ -52,7 +54,15 @@ export const toolTitles: Record<ToolName, Key> = {
 // These sheets send as the facilitator goes, so leaving them cancels nothing.
 const sendingAtOnce: ToolName[] = ["said", "items", "people", "newcomer", "invite"];
 
-const outcomeSheets = { agreement: Agree, elsewhere: Elsewhere, task: Duty };
+const outcomeSheets = {
+  agreement: OutcomeSheet,
+  elsewhere: OutcomeSheet,
+  task: ItemTaskSheet,
+  send: SendSheet,
+  answer: AnswerSheet,
+};
+
+const isOutcomeName = (name: Tool["name"]): name is OutcomeName => name in outcomeSheets;
 
 export function ToolSheet({ book, tool }: { book: Book; tool: Tool }) {
   return (
@@ -66,7 +76,7 @@ function SheetOfTool({ book, tool }: { book: Book; tool: Tool }) {
   const { name } = tool;
   const item = tool.item ? book.view.items?.find(({ id }) => id === tool.item) : current(book.view);
 
-  if (name === "agreement" || name === "elsewhere" || name === "task") {
+  if (isOutcomeName(name)) {
     const Sheet = outcomeSheets[name];
     return item ? <Sheet book={book} item={item} tool={tool} /> : null;
   }
@@ -126,7 +136,7 @@ function People({ book }: { book: Book }) {
   );
 }
 
-function ItemTool({ book, item, tool: { name, wording } }: { book: Book; item: ItemViewJson; tool: Tool }) {
+function ItemTool({ book, item, tool: { name, wording, chosen } }: { book: Book; item: ItemViewJson; tool: Tool }) {
   const { workspace, view } = book;
   switch (name) {
     case "vote":
@@ -138,6 +148,7 @@ function ItemTool({ book, item, tool: { name, wording } }: { book: Book; item: I
             workspace={workspace}
             view={view}
             item={wording ? { ...item, title: wording } : item}
+            chosen={chosen}
             among={name === "options"}
             posing={(decision) => {
               posing.value = decision;

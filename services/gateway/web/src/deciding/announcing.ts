@@ -1,6 +1,6 @@
 // A vote is written to the record before it opens, so that the room reads its question, rule and last word while they
 // can still be changed.
-import { useRef } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { tell } from "../api";
 import type { WriteCharterJson } from "../gen/tavolo/command/v1/command_pb";
 import { newId } from "../uuid";
@@ -35,6 +35,17 @@ export function useAnnouncer(place: Place): Announcer {
   const announcer = useRef<Announcer>(undefined);
   announcer.current ??= newAnnouncer(place);
   return announcer.current;
+}
+
+const typingPause = 400; // milliseconds
+
+// useAnnouncing writes each change for the room, but not each key that is typed. A failure is not reported, because
+// opening writes it again.
+export function useAnnouncing(announcer: Announcer, announcement: Announcement | undefined): void {
+  useEffect(() => {
+    const timer = announcement && setTimeout(() => announcer.write(announcement).catch(() => {}), typingPause);
+    return () => clearTimeout(timer);
+  }, [JSON.stringify(announcement)]);
 }
 
 function newAnnouncer({ workspace, session, item, posed, repeats, posing }: Place): Announcer {

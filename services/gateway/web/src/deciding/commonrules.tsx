@@ -1,8 +1,8 @@
 // The common rules in words, and what each means for the service users in the room.
 import type { VoteRuleJson } from "../gen/tavolo/api/v1/console_pb";
 import { RoleName } from "../parts/badges";
+import type { Kind } from "../sheets/kind";
 import { type Key, constituency, label, t } from "../words";
-import type { LastWord } from "./lastwordfields";
 
 const texts: Record<string, [name: Key, hint: Key]> = {
   simple: ["web/rule-simple", "web/decide-simple"],
@@ -43,9 +43,9 @@ function usersPower({ usersPass, usersStop, role }: VoteRuleJson): Key {
 }
 
 // Prospect says what service users can do in the vote, and the highest role that follows.
-export function Prospect({ rule, holder }: { rule: VoteRuleJson; holder: LastWord["holder"] }) {
+export function Prospect({ rule, kind }: { rule: VoteRuleJson; kind: Kind | undefined }) {
   const { userVoters: n = 0, voters: all = 0, decidesAlone } = rule;
-  const isRatified = holder === "management" || holder === "advice";
+  const isRatified = kind === "asked";
   const role = isRatified ? rule.roleWithRatification : rule.role;
   if (rule.sidesWithheld) return rule.rule?.quorum ? <p class="vote-prospect">{t("web/decide-quorum")}</p> : null;
 
@@ -60,7 +60,7 @@ export function Prospect({ rule, holder }: { rule: VoteRuleJson; holder: LastWor
           ` ${t("web/decide-alone", { who: constituency(decidesAlone) })}`}
         {rule.rule?.quorum && ` ${t("web/decide-quorum")}`}
       </p>
-      {role && holder && (
+      {role && kind && (
         <p>
           {t("web/decide-role")} <RoleName role={role} />
         </p>

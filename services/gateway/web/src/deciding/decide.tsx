@@ -1,4 +1,4 @@
-// Opening a vote in two steps: the question and its rule, then secrecy and the last word. The server builds each rule
+// Opening a vote in two steps: the question and its rule, then secrecy and its kind. The server builds each rule
 // and its electorate (docs/rules/decision-rules.md), and this sheet sends the chosen charter unchanged. The room reads
 // it from the end of the first step on.
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -13,17 +13,19 @@ import { Loading, Problem } from "../parts/screen";
 import { OutsidersRead } from "../sheets/outsiders";
 import { own } from "../typed";
 import { t } from "../words";
-import { type Announcement, type Announcer, useAnnouncer } from "./announcing";
+import { type Announcement, type Announcer, useAnnouncer, useAnnouncing } from "./announcing";
 import { Prospect, obstacleOf, ruleHint, ruleName, secretObstacleOf } from "./commonrules";
-import { type LastWord, LastWordFields, lastWordCharter, usualLastWord } from "./lastwordfields";
+import { KindFields } from "./kindfields";
 import type { Begun } from "./plan";
 import "./decide.css";
 import { isBySides, UnstatedSides } from "./unstated";
+import { type VoteKind, kindProblems, kindTerms } from "./votekind";
 
 interface Props {
   workspace: string;
   view: SessionViewJson;
   item: ItemViewJson;
+  firstKind: VoteKind;
   // more opens the guide, which offers every rule, with what was entered here.
   more: (begun: Begun) => void;
   // posing names the decision that this sheet is writing.
@@ -37,7 +39,7 @@ interface Draft {
   code: string;
   secret: boolean;
   blind: boolean;
-  lastWord: LastWord;
+  voteKind: VoteKind;
 }
 
 interface StepProps extends Props {
@@ -72,7 +74,7 @@ function Sheet({ rules, ...props }: Props & { rules: VoteRuleJson[] }) {
     code: rules[0]?.code ?? "",
     secret: false,
     blind: false,
-    lastWord: usualLastWord(props.view),
+    voteKind: props.firstKind,
   });
   const { workspace, posing } = props;
   const announcer = useAnnouncer({
@@ -129,10 +131,11 @@ function firstQuestion(item: ItemViewJson): string {
 function announcementOf(item: ItemViewJson, rule: VoteRuleJson | undefined, draft: Draft): Announcement {
   const { text, number: takesUp = 0 } = proposalOf(item) ?? {};
   const isSecret = draft.secret && !rule?.secretObstacle;
+  const { charter, ...ratifier } = kindTerms(draft.voteKind);
   return {
     question: draft.question.trim(),
     proposal: text ? { text, takesUp } : undefined,
-    terms: { charter: { ...rule?.charter, ...lastWordCharter(draft.lastWord), ...(isSecret && { boxed: true }) } },
+    terms: { charter: { ...rule?.charter, ...charter, ...(isSecret && { boxed: true }) }, ...ratifier },
   };
 }
 
@@ -194,13 +197,11 @@ function Terms({ rule, ...step }: StepProps & { rule: VoteRuleJson }) {
   const notSecret = secretObstacleOf(rule);
   const check = (): Problems => ({
     ...(draft.secret && notSecret && { "decide-secret": { key: notSecret } }),
-    ...(!draft.lastWord.holder && { "decide-last": { key: "web/decide-lacks-last" } }),
+    ...kindProblems(draft.voteKind),
   });
 
   const announcement = announcementOf(item, rule, draft);
-  useEffect(() => {
-    announcer.write(announcement).catch(() => {}); // opening writes it again, and reports what fails
-  }, [JSON.stringify(announcement)]);
+  useAnnouncing(announcer, announcement);
 
   const open = async () => {
     await announcer.open(announcement, draft.secret && draft.blind);
@@ -232,13 +233,13 @@ function Terms({ rule, ...step }: StepProps & { rule: VoteRuleJson }) {
         ]}
       />
       {draft.secret && <Blindly id="decide-blind" value={draft.blind} set={(blind) => change({ blind })} />}
-      <LastWordFields
+      <KindFields
         workspace={workspace}
         session={session}
-        value={draft.lastWord}
-        set={(lastWord) => change({ lastWord })}
+        value={draft.voteKind}
+        set={(voteKind) => change({ voteKind })}
       />
-      <Prospect rule={rule} holder={draft.lastWord.holder} />
+      <Prospect rule={rule} kind={draft.voteKind.kind} />
     </Form>
   );
 }

@@ -1,12 +1,16 @@
 // What became of earlier decisions: to be done, late, done, refused, reversed. As a list for the screens of an initiative and of a person.
 import { ask, useAsked } from "../api";
 import type { DecisionSummaryJson, InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { FollowUp } from "../parts/followup";
+import { StateName } from "../parts/badges";
+import { isAdopted } from "../parts/outcomelabel";
+import { outcomeWords, sentences } from "../parts/outcomewords";
 import { people, named } from "../parts/people";
 import { A, Empty, Loading, Problem } from "../parts/screen";
 import { address } from "../route";
-import { asks, laterState, pending } from "../parts/summary";
-import { day, t } from "../words";
+import { asks, pending } from "../parts/summary";
+import { t } from "../words";
+
+const hasFollowUp = (d: DecisionSummaryJson): boolean => isAdopted(d.summary) && (pending(d) || !d.summary?.label?.startsWith("decided"));
 
 // FollowUps lists the earlier decisions of an initiative of which something is to be said; what is late comes first.
 export function FollowUps({ workspace, initiative, view, mine, known = "", sequence }: {
@@ -24,15 +28,15 @@ export function FollowUps({ workspace, initiative, view, mine, known = "", seque
   const shown = view ?? asked.data;
   if (!shown) return asked.problem ? <Problem asked={asked} /> : <Loading />;
   const all = people(shown.participants);
-  const list = (shown.decisions ?? []).filter((d) => mine === undefined || d.implementer === mine).filter((d) => laterState(d) || pending(d) || d.contested);
+  const list = (shown.decisions ?? []).filter((d) => mine === undefined || d.implementer === mine).filter((d) => hasFollowUp(d) || d.contested);
   if (list.length === 0) return <Empty>{t("web/follow-none")}</Empty>;
-  const rank = (d: DecisionSummaryJson) => d.summary?.state === "overdue" ? 0 : d.summary?.waitsFor ? 1 : 2;
+  const rank = (d: DecisionSummaryJson) => d.summary?.label === "overdue" ? 0 : d.summary?.waitsFor || /unsent|waiting/.test(d.summary?.label ?? "") ? 1 : 2;
   return (
     <ul class="lines">
       {list.sort((a, b) => rank(a) - rank(b)).map((d) => (
         <li key={d.id}>
-          <span><A href={address.decision(workspace, d.id ?? "")}>{asks(d)}</A> <FollowUp d={d} />{d.contested && <span class="state waits">{t("web/follow-contested")}</span>}</span>
-          <span class="under">{[d.implementer && t("web/act-owner", { who: named(all, d.implementer) }), d.due && t("web/act-due", { day: day(d.due) })].filter(Boolean).join(" ")}</span>
+          <span><A href={address.decision(workspace, d.id ?? "")}>{asks(d)}</A> <StateName d={d} />{d.contested && <span class="state waits">{t("web/follow-contested")}</span>}</span>
+          <span class="under">{[sentences(outcomeWords(d.summary)), d.implementer && t("web/act-owner", { who: named(all, d.implementer) })].filter(Boolean).join(" ")}</span>
         </li>
       ))}
     </ul>

@@ -9,7 +9,7 @@ import { type Desk, inRounds, planned } from "./desk";
 import type { WizardProps } from "./wizard";
 
 const wizard = () => withWords(import("./wizard"), "charter");
-const decide = () => withWords(import("./decide"), "charter");
+const decide = () => withWords(import("./decide"), "charter", "notebook");
 const power = () => withWords(import("./power"), "charter");
 const lead = () => withWords(import("./lead"), "charter");
 const after = () => withWords(import("./after"), "charter");

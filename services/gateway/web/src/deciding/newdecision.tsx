@@ -2,10 +2,10 @@
 import { useState } from "preact/hooks";
 import { Begin } from "../choosing/later";
 import type { DecisionViewJson, ItemViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { usualLastWord } from "./lastwordfields";
 import { Decide, Wizard } from "./later";
 import type { Begun } from "./plan";
 import { mayHaveUsers } from "./totals";
+import { type ChosenKind, usualKind } from "./votekind";
 
 // tiedAmong returns the item's last decision if its options were tied and no lot will decide.
 export function tiedAmong(item: ItemViewJson): DecisionViewJson | undefined {
@@ -20,26 +20,37 @@ interface Props {
   item: ItemViewJson;
   // People choose among several options.
   among: boolean;
+  chosen?: ChosenKind | undefined;
   // posing names the decision that is being written, which the caller must not show as well.
   posing?: (decision: string | undefined) => void;
   close: () => void;
 }
 
-export function NewDecision({ workspace, view, item, among, posing = () => {}, close }: Props) {
+export function NewDecision({ workspace, view, item, among, chosen, posing = () => {}, close }: Props) {
   const [begun, setBegun] = useState<Begun>();
   const { seats = [], sides = [] } = view;
   const of = { workspace, session: view.session?.id ?? "", item: item.id ?? "", close };
+  const firstKind = { ...usualKind(view), ...chosen };
 
   if (among) {
     const again = tiedAmong(item);
     const users = mayHaveUsers(sides);
     const voters = seats.filter((s) => s.present).length;
-    const usual = usualLastWord(view);
-    return <Begin {...of} voters={voters} users={users} usual={usual} posing={posing} {...(again && { again })} />;
+    return <Begin {...of} voters={voters} users={users} usual={firstKind} posing={posing} {...(again && { again })} />;
   }
   if (begun) {
     return <Wizard {...of} seats={seats} sides={sides} said={item.contributions ?? []} begun={begun} posing={posing} />;
   }
 
-  return <Decide workspace={workspace} view={view} item={item} more={setBegun} posing={posing} close={close} />;
+  return (
+    <Decide
+      workspace={workspace}
+      view={view}
+      item={item}
+      firstKind={firstKind}
+      more={setBegun}
+      posing={posing}
+      close={close}
+    />
+  );
 }

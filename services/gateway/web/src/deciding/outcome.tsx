@@ -1,25 +1,26 @@
 // What came out, in big words, and how it was counted, as the record says: quorum, base, what was needed and reached, a tie and what broke it.
 import type { ConditionViewJson, CountViewJson, DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { abstentions, tallied, untold } from "../parts/result";
+import { wordsInGroup } from "../parts/outcomenames";
+import { sentences } from "../parts/outcomewords";
+import type { People } from "../parts/people";
+import { tallyWords, untold } from "../parts/result";
 import { whyOutcome } from "../parts/sentence";
 import { Head, Row, Table } from "../parts/table";
-import { laterState } from "../parts/summary";
 import { type Key, constituency, label, list, number, t } from "../words";
 import { Chosen, Lot, Receipts, several } from "../choosing/later";
 import { Later, StateName } from "../parts/badges";
 import { inRounds } from "./desk";
 
-const whats: Record<string, Key> = { OUTCOME_ADOPTED: "web/outcome-adopted-what", OUTCOME_REJECTED: "web/outcome-rejected-what", OUTCOME_NO_DECISION: "web/outcome-none-what" };
+const whats: Record<string, Key> = { OUTCOME_REJECTED: "web/outcome-rejected-what", OUTCOME_NO_DECISION: "web/outcome-none-what" };
 
-export function Outcome({ d }: { d: DecisionViewJson }) {
-  const reason = whyOutcome(d), what = laterState(d) ? "web/outcome-group-yes" : whats[String(d.outcome)];
-  const answer = d.summary?.state === "refused" && d.acts?.findLast((a) => a.act?.kind === "ACT_KIND_FINAL_ACT")?.reason;
+export function Outcome({ d, all }: { d: DecisionViewJson; all: People }) {
+  const reason = whyOutcome(d), what = whats[String(d.outcome)], course = sentences(wordsInGroup(d, all)), totals = tallyWords(d);
   return (
     <div class="came-out">
       {several(d) ? <><Chosen d={d} /><Later d={d} /></> : <p class="big"><StateName d={d} /></p>}
-      {what && !several(d) && d.summary?.way !== "elsewhere" && <p>{reason && d.outcome === "OUTCOME_NO_DECISION" ? "" : t(what)}{reason && ` ${reason}.`}</p>}
-      {answer && <q class="text d-block">{answer}</q>}
-      {tallied(d) && <p class="totals">{t("web/tally", { for: n(d.tally?.for), against: n(d.tally?.against), abstain: abstentions(d) })}</p>}
+      {course && <p class="text">{course}</p>}
+      {(what || reason) && !several(d) && d.summary?.way !== "elsewhere" && <p>{what && !(reason && d.outcome === "OUTCOME_NO_DECISION") && t(what)}{reason && ` ${reason}.`}</p>}
+      {totals && <p class="totals">{totals}</p>}
       {untold(d) && !several(d) && <p>{untold(d)}</p>}
       {d.count && !d.summary?.way && <Count d={d} count={d.count} />}
       {!several(d) && (d.lot?.among ?? []).length > 0 && <Lot d={d} />}

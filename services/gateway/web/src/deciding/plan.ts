@@ -6,7 +6,7 @@ import type {
 } from "../gen/tavolo/event/v1/decision_pb";
 import type { TextJson } from "../gen/tavolo/command/v1/text_pb";
 import { inRounds, votes } from "./desk";
-import type { LastWord } from "./lastwordfields";
+import { type VoteKind, kindTerms } from "./votekind";
 
 export const choices = ["simple", "absolute", "qualified", "unanimity", "consensus", "consent", "double", "ours", "users", "advisory"] as const;
 // Choice of a rule. "ours": a majority of everyone, and also of the users. "written": a rule that the guide has no name for; it is kept as it stands.
@@ -55,9 +55,11 @@ export interface Plan {
   confirmer?: string;
   confirmDays?: number;
   onlyAdvises?: boolean;
+  openQuestion?: boolean;
   precommitted: string;
   promised: Extract<RoleJson, string>;
   asked: Extract<RoleJson, string>;
+  // Only in a vote that an earlier version or a program prepared. The screens add a task after the vote instead.
   implementer: string;
   // yyyy-mm-dd. Empty: not fixed.
   due: string;
@@ -176,14 +178,18 @@ const secondCallOf = (needed: number, after = 0, byWeight = false): SecondCallJs
   ...(after > 0 ? { afterMinutes: after } : {}),
 });
 
+export const advises = (plan: Plan): boolean => Boolean(plan.onlyAdvises) && plan.ratification === "RATIFICATION_NONE";
+export const expectsAnswer = (plan: Plan): boolean => plan.ratification !== "RATIFICATION_NONE" || advises(plan);
+export const asksOtherBody = (plan: Plan): boolean => advises(plan) && Boolean(plan.ratifier?.trim());
+
 // charterOf gives the charter of a plan.
 export function charterOf(plan: Plan, electors: ElectorJson[], attended: SideViewJson[] = []): CharterJson {
   const rule = ruleOf(plan, electors, attended);
   return {
     rule, ratification: plan.ratification, electorate: electorateOf(plan),
-    ...(plan.onlyAdvises && plan.ratification === "RATIFICATION_NONE" ? { onlyAdvises: true } : {}),
-    ...(plan.ratification !== "RATIFICATION_NONE" && plan.confirmer ? { confirmer: plan.confirmer } : {}),
-    ...(plan.ratification !== "RATIFICATION_NONE" && plan.confirmDays ? { confirmWithinDays: plan.confirmDays } : {}),
+    ...(advises(plan) ? { onlyAdvises: true, ...(plan.openQuestion && { openQuestion: true }), ...(asksOtherBody(plan) && { toOtherBody: true }) } : {}),
+    ...(expectsAnswer(plan) && !asksOtherBody(plan) && plan.confirmer ? { confirmer: plan.confirmer } : {}),
+    ...(expectsAnswer(plan) && plan.confirmDays ? { confirmWithinDays: plan.confirmDays } : {}),
     ...(plan.secret && canBeSecret(rule, electors.filter(votes).length) ? { boxed: true } : {}),
     ...(plan.precommitted ? { precommittedBy: plan.precommitted } : {}),
     ...(plan.promised !== "ROLE_UNSPECIFIED" ? { rolePromised: plan.promised } : {}), ...(plan.asked !== "ROLE_UNSPECIFIED" ? { roleAsked: plan.asked } : {}),
@@ -198,7 +204,7 @@ export const canBeSecret = (rule: RuleJson, voters: number): boolean =>
 // ratifierOf gives what goes with the charter: the authority that ratifies, in words, where there is one.
 export function ratifierOf(plan: Plan): { ratifier?: TextJson } {
   const clear = plan.ratifier?.trim();
-  return clear && plan.ratification !== "RATIFICATION_NONE" ? { ratifier: { clear } } : {};
+  return clear && expectsAnswer(plan) ? { ratifier: { clear } } : {};
 }
 
 // withRule changes the plan to a rule that came from elsewhere: a proposal, or what is written. What the rule does not say stays as it was.
@@ -261,7 +267,7 @@ export function planOf(d: DecisionViewJson, roll: ParticipantViewJson[]): Plan {
     ratification: (c.ratification && c.ratification !== "RATIFICATION_UNSPECIFIED" ? c.ratification : "RATIFICATION_NONE") as Plan["ratification"],
     ...(c.confirmer ? { confirmer: c.confirmer } : {}), ...(c.confirmWithinDays ? { confirmDays: c.confirmWithinDays } : {}),
     ratifier: d.ratifier ?? "", precommitted: c.precommittedBy ?? "", promised: (c.rolePromised ?? "ROLE_UNSPECIFIED") as Plan["promised"], asked: (c.roleAsked ?? "ROLE_UNSPECIFIED") as Plan["asked"],
-    implementer: c.implementer ?? "", due: c.due ?? "", ...(c.boxed ? { secret: true } : {}), ...(c.onlyAdvises ? { onlyAdvises: true } : {}),
+    implementer: c.implementer ?? "", due: c.due ?? "", ...(c.boxed ? { secret: true } : {}), ...(c.onlyAdvises ? { onlyAdvises: true } : {}), ...(c.openQuestion ? { openQuestion: true } : {}),
   };
   return c.rule ? withRule(plan, c.rule, d.votersWithheld ? [{ standing: c.electorate?.standing ?? "STANDING_UNSPECIFIED" }] : electors) : plan;
 }
@@ -274,17 +280,18 @@ export interface Begun {
   code: string;
   rule: RuleJson | undefined;
   electorate?: ElectorateJson | undefined;
-  lastWord: LastWord;
+  voteKind: VoteKind;
 }
 
 // continuing changes a plan to the choices of the sheet, so that the guide does not begin with another rule.
-export function continuing(plan: Plan, { secret, code, rule, electorate, lastWord }: Begun): Plan {
+export function continuing(plan: Plan, { secret, code, rule, electorate, voteKind }: Begun): Plan {
   const next: Plan = { ...(rule ? withRule(plan, rule, []) : plan), secret };
   if (code === "users") next.rule = "users"; // it differs from a simple majority only in its electorate
   if (electorate?.rule === "ELECTORATE_RULE_GROUP") next.who = "enrolled"; // the group's quorum counts the absent too
-  if (lastWord.holder === "advice") next.onlyAdvises = true;
-  if (lastWord.holder !== "management") return next;
-  return { ...next, ratification: "RATIFICATION_MERIT", confirmer: lastWord.confirmer, confirmDays: lastWord.days };
+  if (voteKind.kind !== "asked") return next;
+
+  const { charter: { ratification = "RATIFICATION_NONE", onlyAdvises = false, openQuestion = false, confirmer = "", confirmWithinDays = 0 }, ratifier } = kindTerms(voteKind);
+  return { ...next, ratification, onlyAdvises, openQuestion, confirmer, confirmDays: confirmWithinDays, ratifier: ratifier?.clear ?? "" };
 }
 
 // Lack is what a plan still needs before it can be written, and at which field.

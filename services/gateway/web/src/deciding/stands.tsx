@@ -1,6 +1,7 @@
 // The current state of a decision, and what the person here can do about it.
 import { useState } from "preact/hooks";
 import { closes } from "../parts/closes";
+import { isOutcome } from "../parts/summary";
 import { t } from "../words";
 import { awaited } from "./ballots";
 import { ballotsOf, boxed } from "./box";
@@ -22,7 +23,7 @@ export function Standing({ desk, page = false }: { desk: Desk; page?: boolean })
       {d.phase === "DECISION_PHASE_POSED" && <Posed desk={desk} />}
       {d.phase === "DECISION_PHASE_OPEN" && <Open desk={desk} page={page} />}
       {d.phase === "DECISION_PHASE_CANCELLED" && desk.facilitates && <Lead desk={desk} />}
-      {d.phase === "DECISION_PHASE_CLOSED" && (
+      {isOutcome(d) && (
         <>
           <Closed desk={desk} />
           {!page && (desk.takesPart || desk.facilitates) && <After desk={desk} />}

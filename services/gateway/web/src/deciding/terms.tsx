@@ -69,7 +69,7 @@ function lastWord({ charter, ratifier }: DecisionViewJson, all: People | undefin
   if (ratification === "RATIFICATION_MERIT" || ratification === "RATIFICATION_LEGALITY") {
     return ratifier ? own(ratifier) : t("web/side-management");
   }
-  if (charter?.onlyAdvises) return t("web/terms-only-advises");
+  if (charter?.onlyAdvises) return t("web/terms-only-advises", { who: ratifier || t("web/side-management") });
   if (!rule?.holder) return t("web/last-word-group");
   return all?.has(rule.holder) ? named(all, rule.holder) : t("web/last-word-one");
 }

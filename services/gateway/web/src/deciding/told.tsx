@@ -5,6 +5,8 @@ import { Chosen, several } from "../choosing/later";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { Here } from "../meeting/here";
 import { Later, RoleName, StateName } from "../parts/badges";
+import { wordsInGroup } from "../parts/outcomenames";
+import { sentences } from "../parts/outcomewords";
 import { A } from "../parts/screen";
 import { sentence, whyOutcome } from "../parts/sentence";
 import { address } from "../route";
@@ -19,7 +21,7 @@ export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
     id = d.id ?? "",
     sequence = d.sequence ?? "0";
   const asked = useAsked(`told ${id} ${mine} ${sequence}`, (signal) =>
-    mine
+    mine && d.phase === "DECISION_PHASE_CLOSED" // one member's request gives no role
       ? ask("RoleService/ListRoles", { workspace, decision: id, who: mine, atLeastSequence: sequence }, signal)
       : Promise.resolve(undefined),
   );
@@ -41,7 +43,7 @@ export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
           <StateName d={d} />
         )}
       </div>
-      {d.summary?.unsent && <p>{t("web/request-unsent")}</p>}
+      {d.summary?.kind !== "decision" && <p>{sentences(wordsInGroup(d, here.all))}</p>}
       {judged && (
         <p>
           {judged.role !== "other" && (

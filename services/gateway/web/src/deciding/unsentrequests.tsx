@@ -1,14 +1,15 @@
-// Offers to send the requests to the management that a meeting's decisions still need.
+// Offers to send the requests of a meeting that have not left the group.
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
 import { Notice } from "../parts/form";
 import { asks } from "../parts/summary";
 import { address, initiativeOf } from "../route";
-import { own } from "../typed";
 import { t } from "../words";
 
 export function UnsentRequests({ workspace, view }: { workspace: string; view: SessionViewJson }) {
-  const unsent = (view.items ?? []).flatMap((item) => item.decisions ?? []).filter((d) => d.summary?.unsent);
+  const unsent = (view.items ?? [])
+    .flatMap((item) => item.decisions ?? [])
+    .filter((d) => d.summary?.label === "unsent");
   if (unsent.length === 0 || !runs(workspace, initiativeOf(view.session?.id ?? ""))) return null;
 
   return (
@@ -20,7 +21,7 @@ export function UnsentRequests({ workspace, view }: { workspace: string; view: S
         {unsent.map((d) => (
           <li key={d.id}>
             <a href={`${address.decision(workspace, d.id ?? "")}/request`}>
-              {t("web/request")}: {own(asks(d))}
+              {t("web/request-send", { what: asks(d) })}
             </a>
           </li>
         ))}

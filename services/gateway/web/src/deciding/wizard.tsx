@@ -17,7 +17,7 @@ import { type Key, constituency, t } from "../words";
 import { votes } from "./desk";
 import { People } from "./wizardpeople";
 import { SecondCallPlan } from "./secondcallplan";
-import { type Begun, continuing, type Lack, type Plan, canBeSecret, choices, charterOf, electorsOf, firstPlan, hasBase, hasQuorum, hasSides, hasTie, lackOf, linesOf, planOf, ratifierOf, ruleOf, sidesOf, withRule } from "./plan";
+import { type Begun, continuing, type Lack, type Plan, advises, asksOtherBody, expectsAnswer, canBeSecret, choices, charterOf, electorsOf, firstPlan, hasBase, hasQuorum, hasSides, hasTie, lackOf, linesOf, planOf, ratifierOf, ruleOf, sidesOf, withRule } from "./plan";
 import { PowerPanel } from "./power";
 import { someone } from "./someone";
 import { ruleNames, ruleWhats } from "./rulenames";
@@ -179,18 +179,17 @@ function Rest({ plan, set, roll, mayBeSecret }: PlanProps & { mayBeSecret: boole
   const said = roles.map((r) => ({ value: r, label: t(roleKeys[r]) }));
   return (
     <>
-      <Choice id="plan-ratification" label={t("web/plan-ratification")} value={plan.ratification} set={(r) => set({ ratification: r as Plan["ratification"] })} options={[
+      <Choice id="plan-ratification" label={t("web/plan-ratification")} value={advises(plan) ? "advice" : plan.ratification} set={(r) => set({ onlyAdvises: r === "advice", ratification: r === "advice" ? "RATIFICATION_NONE" : r as Plan["ratification"] })} options={[
         { value: "RATIFICATION_NONE", label: t("ratification/none") }, { value: "RATIFICATION_LEGALITY", label: t("ratification/legality") },
         { value: "RATIFICATION_MERIT", label: t("ratification/merit"), hint: t("web/ratification-merit-what") },
+        { value: "advice", label: t("web/plan-advice") },
       ]} />
-      {plan.ratification !== "RATIFICATION_NONE" && <Field id="plan-ratifier" label={t("web/plan-ratifier")} hint={t("web/plan-ratifier-hint")} value={plan.ratifier ?? ""} set={(ratifier) => set({ ratifier })} max={200} />}
-      {plan.ratification !== "RATIFICATION_NONE" && <Select id="plan-confirmer" label={t("web/plan-confirmer")} value={plan.confirmer ?? ""} set={(confirmer) => set({ confirmer })} options={someone(roll, "web/plan-confirmer-link")} />}
-      {plan.ratification !== "RATIFICATION_NONE" && <Field id="plan-confirm-days" type="number" label={t("web/plan-confirm-days")} value={String(plan.confirmDays ?? 30)} set={(n) => set({ confirmDays: Math.max(0, Math.floor(Number(n)) || 0) })} />}
+      {expectsAnswer(plan) && <Field id="plan-ratifier" label={t(advises(plan) ? "web/plan-body" : "web/plan-ratifier")} hint={t(advises(plan) ? "web/plan-body-hint" : "web/plan-ratifier-hint")} value={plan.ratifier ?? ""} set={(ratifier) => set({ ratifier })} max={200} />}
+      {expectsAnswer(plan) && !asksOtherBody(plan) && <Select id="plan-confirmer" label={t("web/plan-confirmer")} value={plan.confirmer ?? ""} set={(confirmer) => set({ confirmer })} options={someone(roll, "web/plan-confirmer-link")} />}
+      {expectsAnswer(plan) && <Field id="plan-confirm-days" type="number" label={t("web/plan-confirm-days")} value={String(plan.confirmDays ?? 30)} set={(n) => set({ confirmDays: Math.max(0, Math.floor(Number(n)) || 0) })} />}
       <Select id="plan-precommitted" label={t("web/plan-precommitted")} hint={t("web/plan-precommitted-hint")} value={plan.precommitted} set={(precommitted) => set({ precommitted })} options={someone(roll, "web/nobody")} />
       <Choice id="plan-promised" label={t("web/role-promised")} value={plan.promised} set={(r) => set({ promised: r as Plan["promised"] })} options={said} />
       <Choice id="plan-asked" label={t("web/role-asked")} value={plan.asked} set={(r) => set({ asked: r as Plan["asked"] })} options={said} />
-      <Select id="plan-implementer" label={t("web/plan-implementer")} value={plan.implementer} set={(implementer) => set({ implementer })} options={someone(roll, "web/not-fixed")} />
-      <Field id="plan-due" type="date" label={t("web/plan-due")} value={plan.due} set={(due) => set({ due })} />
       {mayBeSecret || plan.secret ? <Check id="plan-secret" label={t("web/secret-vote")} hint={t("web/secret-what")} value={plan.secret ?? false} set={(secret) => set({ secret })} /> : <p class="note d-block">{t("web/secret-cannot")}</p>}
       {!plan.secret && <p class="note d-block">{t("web/plan-open-only")}</p>}
     </>

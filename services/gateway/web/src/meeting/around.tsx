@@ -29,7 +29,7 @@ const talk = () => import("./talk"),
   meter = () => import("../deciding/rolemeter"),
   inMinutes = () => withWords(import("./inminutes"), "entering"),
   plan = () => withWords(import("../preparing/plan"), "preparing", "entering", "group"),
-  unsent = () => withWords(import("../deciding/unsentrequests"), "charter"),
+  unsent = () => import("../deciding/unsentrequests"),
   perceived = () => withWords(import("./perceived"), "tasks"),
   summary = () => withWords(import("./summary"), "tasks"),
   tasks = () => withWords(import("./tasks"), "tasks");

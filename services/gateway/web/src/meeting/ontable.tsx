@@ -1,7 +1,7 @@
 // The text under discussion in three lines, or, after the vote, the result and the person's own role in it. It shows
 // no numbers; they are one tap away.
 import { useState } from "preact/hooks";
-import { asks } from "../parts/summary";
+import { asks, isOutcome } from "../parts/summary";
 import { votesAgain } from "../deciding/ballots";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Button } from "../parts/form";
@@ -35,7 +35,7 @@ export function OnTable({ here, item }: { here: Here; item: ItemViewJson | undef
       )}
       {here.view.paused ? (
         <Paused />
-      ) : writes ? null : d?.phase === "DECISION_PHASE_CLOSED" ? (
+      ) : writes ? null : d && isOutcome(d) ? (
         <Loaded file={told}>{(m) => <m.Told here={here} d={d} />}</Loaded>
       ) : (
         <Text item={item} d={d} />

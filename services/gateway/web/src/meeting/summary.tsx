@@ -1,5 +1,5 @@
-// A closed session on one phone screen: its decisions and the person's own tasks. Everything else is below.
-import { asks } from "../parts/summary";
+// A closed session on one phone screen: its outcomes and the person's own tasks. Everything else is below.
+import { asks, isOutcome } from "../parts/summary";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Came } from "../parts/badges";
 import { A, Section } from "../parts/screen";
@@ -17,7 +17,7 @@ const won = (d: DecisionViewJson) =>
 
 export function Summary({ here }: { here: Here }) {
   const { workspace, initiative, view } = here,
-    decisions = (view.items ?? []).flatMap((i) => i.decisions ?? []).filter((d) => d.phase === "DECISION_PHASE_CLOSED"),
+    decisions = (view.items ?? []).flatMap((i) => i.decisions ?? []).filter(isOutcome),
     tasks = owed(view.tasks, here.mine).map((task) => ({ ...task, workspace, initiative }));
   const line = (d: DecisionViewJson) => (
     <li key={d.id}>
@@ -36,11 +36,11 @@ export function Summary({ here }: { here: Here }) {
   return (
     <>
       {decisions.length > 0 && (
-        <Section id="decided" title={t("web/we-decided")}>
+        <Section id="decided" title={t("web/outcomes")}>
           <ul class="lines">{decisions.slice(0, first).map(line)}</ul>
           {decisions.length > first && (
             <details class="fold">
-              <summary>{t("web/we-decided-more", { n: decisions.length - first })}</summary>
+              <summary>{t("web/outcomes-more", { n: decisions.length - first })}</summary>
               <ul class="lines">{decisions.slice(first).map(line)}</ul>
             </details>
           )}

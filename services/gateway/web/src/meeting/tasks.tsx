@@ -3,14 +3,18 @@
 import { useState } from "preact/hooks";
 import { tell } from "../api";
 import { now } from "../clock";
-import type { TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { DecisionViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { runs } from "../me";
 import { announce } from "../parts/announce";
 import { isLate } from "../parts/followup";
-import { Button, Field, Form, Refused, Select, useSending } from "../parts/form";
-import { called, named, type People, toChoose } from "../parts/people";
+import { Button, Refused, useSending } from "../parts/form";
+import { Loaded } from "../parts/loaded";
+import { isMember, named, type People } from "../parts/people";
 import { Empty } from "../parts/screen";
-import { Fold } from "../preparing/fold";
-import { day, type Key, t } from "../words";
+import { changedFields, newTaskFields, peopleOf, type Task as TaskFields, taskOf } from "../parts/task";
+import { day, type Key, list, t, withWords } from "../words";
+
+const sheet = () => withWords(import("../sheets/task"), "notebook");
 
 interface Props {
   workspace: string;
@@ -24,18 +28,21 @@ interface Props {
   leads: boolean;
   // Whether new tasks can be added here.
   adds: boolean;
+  // The decision or request that these tasks belong to.
+  of?: DecisionViewJson;
 }
 
 const ended = (task: TaskViewJson): boolean => task.end === "TASK_END_DONE" || task.end === "TASK_END_DROPPED";
 
 export function Tasks(props: Props) {
   const { tasks = [], mine, leads, adds } = props;
+  const [isAdding, setAdding] = useState(false);
   const open = tasks.filter((task) => !ended(task)),
     done = tasks.filter((task) => task.end === "TASK_END_DONE");
-  const own = open.filter((task) => task.participant === mine && task.due);
+  const own = open.filter((task) => mine && peopleOf(task).includes(mine) && task.due);
   return (
     <>
-      {open.length === 0 && <Empty>{t("web/tasks-none")}</Empty>}
+      {open.length === 0 && !props.of && <Empty>{t("web/tasks-none")}</Empty>}
       {open.length > 0 && (
         <ul class="lines">
           {open.map((task) => (
@@ -64,10 +71,13 @@ export function Tasks(props: Props) {
         </p>
       )}
       {adds && (mine || leads) && (
-        <Fold id="task-add" label={t("web/task-add")}>
-          {(close) => <TaskForm {...props} done={close} />}
-        </Fold>
+        <p>
+          <Button look="plain" onClick={() => setAdding(true)}>
+            {t("web/task-add")}
+          </Button>
+        </p>
       )}
+      {isAdding && <Editor {...props} close={() => setAdding(false)} />}
     </>
   );
 }
@@ -78,7 +88,8 @@ function Task(props: Props & { task: TaskViewJson }) {
     [changing, change] = useState(false);
   const its = { workspace, initiative, number: task.number ?? 0 },
     free = !task.participant,
-    yours = mine !== undefined && task.participant === mine,
+    yours = mine !== undefined && peopleOf(task).includes(mine),
+    names = list(peopleOf(task).map((id) => named(all, id))),
     over = ended(task);
   const late = !over && isLate(task.due ?? "", new Date(now()).toISOString());
   const act = (says: Key, put: () => Promise<unknown>) =>
@@ -93,7 +104,7 @@ function Task(props: Props & { task: TaskViewJson }) {
       <span class="text">{task.text || t("web/text-gone")}</span>
       <span class="under">
         {[
-          free ? t("web/task-free") : yours ? t("web/task-yours") : named(all, task.participant),
+          free ? t("web/task-free") : yours && !task.others?.length ? t("web/task-yours") : names,
           task.due && t("web/task-due", { day: day(task.due) }),
         ]
           .filter(Boolean)
@@ -105,128 +116,94 @@ function Task(props: Props & { task: TaskViewJson }) {
           </>
         )}
       </span>
-      {changing ? (
-        <TaskForm {...props} task={task} done={() => change(false)} />
-      ) : (
-        <p class="buttons">
-          {!over && free && mine && (
-            <Button
-              look="main"
-              onClick={() =>
-                act("web/task-taken", () =>
-                  tell("InitiativeService/TakeTask", { ...its, participant: mine, due: task.due ?? "" }),
-                )
-              }
-            >
-              {t("web/task-take")}
-            </Button>
-          )}
-          {!over && (yours || (leads && !free)) && (
-            <Button look="plain" onClick={() => end("TASK_END_DONE", "web/task-done-said")}>
-              {t("web/task-done")}
-            </Button>
-          )}
-          {!over && yours && (
-            <Button look="plain" onClick={() => end("TASK_END_GIVEN_BACK", "web/task-back-said")}>
-              {t("web/task-back")}
-            </Button>
-          )}
-          {!over && (yours || leads) && (
-            <Button look="plain" onClick={() => change(true)}>
-              {t("web/task-change")}
-            </Button>
-          )}
-          {!over && leads && (
-            <Button look="plain" onClick={() => end("TASK_END_DROPPED", "web/task-dropped-said")}>
-              {t("web/task-drop")}
-            </Button>
-          )}
-          {over && (yours || leads) && (
-            <Button
-              look="plain"
-              onClick={() =>
-                act("web/task-again-said", () =>
-                  tell("InitiativeService/TakeTask", {
-                    ...its,
-                    participant: task.participant ?? "",
-                    due: task.due ?? "",
-                  }),
-                )
-              }
-            >
-              {t("web/task-again")}
-            </Button>
-          )}
-        </p>
-      )}
+      {changing && <Editor {...props} close={() => change(false)} />}
+      <p class="buttons">
+        {!over && free && mine && (
+          <Button
+            look="main"
+            onClick={() =>
+              act("web/task-taken", () =>
+                tell("InitiativeService/ChangeTask", { ...its, people: { participants: [mine] } }),
+              )
+            }
+          >
+            {t("web/task-take")}
+          </Button>
+        )}
+        {!over && (yours || (leads && !free)) && (
+          <Button look="plain" onClick={() => end("TASK_END_DONE", "web/task-done-said")}>
+            {t("web/task-done")}
+          </Button>
+        )}
+        {!over && yours && (
+          <Button look="plain" onClick={() => end("TASK_END_GIVEN_BACK", "web/task-back-said")}>
+            {t("web/task-back")}
+          </Button>
+        )}
+        {!over && (yours || leads) && (
+          <Button look="plain" onClick={() => change(true)}>
+            {t("web/task-change")}
+          </Button>
+        )}
+        {!over && leads && (
+          <Button look="plain" onClick={() => end("TASK_END_DROPPED", "web/task-dropped-said")}>
+            {t("web/task-drop")}
+          </Button>
+        )}
+        {over && (yours || leads) && (
+          <Button
+            look="plain"
+            onClick={() =>
+              act("web/task-again-said", () =>
+                tell("InitiativeService/TakeTask", {
+                  ...its,
+                  participant: yours ? mine : (task.participant ?? ""),
+                  due: task.due ?? "",
+                }),
+              )
+            }
+          >
+            {t("web/task-again")}
+          </Button>
+        )}
+      </p>
       <Refused sending={sending} />
     </li>
   );
 }
 
-export function TaskForm({
-  id: place = "new",
-  workspace,
-  initiative,
-  session,
-  all,
-  mine,
-  leads,
-  task,
-  done,
-}: Omit<Props, "tasks" | "adds"> & { id?: string | undefined; task?: TaskViewJson; done: () => void }) {
-  const [text, setText] = useState(task?.text ?? ""),
-    [who, setWho] = useState(task ? (task.participant ?? "") : leads ? "" : (mine ?? "")),
-    [due, setDue] = useState(task?.due ?? "");
-  const id = `task-${task?.number ?? place}`;
+function Editor(props: Props & { task?: TaskViewJson; close: () => void }) {
+  const { workspace, initiative, session = "", of, all, mine, leads, task, close } = props;
+  const blank = { text: of?.summary?.wording ?? "", people: !leads && mine ? [mine] : [], due: "" };
+
+  const add = (fields: TaskFields) => {
+    const origin = { session, decision: of?.id ?? "", item: (session && of?.item) || "" };
+    return tell("InitiativeService/TakeTask", { workspace, initiative, ...origin, ...newTaskFields(fields) });
+  };
+  const change = (now: TaskFields, was: TaskFields) => {
+    const fields = changedFields(was, now);
+    const asStandIn = leads && !runs(workspace, initiative) && { inSession: session };
+    const its = { workspace, initiative, number: task?.number ?? 0, ...asStandIn };
+    return fields && tell("InitiativeService/ChangeTask", { ...its, ...fields });
+  };
+  const save = async (now: TaskFields, was: TaskFields) => {
+    await (task ? change(now, was) : add(now));
+    announce({ key: "web/task-saved" });
+    close();
+  };
+
   return (
-    <Form
-      action={t("web/task-save")}
-      label={t(task ? "web/task-change" : "web/task-add")}
-      cancel={done}
-      check={() => (text.trim() ? {} : { [`${id}-text`]: { key: "web/task-missing" } })}
-      send={async () => {
-        const words = text.trim();
-        await tell("InitiativeService/TakeTask", {
-          workspace,
-          initiative,
-          number: task?.number ?? 0,
-          participant: who,
-          due,
-          ...(words !== task?.text && { text: { clear: words } }),
-          ...(!task && session && { session }),
-        });
-        announce({ key: "web/task-saved" });
-        done();
-      }}
-    >
-      <Field
-        id={`${id}-text`}
-        label={t("web/task-text")}
-        hint={t("web/task-text-hint")}
-        value={text}
-        set={setText}
-        lines={2}
-        max={500}
-      />
-      {leads && (
-        <Select
-          id={`${id}-who`}
-          label={t("web/task-who")}
-          hint={t("web/task-who-hint")}
-          value={who}
-          set={setWho}
-          options={[{ value: "", label: t("web/task-free") }, ...toChoose([...all.values()], called)]}
+    <Loaded file={sheet}>
+      {(m) => (
+        <m.TaskSheet
+          id={`task-${task?.number ?? of?.id ?? "new"}`}
+          first={task ? taskOf(task) : blank}
+          people={leads ? [...all.values()].filter(isMember) : []}
+          nextMeeting=""
+          save={save}
+          close={close}
         />
       )}
-      <Field
-        id={`${id}-due`}
-        type="date"
-        label={t("web/task-when")}
-        hint={t("web/task-when-hint")}
-        value={due}
-        set={setDue}
-      />
-    </Form>
+    </Loaded>
   );
 }

@@ -1,6 +1,6 @@
 // What became of a decision, in a word and a day.
-import { type Summarized, laterState, pending } from "./summary";
-import { day, label, t } from "../words";
+import { type Summarized, pending } from "./summary";
+import { day, t } from "../words";
 
 // isLate tells whether a last day (yyyy-mm-dd) or a moment is over, as the record's own rule has it for the roles: a day ends where it ends in UTC, wherever
 // the screen is. Otherwise a list would say what the ledger denies.
@@ -8,12 +8,6 @@ export function isLate(due: string, now: string): boolean {
   const end = new Date(due);
   if (due.length === 10) end.setUTCDate(end.getUTCDate() + 1);
   return due !== "" && end <= new Date(now);
-}
-
-// FollowUp says what became of an adopted decision; nothing if there is nothing to say.
-export function FollowUp({ d }: { d: Summarized }) {
-  const later = laterState(d);
-  return later || pending(d) ? <span class={`state follow ${later ?? "soon"}`}>{label("outcome", later) ?? t("web/follow-up-due")}</span> : null;
 }
 
 // Due is the last day of a decision that waits to be carried out.

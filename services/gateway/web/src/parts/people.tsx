@@ -8,6 +8,8 @@ export type People = Map<string, ParticipantViewJson>;
 
 export const people = (list: ParticipantViewJson[] | undefined): People => new Map((list ?? []).map((p) => [p.participant ?? "", p]));
 
+export const isMember = (p: ParticipantViewJson): boolean => !p.forgotten && !p.mergedInto && !p.membershipEnd;
+
 // named gives the name that somebody goes by, or their alias.
 export function named(all: People, participant: string | undefined): string {
   const p = all.get(participant ?? "");

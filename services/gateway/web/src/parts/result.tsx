@@ -11,3 +11,7 @@ export const untold = (d: DecisionViewJson): string | undefined => d.countsWithh
 
 // tallied tells whether there were votes to count.
 export const tallied = (d: DecisionViewJson): boolean => [d.tally?.for, d.tally?.against, d.tally?.abstain].some((w) => Number(w ?? 0) > 0);
+
+// tallyWords gives the totals of a vote in one line, or "" if there are none.
+export const tallyWords = (d: DecisionViewJson): string =>
+  tallied(d) ? t("web/tally", { for: of(d.tally?.for), against: of(d.tally?.against), abstain: abstentions(d) }) : "";

@@ -16,19 +16,15 @@ export const asks = (d: Summarized): string => d.summary?.wording || t("web/text
 // titleOf returns the title of an item, a meeting or a group, or a note that it was deleted.
 export const titleOf = ({ title }: { title?: string | undefined }): string => own(title || t("web/text-gone"));
 
-// laterState returns the state of a closed decision if it says more than the outcome of the vote.
-export const laterState = ({ outcome, summary }: Summarized): string | undefined =>
-  outcome === "OUTCOME_ADOPTED" && summary?.state !== "adopted" ? summary?.state : undefined;
+// isOutcome reports whether a decision has closed, or is one member's request.
+export const isOutcome = ({ phase }: { phase?: string }): boolean =>
+  phase === "DECISION_PHASE_CLOSED" || phase === "DECISION_PHASE_ASKED";
 
 // hasAgreements reports whether a meeting has decided something without a vote.
 export const hasAgreements = (view: SessionViewJson | undefined): boolean =>
   (view?.items ?? []).some((item) =>
     item.decisions?.some((d) => d.summary?.way && d.phase === "DECISION_PHASE_CLOSED"),
   );
-
-// isToBeDone reports whether the decision holds and has not been carried out.
-export const isToBeDone = ({ summary }: Summarized): boolean =>
-  ["adopted", "in_progress", "overdue"].includes(summary?.state ?? "");
 
 // pending reports whether the decision waits to be carried out.
 export const pending = (d: Summarized): boolean => d.summary?.waitsFor === "implementation";

@@ -10,8 +10,18 @@ export function formatDay(at: number, parts: Intl.DateTimeFormatOptions): string
   return new Intl.DateTimeFormat(language === "en" ? "en-GB" : language, { ...parts, timeZone: zone }).format(at);
 }
 
+const isFar = (at: number): boolean => Math.abs(at - now()) > 180 * dayLength;
+
 // weekday returns a day such as "giovedì 26 novembre", with the year if it is more than half a year away.
 export function weekday(at: number): string {
-  const isFar = Math.abs(at - now()) > 180 * dayLength;
-  return formatDay(at, { weekday: "long", day: "numeric", month: "long", ...(isFar && { year: "numeric" }) });
+  return formatDay(at, { weekday: "long", day: "numeric", month: "long", ...(isFar(at) && { year: "numeric" }) });
 }
+
+// nearDay is weekday for a day that is given as yyyy-mm-dd, without the name of the day.
+export function nearDay(day: string): string {
+  const at = Date.parse(day);
+  return formatDay(at, { day: "numeric", month: "long", ...(isFar(at) && { year: "numeric" }) });
+}
+
+// dayOf returns the day of an instant in Italy. Swedish writes it as yyyy-mm-dd.
+export const dayOf = (at: number): string => new Date(at).toLocaleDateString("sv", { timeZone: zone });

@@ -2,7 +2,7 @@
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
 import type { OutsideDecision } from "../sheets/elsewhere";
-import type { LastWord } from "../sheets/lastword";
+import { type Kind, type LastWord, kindOf } from "../sheets/kind";
 import type { Ballot } from "../sheets/vote";
 import { newId } from "../uuid";
 
@@ -11,8 +11,7 @@ import { newId } from "../uuid";
 export type How = "" | "agreed" | "all" | "counted" | "named" | "elsewhere";
 // Way is how a whole meeting decided. Empty: as the group usually does.
 export type Way = "" | "agreed" | "voted" | "unknown";
-// Kind says whether the group decided, or asked or gave its opinion. The third kind is the way "elsewhere".
-export type Kind = "decided" | "asked";
+export type { Kind };
 export type Outcome = "" | "adopted" | "rejected" | "no_decision";
 
 // Lengths in characters, as in pkg/draft.
@@ -176,9 +175,6 @@ export const member = (p: ParticipantViewJson): Person => ({
 // stored only until the tab is closed, because it contains names.
 const store = (): Storage => (me.value?.shared ? sessionStorage : localStorage);
 const name = (initiative: string): string => `tavolo-past:${me.value?.account ?? ""}:${initiative}`;
-
-export const kindOf = (lastWord: LastWord | undefined): Kind | undefined =>
-  lastWord && (lastWord === "LAST_WORD_GROUP" ? "decided" : "asked");
 
 // Earlier versions stored an agreement without its outcome, and a last word in place of the kind. A last word for the
 // whole meeting says nothing about one outcome, so its kind is asked, as it is where a question was still open.

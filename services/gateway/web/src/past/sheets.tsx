@@ -21,7 +21,6 @@ import {
   type Point,
   decisionsOf,
   hasSay,
-  kindOf,
   maxTitle,
   maxWords,
   presentIn,
@@ -32,7 +31,7 @@ import {
 } from "./meeting";
 import { PeopleSheet } from "./people";
 import { withDecisionIn, withoutDecision, withoutItem } from "./sentence";
-import { howOf, lastWordIn } from "./terms";
+import { howOf } from "./terms";
 
 const usualRule = () => withWords(import("../group/rule"), "group");
 
@@ -194,7 +193,7 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
       </>
     ),
   };
-  const start = { wording: d.words, lastWord: lastWordIn(d, terms) };
+  const start = { wording: d.words, kind: d.kind };
 
   if (way === "agreed") {
     return (
@@ -203,12 +202,12 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
         isPast
         first={start}
         present={votersOf(m, d).length + unnamedIn(m)}
-        save={({ wording, lastWord }) =>
+        save={({ wording, kind }) =>
           save({
             words: wording,
             how: !d.how && terms.way === "agreed" ? "" : "agreed",
             outcome: d.outcome || "adopted",
-            kind: kindOf(lastWord),
+            kind,
           })
         }
       />
@@ -236,9 +235,7 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
         ballots: d.ballots,
       }}
       voters={votersOf(m, d).map(({ id, name }) => ({ id, name: own(name) }))}
-      save={({ wording, known, tally, ballots, lastWord }) =>
-        save({ words: wording, how: known, tally, ballots, kind: kindOf(lastWord) })
-      }
+      save={({ wording, known, tally, ballots, kind }) => save({ words: wording, how: known, tally, ballots, kind })}
     />
   );
 }

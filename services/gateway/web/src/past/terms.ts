@@ -1,7 +1,7 @@
 // The answers that hold for a decision: its own, else those of the meeting, else the group's usual ones.
 import type { StandingRuleViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { dayAndHour } from "../hours";
-import type { LastWord } from "../sheets/lastword";
+import { type LastWord, lastWordOf } from "../sheets/kind";
 import type { Decided, How, Meeting, Way } from "./meeting";
 
 export interface Terms {
@@ -41,7 +41,5 @@ export function hasRule(d: Decided, terms: Terms): boolean {
 }
 
 // lastWordIn returns the last word under which the kind of an outcome is recorded.
-export function lastWordIn({ kind }: Decided, { usual }: Terms): LastWord | undefined {
-  if (kind !== "asked") return kind && "LAST_WORD_GROUP";
-  return usual?.lastWord === "LAST_WORD_MANAGEMENT" ? "LAST_WORD_MANAGEMENT" : "LAST_WORD_ADVICE";
-}
+export const lastWordIn = ({ kind }: Decided, { usual }: Terms): LastWord | undefined =>
+  kind && lastWordOf(kind, usual?.lastWord);

@@ -13,7 +13,7 @@ import { LiveNote } from "../parts/livenote";
 import { Loaded } from "../parts/loaded";
 import { A, Loading, Problem, Screen, Section } from "../parts/screen";
 import { sourceLinks } from "../parts/sourcelinks";
-import { asks } from "../parts/summary";
+import { asks, isOutcome } from "../parts/summary";
 import { address, initiativeOf, sessionOf } from "../route";
 import { dayAndTime, t, withWords } from "../words";
 
@@ -46,7 +46,7 @@ function Content({ workspace, id, d }: { workspace: string; id: string; d: Decis
       <LiveNote />
       {sourceLinks(workspace, d.sources)}
       <Section id="result" title={t(d.phase === "DECISION_PHASE_OPEN" ? "web/voting-now" : "web/what-came-out")}><Above.Provider value={2}><Standing desk={desk} page /></Above.Provider></Section>
-      {closed && (desk.takesPart || desk.facilitates) && <Section id="acts" title={t("web/what-became")}><After desk={desk} /></Section>}
+      {isOutcome(d) && (desk.takesPart || desk.facilitates) && <Section id="acts" title={t("web/what-became")}><After desk={desk} /></Section>}
       {closed && ((d.inquiries ?? []).length > 0 || !desk.takesPart) && <Loaded file={inquiries}>{(m) => <m.Inquiries desk={desk} />}</Loaded>}
       <p><A class="link" href={address.decision(workspace, id)}>{t("web/decision-page")}</A></p>
     </>

@@ -58,7 +58,7 @@ function Wall({ here }: { here: Here }) {
 const isOpen = (d: DecisionViewJson): boolean => d.phase === "DECISION_PHASE_OPEN";
 
 function Item({ here, item, hasNotes }: { here: Here; item: ItemViewJson; hasNotes: boolean }) {
-  const decision = (item.decisions ?? []).filter((d) => /POSED|OPEN|CLOSED/.test(String(d.phase))).sort((a, b) => Number(isOpen(a)) - Number(isOpen(b))).at(-1), open = decision?.phase === "DECISION_PHASE_OPEN"; // then nothing but the question matters
+  const decision = (item.decisions ?? []).filter((d) => /POSED|OPEN|CLOSED|ASKED/.test(String(d.phase))).sort((a, b) => Number(isOpen(a)) - Number(isOpen(b))).at(-1), open = decision?.phase === "DECISION_PHASE_OPEN"; // then nothing but the question matters
   return (
     <>
       <h2 class={open ? "wall-small" : "wall-item"}>{titleOf(item)}</h2>

@@ -3,14 +3,13 @@ import { useState } from "preact/hooks";
 import { Button, Form, type Problems } from "../parts/form";
 import { type Key, t } from "../words";
 import { Dialog } from "./dialog";
-import { type LastWord, LastWordField, lastWordOf } from "./lastword";
-import { type SheetProps, TakeBack, Wording, discardWording } from "./outcome";
-
-export { type LastWord, lastWordOf };
+import type { Kind } from "./kind";
+import { KindField } from "./kindfield";
+import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
 
 export interface Agreement {
   wording: string;
-  lastWord: LastWord | undefined;
+  kind: Kind | undefined;
 }
 
 export interface Alternative {
@@ -30,13 +29,9 @@ interface Props extends SheetProps<Agreement> {
 
 export function AgreementSheet(props: Props) {
   const { id, first, present, alternatives = [], isPast, save, children } = props;
-  const [wording, setWording] = useState(first.wording);
-  const [lastWord, setLastWord] = useState(first.lastWord);
+  const { answers, change, close } = useAnswers(props);
+  const { wording, kind } = answers;
   const [isDisputed, setDisputed] = useState(false);
-  const close = () => {
-    discardWording(id);
-    props.close();
-  };
 
   if (isDisputed) {
     return (
@@ -53,7 +48,8 @@ export function AgreementSheet(props: Props) {
   const check = (): Problems => ({
     ...(present === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
     ...(!wording.trim() && { [`${id}-wording`]: { key: "web/agree-lacks-wording" } }),
-    ...(!lastWord && { [`${id}-last`]: { key: "web/agree-lacks-last" } }),
+    ...(!kind && { [`${id}-kind`]: { key: "web/kind-lacks" } }),
+    ...props.checkMore?.(),
   });
 
   return (
@@ -62,10 +58,16 @@ export function AgreementSheet(props: Props) {
       <Form
         action={t(isPast ? "web/agree-nobody-was" : "web/agree-nobody")}
         check={check}
-        send={async () => save({ wording: wording.trim(), lastWord })}
+        send={async () => save({ wording: wording.trim(), kind })}
       >
-        <Wording id={id} label={t("web/agree-on")} value={wording} set={setWording} max={props.maxWording} />
-        <LastWordField id={`${id}-last`} value={lastWord} set={setLastWord} />
+        <Wording
+          id={id}
+          label={t("web/agree-on")}
+          value={wording}
+          set={(wording) => change({ wording })}
+          max={props.maxWording}
+        />
+        <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />
         {props.more}
         {!isPast && (
           <div class="over-panel">

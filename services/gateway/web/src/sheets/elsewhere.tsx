@@ -1,31 +1,37 @@
 // "Someone else decided". Nothing is preselected, because whether the group was heard decides its role.
-import { useState } from "preact/hooks";
+import type { FollowedJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Choice, Form, type Problems } from "../parts/form";
 import { t } from "../words";
 import { Dialog } from "./dialog";
-import { type SheetProps, TakeBack, Wording, discardWording } from "./outcome";
+import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
 
 export interface OutsideDecision {
   wording: string;
   by?: "management" | "others";
   hearing?: "HEARING_HEARD_FIRST" | "HEARING_ONLY_TOLD";
+  followed?: FollowedJson;
 }
 
-export function ElsewhereSheet(props: SheetProps<OutsideDecision> & { present: number }) {
+type Answers = Required<OutsideDecision>;
+
+interface Props extends SheetProps<OutsideDecision> {
+  present: number;
+  // After a hearing, the sheet also asks whether the decision followed the group.
+  asksFollowed?: boolean;
+}
+
+export function ElsewhereSheet(props: Props) {
   const { id, first, present, save, children } = props;
-  const [answers, setAnswers] = useState(first);
-  const change = (changed: object) => setAnswers((before) => ({ ...before, ...changed }));
+  const { answers, change, close } = useAnswers(props);
   const wording = answers.wording.trim();
-  const close = () => {
-    discardWording(id);
-    props.close();
-  };
+  const asksFollowed = props.asksFollowed && answers.hearing === "HEARING_HEARD_FIRST";
 
   const check = (): Problems => ({
     ...(present === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
     ...(!wording && { [`${id}-wording`]: { key: "web/elsewhere-lacks-wording" } }),
     ...(!answers.by && { [`${id}-by`]: { key: "web/elsewhere-lacks-by" } }),
     ...(!answers.hearing && { [`${id}-hearing`]: { key: "web/elsewhere-lacks-hearing" } }),
+    ...(asksFollowed && !answers.followed && { [`${id}-followed`]: { key: "web/elsewhere-lacks-followed" } }),
   });
 
   return (
@@ -44,7 +50,7 @@ export function ElsewhereSheet(props: SheetProps<OutsideDecision> & { present: n
             id={`${id}-by`}
             label={t("web/elsewhere-by")}
             value={answers.by}
-            set={(by) => change({ by })}
+            set={(by) => change({ by: by as Answers["by"] })}
             options={[
               { value: "management", label: t("web/agree-management") },
               { value: "others", label: t("web/elsewhere-others") },
@@ -55,12 +61,28 @@ export function ElsewhereSheet(props: SheetProps<OutsideDecision> & { present: n
           id={`${id}-hearing`}
           label={t("web/elsewhere-hearing")}
           value={answers.hearing}
-          set={(hearing) => change({ hearing })}
+          set={(hearing) => change({ hearing: hearing as Answers["hearing"] })}
           options={[
             { value: "HEARING_HEARD_FIRST", label: t("web/elsewhere-heard") },
             { value: "HEARING_ONLY_TOLD", label: t("web/elsewhere-told") },
           ]}
         />
+        {asksFollowed && (
+          <div class="side-by-side">
+            <Choice
+              id={`${id}-followed`}
+              label={t("web/elsewhere-followed")}
+              value={answers.followed}
+              set={(followed) => change({ followed: followed as FollowedJson })}
+              options={[
+                { value: "FOLLOWED_YES", label: t("web/spot-yes") },
+                { value: "FOLLOWED_IN_PART", label: t("web/spot-in-part") },
+                { value: "FOLLOWED_NO", label: t("web/spot-no") },
+                { value: "FOLLOWED_UNSPECIFIED", label: t("web/elsewhere-unknown") },
+              ]}
+            />
+          </div>
+        )}
         {props.more}
       </Form>
       <TakeBack run={props.takeBack} />

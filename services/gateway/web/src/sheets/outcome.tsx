@@ -1,7 +1,8 @@
 // What the sheets of an item's outcomes share. They ask their questions and return the answers; they send nothing, and
 // know nothing of the live meeting.
 import type { ComponentChildren } from "preact";
-import { Button, Field } from "../parts/form";
+import { useState } from "preact/hooks";
+import { Button, Field, type Problems } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
 import { t } from "../words";
 import { OutsidersRead } from "./outsiders";
@@ -13,6 +14,8 @@ export interface SheetProps<Answers> {
   id: string;
   first: Answers;
   save: (answers: Answers) => void;
+  // Reports each answer at once, to a caller whose further questions depend on it.
+  onChange?: (changed: Partial<Answers>) => void;
   // Removes the outcome that is being changed. Absent for a new one.
   takeBack?: (() => void) | undefined;
   close: () => void;
@@ -20,11 +23,27 @@ export interface SheetProps<Answers> {
   children?: ComponentChildren;
   // Further questions, below those of the sheet.
   more?: ComponentChildren;
+  checkMore?: () => Problems;
   maxWording?: number;
 }
 
 // discardWording forgets the draft of a cancelled sheet, so that the next one starts from the notes again.
 export const discardWording = (id: string): void => keep(fieldKey(`${id}-wording`), undefined);
+
+export function useAnswers<Answers>({ id, first, onChange, close }: SheetProps<Answers>) {
+  const [changes, setChanges] = useState<Partial<Answers>>({});
+  return {
+    answers: { ...first, ...changes },
+    change: (changed: Partial<Answers>) => {
+      setChanges((before) => ({ ...before, ...changed }));
+      onChange?.(changed);
+    },
+    close: () => {
+      discardWording(id);
+      close();
+    },
+  };
+}
 
 interface WordingProps {
   id: string;

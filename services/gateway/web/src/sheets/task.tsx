@@ -1,62 +1,95 @@
-// A task: what, who, and by when.
+// The editor of a task: what, who, and by when. The sheet of an outcome has its last two questions.
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { Field, Form, type Problems } from "../parts/form";
+import { Button, Field, Form, type Problems, focusOn } from "../parts/form";
+import type { Assignment, Task } from "../parts/task";
+import { nearDay } from "../parts/weekday";
 import { t } from "../words";
-import { Chip, PeopleChips } from "./chips";
+import { PeopleChips } from "./chips";
 import { Dialog } from "./dialog";
 import { type SheetProps, TakeBack, maxWording } from "./outcome";
 
-export interface Task {
-  text: string;
-  // Empty: not assigned.
-  participant: string;
-  // The last day, as yyyy-mm-dd. Empty: not fixed.
-  due: string;
-}
-
-interface Props extends SheetProps<Task> {
+interface Offers {
+  // Those who can be given the task. Empty for a member, who takes one on only herself.
   people: ParticipantViewJson[];
   // The day of the next meeting. Empty: not known.
   nextMeeting: string;
 }
 
-export function TaskSheet({ id, first, people, nextMeeting, save, takeBack, close }: Props) {
-  const [text, setText] = useState(first.text);
-  const [participant, setParticipant] = useState(first.participant);
-  const [otherDay, setOtherDay] = useState(first.due === nextMeeting ? undefined : first.due);
+// TaskSheet also gives `save` the task as the sheet first showed it, to which the changes refer.
+export function TaskSheet(
+  props: Omit<SheetProps<Task>, "save"> & Offers & { save: (now: Task, was: Task) => unknown },
+) {
+  const { id, people, nextMeeting, save, takeBack, close } = props;
+  const [first] = useState(props.first);
+  const [task, setTask] = useState(first);
+  const change = (changed: Partial<Task>) => setTask((before) => ({ ...before, ...changed }));
+  const text = task.text.trim();
 
-  const check = (): Problems => (text.trim() ? {} : { [`${id}-text`]: { key: "web/duty-lacks-text" } });
-  const send = async () => save({ text: text.trim(), participant, due: otherDay ?? nextMeeting });
+  const check = (): Problems => (text ? {} : { [`${id}-text`]: { key: "web/duty-lacks-text" } });
 
   return (
     <Dialog title={t("web/duty")} close={close} focus={first.text ? undefined : `${id}-text`}>
-      <Form action={t("web/duty-save")} check={check} send={send}>
-        <Field id={`${id}-text`} label={t("web/duty-text")} value={text} set={setText} max={maxWording} />
-        <fieldset class="ask">
-          <legend>{t("web/duty-who")}</legend>
-          <PeopleChips
-            people={people}
-            isOn={(who) => who === participant}
-            press={(who) => setParticipant(who === participant ? "" : who)}
-          />
-        </fieldset>
-        <fieldset class="ask">
-          <legend>{t("web/duty-when")}</legend>
-          <div class="pills">
-            <Chip on={otherDay === undefined} press={() => setOtherDay(undefined)}>
-              {t(nextMeeting ? "web/duty-next-meeting" : "web/duty-no-day")}
-            </Chip>
-            <Chip on={otherDay !== undefined} press={() => setOtherDay(otherDay ?? "")}>
-              {t(nextMeeting ? "web/duty-other-day" : "web/duty-a-day")}
-            </Chip>
-          </div>
-        </fieldset>
-        {otherDay !== undefined && (
-          <Field id={`${id}-due`} type="date" label={t("web/duty-day")} value={otherDay} set={setOtherDay} />
-        )}
+      <Form action={t("web/duty-save")} check={check} send={async () => save({ ...task, text }, first)}>
+        <Field
+          id={`${id}-text`}
+          label={t("web/duty-text")}
+          value={task.text}
+          set={(text) => change({ text })}
+          max={maxWording}
+        />
+        <WhoAndWhen id={id} value={task} set={change} people={people} nextMeeting={nextMeeting} />
+        {props.more}
       </Form>
       <TakeBack run={takeBack} />
     </Dialog>
+  );
+}
+
+interface WhoAndWhenProps extends Offers {
+  id: string;
+  value: Assignment;
+  set: (assignment: Assignment) => void;
+}
+
+export function WhoAndWhen({ id, value: { people: chosen, due }, set, people, nextMeeting }: WhoAndWhenProps) {
+  const [asksDay, setAsksDay] = useState(false);
+  const askDay = () => {
+    setAsksDay(true);
+    requestAnimationFrame(() => focusOn(`${id}-due`));
+  };
+  const toggle = (who: string) =>
+    set({ due, people: chosen.includes(who) ? chosen.filter((other) => other !== who) : [...chosen, who] });
+
+  return (
+    <>
+      {people.length > 0 && (
+        <fieldset class="ask over-who">
+          <legend>{t("web/duty-who")}</legend>
+          <PeopleChips people={people} isOn={(who) => chosen.includes(who)} press={toggle} />
+        </fieldset>
+      )}
+      {asksDay ? (
+        <Field
+          id={`${id}-due`}
+          type="date"
+          label={t("web/duty-when")}
+          hint={t("web/duty-when-hint")}
+          value={due}
+          set={(due) => set({ people: chosen, due })}
+        />
+      ) : (
+        <p class="over-fact">
+          <span>
+            {due
+              ? t(due === nextMeeting ? "web/duty-next-meeting" : "web/duty-day", { day: nearDay(due) })
+              : t("web/duty-no-day")}
+          </span>
+          <Button look="small" class="as-text" onClick={askDay}>
+            {t(due ? "web/duty-other-day" : "web/duty-a-day")}
+          </Button>
+        </p>
+      )}
+    </>
   );
 }

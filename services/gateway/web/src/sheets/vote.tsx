@@ -1,12 +1,12 @@
-// A vote that is over: its wording, what is known of the ballots, and the last word.
-import { useState } from "preact/hooks";
+// A vote that is over: its wording, what is known of the ballots, and whether the group decided or asked.
 import { Button, Choice, Field, Form, type Problems } from "../parts/form";
 import { Many } from "../parts/many";
 import { t } from "../words";
 import { Dialog } from "./dialog";
 import { Hand } from "./hand";
-import { type LastWord, LastWordField } from "./lastword";
-import { type SheetProps, TakeBack, Wording, discardWording } from "./outcome";
+import type { Kind } from "./kind";
+import { KindField } from "./kindfield";
+import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
 
 export type Ballot = "for" | "against" | "abstain";
 
@@ -16,7 +16,7 @@ export interface Vote {
   // An empty total is unknown.
   tally: Record<Ballot, string>;
   ballots: Record<string, Ballot>;
-  lastWord: LastWord | undefined;
+  kind: Kind | undefined;
 }
 
 interface Voter {
@@ -28,13 +28,8 @@ const choices = ["for", "against", "abstain"] as const;
 
 export function VoteSheet(props: SheetProps<Vote> & { voters: Voter[] }) {
   const { id, first, voters, save, children } = props;
-  const [vote, setVote] = useState(first);
-  const change = (changed: Partial<Vote>) => setVote((before) => ({ ...before, ...changed }));
+  const { answers: vote, change, close } = useAnswers(props);
   const wording = vote.wording.trim();
-  const close = () => {
-    discardWording(id);
-    props.close();
-  };
 
   const check = (): Problems => ({
     ...(!wording && { [`${id}-wording`]: { key: "web/elsewhere-lacks-wording" } }),
@@ -69,7 +64,7 @@ export function VoteSheet(props: SheetProps<Vote> & { voters: Voter[] }) {
         {vote.known === "named" && (
           <Hands id={id} voters={voters} ballots={vote.ballots} set={(ballots) => change({ ballots })} />
         )}
-        <LastWordField id={`${id}-last`} value={vote.lastWord} set={(lastWord) => change({ lastWord })} />
+        <KindField id={`${id}-kind`} value={vote.kind} set={(kind) => change({ kind })} />
         {props.more}
       </Form>
       <TakeBack run={props.takeBack} />

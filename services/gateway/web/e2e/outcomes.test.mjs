@@ -1,0 +1,297 @@
+// The sheets of an item's outcomes: the three kinds, one member's request, an answer on the spot, and tasks.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { foundCommittee, hasCopy, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
+import { activeItem, finishVote, turnTo } from "./console.mjs";
+import { inspect, photograph } from "./screens.mjs";
+import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+
+const title = "Il Centro diurno";
+const asked = "Lo chiediamo / È il nostro parere";
+const addTask = "Impegno: chi lo fa, entro quando";
+
+let tavolo, browser;
+before(async () => {
+  [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
+});
+after(async () => {
+  await browser?.close();
+  await tavolo?.end();
+});
+
+// holdMeeting opens a notebook with one item. `writer` returns who takes the notes, if it is not the facilitator.
+async function holdMeeting(t, name, { size = laptop, lastWord, offline = false, writer } = {}) {
+  const committee = await foundCommittee(tavolo, browser, name);
+  const { call, initiative } = committee;
+  if (lastWord) {
+    await call("InitiativeService/SetStandingRule", { initiative, rule: { method: "METHOD_AGREEMENT" }, lastWord });
+  }
+  const person = writer ? await committee.join(writer) : committee.marta;
+  const meeting = await committee.hold([title]);
+  if (writer) {
+    const handOver = { workspace, session: meeting.session, participant: person.participant };
+    await tavolo.callAs(committee.marta.context, "SessionService/HandOverLead", handOver);
+  }
+  if (!offline) await withoutOfflineCopy(person.context);
+
+  const page = await meeting.show(person, size);
+  t.after(() => person.context.close());
+  await turnTo(page, title);
+  const sheet = page.getByRole("dialog");
+  const press = (name, where = sheet) => where.getByRole("button", { name, exact: true }).click();
+  const members = await committee.members();
+
+  return {
+    committee,
+    meeting,
+    page,
+    sheet,
+    press,
+    choose: (name) => sheet.getByRole("radio", { name, exact: true }).check(),
+    row: (text) => page.locator(".topic-outcomes > li", { hasText: text }).first(),
+    begin: async (wording) => {
+      await press("Siamo d'accordo", activeItem(page));
+      await sheet.getByLabel("Su che cosa?").fill(wording);
+    },
+    look: async (picture) => {
+      await inspect(page, "it");
+      await photograph(page, picture);
+      await page.setViewportSize(size);
+    },
+    // recorded waits until the server has everything, and returns the outcomes and the tasks that were not dropped.
+    recorded: async () => {
+      const isSent = () => !Object.keys(localStorage).some((key) => key.startsWith("tavolo-outbox:"));
+      await sheet.waitFor({ state: "detached" });
+      await until("the entries to be sent", () => page.evaluate(isSent));
+      await page.getByText("Da salvare").first().waitFor({ state: "detached" });
+
+      const { items, tasks = [] } = await meeting.view();
+      const nameOf = (who) => members.find((member) => member.participant === who).name;
+      return {
+        outcomes: (items[0].decisions ?? []).filter((d) => d.phase !== "DECISION_PHASE_STRUCK"),
+        tasks: tasks
+          .filter((task) => task.end !== "TASK_END_DROPPED")
+          .map((task) => ({ ...task, names: [task.participant, ...(task.others ?? [])].map(nameOf).join() })),
+      };
+    },
+  };
+}
+
+test("A decision is done when the task from its sheet is", async (t) => {
+  const { committee, page, sheet, press, row, begin, look, recorded } = await holdMeeting(t, "task");
+  const wording = "Compriamo una macchina nuova.";
+  await begin(wording);
+  assert.ok(await sheet.getByRole("radio", { name: "Lo decidiamo noi" }).isChecked(), "the usual rule chooses");
+  await look("outcome");
+  for (const name of [addTask, "Enzo", "Ada"]) await press(name);
+  await look("outcome-task");
+  await press("Nessuno è contrario");
+  await row(wording).getByText("Impegno: Enzo e Ada.").waitFor();
+  const [{ id: decision, closedAt }] = (await recorded()).outcomes;
+
+  // Another facilitator sets a day while the sheet is open.
+  const its = { initiative: committee.initiative, number: 1 };
+  await press(`Cambia: ${wording}`, page);
+  await committee.call("InitiativeService/ChangeTask", { ...its, due: "2099-03-04" });
+  await row(wording).getByText("entro il 4 marzo 2099").waitFor();
+  await press("Ada");
+  await press("Nessuno è contrario");
+  const { outcomes, tasks } = await recorded();
+  assert.deepEqual(
+    tasks.map((task) => [task.text, task.names, task.due, task.decision]),
+    [[wording, "Enzo", "2099-03-04", decision]],
+  );
+  assert.equal(outcomes[0].closedAt, closedAt, "the room was not asked again");
+
+  await committee.call("InitiativeService/EndTask", { ...its, end: "TASK_END_DONE" });
+  await row(wording).getByText("Fatta", { exact: true }).waitFor();
+
+  await page.goto(`${tavolo.base}/w/${workspace}/i/${committee.initiative}/tasks/new?decision=${decision}`);
+  for (const name of ["Bruno", "Irene"]) await page.getByRole("checkbox", { name }).check();
+  await look("task-page");
+  await press("Salva", page);
+  await page.waitForURL(/\/d\//);
+  const view = await committee.call("DecisionService/GetDecision", { decision });
+  assert.deepEqual([view.summary.label, view.tasks[1].text, view.tasks[1].others.length], ["decided", wording, 1]);
+});
+
+test("On a phone a request is sent, answered on the spot, and corrected", async (t) => {
+  const notebook = await holdMeeting(t, "phone", { size: phone, lastWord: "LAST_WORD_MANAGEMENT" });
+  const { page, sheet, press, choose, row, begin, look, recorded } = notebook;
+  const wording = "Una navetta, il sabato.";
+  await begin(wording);
+  await sheet.getByText("Va alla direzione.").waitFor();
+  await look("outcome-ask");
+  await press("Nessuno è contrario");
+  await press(`Manda: ${wording}`, page);
+  await look("outcome-send");
+  await press("È stata consegnata");
+  await row(wording).getByText("Aspetta la direzione").waitFor();
+  assert.equal((await recorded()).outcomes[0].charter.ratification, "RATIFICATION_MERIT");
+
+  await press(`Cambia: ${wording}`, page);
+  await press("C'è già la risposta");
+  await press("Nessuno è contrario");
+  await sheet.getByRole("link", { name: "Scegli la risposta, oppure toglila." }).waitFor();
+  await choose("In parte");
+  await sheet.getByLabel("Che cosa ha detto?").fill("Solo due volte al mese.");
+  await sheet.getByLabel("Entro quando si fa?").fill("2099-04-06");
+  await look("outcome-answer");
+  await press("Nessuno è contrario");
+  await becomes(
+    () => row(wording).innerText(),
+    /^Accolta in parte.*Solo due volte al mese.*6 aprile 2099.*Marta ha scritto la risposta/s,
+  );
+
+  // A new wording keeps what the meeting wrote down.
+  await press(`Cambia: ${wording}`, page);
+  await sheet.getByLabel("Su che cosa?").fill("Una navetta, la domenica.");
+  await press("Nessuno è contrario");
+  const [{ summary }] = (await recorded()).outcomes;
+  assert.deepEqual(
+    [summary.wording, summary.label, summary.request.reason, summary.request.handedOver, summary.due],
+    ["Una navetta, la domenica.", "accepted_in_part", "Solo due volte al mese.", true, "2099-04-06"],
+  );
+
+  await press("Cambia: Una navetta, la domenica.", page);
+  await press("Togli la risposta");
+  await sheet.getByLabel("È stata consegnata").uncheck();
+  await press("Nessuno è contrario");
+  assert.equal((await recorded()).outcomes[0].summary.label, "unsent");
+});
+
+test("Without a connection all kinds are written, changed and taken back", async (t) => {
+  const notebook = await holdMeeting(t, "offline", { offline: true, lastWord: "LAST_WORD_DEPENDS" });
+  const { page, sheet, press, choose, row, begin, look, recorded } = notebook;
+  await until("the copy of the page", () => hasCopy(page));
+  await page.context().setOffline(true);
+
+  await begin("Una fermata davanti al Centro.");
+  await press("Nessuno è contrario");
+  await sheet.getByRole("link", { name: "Scegli se lo decidete voi o lo chiedete." }).waitFor();
+  await choose(asked);
+  await press("Cambia a chi va, ed entro quando");
+  await choose("Un altro ente");
+  await sheet.getByLabel("Quale ente?").fill("il Comune");
+  for (const name of [addTask, "Enzo"]) await press(name);
+  await look("outcome-terms");
+  await press("Nessuno è contrario");
+  await press("Cambia: Una fermata davanti al Centro.", page);
+  for (const name of ["Enzo", "Bruno", "Nessuno è contrario"]) await press(name);
+
+  await begin("Quando riapre la palestra?");
+  for (const name of ["Lo chiede una persona", "Ada", "Cambia a chi va, ed entro quando"]) await press(name);
+  await sheet.getByLabel("È una domanda aperta").check();
+  await press("C'è già la risposta");
+  await choose("Non ancora");
+  await sheet.getByLabel("Che cosa ha detto?").fill("Mi informo.");
+  await look("outcome-member");
+  await press("Scrivi la richiesta");
+
+  await begin("Il laboratorio passa al primo piano.");
+  await press("Ha deciso qualcun altro");
+  for (const name of ["La direzione", "Sì, e lo abbiamo dato", "In parte"]) await choose(name);
+  await look("outcome-followed");
+  await press("Scrivi la decisione");
+
+  await begin("Uno sbaglio.");
+  await choose("Lo decidiamo noi");
+  for (const name of [addTask, "Nessuno è contrario"]) await press(name);
+  await press("Cambia: Uno sbaglio.", page);
+  await press("Togli dal verbale");
+
+  const rows = async () => {
+    const texts = await page.locator(".topic-outcomes > li").allInnerTexts();
+    return texts.map((text) => text.replace(/Da salvare/, "").replace(/Il gruppo ha scritto/, "Marta ha scritto"));
+  };
+  await page.reload();
+  await row("Domanda di Ada, per la direzione.").getByText("Mi informo.").waitFor();
+  await look("outcome-rows");
+  const offline = await rows();
+
+  await page.context().setOffline(false);
+  const { outcomes, tasks } = await recorded();
+  assert.deepEqual(
+    outcomes.map(({ summary }) => [summary.kind, summary.label, summary.request?.body || summary.outside?.followed]),
+    [
+      ["request", "unsent", "il Comune"],
+      ["member_request", "waiting", undefined],
+      ["outside", "decided_by_others", "FOLLOWED_IN_PART"],
+    ],
+  );
+  assert.deepEqual(
+    tasks.map((task) => [task.names, task.decision]),
+    [["Bruno", outcomes[0].id]],
+  );
+  const words = (texts) => texts.map((text) => text.replace(/\s+/g, " "));
+  assert.deepEqual(words(await rows()), words(offline), "the server words the rows as the notebook did");
+
+  await press("Chiudi l'incontro", page);
+  await sheet.getByText("0 decisioni, 2 richieste, 1 cosa decisa da altri, 1 impegno.").waitFor();
+});
+
+test("A stand-in writes a request with its answer and its task", async (t) => {
+  const { page, press, choose, begin, recorded } = await holdMeeting(t, "standin", { writer: "Olga" });
+  const wording = "Un armadietto per ogni persona.";
+  await begin(wording);
+  await choose(asked);
+  for (const name of [addTask, "Enzo", "C'è già la risposta"]) await press(name);
+  await choose("Sì");
+  await press("Nessuno è contrario");
+  const { outcomes, tasks } = await recorded();
+  assert.deepEqual([outcomes[0].charter.onlyAdvises, outcomes[0].summary.label], [true, "accepted"]);
+  assert.equal(tasks[0].names, "Enzo");
+
+  await press(`Cambia: ${wording}`, page);
+  for (const name of ["Togli l'impegno", "Nessuno è contrario"]) await press(name);
+  assert.deepEqual((await recorded()).tasks, []);
+});
+
+test("A refused outcome comes back with its task", async (t) => {
+  const { committee, page, press, begin, recorded } = await holdMeeting(t, "refused");
+  const needs = (count) =>
+    committee.call("InitiativeService/SetStandingRule", {
+      initiative: committee.initiative,
+      rule: { method: "METHOD_AGREEMENT", quorum: { count } },
+      lastWord: "LAST_WORD_GROUP",
+    });
+  await needs(20);
+  await begin("Mettiamo una bacheca.");
+  for (const name of [addTask, "Enzo", "Nessuno è contrario"]) await press(name);
+  const refusals = () => JSON.parse(Object.entries(localStorage).find(([key]) => key.startsWith("tavolo-outbox:"))[1]);
+  await until("both refusals", async () => (await page.evaluate(refusals)).every((entry) => entry.refused));
+  assert.equal(await page.locator(".refused-entry").count(), 1);
+
+  await needs(5);
+  await page.locator(".refused-entry").getByRole("button").first().click();
+  await press("Nessuno è contrario");
+  const { outcomes, tasks } = await recorded();
+  assert.deepEqual([outcomes.length, tasks[0].names, tasks[0].decision], [1, "Enzo", outcomes[0].id]);
+});
+
+test("When someone disagrees, the vote keeps the request", async (t) => {
+  const { committee, meeting, page, sheet, press, choose, begin, look, recorded } = await holdMeeting(t, "vote");
+  await begin("Una pensilina.");
+  await choose(asked);
+  await press("Cambia a chi va, ed entro quando");
+  await choose("Un altro ente");
+  await sheet.getByLabel("Quale ente?").fill("il Comune");
+  await press("Qualcuno non è d'accordo");
+  await sheet.getByRole("button", { name: /^Metti ai voti/ }).click();
+  await finishVote(page, { kind: asked });
+
+  const decision = (await meeting.view()).items[0].decisions[0].id;
+  const ballots = (await committee.members()).map(({ participant }) => ({ participant, choice: "CHOICE_FOR" }));
+  await committee.call("DecisionService/CastBallots", { decision, ballots });
+  await committee.call("DecisionService/CloseVoting", { decision });
+  await page.getByText("Richiesta o parere del gruppo, per il Comune.").waitFor();
+  await look("outcome-voted");
+
+  await press(addTask, activeItem(page));
+  for (const name of ["Irene", "Scrivi l'impegno"]) await press(name);
+  await press("Risposta: Una pensilina.", page);
+  await choose("No");
+  await press("Salva");
+  const { outcomes, tasks } = await recorded();
+  assert.deepEqual([outcomes[0].summary.label, tasks[0].decision], ["refused", decision]);
+});

@@ -1,0 +1,67 @@
+// Opens the editor of a task for an item of the live meeting, and writes its answers as an entry.
+import { useState } from "preact/hooks";
+import { isAdopted } from "../parts/outcomelabel";
+import { asks } from "../parts/summary";
+import { type Task, changedFields, newTaskFields, taskOf } from "../parts/task";
+import { Chip } from "../sheets/chips";
+import { TaskSheet } from "../sheets/task";
+import { own } from "../typed";
+import { t } from "../words";
+import { listed } from "./attendance";
+import { nextMeetingDay } from "./book";
+import { write } from "./entries";
+import { dropTaskEntries } from "./outcomedraft";
+import { decisionsOf } from "./phase";
+import { type ItemSheetProps, fieldsId, targetOf, writeAll } from "./sheetentries";
+import { closeTool } from "./tool";
+
+export function ItemTaskSheet(props: ItemSheetProps) {
+  const { book, item, tool } = props;
+  const { workspace, initiative, session } = book;
+  const changed = book.view.tasks?.find((task) => task.number && task.number === tool.changes);
+  const its = { workspace, initiative, number: changed?.number ?? 0 };
+  const nextMeeting = nextMeetingDay(book);
+  const [decision, setDecision] = useState(tool.belongsTo ?? "");
+  const outcomes = changed ? [] : decisionsOf(item).filter((d) => isAdopted(d.summary));
+
+  const add = (task: Task) => {
+    const origin = { session, item: item.id ?? "", decision };
+    write(session, "InitiativeService/TakeTask", { ...its, ...origin, ...newTaskFields(task) }, task.text);
+    closeTool();
+  };
+  const change = (task: Task, before: Task) => {
+    const fields = changedFields(before, task);
+    if (fields) write(session, "InitiativeService/ChangeTask", { ...its, inSession: session, ...fields }, task.text);
+    closeTool();
+  };
+  const drop = () => {
+    writeAll(session, dropTaskEntries(targetOf(props, decision), its.number));
+    closeTool();
+  };
+
+  const belongsTo = outcomes.length > 0 && (
+    <fieldset class="ask">
+      <legend>{t("web/duty-belongs")}</legend>
+      <div class="pills">
+        {outcomes.map((d) => (
+          <Chip key={d.id} on={d.id === decision} press={() => setDecision(d.id === decision ? "" : (d.id ?? ""))}>
+            {own(asks(d))}
+          </Chip>
+        ))}
+      </div>
+    </fieldset>
+  );
+
+  return (
+    <TaskSheet
+      id={fieldsId(props)}
+      first={changed ? taskOf(changed) : { text: tool.wording ?? "", people: [], due: nextMeeting }}
+      people={listed(book)}
+      nextMeeting={nextMeeting}
+      more={belongsTo}
+      save={changed ? change : add}
+      takeBack={changed && drop}
+      close={closeTool}
+    />
+  );
+}

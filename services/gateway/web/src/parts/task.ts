@@ -1,0 +1,40 @@
+// A task as its editor holds it, and as commands state it.
+import type { TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { TakeTaskJson } from "../gen/tavolo/command/v1/command_pb";
+import type { ChangeTaskJson } from "../gen/tavolo/command/v1/request_pb";
+
+export interface Assignment {
+  // Empty: not assigned.
+  people: string[];
+  // The last day, as yyyy-mm-dd. Empty: not fixed.
+  due: string;
+}
+
+export interface Task extends Assignment {
+  text: string;
+}
+
+export const peopleOf = ({ participant, others = [] }: Pick<TaskViewJson, "participant" | "others">): string[] =>
+  participant ? [participant, ...others] : [];
+
+export const taskOf = (view: TaskViewJson): Task => ({
+  text: view.text ?? "",
+  people: peopleOf(view),
+  due: view.due ?? "",
+});
+
+export function newTaskFields({ text, people: [participant = "", ...others], due }: Task): TakeTaskJson {
+  return { text: { clear: text }, participant, others, due };
+}
+
+// changedFields names only what the editor changed, so that what others did to the task meanwhile stays. It returns
+// undefined if nothing changed.
+export function changedFields(before: Task, after: Task): ChangeTaskJson | undefined {
+  const hasSamePeople = before.people.toSorted().join() === after.people.toSorted().join();
+  const fields = {
+    ...(after.text !== before.text && { text: { clear: after.text } }),
+    ...(!hasSamePeople && { people: { participants: after.people } }),
+    ...(after.due !== before.due && { due: after.due }),
+  };
+  return Object.keys(fields).length > 0 ? fields : undefined;
+}
