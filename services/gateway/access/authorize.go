@@ -21,7 +21,7 @@ func (g *Guard) Authorize(ctx context.Context, req *Request) error {
 	}
 
 	err := check()
-	if err == nil {
+	if err == nil && !req.Method.LimitsMembers {
 		return nil
 	}
 	if !g.leadsSession(ctx, req) {

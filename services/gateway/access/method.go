@@ -41,6 +41,9 @@ type Rules struct {
 	// AllowsTempLeader reports whether a participant who temporarily leads a meeting may send this message with a
 	// facilitator's rights. A nil function means never.
 	AllowsTempLeader func(message proto.Message) bool
+	// LimitsMembers marks a command that members may send, but of which the ledger allows them less than a
+	// facilitator. A temporary leader then gets a facilitator's rights although her own pass this check.
+	LimitsMembers bool
 	// TokenRight is the right that an API token needs to call the method. If it is unset, API tokens are rejected.
 	TokenRight apiv1.TokenRight
 	// CalledAutomatically marks a method that pages call automatically. Such a call does not count as user activity on

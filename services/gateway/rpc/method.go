@@ -245,6 +245,8 @@ func allowAnonymousAttendees(c *methodConfig) {
 // for actions whose effect outlasts the meeting, such as corrections, rejections of proposals, disputes and grants.
 func allowTempLeader(c *methodConfig) { c.AllowsTempLeader = func(proto.Message) bool { return true } }
 
+func limitsMembers(c *methodConfig) { c.LimitsMembers = true }
+
 func allowStatisticsToken(c *methodConfig) { c.TokenRight = apiv1.TokenRight_TOKEN_RIGHT_FIGURES }
 
 func allowMinutesToken(c *methodConfig) { c.TokenRight = apiv1.TokenRight_TOKEN_RIGHT_MINUTES }

@@ -177,9 +177,10 @@ var (
 	_ = command[*commandv1.EndMembership](onBehalfOf("participant"), afterCommit((*API).withdrawAccess)).
 		preparedBy((*API).prepareEndMembership)
 	_ = command[*commandv1.ResumeMembership](afterCommit((*API).restoreAccess)).preparedBy((*API).checkMayReadmit)
-	_ = command[*commandv1.TakeTask](onBehalfOf("participant"), writtenOffline).allowTempLeaderIf(isMeetingTask)
+	_ = command[*commandv1.TakeTask](onBehalfOf("participant"), limitsMembers, writtenOffline).
+		allowTempLeaderIf(isMeetingTask)
 	_ = command[*commandv1.EndTask](allowParticipants, writtenOffline) // the ledger checks who owns the task
-	_ = command[*commandv1.ChangeTask](allowParticipants, writtenOffline).allowTempLeaderIf(isInSession)
+	_ = command[*commandv1.ChangeTask](allowParticipants, limitsMembers, writtenOffline).allowTempLeaderIf(isInSession)
 	_ = command[*commandv1.ReviewTask](writtenOffline).allowTempLeaderIf(isInSession)
 )
 
