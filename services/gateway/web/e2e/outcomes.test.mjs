@@ -235,12 +235,12 @@ test("A stand-in writes a request with its answer and its task", async (t) => {
   const wording = "Un armadietto per ogni persona.";
   await begin(wording);
   await choose(asked);
-  for (const name of [addTask, "Enzo", "C'è già la risposta"]) await press(name);
+  for (const name of [addTask, "Olga", "Enzo", "C'è già la risposta"]) await press(name);
   await choose("Sì");
   await press("Nessuno è contrario");
   const { outcomes, tasks } = await recorded();
   assert.deepEqual([outcomes[0].charter.onlyAdvises, outcomes[0].summary.label], [true, "accepted"]);
-  assert.equal(tasks[0].names, "Enzo");
+  assert.equal(tasks[0].names, "Olga,Enzo");
 
   await press(`Cambia: ${wording}`, page);
   for (const name of ["Togli l'impegno", "Nessuno è contrario"]) await press(name);
