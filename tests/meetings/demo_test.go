@@ -28,21 +28,26 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 	}
 
 	var group *apiv1.InitiativeView
-	Until(t, "the views show the tasks", func() bool {
+	Until(t, "the views show the next meeting", func() bool {
 		group = &apiv1.InitiativeView{}
 		server.Operator().Call(&apiv1.GetInitiativeRequest{Workspace: demo.Workspace, Initiative: demo.Initiative}, group)
-		return len(group.Tasks) > 0
+		const meetings = 12
+		return len(group.Sessions) == meetings
 	})
 
 	got := map[string]int{}
 	for _, decision := range group.Decisions {
-		got[decision.Summary.GetState()]++
+		got[decision.Summary.GetKind()+" "+decision.Summary.GetLabel()]++
 		if decision.Summary.GetAmended() {
 			got["amended"]++
 		}
 	}
-	want := map[string]int{"done": 6, "rejected": 1, "adopted": 3, "awaiting_management": 1, "amended": 1}
+	want := map[string]int{
+		"decision done": 4, "decision rejected": 1, "decision questioned": 1, "amended": 1,
+		"request done": 3, "request accepted": 2, "request accepted_in_part": 1, "request refused": 2, "request waiting": 2,
+		"member_request done": 1, "outside decided_by_others": 2,
+	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("decisions by state (-want +got):\n%s", diff)
+		t.Errorf("outcomes by kind and label (-want +got):\n%s", diff)
 	}
 }

@@ -1,5 +1,5 @@
 // Package demo creates the second example department of `tavolo serve --demo`. The department has one invented group,
-// with a year of meetings that ends on the current day.
+// which mostly asks and advises, with a year of meetings that ends on the current day.
 package demo
 
 import (
@@ -38,10 +38,11 @@ type scenario struct {
 	// People maps each constituency (stakeholder group) to the first names of its members.
 	People    map[string][]string
 	NoteTaker string `yaml:"noteTaker"`
-	Meetings  []meeting
+	// Director answers for the management, and attends no meeting.
+	Director string
+	Meetings []meeting
 	// Next lists the agenda items of the demo group's next meeting.
 	Next          []agendaItem
-	Tasks         []task
 	Questionnaire questionnaire
 	HouseRules    houseRules `yaml:"houseRules"`
 }
@@ -58,9 +59,16 @@ type agendaItem struct {
 	Title, By string
 	Words     map[string]string // what each person said, by name
 	Notes     []string
-	// An item ends with one of these: the words of an agreement, what the management decided, or a question that is put
-	// to the vote. Without any of them it is postponed.
-	Agreed, Told, Question string
+	// An item ends with one of these: what the group agreed or asked for, what its proposer asked alone, what the
+	// management decided after hearing the group or without, or a question that is put to the vote. Without any of them
+	// it is postponed.
+	Agreed, Asked, Heard, Told, Question string
+	AskedAlone                           string `yaml:"askedAlone"`
+	// To is the body that is asked, if it is not the management.
+	To string
+	// Steps say what became of a request.
+	Steps []step
+	Tasks []task
 	// Confirmed and Denied list the members who say whether the agreement happened as recorded.
 	Confirmed, Denied []string
 	// Amended is the reworded question after a member has objected. If it is set, the demo shows a decision by consent
@@ -69,19 +77,25 @@ type agendaItem struct {
 	Objection struct{ By, Text string }
 	// Against lists the people who vote against. Everyone else who is present votes in favour.
 	Against []string
-	// Management is true if the management has the last word on an agreement.
-	Management bool
-	// Done reports that the decision has been carried out.
-	Done       bool
-	DueInWeeks int `yaml:"dueInWeeks"` // from today
 	// AdoptsHouseRules marks the item whose decision adopts the group's code of conduct, a jointly written document.
 	AdoptsHouseRules bool `yaml:"adoptsHouseRules"`
 }
 
-// task is an open task in year.yaml. By is the name of the assignee, and the task is due InWeeks weeks from today.
+// step is one step in the life of a request. The meeting of that week writes it down, unless the director gives it.
+type step struct {
+	WeeksAgo int `yaml:"weeksAgo"`
+	// Step is a FollowUpStep in lower case, without its prefix.
+	Step, Reason string
+	ByDirector   bool `yaml:"byDirector"`
+	DueInWeeks   int  `yaml:"dueInWeeks"` // from today; 0 means no day
+}
+
+// task belongs to its item's outcome, if there is one. It stays open unless the meeting of DoneWeeksAgo ends it.
 type task struct {
-	Text, By string
-	InWeeks  int `yaml:"inWeeks"`
+	Text         string
+	By           []string
+	DueInWeeks   int `yaml:"dueInWeeks"` // from today; 0 means no day
+	DoneWeeksAgo int `yaml:"doneWeeksAgo"`
 }
 
 // questionnaire is a sample questionnaire that is still accepting answers when the demo starts.

@@ -30,16 +30,28 @@ func (b *commandBuilder) takeNotes(session, itemID string, item agendaItem) {
 	}
 }
 
-func (b *commandBuilder) recordOutcome(session, decisionID, itemID string, item agendaItem) {
+// recordOutcome reports whether the item has an outcome.
+func (b *commandBuilder) recordOutcome(session, decisionID, itemID string, item agendaItem) bool {
 	switch {
 	case item.Agreed != "":
-		agreement := &commandv1.RecordAgreement{
+		b.addAsNoteTaker(&commandv1.RecordAgreement{
 			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.Agreed),
-		}
-		if item.Management {
-			agreement.LastWord = eventv1.LastWord_LAST_WORD_MANAGEMENT
-		}
-		b.addAsNoteTaker(agreement)
+		})
+	case item.Asked != "":
+		b.addAsNoteTaker(&commandv1.RecordAgreement{
+			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.Asked),
+			LastWord: eventv1.LastWord_LAST_WORD_ADVICE, OtherBody: optionalText(item.To),
+		})
+	case item.AskedAlone != "":
+		b.addAsNoteTaker(&commandv1.RecordMemberRequest{
+			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.AskedAlone),
+			By: b.pseudonyms[item.By],
+		})
+	case item.Heard != "":
+		b.addAsNoteTaker(&commandv1.RecordOutsideDecision{
+			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.Heard), ByManagement: true,
+			Hearing: commandv1.Hearing_HEARING_HEARD_FIRST, Followed: eventv1.Followed_FOLLOWED_IN_PART,
+		})
 	case item.Told != "":
 		b.addAsNoteTaker(&commandv1.RecordOutsideDecision{
 			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.Told),
@@ -47,11 +59,13 @@ func (b *commandBuilder) recordOutcome(session, decisionID, itemID string, item 
 		})
 	default:
 		b.addAsNoteTaker(&commandv1.PostponeItem{Workspace: Workspace, Session: session, Item: itemID})
+		return false
 	}
+	return true
 }
 
 func (b *commandBuilder) answerAgreement(decisionID string, item agendaItem, staysOpen bool) {
-	if item.Agreed == "" {
+	if item.Agreed == "" && item.Asked == "" {
 		return
 	}
 

@@ -27,6 +27,9 @@ type commandBuilder struct {
 	commands []*commandv1.Command
 	// itemCount is the number of agenda items so far. The id of each new item is derived from it.
 	itemCount int
+	// steps holds the steps of the requests so far, and tasks their tasks in the order of their numbers.
+	steps []stepOfRequest
+	tasks []task
 }
 
 const (
@@ -40,6 +43,13 @@ const houseRulesID = Initiative + ":regole"
 
 // text wraps a plaintext string for a command.
 var text = importer.ClearText
+
+func optionalText(words string) *commandv1.Text {
+	if words == "" {
+		return nil
+	}
+	return text(words)
+}
 
 func shortID(position int) string { return "t" + strconv.Itoa(position+1) }
 
@@ -60,8 +70,8 @@ func (b *commandBuilder) buildCommands() []*commandv1.Command {
 		b.holdMeeting(i, meeting)
 	}
 
+	b.answerAsDirector(0)
 	b.clock = b.today.Add(-week)
-	b.assignTasks()
 	b.prepareMeeting(len(b.Meetings), b.meetingTime(-1), b.Next)
 	b.openQuestionnaire()
 
@@ -95,7 +105,11 @@ func (b *commandBuilder) meetingTime(weeksAgo int) time.Time {
 	return midnight.Add(meetingHour*time.Hour - time.Duration(weeksAgo)*week)
 }
 
+// dateInWeeks returns "" for 0.
 func (b *commandBuilder) dateInWeeks(weeks int) string {
+	if weeks == 0 {
+		return ""
+	}
 	return b.meetingTime(-weeks).Format(time.DateOnly)
 }
 
@@ -129,6 +143,9 @@ func (b *commandBuilder) createGroup() {
 		&commandv1.SetStandingRule{
 			Workspace: Workspace, Initiative: Initiative, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_AGREEMENT},
 			LastWord: eventv1.LastWord_LAST_WORD_GROUP,
+		},
+		&commandv1.NameManagement{
+			Workspace: Workspace, Initiative: Initiative, Participant: proto.String(b.pseudonyms[b.Director]),
 		},
 	)
 
@@ -170,11 +187,14 @@ func (b *commandBuilder) prepareMeeting(meetingIndex int, startsAt time.Time, it
 
 func (b *commandBuilder) holdMeeting(meetingIndex int, m meeting) {
 	session, startsAt := sessionID(meetingIndex), b.meetingTime(m.WeeksAgo)
+	b.answerAsDirector(m.WeeksAgo)
 	b.clock = startsAt.Add(-week)
 	itemIDs := b.prepareMeeting(meetingIndex, startsAt, m.Items)
 
 	var attendance []*eventv1.ParticipantSeated
-	present := slices.DeleteFunc(b.names(), func(name string) bool { return slices.Contains(m.Absent, name) })
+	present := slices.DeleteFunc(b.names(), func(name string) bool {
+		return name == b.Director || slices.Contains(m.Absent, name)
+	})
 	for _, name := range present {
 		attendance = append(attendance, &eventv1.ParticipantSeated{Participant: b.pseudonyms[name]})
 	}
@@ -185,6 +205,9 @@ func (b *commandBuilder) holdMeeting(meetingIndex int, m meeting) {
 		&commandv1.SeatParticipants{Workspace: Workspace, Session: session, Seats: attendance},
 	)
 
+	b.reportSteps(session, m.WeeksAgo)
+	b.reportTasks(session, m.WeeksAgo)
+
 	decisionID := func(i int) string { return fmt.Sprint(session, ":d", i+1) }
 	for i, item := range m.Items {
 		if item.AdoptsHouseRules {
@@ -193,14 +216,21 @@ func (b *commandBuilder) holdMeeting(meetingIndex int, m meeting) {
 
 		b.discuss(session, itemIDs[i], item)
 		b.takeNotes(session, itemIDs[i], item)
+		outcome := decisionID(i)
 		if item.Question != "" {
-			b.vote(decisionID(i), itemIDs[i], item, present)
-		} else {
-			b.recordOutcome(session, decisionID(i), itemIDs[i], item)
+			b.vote(outcome, itemIDs[i], item, present)
+		} else if !b.recordOutcome(session, outcome, itemIDs[i], item) {
+			outcome = ""
 		}
 		if item.AdoptsHouseRules {
-			b.publishHouseRules(decisionID(i))
+			b.publishHouseRules(outcome)
 		}
+
+		b.assignTasks(session, itemIDs[i], outcome, item.Tasks)
+		for _, step := range item.Steps {
+			b.steps = append(b.steps, stepOfRequest{step, outcome})
+		}
+		b.reportSteps(session, m.WeeksAgo) // an answer on the spot
 	}
 	b.addAsFacilitator(&commandv1.CloseSession{Workspace: Workspace, Session: session})
 	// Approve the previous meeting's minutes. This follows CloseSession so that the approval gets this meeting's date.
@@ -212,9 +242,6 @@ func (b *commandBuilder) holdMeeting(meetingIndex int, m meeting) {
 
 	for i, item := range m.Items {
 		b.answerAgreement(decisionID(i), item, meetingIndex == len(b.Meetings)-1)
-	}
-	for i, item := range m.Items {
-		b.followUp(decisionID(i), item, m.WeeksAgo)
 	}
 }
 
@@ -279,24 +306,6 @@ func (b *commandBuilder) amend(decision string, item agendaItem) {
 	)
 }
 
-func (b *commandBuilder) followUp(decision string, item agendaItem, meetingWeeksAgo int) {
-	record := func(act *eventv1.ActRecorded) {
-		b.addAsFacilitator(&commandv1.RecordAct{Workspace: Workspace, Decision: decision, Act: act})
-	}
-	setDeadline := func(day string) {
-		record(&eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Owner: b.pseudonyms[item.By], Due: day})
-	}
-
-	switch {
-	case item.Done:
-		setDeadline(b.dateInWeeks(4 - meetingWeeksAgo))
-		b.clock = b.meetingTime(meetingWeeksAgo - 3)
-		record(&eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED})
-	case item.DueInWeeks > 0:
-		setDeadline(b.dateInWeeks(item.DueInWeeks))
-	}
-}
-
 func (b *commandBuilder) writeHouseRules(itemID string) {
 	b.addAsFacilitator(&commandv1.CreateJointDocument{
 		Workspace: Workspace, Jointdocument: houseRulesID, Title: text(b.HouseRules.Title),
@@ -317,15 +326,6 @@ func (b *commandBuilder) publishHouseRules(decision string) {
 	b.addAsFacilitator(&commandv1.PublishVersion{
 		Workspace: Workspace, Jointdocument: houseRulesID, Change: lastChange, Decisions: []string{decision},
 	})
-}
-
-func (b *commandBuilder) assignTasks() {
-	for _, task := range b.Tasks {
-		b.addAs(task.By, &commandv1.TakeTask{
-			Workspace: Workspace, Initiative: Initiative, Text: text(task.Text), Participant: b.pseudonyms[task.By],
-			Due: b.dateInWeeks(task.InWeeks), Session: sessionID(len(b.Meetings) - 1),
-		})
-	}
 }
 
 func (b *commandBuilder) openQuestionnaire() {

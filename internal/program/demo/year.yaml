@@ -6,7 +6,9 @@ people:
   user: [Anna, Davide, Elisa, Karim, Marta, Paolo]
   family: [Franca, Sergio]
   professional: [Chiara, Giulio, Irene, Luca, Silvia]
+  director: [Teresa]
 noteTaker: Chiara
+director: Teresa
 
 meetings:
   - weeksAgo: 48
@@ -19,7 +21,17 @@ meetings:
         agreed: Adottiamo le regole della casa.
         confirmed: [Anna, Davide, Elisa, Karim, Marta, Franca]
         adoptsHouseRules: true
-        done: true
+        tasks:
+          - {text: Appendere le regole in sala, by: [Anna], dueInWeeks: -44, doneWeeksAgo: 43}
+      - title: La sala d'attesa del centro
+        by: Elisa
+        notes:
+          - Si aspetta anche un'ora, e le sedie sono quattro.
+        asked: Chiediamo più sedie e l'acqua nella sala d'attesa.
+        confirmed: [Elisa, Karim]
+        steps:
+          - {weeksAgo: 46, step: "yes", byDirector: true, dueInWeeks: -40}
+          - {weeksAgo: 39, step: done}
   - weeksAgo: 43
     absent: [Paolo, Silvia]
     items:
@@ -30,15 +42,27 @@ meetings:
           - Serve qualcuno che annaffi d'estate. Faremo dei turni.
         agreed: Facciamo un orto nel cortile.
         confirmed: [Davide, Marta]
-        done: true
+        tasks:
+          - {text: Preparare la terra, by: [Davide, Sergio], dueInWeeks: -39, doneWeeksAgo: 39}
+      - title: Arrivare alla casa il sabato
+        by: Sergio
+        notes:
+          - Il sabato l'autobus non passa, e chi non guida resta a casa.
+        asked: Chiediamo una navetta il sabato mattina.
+        steps:
+          - weeksAgo: 41
+            step: "no"
+            byDirector: true
+            reason: Quest'anno non ci sono soldi per un autista. Ne riparliamo con il prossimo bilancio.
   - weeksAgo: 39
     items:
-      - title: Le gite di primavera
+      - title: Una gita insieme
         by: Marta
-        words: {Marta: Vorrei una gita al mese. Il mare è a un'ora di treno., Luca: Per ogni gita servono due operatori.}
-        question: Fare una gita al mese, da aprile a giugno?
+        words: {Marta: Vorrei andare al mare. È a un'ora di treno., Luca: Per una gita servono due operatori.}
+        question: Fare una gita al mare?
         against: [Luca, Giulio, Paolo]
-        done: true
+        tasks:
+          - {text: Comprare i biglietti del treno, by: [Marta, Luca], dueInWeeks: -35, doneWeeksAgo: 34}
   - weeksAgo: 34
     absent: [Franca]
     items:
@@ -47,6 +71,17 @@ meetings:
         words: {Paolo: D'inverno fuori fa freddo., Elisa: Il fumo arriva fino in cucina.}
         question: Permettere di fumare nella veranda?
         against: [Anna, Elisa, Marta, Sergio, Chiara, Irene, Silvia, Luca]
+      - title: La fermata dell'autobus
+        by: Karim
+        notes:
+          - Quando piove si aspetta senza riparo.
+        asked: Chiediamo una pensilina alla fermata davanti alla casa.
+        to: Comune di Valle Serena
+        tasks:
+          - {text: Scrivere la lettera al Comune, by: [Karim, Giulio], doneWeeksAgo: 30}
+        steps:
+          - {weeksAgo: 30, step: sent}
+          - {weeksAgo: 16, step: "yes", dueInWeeks: 12}
   - weeksAgo: 30
     items:
       - title: Il laboratorio di cucina
@@ -55,27 +90,70 @@ meetings:
         question: Tenere il laboratorio di cucina il lunedì alle 9?
         objection: {by: Karim, text: Alle 9 metà di noi non riesce a venire.}
         amended: Tenere il laboratorio di cucina il giovedì alle 15?
-        done: true
-  - weeksAgo: 25
-    absent: [Elisa, Giulio]
-    items:
-      - title: L'estate alla casa
+        tasks:
+          - {text: Avvisare tutti del nuovo orario, by: [Silvia], dueInWeeks: -27, doneWeeksAgo: 25}
+      - title: La casa durante le ferie
         by: Franca
         notes:
-          - Ad agosto le famiglie restano sole.
-          - Con i turni gli operatori possono coprire tre mattine.
-        agreed: Apriamo tre mattine a settimana anche in agosto.
-        done: true
-  - weeksAgo: 16
+          - Quando la casa chiude, le famiglie restano sole.
+        asked: Chiediamo che la casa resti aperta ogni giorno anche durante le ferie.
+        steps:
+          - weeksAgo: 27
+            step: in_part
+            byDirector: true
+            reason: Con i turni possiamo coprire tre mattine a settimana.
+            dueInWeeks: -21
+          - {weeksAgo: 20, step: done}
+  - weeksAgo: 25
+    absent: [Elisa, Giulio]
     items:
       - title: Chi accoglie i nuovi
         by: Anna
         notes:
           - Il primo giorno aiuta parlare con chi c'è già passato.
           - Chi accoglie fa prima un breve corso.
-        agreed: Ogni persona nuova è affiancata da qualcuno che già frequenta la casa.
-        confirmed: [Anna, Elisa, Karim, Sergio, Giulio]
-        done: true
+        asked: Chiediamo un corso per chi affianca le persone nuove.
+        confirmed: [Anna, Karim, Sergio]
+        steps:
+          - {weeksAgo: 20, step: "yes", dueInWeeks: -12}
+          - {weeksAgo: 11, step: done}
+      - title: I nuovi orari del centro
+        by: Irene
+        notes:
+          - La direzione ha chiesto il nostro parere. Avevamo proposto due pomeriggi lunghi.
+        heard: Il centro resta aperto fino alle 19 il martedì.
+  - weeksAgo: 20
+    items:
+      - title: L'attesa per lo psicologo
+        by: Davide
+        notes:
+          - Per un primo colloquio si aspettano quattro mesi.
+        asked: Chiediamo un primo colloquio con lo psicologo entro un mese.
+        confirmed: [Davide, Elisa, Marta]
+        steps:
+          - {weeksAgo: 16, step: not_yet}
+          - {weeksAgo: 6, step: not_yet, reason: La direzione ne parlerà con l'azienda sanitaria.}
+  - weeksAgo: 16
+    items:
+      - title: Il piano annuale del dipartimento
+        by: Giulio
+        notes:
+          - Nella bozza non si parla di lavoro né di casa.
+        asked: Proponiamo che il piano annuale preveda tirocini e appartamenti.
+        steps:
+          - weeksAgo: 13
+            step: in_part
+            byDirector: true
+            reason: Nel piano entrano sei tirocini. Per gli appartamenti serve il Comune.
+            dueInWeeks: 20
+      - title: Internet nella casa
+        by: Paolo
+        notes:
+          - La rete senza fili non arriva in veranda.
+        askedAlone: Portare la rete senza fili anche in veranda.
+        steps:
+          - {weeksAgo: 16, step: "yes"}
+          - {weeksAgo: 11, step: done}
   - weeksAgo: 11
     absent: [Davide]
     items:
@@ -83,10 +161,13 @@ meetings:
         by: Karim
         notes:
           - Per cercare lavoro serve un computer con la stampante.
-          - La biblioteca ne regala due.
-        agreed: Mettiamo due computer nella sala comune.
+          - La biblioteca ne regala due, ma serve il permesso della direzione.
+        asked: Chiediamo di mettere due computer nella sala comune.
         confirmed: [Karim, Marta, Paolo]
-        dueInWeeks: 5
+        tasks:
+          - {text: Chiedere i due computer alla biblioteca, by: [Irene], dueInWeeks: 1}
+        steps:
+          - {weeksAgo: 8, step: "yes", byDirector: true, dueInWeeks: 5}
   - weeksAgo: 6
     items:
       - title: La festa di quartiere
@@ -97,7 +178,15 @@ meetings:
         agreed: Partecipiamo alla festa di quartiere, con una stanza tranquilla.
         confirmed: [Anna, Elisa, Marta, Franca, Irene]
         denied: [Paolo]
-        dueInWeeks: 10
+        tasks:
+          - {text: Preparare i volantini per la festa, by: [Elisa, Anna], dueInWeeks: 4}
+      - title: Il pranzo della domenica
+        by: Anna
+        notes:
+          - La domenica molti mangiano da soli.
+        asked: Chiediamo il pranzo alla casa anche la domenica.
+        steps:
+          - {weeksAgo: 2, step: "no", reason: La domenica la mensa dell'ospedale non consegna.}
   - weeksAgo: 2
     items:
       - title: Aprire la sera
@@ -105,9 +194,8 @@ meetings:
         notes:
           - Chi lavora non può mai venire.
           - Per un turno in più serve il sì della direzione.
-        agreed: Apriamo il mercoledì fino alle 21.
+        asked: Chiediamo di aprire il mercoledì fino alle 21.
         confirmed: [Marta]
-        management: true
       - title: I lavori al tetto
         by: Luca
         notes:
@@ -117,16 +205,13 @@ meetings:
         by: Paolo
         notes:
           - Prima di decidere chiediamo se qualcuno è allergico.
+        tasks:
+          - {text: Chiedere se qualcuno è allergico ai cani, by: [Paolo]}
 
 next:
   - {title: Il bilancio dell'orto, by: Davide}
   - {title: Le gite del prossimo anno, by: Marta}
   - {title: Un corso di fotografia, by: Karim}
-
-tasks:
-  - {text: Chiedere i due computer alla biblioteca, by: Irene, inWeeks: 1}
-  - {text: Preparare i volantini per la festa, by: Elisa, inWeeks: 4}
-  - {text: Comprare i semi per l'orto, by: Davide, inWeeks: 6}
 
 questionnaire:
   title: Come va il pranzo?
