@@ -150,6 +150,9 @@ def share_cautions(votes):
     def adopted(v):
         return v["effect"] != "not_adopted" or has("reversed")(v)
 
+    def can_have_due_date(v):
+        return v["effect"] != "not_adopted" and not (v["effect"] == "no_due_date" and has("elsewhere")(v))
+
     counting = [v for v in votes if v["counted"] == "yes"]
     voted = list(filter(has("users_voted"), counting))
     patterns = [
@@ -157,7 +160,7 @@ def share_cautions(votes):
         ("deferred", "", votes, lambda v: v["reason"] == "no_decision", many_lapses),
         ("not_carried_out", "", [v for v in votes if v["effect"] in ("done", "not_done")],
          lambda v: v["effect"] == "not_done", many_misses),
-        ("no_due_date", "", [v for v in votes if v["effect"] != "not_adopted"],
+        ("no_due_date", "", list(filter(can_have_due_date, votes)),
          lambda v: v["effect"] == "no_due_date", many_omissions),
         ("reversed", "", list(filter(adopted, votes)), has("reversed"), many_overrulings),
         ("few_users", "", voted, has("few_users"), many_weak_votes),
@@ -315,6 +318,9 @@ def blind_spots(path, months, votes, cautions):
     lacks_proposers = raised > 0 and 2 * (by_users + by_others) <= raised
     covered = "".join("x" if int(month["meetings"]) else "." for month in months)
     in_time, waiting, late = step(path, "all", "carried_out")
+    passed, unanswered, failed = step(path, "all", "adopted")
+    if unanswered > passed + failed:
+        waiting += unanswered
     spots = {
         "few_decisions": len(votes) < LEAST_CASES,
         "months": "...." in covered or covered.count("x") < min(3, len(covered)),

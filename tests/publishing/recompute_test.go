@@ -44,7 +44,7 @@ func testFirstPages(t *testing.T, queries apiclient.Queries) {
 		"vetoed-002":        "Of 9 proposals by service users, 9 did not pass. Of the other 9, 0 did not.",
 		"deferred-003":      "14 of 18 votes ended without a decision.",
 		"not-done-004":      "18 of the 18 decisions that were due have not been carried out.",
-		"no-due-date-005":   "18 of 18 approved decisions have neither a due date nor a result.",
+		"no-due-date-005":   "18 of 18 decisions and granted requests have neither a due date nor a result.",
 		"reversed-006":      "Of 9 proposals by service users, 9 did not pass. Of the other 9, 9 did not.",
 		"one-user-007":      "In 18 of 18 votes, there was only one service user",
 		"light-votes-008":   "In 18 of 18 votes, a service user's vote weighed less",

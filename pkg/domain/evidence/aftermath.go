@@ -199,12 +199,13 @@ type Implementation struct {
 }
 
 // Implementation counts how many decisions had been carried out, refused or delayed at asOf. It covers the decisions
-// adopted between from and to, but skips a decision that has neither a due date nor a reported result.
+// adopted between from and to, but skips a request that was not granted, and a decision that has neither a due date nor
+// a reported result.
 func (facts *Reading) Implementation(from, to, asOf time.Time) Implementation {
 	var implementationStats Implementation
 	var delays []float64
 	for _, d := range facts.decisions {
-		if !d.adopted || !inPeriod(d.closedAt, from, to) {
+		if !d.adopted || d.fate.leavesNothingToDo() || !inPeriod(d.closedAt, from, to) {
 			continue
 		}
 
@@ -238,7 +239,8 @@ func (facts *Reading) Implementation(from, to, asOf time.Time) Implementation {
 type implementationFacts struct {
 	// due is the deadline, or zero if none was set. doneAt is when the decision was implemented.
 	due, doneAt time.Time
-	firstDue    time.Time
+	// firstDue is the deadline by which the path judges, so that postponing it hides no delay.
+	firstDue time.Time
 	// witnesses reported the decision as done, or have seen it.
 	witnesses []string
 	// done and refused say how the implementation ended. explained is true if a delay was explained.
@@ -246,12 +248,15 @@ type implementationFacts struct {
 }
 
 func implementationState(d *decision.State) (progress implementationFacts) {
+	var firstDueSetAt time.Time
 	for _, act := range d.Acts {
 		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
 			if deadline, err := decision.DueEnd(act.Due); err == nil {
 				progress.due, progress.explained = deadline, false // a new due date makes an earlier explanation obsolete
-				progress.firstDue = cmp.Or(progress.firstDue, deadline)
+				if progress.firstDue.IsZero() || setsFirstDue(d, act, firstDueSetAt) {
+					progress.firstDue, firstDueSetAt = deadline, cmp.Or(firstDueSetAt, act.At)
+				}
 			}
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTED:
 			progress.done, progress.doneAt = true, act.At
@@ -269,3 +274,14 @@ func implementationState(d *decision.State) (progress implementationFacts) {
 
 	return progress
 }
+
+// setsFirstDue reports whether a later due date is no postponement: it is the day that came with the answer to a
+// request, or that of another task which the same meeting added.
+func setsFirstDue(d *decision.State, due decision.Act, firstDueSetAt time.Time) bool {
+	if request := d.Request(); request != nil && request.Answer != nil && request.Answer.Seq == due.Seq {
+		return true
+	}
+	return due.FromTasks && due.At.Sub(firstDueSetAt) <= sameMeetingWithin
+}
+
+const sameMeetingWithin = 24 * time.Hour

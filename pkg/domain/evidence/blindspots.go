@@ -69,9 +69,12 @@ func BlindSpots(data PeriodData, cautions []Caution) (spots []BlindSpot) {
 	givenOptions := data.shareOfVotes((*Vote).CountsInRoleStats, hasTrait(HadGivenOptions))
 	addIf(isHalf(givenOptions), UnknownAuthors, givenOptions)
 
-	carriedOut := path.All.At(StepCarriedOut)
-	settled := Share{carriedOut.Reached + carriedOut.Lost, path.All.At(StepAdopted).Reached}
-	addIf(settled.Whole > 0 && settled.Part < max(minCases, carriedOut.Waiting), UnknownEffect, settled)
+	adopted, carriedOut := path.All.At(StepAdopted), path.All.At(StepCarriedOut)
+	settled := Share{carriedOut.Reached + carriedOut.Lost, adopted.Reached}
+	if mostAwaitAnAnswer := adopted.Waiting > adopted.Reached+adopted.Lost; mostAwaitAnAnswer {
+		settled.Whole += adopted.Waiting
+	}
+	addIf(settled.Whole > 0 && settled.Part < max(minCases, settled.Whole-settled.Part), UnknownEffect, settled)
 	addIf(carriedOut.Reached > 0 && path.All.At(StepSeen).Reached == 0 && !hasCaution(NotSeen),
 		UnseenEffect, Share{0, carriedOut.Reached})
 

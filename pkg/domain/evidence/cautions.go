@@ -144,6 +144,11 @@ func hasEffect(effects ...Effect) func(*Vote) bool {
 // isInForce reports whether the vote's decision is in force. EffectNotAdopted also covers overturned decisions.
 func isInForce(v *Vote) bool { return v.Effect != EffectNotAdopted }
 
+// canHaveDueDate leaves out a decision of others without one, because no meeting is asked for it.
+func canHaveDueDate(v *Vote) bool {
+	return isInForce(v) && (v.Effect != EffectUndated || !v.Traits.Has(WasDecidedElsewhere))
+}
+
 func wasAdopted(v *Vote) bool { return isInForce(v) || v.Traits.Has(WasReversed) }
 
 func usersCouldVote(v *Vote) bool { return v.CountsInRoleStats() && v.Traits.Has(UsersCouldVote) }
@@ -160,7 +165,7 @@ var generalWarningRules = []warningRule{
 	{code: Deferred, appliesTo: anyVote, hasProblem: endedUndecided, warnIf: flawedRateTest},
 	{code: MostlyNotDone, appliesTo: hasEffect(EffectDone, EffectNotDone), hasProblem: hasEffect(EffectNotDone),
 		warnIf: majorityRateTest},
-	{code: NoDueDate, appliesTo: isInForce, hasProblem: hasEffect(EffectUndated), warnIf: omissionRateTest},
+	{code: NoDueDate, appliesTo: canHaveDueDate, hasProblem: hasEffect(EffectUndated), warnIf: omissionRateTest},
 	{code: Reversed, appliesTo: wasAdopted, hasProblem: hasTrait(WasReversed), warnIf: overruledRateTest},
 	{code: FewUsers, appliesTo: usersCouldVote, hasProblem: hasTrait(HasFewUsers), warnIf: weakVoteRateTest},
 	{code: LowWeightVotes, appliesTo: usersCouldVote, hasProblem: hasTrait(HasLowWeightVotes),

@@ -69,9 +69,11 @@ func (c *codec) readOrWriteDecision(d *decisionFacts) {
 	readOrWriteNumber(c, &d.openedSeq)
 	readOrWriteNumber(c, &d.closedSeq)
 	readOrWriteNumber(c, &d.outcome)
-	c.flags(&d.adopted, &d.undecided, &d.amended,
+	c.flags(&d.adopted, &d.amended,
 		&d.implementation.done, &d.implementation.refused, &d.implementation.explained)
-	c.flags(&d.heldInTavolo, &d.isInForce, &d.awaitsManagement, &d.isRequestOverdue, &d.isOutside, &d.hasOptions)
+	c.flags(&d.heldInTavolo, &d.isRequestOverdue, &d.hasOptions)
+	readOrWriteNumber(c, &d.fate)
+	c.instant(&d.fateSince)
 	readOrWriteNumber(c, &d.firstSeq)
 	c.instant(&d.implementation.due)
 	c.instant(&d.implementation.doneAt)

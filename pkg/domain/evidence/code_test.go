@@ -13,7 +13,7 @@ func fullPart() Part {
 	at := time.Date(2025, 3, 4, 17, 30, 0, 999, time.UTC)
 	found := []Finding{{Code: "token_vote", Decisions: []string{"a", "b"}, Item: "i", Initiative: "n", Groups: []string{"user"}, People: 3, At: at, Evidence: []uint64{1, 1 << 63}}}
 	return Part{
-		decision: &decisionFacts{id: "n:s:d", item: "i", closedAt: at, openedSeq: 7, closedSeq: 9, outcome: 2, undecided: true,
+		decision: &decisionFacts{id: "n:s:d", item: "i", closedAt: at, openedSeq: 7, closedSeq: 9, outcome: 2, fate: fateAwaited, fateSince: at,
 			amended: true, implementation: implementationFacts{due: at, doneAt: at.Add(time.Hour), explained: true},
 			confirmation: pendingConfirmation{deadline: at, lateAnswerSeq: 12},
 			userInfluence: perUserDefinition[userInfluence]{

@@ -15,26 +15,43 @@ type pendingConfirmation struct {
 	lateAnswerSeq uint64
 }
 
-// missingOrLateConfirmation checks whether the management confirmed or refused a decision in time. If the answer is
-// missing or came late, it returns the deadline and any late answer. Otherwise it returns the zero value.
+// managementRequest returns nil unless the management is asked to grant or to confirm the outcome.
+func managementRequest(vote *decision.State) *decision.Confirmation {
+	if vote.Charter.GetToOtherBody() {
+		return nil
+	}
+	return vote.Request()
+}
+
+// lacksAnswer is also true before a request is sent, and after the group has stopped waiting.
+func lacksAnswer(vote *decision.State) bool {
+	progress := vote.Progress()
+	return progress == decision.LabelUnsent || progress == decision.LabelWaiting || progress == decision.LabelUnanswered
+}
+
+// earliestTime allows for a step that a meeting wrote down, which can have happened at any time since the one before.
+func earliestTime(step *decision.Act) time.Time {
+	if step.InSession != "" {
+		return step.At.Add(-reportingGrace)
+	}
+	return step.At
+}
+
+// missingOrLateConfirmation returns the zero value if the management answered in time, or was never sent the request.
 func missingOrLateConfirmation(vote *decision.State) pendingConfirmation {
-	request := vote.Confirmation()
-	if request == nil {
+	request := managementRequest(vote)
+	if request == nil || request.Unsent {
 		return pendingConfirmation{}
 	}
 
 	deadline, err := decision.DueEnd(request.Due)
-	if err != nil { // there is no deadline
-		return pendingConfirmation{}
-	}
-
-	if request.Answer == nil && vote.Summary().WaitsFor == decision.NextStepConfirmation {
+	switch {
+	case err != nil: // there is no deadline
+	case lacksAnswer(vote):
 		return pendingConfirmation{deadline: deadline}
-	}
-	if cameLate := request.Answer != nil && !request.Answer.At.Before(deadline); cameLate {
+	case request.Answer != nil && !earliestTime(request.Answer).Before(deadline):
 		return pendingConfirmation{deadline: deadline, lateAnswerSeq: request.Answer.Seq}
 	}
-
 	return pendingConfirmation{}
 }
 
@@ -57,16 +74,18 @@ func (d *decisionFacts) lateConfirmationFindings(asOf time.Time) []Finding {
 // isRequestOverdue reports whether the request to the management is unsent, or was sent too late. Only decisions whose
 // deadline counts from the sending record it reliably.
 func isRequestOverdue(vote *decision.State) bool {
-	request := vote.Confirmation()
+	request := managementRequest(vote)
 	if request == nil || !vote.Charter.ConfirmFromSending {
 		return false
 	}
 
 	askedAt := request.SentAt
-	if askedAt.IsZero() && request.Answer != nil {
-		askedAt = request.Answer.At
+	if request.Sending != nil && askedAt.Equal(request.Sending.At) {
+		askedAt = earliestTime(request.Sending)
+	} else if askedAt.IsZero() && request.Answer != nil {
+		askedAt = earliestTime(request.Answer)
 	}
-	return vote.Summary().Unsent || askedAt.Sub(vote.ClosedAt) > decision.SendWithin
+	return request.Unsent && lacksAnswer(vote) || askedAt.Sub(vote.ClosedAt) > decision.SendWithin
 }
 
 func (d *decisionFacts) unsentRequestFindings(asOf time.Time) []Finding {

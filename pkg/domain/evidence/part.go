@@ -33,21 +33,18 @@ type decisionFacts struct {
 	closedAt, openedAt   time.Time
 	openedSeq, closedSeq uint64
 	outcome              eventv1.Outcome // the result of the count, even if the question was deferred later
-	adopted, undecided   bool            // the final outcome; a deferred question is undecided
+	adopted              bool            // the question got a yes, whoever has the last word
 	amended              bool
 	implementation       implementationFacts
-	confirmation         pendingConfirmation // set if the management's confirmation is missing or was late
+	confirmation         pendingConfirmation // set if the management's answer is missing or was late
 	userInfluence        perUserDefinition[userInfluence]
 	findings             []Finding
 	actSeqs              []uint64 // log sequences of objections and follow-up steps, such as the implementation
 	firstSeq             uint64   // log sequence at which the question was first posed
 	heldInTavolo         bool
-	// isInForce is true if the decision was adopted, needs no further confirmation, and has not been refused, reversed
-	// or replaced. awaitsManagement is true while the management must still confirm it.
-	isInForce, awaitsManagement bool
-	// isOutside is true if someone else decided. The group then adopted nothing, and the proposal may have lost.
-	isOutside  bool
-	hasOptions bool
+	fate                 fate
+	fateSince            time.Time
+	hasOptions           bool
 	// isRequestOverdue is true if the request to the management is unsent, or was sent too late.
 	isRequestOverdue bool
 	answersCountedAt time.Time
@@ -158,7 +155,7 @@ type itemFacts struct {
 	proposerHasSide bool
 	// decided is true if a vote on the item adopted or rejected a proposal.
 	decided bool
-	// passed is true if a decision on the item is in force. failed is true if one was rejected, refused or reversed.
+	// passed is true if an outcome of the item is in force or answered. failed is true if one ended otherwise.
 	passed, failed bool
 	// onAgenda is true if the item is on the agenda of any session.
 	onAgenda       bool
@@ -326,27 +323,22 @@ func OfDecision(
 	d *aggregate.Aggregate, agendaItem *item.State, meeting *session.State,
 	roleInput *role.Case, judgements []role.Judgement, changes RecentChanges,
 ) Part {
-	vote, finalOutcome := d.Decision, d.Decision.Final()
+	vote := d.Decision
 	facts := &decisionFacts{
 		id: d.ID, item: vote.Item, outcome: vote.Outcome, firstSeq: vote.FirstSeq,
 		openedAt: vote.OpenedAt, closedAt: vote.ClosedAt, openedSeq: vote.OpenedSeq, closedSeq: vote.ClosedSeq,
-		adopted:        finalOutcome == eventv1.Outcome_OUTCOME_ADOPTED,
-		undecided:      finalOutcome == eventv1.Outcome_OUTCOME_NO_DECISION,
-		amended:        len(vote.Amendments) > 0,
-		implementation: implementationState(vote),
-		userInfluence:  ballotInfluence(vote, roleInput, judgements),
-		confirmation:   missingOrLateConfirmation(vote),
-		heldInTavolo:   vote.HeldLive(),
+		adopted:          vote.IsAdopted(),
+		fate:             fateOf(vote),
+		fateSince:        fateSince(vote),
+		amended:          len(vote.Amendments) > 0,
+		implementation:   implementationState(vote),
+		userInfluence:    ballotInfluence(vote, roleInput, judgements),
+		confirmation:     missingOrLateConfirmation(vote),
+		heldInTavolo:     vote.HeldLive(),
+		hasOptions:       len(vote.Options) > 0,
+		isRequestOverdue: isRequestOverdue(vote),
+		answersCountedAt: vote.AnswersCountedAt,
 	}
-
-	status := vote.Summary().Status
-	overturnedStatuses := []decision.Status{decision.StatusRefused, decision.StatusReversed, decision.StatusReplaced}
-	facts.isRequestOverdue = isRequestOverdue(vote)
-	facts.answersCountedAt = vote.AnswersCountedAt
-	facts.awaitsManagement = status == decision.StatusAwaitingManagement
-	facts.isOutside, facts.hasOptions = vote.IsOutside(), len(vote.Options) > 0
-	facts.isInForce = facts.adopted && !facts.awaitsManagement && !facts.isOutside &&
-		!slices.Contains(overturnedStatuses, status)
 
 	for _, act := range vote.Acts {
 		facts.actSeqs = append(facts.actSeqs, act.Seq)

@@ -27,8 +27,8 @@ var Steps = []Step{StepRaised, StepDiscussed, StepDecided, StepAdopted, StepCarr
 const (
 	// reportingGrace lets a monthly group report an implementation at its next meeting.
 	reportingGrace = 30 * 24 * time.Hour
-	// maxDueDistance is the furthest that a due date can be from its decision and still bind anyone.
-	maxDueDistance = 365 * 24 * time.Hour
+	// timeWithoutDueDate is how long a decision without a due date can take and still be in time.
+	timeWithoutDueDate = 365 * 24 * time.Hour
 	// maxMonths limits the list of months, whatever period a request names.
 	maxMonths = 120
 )
@@ -102,9 +102,10 @@ type itemHistory struct {
 
 // itemOutcome is a decision that adopted or rejected something.
 type itemOutcome struct {
-	closedAt, firstDue, doneAt             time.Time
-	isInForce, awaitsManagement, isRefused bool
-	seenByUser                             perUserDefinition[bool]
+	fate                    fate
+	since, firstDue, doneAt time.Time
+	isRefused, isElsewhere  bool
+	seenByUser              perUserDefinition[bool]
 }
 
 func (facts *Reading) traceItems(
@@ -146,7 +147,7 @@ func (facts *Reading) traceItems(
 			traits.setIf(d.hasOptions && !hasUsersAdvice[d.item][n], HadGivenOptions)
 		}
 
-		if item := items[d.item]; item != nil && !d.undecided {
+		if item := items[d.item]; item != nil && d.fate != fateUndecided {
 			item.history.outcomes = append(item.history.outcomes, d.asOutcome(isServiceUser))
 		}
 	}
@@ -179,8 +180,8 @@ func (h *itemHistory) addDiscussion(meeting *sessionExtract) {
 
 func (d *decisionFacts) asOutcome(isServiceUser map[scopedID]perUserDefinition[bool]) itemOutcome {
 	outcome := itemOutcome{
-		closedAt: d.closedAt, firstDue: d.implementation.firstDue, doneAt: d.implementation.doneAt,
-		isInForce: d.isInForce, awaitsManagement: d.awaitsManagement, isRefused: d.implementation.refused,
+		fate: d.fate, since: d.fateSince, firstDue: d.implementation.firstDue, doneAt: d.implementation.doneAt,
+		isRefused: d.implementation.refused, isElsewhere: d.userInfluence[0].traits.Has(WasDecidedElsewhere),
 	}
 	for _, witness := range d.implementation.witnesses {
 		outcome.seenByUser = either(outcome.seenByUser, isServiceUser[scopedID{initiativeOf(d.id), witness}])
@@ -217,30 +218,41 @@ func (i *itemFacts) progress(discussedAt time.Time, whoCountsAsUser string, asOf
 		return progress{StepDiscussed, !i.admissionRefused && !i.withdrawn && stillHasTime(discussedAt, asOf)}
 	}
 
+	// An answered question does not hide what became of the item's other outcomes.
+	outcomes := filter(i.history.outcomes, func(o *itemOutcome) bool { return o.fate != fateAnswered })
+	if len(outcomes) == 0 {
+		return progress{StepCarriedOut, stillHasTime(i.history.outcomes[0].since, asOf)}
+	}
+
 	var inForce []progress
-	awaitsManagement := false
-	for _, outcome := range i.history.outcomes {
-		if outcome.isInForce {
+	awaitsAnswer := false
+	for _, outcome := range outcomes {
+		switch outcome.fate {
+		case fateInForce:
 			inForce = append(inForce, outcome.progress(whoCountsAsUser, asOf))
+		case fateAwaited:
+			awaitsAnswer = awaitsAnswer || stillHasTime(outcome.since, asOf)
+		case fateDormant:
+			awaitsAnswer = true
 		}
-		awaitsManagement = awaitsManagement || outcome.awaitsManagement && stillHasTime(outcome.closedAt, asOf)
 	}
 	if len(inForce) == 0 {
-		return progress{StepDecided, awaitsManagement}
+		return progress{StepDecided, awaitsAnswer}
 	}
 	return slices.MinFunc(inForce, compareProgress)
 }
 
 func (o itemOutcome) progress(whoCountsAsUser string, asOf time.Time) progress {
-	deadline, waitsUntil := o.closedAt.Add(maxDueDistance), o.closedAt.Add(maxProposalWait)
-	if !o.firstDue.IsZero() && !o.firstDue.After(deadline) {
+	// No meeting is asked what became of a decision of others, so silence about it is no loss.
+	deadline, hasTime := o.since.Add(timeWithoutDueDate), o.isElsewhere || stillHasTime(o.since, asOf)
+	if !o.firstDue.IsZero() {
 		deadline = o.firstDue.Add(reportingGrace)
-		waitsUntil = deadline
+		hasTime = !asOf.After(deadline)
 	}
 
 	switch {
 	case o.doneAt.IsZero():
-		return progress{StepAdopted, !o.isRefused && !asOf.After(waitsUntil)}
+		return progress{StepAdopted, !o.isRefused && hasTime}
 	case o.doneAt.After(deadline):
 		return progress{reached: StepAdopted}
 	case o.seenByUser.get(whoCountsAsUser):

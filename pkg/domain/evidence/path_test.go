@@ -116,8 +116,8 @@ func TestPathShowsWhatIsAbsentOrStaysOpen(t *testing.T) {
 		"everything is due in 2035": {
 			func(w *testWorkspace) { w.monthly(11, withActs("{kind: implementation_due, due: 2035-01-01}")) },
 			pathPage{
-				Users: "22 22 22 22 0+4-18 0", Others: "11 11 11 11 0+2-9 0", Months: elevenMonths,
-				Cautions: []string{"carried_out: not_in_time 27/27"},
+				Users: "22 22 22 22 0+22 0", Others: "11 11 11 11 0+11 0", Months: elevenMonths,
+				BlindSpots: []string{"effect"},
 			},
 		},
 

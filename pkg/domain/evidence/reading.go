@@ -255,13 +255,12 @@ func (facts *Reading) connectDecisions(sessions map[string]*sessionExtract, disc
 }
 
 func (i *itemFacts) addDecision(d *decisionFacts) {
-	i.decided = i.decided || !d.undecided
+	i.decided = i.decided || d.fate != fateUndecided
 
-	switch {
-	case d.isInForce:
+	switch d.fate {
+	case fateInForce, fateAnswered:
 		i.passed = true
-	case d.undecided, d.awaitsManagement, d.isOutside: // the result is still open
-	default:
+	case fateFailed, fateNotGranted:
 		i.failed = true
 	}
 

@@ -64,7 +64,7 @@ func (v *Vote) CountsInRoleStats() bool { return !v.Reason.Excludes() }
 type Effect string
 
 const (
-	EffectNotAdopted Effect = "not_adopted" // nothing to implement: not adopted, overturned or still unconfirmed
+	EffectNotAdopted Effect = "not_adopted" // nothing to implement: not adopted, overturned or not granted
 	EffectUndated    Effect = "no_due_date" // adopted, but no one set a due date or reported on the implementation
 	EffectDueLater   Effect = "due_later"   // the due date is still in the future
 	EffectDone       Effect = "done"
@@ -225,7 +225,7 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, asOf time.Time) Vote {
 func (d *decisionFacts) implementationStatus(asOf time.Time) Effect {
 	implementation := d.implementation
 	switch {
-	case !d.isInForce:
+	case d.fate != fateInForce:
 		return EffectNotAdopted
 	case implementation.done:
 		return EffectDone

@@ -49,13 +49,15 @@ const (
 	UsersWereAbsent
 	// HadGivenOptions means a choice among options, on an item for which no service user advised or proposed anything.
 	HadGivenOptions
+	// WasDecidedElsewhere means that someone else decided, outside the group's meeting.
+	WasDecidedElsewhere
 )
 
 // TraitCodes holds the stable code for each notable property of a vote, in the order of the bits in Traits.
 var TraitCodes = []string{
 	"planning", "working_group", "users_voted", "few_users", "light_votes", "vetoed", "reversed", "decided_alone",
 	"totals_only", "relabelled", "side_changed", "agreement", "denied", "own_ballots", "minutes_approved",
-	"users_absent", "given_options",
+	"users_absent", "given_options", "elsewhere",
 }
 
 // Has reports whether a trait is set.
@@ -112,9 +114,10 @@ func voteTraits(vote *decision.State, poll *decision.Poll, users role.Party) (tr
 	soleDeciderIsNonUser := soleDecider != "" && !slices.Contains(users.Members, soleDecider)
 	traits.setIf(onlyVoterIsNonUser || soleDeciderIsNonUser, WasDecidedAlone)
 
-	status := vote.Summary().Status
-	traits.setIf(status == decision.StatusRefused || vetoedByOthers(vote, users), WasVetoed)
-	traits.setIf(status == decision.StatusReversed || status == decision.StatusReplaced, WasReversed)
+	isRefusedByManagement := managementRequest(vote) != nil && vote.Progress() == decision.LabelRefused
+	traits.setIf(isRefusedByManagement || vetoedByOthers(vote, users), WasVetoed)
+	traits.setIf(vote.IsAdopted() && isUndone(vote.Progress()), WasReversed)
+	traits.setIf(vote.IsOutside(), WasDecidedElsewhere)
 
 	wasImportedLate := !vote.HeldLive() && vote.RuleRecordedAt.Sub(vote.ClosedAt) > maxImportDelay
 	listsSecretVoters := vote.Charter.GetSecret() && len(vote.ReportedTotals().GetTookPart()) > 0

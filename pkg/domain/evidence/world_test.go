@@ -28,6 +28,8 @@ type testWorkspace struct {
 	actor *eventv1.Actor
 	// prepare changes each command before it is decided; it may be nil.
 	prepare func(*commandv1.Command)
+	// withSideEffects also records what a command changes in other aggregates.
+	withSideEffects bool
 }
 
 type logEntry struct {
@@ -62,7 +64,8 @@ func (w *testWorkspace) execute(cmd *commandv1.Command) {
 	}
 
 	a, _ := w.load(key)
-	events, err := aggregate.Decide(a, cmd, w.load, time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC))
+	now := time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC)
+	events, err := aggregate.Decide(a, cmd, w.load, now)
 	if err != nil {
 		w.t.Fatalf("decide %T: %v", cmd.Of, err)
 	}
@@ -71,7 +74,22 @@ func (w *testWorkspace) execute(cmd *commandv1.Command) {
 		return
 	}
 
-	c := &eventv1.Commit{Id: fmt.Sprint("c", len(w.log)+1), Version: a.Version + 1, Actor: cmd.Actor, Events: events}
+	var effects []aggregate.SideEffect
+	if w.withSideEffects {
+		if effects, err = aggregate.SideEffects(a, cmd, events, w.load, now); err != nil {
+			w.t.Fatal(err)
+		}
+	}
+
+	w.commit(key, cmd.Actor, events)
+	for _, effect := range effects {
+		w.commit(effect.Key, cmd.Actor, effect.Events)
+	}
+}
+
+func (w *testWorkspace) commit(key aggregate.Key, actor *eventv1.Actor, events []*eventv1.Event) {
+	a, _ := w.load(key)
+	c := &eventv1.Commit{Id: fmt.Sprint("c", len(w.log)+1), Version: a.Version + 1, Actor: actor, Events: events}
 	if !w.recordedAt.IsZero() {
 		c.RecordedAt = timestamppb.New(w.recordedAt)
 	}

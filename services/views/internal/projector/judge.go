@@ -226,6 +226,9 @@ func (d *outdatedDecision) lastRelevantEvent() int64 {
 	for _, act := range vote.Acts {
 		last = max(last, unixMilli(act.At))
 	}
+	if request := vote.Request(); request != nil {
+		last = max(last, unixMilli(request.SentAt))
+	}
 
 	if agendaItem := d.agendaItem.Item; agendaItem != nil {
 		last = max(last, unixMilli(agendaItem.ProposedAt))

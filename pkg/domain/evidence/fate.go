@@ -1,0 +1,88 @@
+package evidence
+
+import (
+	"time"
+
+	"tavolo/pkg/domain/decision"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// fate is what came of a closed decision, as every figure reads it (docs/rules/figures.md, "What came of an outcome").
+type fate int
+
+const (
+	fateUndecided fate = iota
+	// fateFailed is an outcome that was rejected or undone, or a decision of others that did not follow the group.
+	fateFailed
+	// fateNotGranted is a request that was refused, or that ended without an answer.
+	fateNotGranted
+	fateAwaited
+	// fateDormant is an opinion of which the record cannot say that it was ever sent.
+	fateDormant
+	// fateAnswered is an open question that got its answer, and leaves nothing to carry out.
+	fateAnswered
+	// fateOutside is a decision of others, of which the record does not say that it followed the group.
+	fateOutside
+	fateInForce
+)
+
+func fateOf(vote *decision.State) fate {
+	switch {
+	case vote.Final() == eventv1.Outcome_OUTCOME_NO_DECISION:
+		return fateUndecided
+	case vote.IsOutside():
+		return fateOfOutsideDecision(vote)
+	case !vote.IsAdopted():
+		return fateFailed
+	}
+
+	request, progress := vote.Request(), vote.Progress()
+	switch {
+	case isUndone(progress):
+		return fateFailed
+	case progress == decision.LabelRefused, progress == decision.LabelUnanswered,
+		progress == decision.LabelNotDone && request != nil && request.Answer == nil:
+		return fateNotGranted
+	case progress == decision.LabelUnsent && request.Dormant:
+		return fateDormant
+	case progress == decision.LabelUnsent, progress == decision.LabelWaiting:
+		return fateAwaited
+	case vote.Charter.GetOpenQuestion():
+		return fateAnswered
+	}
+	return fateInForce
+}
+
+func fateOfOutsideDecision(vote *decision.State) fate {
+	switch followed := vote.Followed(); {
+	case followed == eventv1.Followed_FOLLOWED_NO:
+		return fateFailed
+	case followed == eventv1.Followed_FOLLOWED_UNSPECIFIED, !vote.IsAdopted(), isUndone(vote.Progress()):
+		return fateOutside
+	}
+	return fateInForce
+}
+
+func isUndone(progress decision.Label) bool {
+	return progress == decision.LabelReversed || progress == decision.LabelReplaced
+}
+
+// leavesNothingToDo reports whether no one has taken on a request, so that its due date binds no one.
+func (f fate) leavesNothingToDo() bool {
+	return f == fateNotGranted || f == fateAwaited || f == fateDormant || f == fateAnswered
+}
+
+// fateSince returns when the time for an outcome's next step began: at its answer, its sending, or else its close.
+func fateSince(vote *decision.State) time.Time {
+	since := vote.ClosedAt
+	if request := vote.Request(); request != nil && request.Answer != nil {
+		since = request.Answer.At
+	} else if request != nil {
+		since = request.SentAt
+	}
+
+	if since.Before(vote.ClosedAt) {
+		return vote.ClosedAt
+	}
+	return since
+}
