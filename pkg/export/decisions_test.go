@@ -1,15 +1,18 @@
 package export_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 func TestDocument_DecisionsTableCombinesBothViews(t *testing.T) {
@@ -77,4 +80,50 @@ func TestCitedDecisionsKeepTheirColumns(t *testing.T) {
 
 	header, _, _ := strings.Cut(file.String(), "\r\n")
 	assertEqual(t, "columns", strings.Split(header, ","), want)
+}
+
+func TestFilesSayWhatCameOfARequest(t *testing.T) {
+	t.Parallel()
+
+	at := timestamppb.New(time.Date(2026, 3, 4, 23, 30, 0, 0, time.UTC))
+	e := emptyEvaluation()
+	for _, summary := range []*feedv1.Summary{
+		{Kind: "request", Label: "waiting", State: "adopted", Request: &feedv1.RequestSummary{SentAt: at}},
+		{Kind: "request", Label: "accepted_in_part", State: "adopted", Request: &feedv1.RequestSummary{
+			ToOtherBody: true, Body: "Comune", Answer: "in_part", AnsweredAt: at, WrittenDown: true, Reason: "Only one.",
+		}},
+		{Kind: "outside", Label: "decided_by_others", State: "adopted", Outside: &feedv1.OutsideSummary{
+			Heard: true, Followed: eventv1.Followed_FOLLOWED_IN_PART,
+		}},
+	} {
+		e.Roles.Decisions = append(e.Roles.Decisions, &apiv1.DecisionRoles{
+			Id: summary.Label, ClosedAt: at, Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Summary: summary,
+			Roles: []*apiv1.Judgement{{Who: "users:strict", Role: "none", RoleAtDecision: "none", Reason: "absent"}},
+		})
+	}
+
+	endings := []string{
+		",origin,outcome_kind,label,addressee,sent_on,request_answer,request_answered_on,answer_source,followed",
+		",request,waiting,management,2026-03-05,,,,",
+		",request,accepted_in_part,other_body,,in_part,2026-03-05,written_down,",
+		",outside,decided_by_others,,,,,,in_part",
+	}
+	for _, document := range []*export.Document{e.DocumentOf("roles"), e.DocumentOf("decisions"), e.Open()} {
+		var codes, labels strings.Builder
+		table := &document.Tables[0]
+		if err := errors.Join(
+			export.CSV{}.Write(&codes, table), export.CSV{Labels: true, Lang: export.English}.Write(&labels, table),
+		); err != nil {
+			t.Fatal(err)
+		}
+
+		for i, line := range strings.Fields(codes.String()) {
+			if !strings.HasSuffix(line, endings[i]) {
+				t.Errorf("%s, line %d = %q, want it to end in %q", table.Name, i, line, endings[i])
+			}
+		}
+		if strings.Contains(labels.String(), "Approved") {
+			t.Errorf("%s calls something approved that the group did not decide:\n%s", table.Name, &labels)
+		}
+	}
 }

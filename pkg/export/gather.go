@@ -374,6 +374,7 @@ func VoteOf(decision *apiv1.DecisionRoles, view *apiv1.DecisionView) Vote {
 		Rule: enumCode(view.Charter.GetRule().GetMethod()), Outcome: enumCode(decision.Outcome),
 		Opened: timeOrZero(view.OpenedAt), Closed: timeOrZero(decision.ClosedAt),
 		State: view.Summary.GetState(), NextDeadline: view.Summary.GetUntil(),
+		Kind: view.Summary.GetKind(), Label: view.Summary.GetLabel(),
 
 		Told:           Figures(view),
 		SmallCells:     Thresholds(view).Current(),
@@ -407,6 +408,10 @@ func (e *Evaluation) Open() *Document {
 		"workspace", "region", "initiative", "session", "decision", "scope", "area", "stage", "closed_on", "outcome",
 		"who", "role", "rule", "reason", "state", "until", "origin",
 	}
+	for _, column := range outcomeColumns() {
+		publicColumns = append(publicColumns, column.Name)
+	}
+
 	for _, name := range publicColumns {
 		sourceIndex := roles.columnIndex(name)
 		public.Columns = append(public.Columns, roles.Columns[sourceIndex])

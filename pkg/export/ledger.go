@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -208,7 +209,7 @@ func newRolesTable() Table {
 	scopes := labelledValues("scope/", "strategic_planning", "area")
 	areas := labelledValues("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")
 	stages := labelledValues("stage/", "commission", "design", "deliver", "assess")
-	outcomes := labelledValues("outcome/", "adopted", "rejected", "no_decision")
+	outcomes := stateValues(decision.StatusAdopted, decision.StatusRejected, decision.StatusNoDecision)
 	strictAndBroad := []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
 	sessionKinds := labelledValues("session_kind/",
 		"meeting", "plenary", "working_group", "focus_group", "reflective_meeting", "assembly", "public_event")
@@ -220,8 +221,8 @@ func newRolesTable() Table {
 		codeColumns(strictAndBroad, "who"), codeColumns(roleValues(), "role", "role_at_decision"),
 		columns(Integer, "rule"), codeColumns(reasonValues(), "reason"), columns(Decimal, "power"), columns(Text, "flags"),
 		codeColumns(yesNoValues(), "counted", "can_prevent", "can_decide"), columns(Decimal, "prevent", "initiate"),
-		codeColumns(sessionKinds, "session_kind"), codeColumns(stateValues(), "state"), columns(Day, "until"),
-		codeColumns(originValues(), "origin"),
+		codeColumns(sessionKinds, "session_kind"), codeColumns(stateValues(decision.Statuses()...), "state"),
+		columns(Day, "until"), codeColumns(originValues(), "origin"), outcomeColumns(),
 	))
 	table.column("flags").Words = flagValues()
 
@@ -240,7 +241,7 @@ func (e *Evaluation) roleRow(decision *apiv1.DecisionRoles, region string, userR
 
 	stateCell, deadlineCell := summaryCells(decision.Summary)
 
-	return []any{
+	cells := []any{
 		decision.Workspace, region, decision.Initiative, decision.Session, decision.Id,
 		enumCell(decision.Scope), enumCell(decision.Area), enumCell(decision.Stage),
 		e.local(decision.ClosedAt.AsTime()), enumCell(decision.Outcome),
@@ -251,6 +252,7 @@ func (e *Evaluation) roleRow(decision *apiv1.DecisionRoles, region string, userR
 
 		enumCell(decision.SessionKind), stateCell, deadlineCell, enumCell(decision.Origin),
 	}
+	return append(cells, e.outcomeCells(decision.Summary)...)
 }
 
 func yesNoValues() []Value { return labelledValues("option/", "no", "yes") }

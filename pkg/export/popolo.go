@@ -32,6 +32,8 @@ type Vote struct {
 	State string
 	// NextDeadline is the deadline of the decision's next step, such as ratification, or "" if there is none.
 	NextDeadline string
+	// Kind and Label are those of the decision's summary. Only the kind "decision" is the group's own.
+	Kind, Label string
 	// Role is the role of service users (strictly defined) in the decision. Reason is the code that explains it.
 	Role, Reason string
 	// Told holds the vote totals that the public may be told. Totals that could reveal someone's ballot are left out.
@@ -90,6 +92,9 @@ type popoloMotion struct {
 	// State and NextDeadline extend Popolo with the decision's current state and the deadline of its next step.
 	State        string `json:"tavolo:state,omitempty"`
 	NextDeadline string `json:"tavolo:until,omitempty"`
+	// Kind and Label tell a decision from a request and from a decision of others, which all have the result "pass".
+	Kind  string `json:"tavolo:kind,omitempty"`
+	Label string `json:"tavolo:label,omitempty"`
 }
 
 type popoloVoteEvent struct {
@@ -159,6 +164,7 @@ func WritePopolo(w io.Writer, p *Published) error {
 		file.Motions = append(file.Motions, popoloMotion{
 			ID: id, OrganizationID: workspace, LegislativeSessionID: sessionID, Text: vote.Question, Date: closed,
 			Requirement: vote.Rule, Result: result, VoteEvents: []string{id}, State: vote.State, NextDeadline: vote.NextDeadline,
+			Kind: vote.Kind, Label: vote.Label,
 		})
 
 		event := popoloVoteEvent{

@@ -1,15 +1,69 @@
 package export
 
 import (
+	"slices"
 	"time"
 
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// stateValues returns each status that a decision can have, with its labels, for the column "state". The message
-// catalogue keeps these labels under the prefix "outcome/", because outcomes such as "adopted" are statuses too.
-func stateValues() []Value { return labelledValues("outcome/", decision.Statuses()...) }
+// This file has the columns that say whose outcome a decision is, and what came of it (docs/rules/requests.md).
+
+// stateValues labels the codes of the columns "outcome" and "state". There, "adopted" also covers a request and a
+// decision of others, so its label does not say "approved".
+func stateValues(states ...decision.Status) []Value {
+	values := labelledValues("outcome/", states...)
+	values[slices.Index(states, decision.StatusAdopted)].Labels = LabelsFor("state/adopted")
+	return values
+}
+
+func inBothLanguages(say func(lang string) string) Labels {
+	return Labels{It: say(Italian), En: say(English)}
+}
+
+func outcomeColumns() []Column {
+	var labels, answers []Value
+	for _, label := range decision.Labels() {
+		words := inBothLanguages(func(lang string) string { return outcometext.Label(lang, label) })
+		labels = append(labels, Value{string(label), words})
+	}
+	for _, answer := range answerSteps {
+		words := inBothLanguages(func(lang string) string { return outcometext.Step(lang, answer.step, "") })
+		answers = append(answers, Value{answer.code, words})
+	}
+
+	// One member's request gives no role, so it has no row.
+	kinds := labelledValues("outcome_kind/", decision.KindDecision, decision.KindRequest, decision.KindOutside)
+	return slices.Concat(
+		codeColumns(kinds, "outcome_kind"), codeColumns(labels, "label"),
+		codeColumns(labelledValues("addressee/", "management", "other_body"), "addressee"), columns(Day, "sent_on"),
+		codeColumns(answers, "request_answer"), columns(Day, "request_answered_on"),
+		codeColumns(labelledValues("answer_source/", "addressee", "written_down"), "answer_source"),
+		codeColumns(labelledValues("followed/", "yes", "in_part", "no"), "followed"),
+	)
+}
+
+var answerSteps = []struct {
+	code string
+	step eventv1.FollowUpStep
+}{
+	{"yes", eventv1.FollowUpStep_FOLLOW_UP_STEP_YES}, {"in_part", eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART},
+	{"no", eventv1.FollowUpStep_FOLLOW_UP_STEP_NO}, {"answered", eventv1.FollowUpStep_FOLLOW_UP_STEP_ANSWERED},
+}
+
+// outcomeCells has no reason and no name of a body, because the tables hold no free text.
+func (e *Evaluation) outcomeCells(summary *feedv1.Summary) []any {
+	request := summary.GetRequest()
+	return []any{
+		nilIfEmpty(summary.GetKind()), nilIfEmpty(summary.GetLabel()),
+		nilIfEmpty(request.Addressee()), e.dayCell(request.GetSentAt()),
+		nilIfEmpty(request.GetAnswer()), e.dayCell(request.GetAnsweredAt()),
+		nilIfEmpty(request.AnswerSource()), enumCell(summary.GetOutside().GetFollowed()),
+	}
+}
 
 func summaryCells(summary *feedv1.Summary) (state, deadline any) {
 	if summary.GetState() != "" {

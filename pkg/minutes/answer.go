@@ -11,6 +11,7 @@ import (
 	"time"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // This file defines the published output format of `tavolo audit` and `tavolo roles` (see AnswerSchema). The command
@@ -46,6 +47,25 @@ type AnswerDecision struct {
 	Tied     []string     `json:"tied,omitempty"`
 	ClosedAt time.Time    `json:"closed_at"`
 	Roles    []AnswerRole `json:"roles"`
+	// Course is only in the CSV format, because AnswerSchema admits no further keys.
+	Course AnswerCourse `json:"-"`
+}
+
+// AnswerCourse says whose outcome a decision is, and what came of it. Its codes are those of the decision's summary.
+type AnswerCourse struct {
+	Kind, Label, Addressee, SentAt, Answer, AnswerSource string
+}
+
+func courseOf(summary *feedv1.Summary) AnswerCourse {
+	request := summary.GetRequest()
+	course := AnswerCourse{
+		Kind: summary.GetKind(), Label: summary.GetLabel(),
+		Addressee: request.Addressee(), Answer: request.GetAnswer(), AnswerSource: request.AnswerSource(),
+	}
+	if sentAt := request.GetSentAt(); sentAt != nil {
+		course.SentAt = sentAt.AsTime().Format(time.RFC3339)
+	}
+	return course
 }
 
 // AnswerRole is one row of an audit report: how much say a person or group had in a decision. See docs/rules/roles.md.
@@ -81,6 +101,7 @@ func AnswerOf(response *apiv1.ListRolesResponse) *Answer {
 			Department: d.Workspace, Initiative: d.Initiative, Session: d.Session, ID: d.Id,
 			Outcome: fromProto[Outcome](d.Outcome), StatedOutcome: fromProto[Outcome](d.StatedOutcome),
 			ClosedAt: d.ClosedAt.AsTime().UTC(), Winners: d.Winners, Tied: d.Tied, Roles: []AnswerRole{},
+			Course: courseOf(d.Summary),
 		}
 		decision.Roles = append(decision.Roles, mapSlice(d.Roles, RoleOf)...)
 		answer.Decisions = append(answer.Decisions, decision)
@@ -128,10 +149,12 @@ func (a *Answer) WriteCSV(w io.Writer) error {
 	}
 	auditColumns := []string{a.AsOf.Format(time.RFC3339), a.Rules}
 	if a.KnownAt != nil {
-		// known_at comes last, so that the other columns keep their positions.
 		header = append(header, "known_at")
 		auditColumns = append(auditColumns, a.KnownAt.Format(time.RFC3339))
 	}
+
+	// New columns come last, so that the others keep their positions.
+	header = append(header, "outcome_kind", "label", "addressee", "sent_at", "request_answer", "answer_source")
 
 	rows := [][]string{header}
 	for _, decision := range a.Decisions {
@@ -139,6 +162,11 @@ func (a *Answer) WriteCSV(w io.Writer) error {
 			decision.Department, decision.Initiative, decision.Session, decision.ID,
 			string(decision.Outcome), decision.ClosedAt.Format(time.RFC3339),
 		}
+		course := decision.Course
+		courseColumns := []string{
+			course.Kind, course.Label, course.Addressee, course.SentAt, course.Answer, course.AnswerSource,
+		}
+
 		for _, role := range decision.Roles {
 			pivotalCell := ""
 			if role.Pivotal != nil {
@@ -150,7 +178,7 @@ func (a *Answer) WriteCSV(w io.Writer) error {
 				role.Who, role.Role, strconv.Itoa(int(role.Rule)), role.Reason, role.RoleAtDecision,
 				role.Power, role.Shapley, pivotalCell, strings.Join(role.Flags, " "), strings.Join(evidence, " "),
 			}
-			rows = append(rows, slices.Concat(decisionColumns, roleColumns, auditColumns))
+			rows = append(rows, slices.Concat(decisionColumns, roleColumns, auditColumns, courseColumns))
 		}
 	}
 

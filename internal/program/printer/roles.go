@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tavolo/internal/italy"
+	"tavolo/internal/outcometext"
 	"tavolo/internal/program/terminal"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/role"
@@ -41,7 +42,7 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 			_, _ = fmt.Fprintln(w)
 		}
 
-		printDecisionHeading(w, list.Decisions[i], string(decision.Outcome), decision.ClosedAt)
+		printDecisionHeading(w, list.Decisions[i], decision.ClosedAt)
 		if statedOutcome := decision.StatedOutcome; statedOutcome != "" && statedOutcome != decision.Outcome {
 			printSentence(w, "cli/stated-otherwise", "outcome", terminal.Sentence("outcome/"+string(statedOutcome)))
 		}
@@ -75,12 +76,22 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 	return err
 }
 
-func printDecisionHeading(w io.Writer, decision *apiv1.DecisionRoles, outcome string, closedAt time.Time) {
+func printDecisionHeading(w io.Writer, decision *apiv1.DecisionRoles, closedAt time.Time) {
 	question := typed.Isolate(feedv1.Wording(decision))
 	_, _ = fmt.Fprintf(w, "%s  %s\n", DecisionID(decision), question)
-	_, _ = fmt.Fprintf(w, "%s, %s\n", outcomeText(decision, outcome), italy.Day(closedAt))
-	if state := decision.Summary.GetState(); state != "" && state != outcome {
-		printSentence(w, "outcome/"+state)
+
+	summary := cmp.Or(decision.Summary, &feedv1.Summary{State: feedv1.State(decision)})
+	words := outcometext.Of(terminal.Language(), summary, outcometext.Names{})
+	result := words.Label
+	if choice := choiceText(decision); choice != "" && words.Whose == "" {
+		result = choice
+	} else if choice != "" {
+		result = choice + " – " + words.Label
+	}
+
+	_, _ = fmt.Fprintf(w, "%s, %s\n", result, italy.Day(closedAt))
+	if sentences := words.Sentences(); sentences != "" {
+		printRow(w, typed.Isolate(sentences))
 	}
 }
 
@@ -89,7 +100,8 @@ func DecisionID(decision *apiv1.DecisionRoles) string {
 	return decision.Initiative + ":" + decision.Session + ":" + decision.Id
 }
 
-func outcomeText(decision *apiv1.DecisionRoles, outcome string) string {
+// choiceText returns "" for a yes-or-no question.
+func choiceText(decision *apiv1.DecisionRoles) string {
 	joinTitles := func(ids, titles []string) string {
 		names := apiv1.Titles(ids, titles)
 		for i, name := range names {
@@ -107,7 +119,7 @@ func outcomeText(decision *apiv1.DecisionRoles, outcome string) string {
 		return terminal.Sentence("cli/chosen-nothing")
 	}
 
-	return terminal.Sentence("outcome/" + outcome)
+	return ""
 }
 
 func shortenPower(fraction string) string {

@@ -4102,7 +4102,9 @@ type KnownDecision struct {
 	// Role of the users.
 	Role string `protobuf:"bytes,3,opt,name=role,proto3" json:"role,omitempty"`
 	// Reason for the role, as a stable code.
-	Reason        string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Whose outcome it is, as in Summary.kind.
+	Kind          string `protobuf:"bytes,800,opt,name=kind,proto3" json:"kind,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4161,6 +4163,13 @@ func (x *KnownDecision) GetRole() string {
 func (x *KnownDecision) GetReason() string {
 	if x != nil {
 		return x.Reason
+	}
+	return ""
+}
+
+func (x *KnownDecision) GetKind() string {
+	if x != nil {
+		return x.Kind
 	}
 	return ""
 }
@@ -5189,12 +5198,13 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x124\n" +
 	"\x06before\x18\x02 \x01(\v2\x1c.tavolo.api.v1.KnownDecisionR\x06before\x122\n" +
 	"\x05after\x18\x03 \x01(\v2\x1c.tavolo.api.v1.KnownDecisionR\x05after\x12,\n" +
-	"\x06causes\x18\x04 \x03(\v2\x14.tavolo.api.v1.ProofR\x06causes\"\xa8\x01\n" +
+	"\x06causes\x18\x04 \x03(\v2\x14.tavolo.api.v1.ProofR\x06causes\"\xbd\x01\n" +
 	"\rKnownDecision\x127\n" +
 	"\tclosed_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\bclosedAt\x122\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04role\x18\x03 \x01(\tR\x04role\x12\x16\n" +
-	"\x06reason\x18\x04 \x01(\tR\x06reason\"\x9e\x01\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x13\n" +
+	"\x04kind\x18\xa0\x06 \x01(\tR\x04kind\"\x9e\x01\n" +
 	"\x11ListEventsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +

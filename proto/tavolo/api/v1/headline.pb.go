@@ -997,7 +997,7 @@ type VoteRow struct {
 	Effect string `protobuf:"bytes,8,opt,name=effect,proto3" json:"effect,omitempty"`
 	// What else is true of it, as stable codes: planning, working_group, users_voted, few_users, light_votes, vetoed,
 	// reversed, decided_alone, totals_only, relabelled, side_changed, agreement, denied, own_ballots, minutes_approved,
-	// users_absent, given_options.
+	// users_absent, given_options, elsewhere.
 	Traits []string `protobuf:"bytes,9,rep,name=traits,proto3" json:"traits,omitempty"`
 	// Codes of its findings about how the vote was held.
 	Findings []string `protobuf:"bytes,10,rep,name=findings,proto3" json:"findings,omitempty"`

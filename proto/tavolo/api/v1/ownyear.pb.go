@@ -14,6 +14,7 @@ import (
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
+	v1 "tavolo/proto/tavolo/feed/v1"
 	unsafe "unsafe"
 )
 
@@ -250,7 +251,10 @@ type OwnProposal struct {
 	// When the item reached its latest decision or answer, or else when it was proposed.
 	At *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=at,proto3" json:"at,omitempty"`
 	// The reason that was given for a refusal. Empty: none.
-	Reason        string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Whose outcome the latest decision is, and what came of it. Absent: there is none. One member's request counts as a
+	// decision here if the item has no other.
+	Summary       *v1.Summary `protobuf:"bytes,800,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -327,11 +331,18 @@ func (x *OwnProposal) GetReason() string {
 	return ""
 }
 
+func (x *OwnProposal) GetSummary() *v1.Summary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
+}
+
 var File_tavolo_api_v1_ownyear_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_ownyear_proto_rawDesc = "" +
 	"\n" +
-	"\x1btavolo/api/v1/ownyear.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\x87\x01\n" +
+	"\x1btavolo/api/v1/ownyear.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\x87\x01\n" +
 	"\x11GetOwnYearRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -347,14 +358,15 @@ const file_tavolo_api_v1_ownyear_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\awording\x18\x02 \x01(\tR\awording\x12\x12\n" +
 	"\x04role\x18\x03 \x01(\tR\x04role\x12*\n" +
-	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xad\x01\n" +
+	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xe1\x01\n" +
 	"\vOwnProposal\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x1a\n" +
 	"\bdecision\x18\x03 \x01(\tR\bdecision\x12\x14\n" +
 	"\x05state\x18\x04 \x01(\tR\x05state\x12*\n" +
 	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x16\n" +
-	"\x06reason\x18\x06 \x01(\tR\x06reasonB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\x06reason\x18\x06 \x01(\tR\x06reason\x122\n" +
+	"\asummary\x18\xa0\x06 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummaryB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_ownyear_proto_rawDescOnce sync.Once
@@ -375,17 +387,19 @@ var file_tavolo_api_v1_ownyear_proto_goTypes = []any{
 	(*OwnDecision)(nil),           // 2: tavolo.api.v1.OwnDecision
 	(*OwnProposal)(nil),           // 3: tavolo.api.v1.OwnProposal
 	(*timestamppb.Timestamp)(nil), // 4: google.protobuf.Timestamp
+	(*v1.Summary)(nil),            // 5: tavolo.feed.v1.Summary
 }
 var file_tavolo_api_v1_ownyear_proto_depIdxs = []int32{
 	2, // 0: tavolo.api.v1.OwnYear.decisions:type_name -> tavolo.api.v1.OwnDecision
 	3, // 1: tavolo.api.v1.OwnYear.proposals:type_name -> tavolo.api.v1.OwnProposal
 	4, // 2: tavolo.api.v1.OwnDecision.at:type_name -> google.protobuf.Timestamp
 	4, // 3: tavolo.api.v1.OwnProposal.at:type_name -> google.protobuf.Timestamp
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	5, // 4: tavolo.api.v1.OwnProposal.summary:type_name -> tavolo.feed.v1.Summary
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_ownyear_proto_init() }

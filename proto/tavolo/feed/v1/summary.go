@@ -36,3 +36,26 @@ func State(decision Summarized) string {
 	}
 	return strings.ToLower(strings.TrimPrefix(decision.GetOutcome().String(), "OUTCOME_"))
 }
+
+// Addressee returns the stable code of who was asked: management or other_body. It returns "" without a request.
+func (r *RequestSummary) Addressee() string {
+	switch {
+	case r == nil:
+		return ""
+	case r.ToOtherBody:
+		return "other_body"
+	}
+	return "management"
+}
+
+// AnswerSource returns the stable code of who entered the answer: addressee or written_down. It returns "" without an
+// answer.
+func (r *RequestSummary) AnswerSource() string {
+	switch {
+	case r.GetAnswer() == "":
+		return ""
+	case r.WrittenDown:
+		return "written_down"
+	}
+	return "addressee"
+}

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
@@ -85,13 +86,16 @@ func buildYearPage(loc doc.Locale, workspace, initiative string, year *apiv1.Own
 	for _, proposal := range year.Proposals {
 		row := doc.Row{Title: title(proposal.Title), Note: loc.Date(proposal.At)}
 		if proposal.Decision != "" {
-			row.Href, row.Status = doc.DecisionAddress(workspace, proposal.Decision), loc.Status(proposal.State)
+			row.Href, row.Status = doc.DecisionAddress(workspace, proposal.Decision), loc.Outcome(proposal.Summary)
 		} else {
 			row.Href = doc.InitiativeAddress(workspace, initiative, "/items")
 			row.Status = &doc.Status{Text: loc.Say(proposalStates[proposal.State]), Icon: "dash"}
 		}
-		if proposal.Reason != "" {
-			row.Lines = []string{"«" + typed.Isolate(proposal.Reason) + "»"}
+
+		words := loc.OutcomeWords(proposal.Summary, outcometext.Names{})
+		words.Reason = typed.Isolate(cmp.Or(proposal.Reason, words.Reason))
+		if sentences := words.Sentences(); sentences != "" {
+			row.Lines = []string{sentences}
 		}
 		proposals = append(proposals, row)
 	}

@@ -127,9 +127,11 @@ func ownProposals(
 	return proposals, err
 }
 
+// latestDecision returns one member's request only if the item has nothing else, because it has no opening time.
 func latestDecision(decisions []*aggregate.Aggregate, itemID string) (latest *aggregate.Aggregate) {
+	phases := []decision.Phase{decision.Open, decision.Closed, decision.Asked}
 	for _, d := range decisions {
-		counts := d.Decision.Item == itemID && (d.Decision.Phase == decision.Open || d.Decision.Phase == decision.Closed)
+		counts := d.Decision.Item == itemID && slices.Contains(phases, d.Decision.Phase)
 		if counts && (latest == nil || !d.Decision.OpenedAt.Before(latest.Decision.OpenedAt)) {
 			latest = d
 		}
@@ -147,20 +149,32 @@ func ownProposal(proposed, decided *aggregate.Aggregate, now time.Time, decrypt 
 	switch {
 	case decided != nil:
 		vote := decided.Decision
-		status := vote.Summary().At(now).Status
-		proposal.Decision, proposal.State = decided.ID, string(status)
-		if vote.IsOutside() && status == decision.StatusAdopted {
+		proposal.Decision, proposal.Summary = decided.ID, present.Summary(vote, now, decrypt)
+		proposal.State, proposal.Reason = proposal.Summary.State, decrypt(reasonOfRefusal(vote))
+		if vote.IsOutside() && proposal.State == string(decision.StatusAdopted) {
 			proposal.State = decision.WayElsewhere
 		}
 		proposal.At = cmp.Or(present.Time(vote.ClosedAt), present.Time(vote.OpenedAt))
-		if (status == decision.StatusRefused || status == decision.StatusNotDone) && len(vote.Acts) > 0 {
-			proposal.Reason = decrypt(vote.Acts[len(vote.Acts)-1].Words)
-		}
 	case state.Phase == item.Refused:
 		proposal.At, proposal.Reason = present.Time(state.RefusedAt), decrypt(state.RefusedBecause)
 	}
 
 	return proposal
+}
+
+func reasonOfRefusal(vote *decision.State) (reason decider.Words) {
+	if !vote.IsAdopted() {
+		return reason
+	}
+
+	progress := vote.Progress()
+	for _, act := range vote.Acts {
+		if progress == decision.LabelRefused && act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT ||
+			progress == decision.LabelNotDone && act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED {
+			reason = act.Words
+		}
+	}
+	return reason
 }
 
 func newestFirst(a, b *timestamppb.Timestamp) int { return b.AsTime().Compare(a.AsTime()) }

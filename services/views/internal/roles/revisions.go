@@ -112,7 +112,7 @@ func (s decisionsSnapshot) outcomeAndRole(rowID int64) *apiv1.KnownDecision {
 		return nil
 	}
 
-	decisionState := &apiv1.KnownDecision{ClosedAt: d.ClosedAt, Outcome: d.Outcome}
+	decisionState := &apiv1.KnownDecision{ClosedAt: d.ClosedAt, Outcome: d.Outcome, Kind: d.Summary.GetKind()}
 	for _, judgement := range d.Roles {
 		if judgement.Who == s.stakeholderGroup {
 			decisionState.Role, decisionState.Reason = judgement.Role, judgement.Reason

@@ -2381,6 +2381,13 @@ export declare type KnownDecisionJson = {
    * @generated from field: string reason = 4;
    */
   reason?: string;
+
+  /**
+   * Whose outcome it is, as in Summary.kind.
+   *
+   * @generated from field: string kind = 800;
+   */
+  kind?: string;
 };
 
 /**

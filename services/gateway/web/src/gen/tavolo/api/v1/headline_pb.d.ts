@@ -621,7 +621,7 @@ export declare type VoteRowJson = {
   /**
    * What else is true of it, as stable codes: planning, working_group, users_voted, few_users, light_votes, vetoed,
    * reversed, decided_alone, totals_only, relabelled, side_changed, agreement, denied, own_ballots, minutes_approved,
-   * users_absent, given_options.
+   * users_absent, given_options, elsewhere.
    *
    * @generated from field: repeated string traits = 9;
    */

@@ -5,6 +5,7 @@
 /* eslint-disable */
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
+import type { SummaryJson } from "../../feed/v1/summary_pb";
 
 /**
  * GetOwnYearRequest asks for a participant's roles and proposals in one calendar year.
@@ -153,5 +154,13 @@ export declare type OwnProposalJson = {
    * @generated from field: string reason = 6;
    */
   reason?: string;
+
+  /**
+   * Whose outcome the latest decision is, and what came of it. Absent: there is none. One member's request counts as a
+   * decision here if the item has no other.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 800;
+   */
+  summary?: SummaryJson;
 };
 
