@@ -163,7 +163,7 @@ test("A member's profile has her year and what became of her proposals", async (
   await send("CloseVoting");
 
   const phone = await group.at("ada", "it", "/me");
-  await becomes(() => text(phone), /Hai partecipato a 1 decisione.*In 1 hai deciso anche tu.*Il giardino/s);
+  await becomes(() => text(phone), /Hai partecipato a 1 decisione.*In 1 hai deciso anche tu.*Il giardino\s+Decisa/s);
   await photograph(phone, "me");
   await follow("Vedi la decisione", phone);
   await becomes(() => text(phone), /Fare un.aiuola/);

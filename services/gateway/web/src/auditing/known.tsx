@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { ask } from "../api";
 import type { KnownDecisionJson, RevisionViewJson } from "../gen/tavolo/api/v1/evidence_pb";
-import { OutcomeName } from "../parts/badges";
+import { OutcomeName, StateName } from "../parts/badges";
 import { Button, Notice } from "../parts/form";
 import { A, Empty, Loading, Problem } from "../parts/screen";
 import { Cell, Head, Row, Table } from "../parts/table";
@@ -64,11 +64,18 @@ function Revisions({ workspace, since, query }: { workspace: string; since: stri
   );
 }
 
+// A revision is about the outcome itself, so a request is named without what came of it.
+function KnownOutcome({ d }: { d: KnownDecisionJson }) {
+  if (d.outcome !== "OUTCOME_ADOPTED") return <OutcomeName outcome={d.outcome} />;
+  if (d.kind === "request") return <strong class="outcome">{t("web/known-request")}</strong>;
+  return <StateName d={{ summary: { label: d.kind === "outside" ? "decided_by_others" : "decided" } }} />;
+}
+
 // said shows role, outcome and day of a decision as one reading of the record had them, or the text `none`.
 const said = (d: KnownDecisionJson | undefined, none: Key) =>
   d ? (
     <>
-      {t(`role/${d.role}` as Key)} <OutcomeName outcome={d.outcome} />
+      {t(`role/${d.role}` as Key)} <KnownOutcome d={d} />
       {d.closedAt && <span class="note d-block">{day(d.closedAt)}</span>}
     </>
   ) : (

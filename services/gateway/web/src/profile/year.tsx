@@ -1,10 +1,11 @@
 // The person's own part in one group's decisions of this year, and what became of their proposals.
 import { ask, useAsked } from "../api";
 import type { OwnDecisionJson, OwnProposalJson } from "../gen/tavolo/api/v1/ownyear_pb";
+import { outcomeWords, sentences } from "../parts/outcomewords";
 import { Loading, Problem } from "../parts/screen";
 import { address } from "../route";
 import { own } from "../typed";
-import { type Key, day, has, t } from "../words";
+import { type Key, day, t } from "../words";
 import type { Seat } from "./seats";
 
 const roles: [string, Key][] = [
@@ -19,23 +20,6 @@ const itemStates: Record<string, Key> = {
   proposed: "web/proposal-proposed",
   not_admitted: "web/proposal-not-admitted",
   withdrawn: "web/proposal-withdrawn",
-};
-
-// The same badges as in site/doc/components.go.
-const badges: Record<string, string> = {
-  proposed: "wait i-wait",
-  voting: "wait i-vote",
-  awaiting_management: "wait i-wait",
-  adopted: "go i-check",
-  in_progress: "go i-arrow",
-  done: "go i-done",
-  overdue: "stop i-warn",
-  refused: "stop i-stop",
-  reversed: "stop i-stop",
-  not_done: "stop i-stop",
-  rejected: "i-cross",
-  replaced: "i-swap",
-  elsewhere: "i-arrow",
 };
 
 export function OwnYear({ seat, groupTitle }: { seat: Seat; groupTitle: string | undefined }) {
@@ -110,17 +94,20 @@ function RoleBar({ decisions }: { decisions: OwnDecisionJson[] }) {
 }
 
 function Proposal({ proposal, href }: { proposal: OwnProposalJson; href: string }) {
-  const { title, state = "", at, reason } = proposal;
-  const stateKey = itemStates[state] ?? [`outcome/${state}`].find(has) ?? "web/proposal-admitted";
+  const { title, state = "", at, reason, summary } = proposal;
+  const words = outcomeWords(summary);
+  const label = words.label || t(itemStates[state] ?? "web/proposal-admitted");
+  const tone = state === "proposed" ? "wait" : words.tone;
+  const details = sentences({ ...words, reason: reason || words.reason });
   return (
     <li>
       <a class="row" href={href}>
         <div>
           <b>{title ? own(title) : t("web/proposal-gone")}</b>
           <span class="facts-line">
-            <span class={`status ${badges[state] ?? "i-dash"}`}>{t(stateKey)}</span>{" "}
-            <span class="small">{reason ? `«${own(reason)}»` : at && day(at)}</span>
+            <strong class={`outcome ${tone}`}>{label}</strong> <span class="small">{at && day(at)}</span>
           </span>
+          {details && <span class="small d-block">{details}</span>}
         </div>
       </a>
     </li>
