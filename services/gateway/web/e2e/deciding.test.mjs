@@ -405,14 +405,14 @@ test("Whoever carries a decision out says what became of it", async () => {
   await bruno.close();
 });
 
-test("A decision says on top that it waits for the management, and that the management refused it", async () => {
+test("A request says on top that it is not sent yet, and then that the management refused it", async () => {
   const question = "Aprire la domenica?";
   const decision = await prepare("domenica", question, { ratification: "RATIFICATION_MERIT" });
   await call("OpenVoting", { decision });
   await ballots(decision, { giulia: "FOR", bruno: "FOR" });
   await asLead("CloseVoting", decision);
   const result = card(ada, question).locator(".came-out");
-  await result.getByText("Aspetta la direzione").waitFor();
+  await result.getByText("Da mandare").waitFor();
   await call("RecordAct", { decision, act: { kind: "ACT_KIND_FINAL_ACT", by: group.of.franco }, reason: { clear: "Manca il personale." } });
   await result.getByText("Rifiutata").waitFor();
   await result.getByText("Manca il personale.").waitFor();

@@ -98,7 +98,7 @@ export function Sequel({ m, after }: { m: Meeting; after: Sentence }) {
 
 // State calls nothing decided before its kind is known.
 function State({ d, previewed }: { d: Decided; previewed: PreviewedDecisionJson | undefined }) {
-  if (d.how === "elsewhere") return <OutcomeName outcome="OUTCOME_ELSEWHERE" />;
+  if (d.how === "elsewhere") return <OutcomeName outcome="OUTCOME_DECIDED_BY_OTHERS" />;
 
   const counted = /_(ADOPTED|REJECTED)$/.exec(String(previewed?.outcome))?.[1]?.toLowerCase() as Outcome | undefined;
   const outcome = d.outcome || counted || "";
