@@ -42,7 +42,7 @@ export async function recorded(tavolo, workspace, session) {
   const { decisions: roles } = await tavolo.call("RoleService/ListRoles", { workspace, session, who: "users:strict" });
   const decisions = minutes.items
     .flatMap((item) => item.decisions ?? item.decision ?? [])
-    .map((d) => ({ ...d, users: roles.find(({ id }) => id === d.id).roles[0] }));
+    .map((d) => ({ ...d, users: roles.find(({ id }) => id === d.id)?.roles[0] }));
 
   return { ...minutes, decisions };
 }

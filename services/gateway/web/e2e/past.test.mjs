@@ -61,7 +61,7 @@ test("by hand, the page names the one answer that a role still lacks", async () 
 
   await button(page, "Registra l'incontro").click();
   await page.getByRole("link", { name: /se lo avete chiesto/ }).waitFor();
-  await button(coffee, /^Lo abbiamo deciso noi/).click();
+  await button(coffee, /^Lo decidiamo noi/).click();
   await button(coffee, /^Indica le parti/).click();
   await look("past-people");
   await sheet.getByLabel("La parte di chi non ne ha ancora una").selectOption("user");
@@ -110,7 +110,7 @@ La consulta esprime all'unanimità parere favorevole. La scelta spetta al dirett
   await look("past-advice");
   await confirmAll(page);
   assert.deepEqual(await previewed(page), []);
-  await button(page, /^Lo abbiamo chiesto/).click();
+  await button(page, /^Lo chiediamo/).click();
   assert.deepEqual(await previewed(page), ["Consultivo"]);
   assert.deepEqual(roles(await finish()), ["consultative advice_given"]);
 
@@ -122,7 +122,7 @@ Ospite, senza diritto di voto: Lidia Monte (utente)
 1. Turni estivi
 L'équipe approva all'unanimità i turni di agosto.`);
   await page.getByText(/Tutti i presenti, tranne .?Lidia Monte/).waitFor();
-  await button(page, /^Lo abbiamo deciso noi/).click();
+  await button(page, /^Lo decidiamo noi/).click();
   await confirmAll(page);
   assert.deepEqual(await previewed(page), ["Nessuno"]);
   await button(page, /^Cambia: L'équipe/).click();
@@ -165,7 +165,7 @@ Si decide di fare la spesa al mercato.`,
   await photograph(page, "past-document");
   await onLaptop();
 
-  for (const words of ["Si approva", "Tutti", "Si decide"]) await tap(kind("Lo abbiamo deciso noi", words));
+  for (const words of ["Si approva", "Tutti", "Si decide"]) await tap(kind("Lo decidiamo noi", words));
   await becomes(() => page.locator(".topic-outcomes > li").count(), 3);
   await confirmAll(page, tap);
   await tap(button(page, "Usa il testo come appunti"));
@@ -213,11 +213,11 @@ Sentita la consulta, è stato deciso di cambiare il menù.`);
   assert.deepEqual(await previewed(page), []);
   await look("past-kinds");
 
-  await tap(kind("Lo abbiamo chiesto", "Si decide di chiedere"));
-  await tap(kind("Hanno deciso altri, senza", "Olga Fonte"));
-  await tap(kind("Lo abbiamo deciso noi", "Si decide di andare"));
-  await tap(kind("Lo abbiamo chiesto", "La consulta approva"));
-  await tap(kind("Hanno deciso altri, dopo", "Sentita"));
+  await tap(kind("Lo chiediamo", "Si decide di chiedere"));
+  await tap(kind("Ha deciso qualcun altro, senza", "Olga Fonte"));
+  await tap(kind("Lo decidiamo noi", "Si decide di andare"));
+  await tap(kind("Lo chiediamo", "La consulta approva"));
+  await tap(kind("Ha deciso qualcun altro, dopo", "Sentita"));
   await becomes(async () => (await previewed(page)).join(" "), "Consultivo Nessuno Decisionale Consultivo Consultivo");
   await confirmAll(page, tap);
   await look("past-kinds-answered");
@@ -231,6 +231,43 @@ Sentita la consulta, è stato deciso di cambiare il menù.`);
     "consultative advice_given",
     "consultative advice_given",
   ]);
+});
+
+test("a row takes one member's request, another body, and whether others followed", async () => {
+  await tavolo.call("InitiativeService/SetStandingRule", {
+    workspace,
+    initiative,
+    rule: { method: "METHOD_AGREEMENT" },
+    lastWord: "LAST_WORD_MANAGEMENT",
+  });
+  await begin(`Tavolo del Centro
+Verbale del 21 maggio 2026
+Presenti: Lidia Monte (utente), Piero Valle (utente), Ugo Prato (infermiere)
+
+1. Sala
+Piero chiede che la sala resti aperta il sabato.
+2. Strada
+Si chiede al Comune un lampione.
+3. Mensa
+Il direttore ha deciso di cambiare il menù.`);
+  await kind("Lo chiede una persona", "Piero").click();
+  await button(rowOf(page, "Piero chiede"), /^.?Piero Valle/).click();
+  await kind("Lo chiediamo", "Si chiede").click();
+  await button(rowOf(page, "Si chiede"), /^Un altro ente/).click();
+  await page.getByLabel("Quale ente?").fill("Comune");
+  await kind("Ha deciso qualcun altro, dopo", "Il direttore").click();
+  await button(rowOf(page, "Il direttore"), /^Sì/).click();
+  await button(rowOf(page, "Il direttore"), /^In parte/).click();
+  await confirmAll(page);
+  await becomes(async () => (await previewed(page)).join(" "), "Consultivo Consultivo");
+  await look("past-requests");
+
+  const { decisions, participants } = await finish();
+  const [request, toTown, menu] = decisions;
+  assert.equal(participants.find(({ id }) => id === request.asked_by).name, "Piero Valle");
+  assert.equal(request.users, undefined);
+  assert.deepEqual([toTown.charter.only_advises, toTown.charter.ratifier], [true, "Comune"]);
+  assert.equal(menu.charter.followed, "in_part");
 });
 
 test("doubtful votes are questions, and unknown votes stay unknown", async () => {
@@ -247,19 +284,19 @@ Si decide di andare al lago. Favorevoli: Lidia Monte, Piero Valle; contrario Ugo
 Via libera per i grembiuli nuovi.`);
   await page.getByText("I voti sono 14, ma le persone sono 3. Sono davvero voti?").waitFor();
   await button(page, /^No, non sono voti/).click();
-  await kind("Lo abbiamo deciso noi", "L'assemblea").click();
-  await kind("Lo abbiamo deciso noi", "Si decide").click();
+  await kind("Lo decidiamo noi", "L'assemblea").click();
+  await kind("Lo decidiamo noi", "Si decide").click();
   await button(page, /^Approvata: La panchina/).click();
   await page.getByText("Il verbale dice: Approvata. I voti dicono: Respinta.").waitFor();
   await button(page, "Via libera per i grembiuli nuovi.").click();
   await button(page, "È una decisione o una richiesta").click();
   await button(rowOf(page, "Via libera"), /^Respinta/).click();
-  await kind("Lo abbiamo deciso noi", "Via libera").click();
+  await kind("Lo decidiamo noi", "Via libera").click();
   await confirmAll(page);
   await button(page, "Registra l'incontro").click();
   await page.getByRole("link", { name: /Scegli che cosa è giusto/ }).waitFor();
   await button(page, /^Vale il verbale: Approvata/).click();
-  await kind("Lo abbiamo deciso noi", "La panchina").click();
+  await kind("Lo decidiamo noi", "La panchina").click();
   await rowOf(page, "La panchina").getByText("Chi ha votato?").waitFor();
 
   const minutes = await finish();

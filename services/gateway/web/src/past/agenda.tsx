@@ -184,6 +184,7 @@ function Item({ draft, item, number, isActive, activate }: ItemProps) {
       <div class="endings">
         {ending("web/agree", decide("agreed"))}
         {ending("web/voted", decide("counted"))}
+        {ending("web/member", decide("member"))}
         {ending("web/elsewhere-title", decide("elsewhere"))}
         {!item.postponed && ending("web/later", postpone(true))}
       </div>

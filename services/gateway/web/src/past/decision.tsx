@@ -1,9 +1,10 @@
 // A decision of a past meeting in the notebook: what will be recorded, the resulting roles, and one open question.
 import { Row } from "../console/row";
 import type { PreviewedDecisionJson } from "../gen/tavolo/api/v1/preview_pb";
-import { OutcomeName, RoleName } from "../parts/badges";
-import { Button } from "../parts/form";
+import { RoleName } from "../parts/badges";
+import { Button, Field, focusOn } from "../parts/form";
 import { enumerate } from "../parts/many";
+import { followings } from "../sheets/followed";
 import { own } from "../typed";
 import { type Key, constituency, label, t } from "../words";
 import type { Draft } from "./draft";
@@ -18,6 +19,8 @@ import {
   excessVotes,
   hasSay,
   hasTotals,
+  isRequest,
+  maxBody,
   presentIn,
   votersOf,
   withDecided,
@@ -56,6 +59,7 @@ export function DecisionRow(props: Props) {
   const detail = (
     <div id={`past-decision-${d.id}`} tabIndex={-1}>
       {howDecided(draft, d)}
+      {isRequest(d) && d.outcome !== "no_decision" && <Addressee {...props} />}
       {d.outcome !== "no_decision" && !lacksKind(d) && <Roles previewed={previewed} />}
       {question && (
         <Guess
@@ -85,6 +89,34 @@ export function DecisionRow(props: Props) {
   );
 }
 
+function Addressee({ draft: { m, put }, d }: Props) {
+  const id = `past-body-${d.id}`;
+  const set = (body: string) => put(withDecided(m, { ...d, body }));
+  const ask = () => {
+    set("");
+    requestAnimationFrame(() => focusOn(id));
+  };
+
+  return d.body === undefined ? (
+    <p>
+      {t("web/ask-to-management")}{" "}
+      <Button look="small" name={`${t("web/ask-others")}: ${d.words}`} onClick={ask}>
+        {t("web/ask-others")}
+      </Button>
+    </p>
+  ) : (
+    <Field
+      id={id}
+      draft={false}
+      label={t("web/ask-body")}
+      hint={t("web/past-body-hint")}
+      value={d.body}
+      set={set}
+      max={maxBody}
+    />
+  );
+}
+
 export function Sequel({ m, after }: { m: Meeting; after: Sentence }) {
   const words = sentenceAfter(m, after);
   if (!words) return null;
@@ -98,7 +130,7 @@ export function Sequel({ m, after }: { m: Meeting; after: Sentence }) {
 
 // State calls nothing decided before its kind is known.
 function State({ d, previewed }: { d: Decided; previewed: PreviewedDecisionJson | undefined }) {
-  if (d.how === "elsewhere") return <OutcomeName outcome="OUTCOME_DECIDED_BY_OTHERS" />;
+  if (d.how === "elsewhere") return <strong class="outcome">{t("outcome/decided_by_others")}</strong>;
 
   const counted = /_(ADOPTED|REJECTED)$/.exec(String(previewed?.outcome))?.[1]?.toLowerCase() as Outcome | undefined;
   const outcome = d.outcome || counted || "";
@@ -112,7 +144,15 @@ function State({ d, previewed }: { d: Decided; previewed: PreviewedDecisionJson 
 function howDecided({ m, terms }: Draft, d: Decided): string {
   if (d.how === "elsewhere") {
     const by = t(d.by === "management" ? "web/row-by-management" : "web/row-by-others");
-    return `${by} ${t(d.hearing === "HEARING_HEARD_FIRST" ? "web/row-heard" : "web/row-told")}`;
+    if (d.hearing !== "HEARING_HEARD_FIRST") return `${by} ${t("web/row-told")}`;
+
+    const followed = followings.find(([code]) => code === d.followed);
+    return `${by} ${t("web/row-heard")} ${followed ? `${t("web/elsewhere-followed")} ${t(followed[1])}.` : ""}`;
+  }
+
+  if (d.how === "member") {
+    const who = m.people.find(({ id }) => id === d.askedBy);
+    return who ? t("web/past-asked-by", { who: own(who.name) }) : `${t("web/member")}.`;
   }
 
   const how = d.outcome === "no_decision" ? d.how : howOf(d, terms);
@@ -223,6 +263,16 @@ function openQuestion(props: Props, previewed: PreviewedDecisionJson | undefined
         [t("web/past-no"), set({ by: "others" })],
       ],
     };
+  }
+
+  if (d.how === "elsewhere" && d.hearing === "HEARING_HEARD_FIRST" && !d.followed) {
+    const answers = followings.map(([followed, says]): Answer => [t(says), set({ followed })]);
+    return { text: t("web/elsewhere-followed"), answers };
+  }
+
+  if (d.how === "member" && d.askedBy === undefined && presentIn(m).length > 0) {
+    const answers = presentIn(m).map((p): Answer => [own(p.name), set({ askedBy: p.id })]);
+    return { text: t("web/member-who"), answers, others: [[t("web/past-unknown"), set({ askedBy: "" })]] };
   }
 
   return missingAnswer(props, previewed);

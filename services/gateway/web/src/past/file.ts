@@ -10,6 +10,7 @@ import {
   hasTotals,
   isCount,
   number,
+  otherBody,
   presentIn,
   unnamedIn,
   votersOf,
@@ -107,7 +108,7 @@ function item(source: Source, p: Point) {
       p.decisions.map((d) => ({
         id: d.id,
         question: d.words.trim() || p.title.trim() || undefined,
-        ...(d.how === "elsewhere" ? outsideDecision(source, d) : groupDecision(source, d)),
+        ...(d.how === "elsewhere" ? outsideDecision : d.how === "member" ? memberRequest : groupDecision)(source, d),
         acts: nonEmpty(actsOf(d)),
       })),
     ),
@@ -128,7 +129,15 @@ function outsideDecision({ m, ids }: Source, d: Decided) {
   }));
   if (electorate.length === 0) return {};
 
-  return { charter: { rule: { method: "elsewhere", by_management: d.by === "management" || undefined } }, electorate };
+  const rule = { method: "elsewhere", by_management: d.by === "management" || undefined };
+  const followed = electorate.some(({ standing }) => standing === "consulted") ? word(d.followed) : undefined;
+  return { charter: { rule, followed }, electorate };
+}
+
+const addressee = (d: Decided) => (otherBody(d) ? { to_other_body: true, ratifier: otherBody(d) } : undefined);
+
+function memberRequest({ ids }: Source, d: Decided) {
+  return { member_request: true, asked_by: ids.get(d.askedBy ?? ""), charter: addressee(d) };
 }
 
 function groupDecision({ m, terms, ids }: Source, d: Decided) {
@@ -200,7 +209,7 @@ function charterOf(d: Decided, terms: Terms, canMeetRule: boolean): object | und
   const charter = {
     ...(rule !== undefined && { rule }),
     ...(lastWord === "LAST_WORD_MANAGEMENT" && { ratification: "merit" }),
-    ...(lastWord === "LAST_WORD_ADVICE" && { only_advises: true }),
+    ...(lastWord === "LAST_WORD_ADVICE" && { only_advises: true, ...addressee(d) }),
   };
   return Object.keys(charter).length > 0 ? charter : undefined;
 }

@@ -6,8 +6,9 @@ import { type Decided, hasTotals } from "./meeting";
 export type KindAnswer = Partial<Pick<Decided, "kind" | "how" | "hearing">>;
 
 const kinds: [Key, KindAnswer][] = [
-  ["web/past-kind-decided", { kind: "decided" }],
-  ["web/past-kind-asked", { kind: "asked" }],
+  ["web/kind-decided", { kind: "decided" }],
+  ["web/kind-asked", { kind: "asked" }],
+  ["web/member", { kind: "asked", how: "member" }],
   ["web/past-kind-heard", { how: "elsewhere", hearing: "HEARING_HEARD_FIRST" }],
   ["web/past-kind-told", { how: "elsewhere", hearing: "HEARING_ONLY_TOLD" }],
 ];
@@ -22,6 +23,6 @@ export const hasVotes = (d: Decided): boolean => hasTotals(d) || d.how === "name
 // withKind also confirms what was read. Where the document has neither an outcome nor votes, the answer means that
 // the proposal passed.
 export function withKind(d: Decided, answer: KindAnswer): Decided {
-  const passes = answer.how === "elsewhere" || (d.line > 0 && !d.outcome && !hasVotes(d));
+  const passes = answer.how || (d.line > 0 && !d.outcome && !hasVotes(d));
   return { ...d, ...answer, outcome: passes ? "adopted" : d.outcome, line: 0 };
 }

@@ -7,8 +7,9 @@ import type { Ballot } from "../sheets/vote";
 import { newId } from "../uuid";
 
 // How is the way in which one decision was taken. Empty: as in the whole meeting. all: a unanimous vote; counted: a
-// vote of which at most the totals are known; named: a vote with the ballot of each person.
-export type How = "" | "agreed" | "all" | "counted" | "named" | "elsewhere";
+// vote of which at most the totals are known; named: a vote with the ballot of each person; member: one
+// person asked, and the group was not asked.
+export type How = "" | "agreed" | "all" | "counted" | "named" | "elsewhere" | "member";
 // Way is how a whole meeting decided. Empty: as the group usually does.
 export type Way = "" | "agreed" | "voted" | "unknown";
 export type { Kind };
@@ -19,6 +20,7 @@ export const maxTitle = 400;
 export const maxWords = 2000;
 export const maxMeetingTitle = 200;
 export const maxPlace = 400;
+export const maxBody = 200;
 
 export interface Person {
   id: string;
@@ -47,6 +49,10 @@ export interface Decided extends Omit<OutsideDecision, "wording"> {
   hint?: "agreed" | "unanimous" | "majority" | undefined;
   // Unset: not answered yet.
   kind?: Kind | undefined;
+  // The person who asked alone. Unset: not answered yet; empty: not known.
+  askedBy?: string | undefined;
+  // The body that was asked. Unset or blank: the management.
+  body?: string | undefined;
   // Who had a say, by the person's id, where that differs from the whole meeting.
   say: Record<string, boolean>;
   // The people without a say who were heard.
@@ -245,6 +251,10 @@ export const hasSay = (p: Person, d: Decided): boolean => !p.away && (d.say[p.id
 // votersOf returns those present with a say, and those whose proxy is held by a person who is present.
 export const votersOf = (m: Meeting, d: Decided): Person[] =>
   m.people.filter((p) => hasSay(p, d) || (p.away && p.proxy && presentIn(m).some(({ id }) => id === p.proxyHolder)));
+
+export const isRequest = (d: Decided): boolean => d.kind === "asked" && d.how !== "elsewhere";
+
+export const otherBody = (d: Decided): string => (isRequest(d) && d.body?.trim()) || "";
 
 export const isCount = (s: string): boolean => /^\d+$/.test(s.trim());
 export const number = (s: string): number => (isCount(s) ? Number(s) : 0);

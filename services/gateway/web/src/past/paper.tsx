@@ -5,7 +5,7 @@ import { Button, Notice, Refused, useSending } from "../parts/form";
 import { own } from "../typed";
 import { type Key, t } from "../words";
 import type { Draft } from "./draft";
-import { type Meeting, decisionsOf } from "./meeting";
+import { type Meeting, decisionsOf, isRequest } from "./meeting";
 import { type Sentence, withItem } from "./sentence";
 import { takeDecision, takePeople } from "./take";
 import { overlaps, sentencesOf } from "./wording";
@@ -46,7 +46,8 @@ export function Paper({ draft }: { draft: Draft }) {
 }
 
 function usedAs(m: Meeting, { line, words }: Sentence): Key | undefined {
-  if (decisionsOf(m).some((d) => d.source === line && overlaps(d.words, words))) return "web/past-decided";
+  const outcome = decisionsOf(m).find((d) => d.source === line && overlaps(d.words, words));
+  if (outcome) return isRequest(outcome) ? "web/past-state-asked" : "web/past-decided";
   if (m.people.some((p) => p.line === line)) return "web/past-there";
   return m.points.some((p) => p.line === line && overlaps(p.title, words)) ? "web/past-item" : undefined;
 }

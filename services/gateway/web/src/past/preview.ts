@@ -10,7 +10,7 @@ import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { dayAndHour } from "../hours";
 import { encoded, fileOf } from "./file";
 import { lacksKind } from "./kind";
-import { type Meeting, type Outcome, decisionsOf } from "./meeting";
+import { type Decided, type Meeting, type Outcome, decisionsOf, otherBody } from "./meeting";
 
 export interface Preview {
   decisions: Map<string, PreviewedDecisionJson>;
@@ -19,6 +19,8 @@ export interface Preview {
   problem: Refusal | undefined;
   again: () => void;
 }
+
+const withoutWords = (d: Decided): Decided => ({ ...d, words: "", body: otherBody(d) && "-" });
 
 // previewRequest leaves out the texts, on which no role depends, so that typing asks nothing.
 function previewRequest(m: Meeting, workspace: string, view: InitiativeViewJson): PreviewMinutesRequestJson {
@@ -30,7 +32,7 @@ function previewRequest(m: Meeting, workspace: string, view: InitiativeViewJson)
     until: "",
     points: m.points
       .filter((p) => p.decisions.length > 0)
-      .map((p) => ({ ...p, title: p.id, notes: "", decisions: p.decisions.map((d) => ({ ...d, words: "" })) })),
+      .map((p) => ({ ...p, title: p.id, notes: "", decisions: p.decisions.map(withoutWords) })),
   };
 
   return {

@@ -17,10 +17,12 @@ import {
   decisionsOf,
   excessVotes,
   keep,
+  maxBody,
   maxMeetingTitle,
   maxPlace,
   maxTitle,
   maxWords,
+  otherBody,
 } from "./meeting";
 import { contraryOutcome, lacksAnswer, preview, usersIn } from "./preview";
 
@@ -45,6 +47,7 @@ function problemsOf({ m, preview }: Draft): Problems {
   for (const d of decisionsOf(m)) {
     const id = `past-decision-${d.id}`;
     limit(id, d.words, maxWords);
+    limit(id, otherBody(d), maxBody);
     if (lacksKind(d)) problems[id] = { key: "web/past-lacks-kind" };
     if (d.how === "elsewhere" && presentIn(m).length === 0) problems["past-who"] = { key: "web/past-lacks-heard" };
     if (excessVotes(m, d) || (!preview.isStale && contraryOutcome(preview.decisions.get(d.id)))) {

@@ -7,6 +7,7 @@ import { AgreementSheet } from "../sheets/agreement";
 import { Chip } from "../sheets/chips";
 import { Dialog } from "../sheets/dialog";
 import { ElsewhereSheet } from "../sheets/elsewhere";
+import { MemberRequestSheet } from "../sheets/member";
 import { TakeBack, discardWording } from "../sheets/outcome";
 import { MemberNames } from "../sheets/outsiders";
 import { VoteSheet } from "../sheets/vote";
@@ -104,6 +105,7 @@ function ItemSheet({ draft: { m, put, open }, item }: { draft: Draft; item: Poin
 const ways: [How, Key][] = [
   ["agreed", "web/agree"],
   ["counted", "web/voted"],
+  ["member", "web/member"],
   ["elsewhere", "web/elsewhere-title"],
 ];
 
@@ -129,8 +131,8 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
   const change = (changed: Partial<Decided>) => setDecided((before) => ({ ...before, ...changed }));
   const isNew = !decisionsOf(m).some(({ id }) => id === d.id);
   const how = howOf(d, terms);
-  const way = how === "agreed" || how === "elsewhere" ? how : "counted";
-  // The same id in all three sheets keeps the typed wording when a person changes between them.
+  const way = how === "agreed" || how === "elsewhere" || how === "member" ? how : "counted";
+  // The same id in all sheets keeps the typed wording when a person changes between them.
   const id = `decided-${isNew ? item.id : d.id}`;
 
   const save = (answers: Partial<Decided>) => {
@@ -177,7 +179,7 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
         {way === "counted" && <OutcomeField d={d} change={change} />}
         <details class="fold">
           <summary>{t("web/past-more")}</summary>
-          <OwnSay draft={draft} d={d} change={change} />
+          {way !== "member" && <OwnSay draft={draft} d={d} change={change} />}
           {way === "agreed" && <OutcomeField d={{ ...d, outcome: d.outcome || "adopted" }} change={change} />}
           <Afterwards d={d} change={change} />
           {m.points.length > 1 && (
@@ -214,13 +216,27 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
     );
   }
 
+  if (way === "member") {
+    return (
+      <MemberRequestSheet
+        {...common}
+        first={{ wording: d.words, askedBy: d.askedBy ?? "" }}
+        people={presentIn(m).map(({ id, name }) => ({ participant: id, name }))}
+        save={({ wording, askedBy }) => save({ words: wording, askedBy, kind: "asked", outcome: "adopted" })}
+      />
+    );
+  }
+
   if (way === "elsewhere") {
     return (
       <ElsewhereSheet
         {...common}
-        first={{ wording: d.words, ...(d.by && { by: d.by }), ...(d.hearing && { hearing: d.hearing }) }}
+        asksFollowed
+        first={{ ...d, wording: d.words }}
         present={presentIn(m).length}
-        save={({ wording, ...answers }) => save({ ...answers, words: wording, outcome: "adopted" })}
+        save={({ wording, by, hearing, followed }) =>
+          save({ by, hearing, followed, words: wording, outcome: "adopted" } as Partial<Decided>)
+        }
       />
     );
   }

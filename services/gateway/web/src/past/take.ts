@@ -39,9 +39,9 @@ export async function takeDecision(draft: Draft, sentence: Sentence, answer?: Pa
   const words = [[sentence, ...totals].map((one) => one.words).join(", "), ...pieces.map((one) => one.words)].join(" ");
   const [found = decided()] = decisionsOf(await parse(draft, labelled({ ...sentence, words }, "decision")));
 
-  const isElsewhere = answer?.how === "elsewhere";
-  const outcome = isElsewhere ? "adopted" : (answer?.outcome ?? (found.outcome || (answer ? "adopted" : "")));
-  const isSettled = isElsewhere || (outcome === (answer?.outcome ?? "adopted") && !isException(found, terms));
+  const isWithoutGroup = Boolean(answer?.how);
+  const outcome = isWithoutGroup ? "adopted" : (answer?.outcome ?? (found.outcome || (answer ? "adopted" : "")));
+  const isSettled = isWithoutGroup || (outcome === (answer?.outcome ?? "adopted") && !isException(found, terms));
   const parsed = { ...m, points: [{ ...point(), decisions: [found] }] };
 
   draft.update((before) => {

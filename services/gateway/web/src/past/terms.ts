@@ -2,7 +2,7 @@
 import type { StandingRuleViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { dayAndHour } from "../hours";
 import { type LastWord, lastWordOf } from "../sheets/kind";
-import type { Decided, How, Meeting, Way } from "./meeting";
+import { type Decided, type How, type Meeting, type Way, otherBody } from "./meeting";
 
 export interface Terms {
   // The group's usual rule on the day of the meeting.
@@ -40,6 +40,7 @@ export function hasRule(d: Decided, terms: Terms): boolean {
   return terms.way === "agreed" || terms.way === "voted" || d.how === "agreed" || how === "elsewhere";
 }
 
-// lastWordIn returns the last word under which the kind of an outcome is recorded.
-export const lastWordIn = ({ kind }: Decided, { usual }: Terms): LastWord | undefined =>
-  kind && lastWordOf(kind, usual?.lastWord);
+// lastWordIn returns the last word under which the kind of an outcome is recorded. The group's usual one does not hold
+// for another body.
+export const lastWordIn = (d: Decided, { usual }: Terms): LastWord | undefined =>
+  d.kind && lastWordOf(d.kind, otherBody(d) ? undefined : usual?.lastWord);

@@ -1,11 +1,12 @@
 // A past meeting: the notebook with an earlier day, and the document beside it. The draft stays on the device until
 // it is recorded.
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { ask, useAsked } from "../api";
 import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { may } from "../me";
 import { announce } from "../parts/announce";
 import { Button, Notice } from "../parts/form";
+import { Loaded, bring } from "../parts/loaded";
 import { Empty, Screen } from "../parts/screen";
 import { Agenda } from "../past/agenda";
 import { Attendance } from "../past/attendance";
@@ -15,7 +16,6 @@ import { type Meeting, blank, keep, kept } from "../past/meeting";
 import { usePreview } from "../past/preview";
 import { Questions } from "../past/questions";
 import { Recording, groupWith } from "../past/recording";
-import { OpenSheet } from "../past/sheets";
 import { termsOf } from "../past/terms";
 import { When } from "../past/when";
 import { t } from "../words";
@@ -23,8 +23,12 @@ import "../console/console.css";
 import "../console/notes.css";
 import "../past/past.css";
 
+const sheets = () => import("../past/sheets");
+
 export function Past({ workspace, id }: { workspace: string; id: string }) {
   const [atLeastSequence, refresh] = useState("0");
+  // The sheets come after the page, and before the connection can drop. Loaded tries again if they did not.
+  useEffect(() => void bring(sheets).catch(() => {}), []);
   const asked = useAsked(`past ${id} ${atLeastSequence}`, (signal) =>
     ask("InitiativeService/GetInitiative", { ...groupWith(workspace, id, kept(id)), atLeastSequence }, signal),
   );
@@ -109,7 +113,9 @@ function Notebook({ workspace, view, refresh }: Props) {
         <Agenda draft={draft} />
         <Recording draft={draft} />
       </div>
-      {sheet && <OpenSheet draft={draft} sheet={sheet} refresh={refresh} />}
+      {sheet && (
+        <Loaded file={sheets}>{({ OpenSheet }) => <OpenSheet draft={draft} sheet={sheet} refresh={refresh} />}</Loaded>
+      )}
     </div>
   );
 }

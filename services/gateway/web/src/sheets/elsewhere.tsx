@@ -3,6 +3,7 @@ import type { FollowedJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Choice, Form, type Problems } from "../parts/form";
 import { t } from "../words";
 import { Dialog } from "./dialog";
+import { followings } from "./followed";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
 
 export interface OutsideDecision {
@@ -74,12 +75,7 @@ export function ElsewhereSheet(props: Props) {
               label={t("web/elsewhere-followed")}
               value={answers.followed}
               set={(followed) => change({ followed: followed as FollowedJson })}
-              options={[
-                { value: "FOLLOWED_YES", label: t("web/spot-yes") },
-                { value: "FOLLOWED_IN_PART", label: t("web/spot-in-part") },
-                { value: "FOLLOWED_NO", label: t("web/spot-no") },
-                { value: "FOLLOWED_UNSPECIFIED", label: t("web/elsewhere-unknown") },
-              ]}
+              options={followings.map(([value, says]) => ({ value, label: t(says) }))}
             />
           </div>
         )}

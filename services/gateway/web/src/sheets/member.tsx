@@ -24,6 +24,7 @@ export function MemberRequestSheet(props: SheetProps<MemberRequest> & { people: 
 
   return (
     <Dialog title={t("web/member")} close={close} focus={first.wording ? undefined : `${id}-wording`}>
+      {props.children}
       <Form action={t("web/member-save")} check={check} send={async () => save({ ...answers, wording })}>
         <Wording
           id={id}
