@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
@@ -28,6 +29,24 @@ func checkOutcomeInMeeting(meeting *session.State, cmd *commandv1.Command) error
 	}
 	if recordsOutcome && !slices.Contains(meeting.Items, item) {
 		return decider.Refuse("session/not-on-the-agenda", "item", item)
+	}
+	return nil
+}
+
+// checkOutcomesStay refuses an agenda that drops an item with an outcome or an open vote. The minutes follow the agenda,
+// and would lose what still counts everywhere else.
+func checkOutcomesStay(meeting *Aggregate, agenda []string, load Load) error {
+	for _, key := range voteKeys(meeting) {
+		vote, err := load(key)
+		if err != nil {
+			return err
+		}
+
+		item := vote.Decision.Item
+		counts := slices.Contains([]decision.Phase{decision.Open, decision.Closed, decision.Asked}, vote.Decision.Phase)
+		if counts && slices.Contains(meeting.Session.Items, item) && !slices.Contains(agenda, item) {
+			return decider.Refuse("session/item-has-outcome")
+		}
 	}
 	return nil
 }

@@ -570,3 +570,13 @@ func TestVoteTakesNoTermsOfAnAgreement(t *testing.T) {
 	ratifiedAdvice := &eventv1.Charter{OnlyAdvises: true, Ratification: eventv1.Ratification_RATIFICATION_MERIT}
 	e.try(t, write(eventv1.Method_METHOD_MAJORITY, ratifiedAdvice)).Refused("decision/advice-binds-no-one")
 }
+
+func TestItemWithAnOutcomeStaysOnTheAgenda(t *testing.T) {
+	t.Parallel()
+
+	e := newEvening(t, members("u1", "p1"), "u1", "p1")
+	emptyAgenda := &commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1"}
+	e.must(agreement(groupDecides))
+	e.try(t, emptyAgenda).Refused("session/item-has-outcome")
+	e.must(&commandv1.TakeBackOutcome{Workspace: "dsm", Decision: d1}, emptyAgenda)
+}

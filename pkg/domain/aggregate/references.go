@@ -64,7 +64,10 @@ func (r referenceChecker) checkSessionCommand(cmd *commandv1.Command) error {
 	case *commandv1.Command_ChooseWorkingGroup:
 		return r.checkWorkingGroups(c.ChooseWorkingGroup.Group)
 	case *commandv1.Command_SetAgenda:
-		return r.checkAgenda(c.SetAgenda.Items...)
+		if err := r.checkAgenda(c.SetAgenda.Items...); err != nil || c.SetAgenda.Append || isImport(cmd) {
+			return err
+		}
+		return checkOutcomesStay(r.target, c.SetAgenda.Items, r.load)
 	case *commandv1.Command_CorrectSession:
 		return r.checkAgenda(c.CorrectSession.Items...)
 	case *commandv1.Command_SetCurrentItem:
