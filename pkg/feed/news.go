@@ -84,10 +84,10 @@ func (l translator) roleOfUsers(entry *feedv1.Entry) string {
 			continue
 		}
 
-		// The reasons of this role say that others decided, which can contradict a request's wait or its answer.
+		// The reasons of this role speak of the past, which can contradict a request's wait.
 		reason := l.text("reason/" + role.Reason)
 		if role.Role == "consultative" && decision.Kind(Summary(entry).Kind) == decision.KindRequest {
-			reason = ""
+			reason = " " // an empty argument would read as an ellipsis
 		}
 		return strings.TrimSpace(l.text("feed/role", "role", l.text("role/"+role.Role), "reason", reason))
 	}

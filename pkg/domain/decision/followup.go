@@ -71,6 +71,14 @@ func (s *State) Before(sessionID string) *State {
 	return &before
 }
 
+// TakesBackSlip reports whether an event undoes a step that a meeting wrote down by mistake.
+func (s *State) TakesBackSlip(event *eventv1.Event) bool {
+	undone := event.GetActTakenBack()
+	return undone != nil && !undone.Corrected && slices.ContainsFunc(s.Acts, func(a Act) bool {
+		return a.Seq == undone.Sequence && a.InSession != "" && !a.FromTasks
+	})
+}
+
 // stepActs returns the act of a step, followed by the due date of a granted request.
 func (s *State) stepActs(
 	step eventv1.FollowUpStep, reason *commandv1.Text, due string, at time.Time,

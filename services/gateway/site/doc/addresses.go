@@ -23,6 +23,9 @@ func SessionAddress(workspace, id string) string {
 // DecisionAddress returns the address of a decision's page.
 func DecisionAddress(workspace, id string) string { return "/w/" + workspace + "/d/" + id + "/page" }
 
+// RequestAddress returns the URL of the page on which a facilitator sends a request and follows it up.
+func RequestAddress(workspace, id string) string { return "/w/" + workspace + "/d/" + id + "/request" }
+
 // FullID returns a decision's full id, in the form initiative:session:decision.
 func FullID(roles *apiv1.DecisionRoles) string {
 	return roles.Initiative + ":" + roles.Session + ":" + roles.Id

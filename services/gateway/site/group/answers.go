@@ -138,7 +138,7 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 		originKey = "page/board-origin-member"
 	}
 	row := answersRow{
-		Wording: s.displayTitle(summary.Wording), Origin: s.Say(originKey, "to", words.To, "day", s.Date(summary.DecidedAt)),
+		Wording: s.displayTitle(summary.Wording), Origin: s.Say(originKey, "to", words.To, "day", s.ShortDate(summary.DecidedAt)),
 		Answer: words.Label, Result: words.Label, ResultNote: words.Result,
 	}
 
@@ -161,11 +161,19 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 
 	// Without a day or a sending, no meeting asks whether it was done, so the record does not know.
 	switch outcometext.LabelOf(summary) {
+	case decision.LabelDone:
+		row.ResultNote = s.ShortDate(summary.DoneAt)
 	case decision.LabelAccepted, decision.LabelAcceptedInPart, decision.LabelDecided:
-		if row.Result = ""; summary.Due != "" || request.GetSentAt() != nil {
+		row.Result, row.ResultNote = "", ""
+		if summary.Due != "" {
+			row.ResultNote = s.Say("page/act-due", "day", s.FormatDay(summary.Due))
+		}
+		if summary.Due != "" || request.GetSentAt() != nil {
 			row.Result = s.Say("page/board-not-done-yet")
 		}
-	case decision.LabelRefused, decision.LabelAnswered, decision.LabelUnanswered:
+	case decision.LabelRefused:
+		row.Result = outcometext.Label(string(s.Locale), decision.LabelNotDone)
+	case decision.LabelAnswered, decision.LabelUnanswered:
 		if decision.Kind(summary.Kind) != decision.KindDecision {
 			row.Result = ""
 		}

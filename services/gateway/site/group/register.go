@@ -98,6 +98,8 @@ func (s pageState) newDecisionsTab(
 		row := decisionsTabRow{Row: s.decisionRow(entry)}
 		if entry.UsersRole != "" {
 			row.Role = s.RoleName(entry.UsersRole)
+		} else if decision.Kind(entry.Decision.Summary.GetKind()) == decision.KindMemberRequest {
+			row.Role = doc.Plain("–") // it never gives one
 		}
 		page.Rows = append(page.Rows, row)
 	}

@@ -230,7 +230,7 @@ func (b builder) staysOpen() []doc.Block {
 			summary, _ := b.atClose(view)
 			label := outcometext.LabelOf(summary)
 			if label == decision.LabelWaiting || label == decision.LabelUnsent && !summary.Request.GetDormant() {
-				blocks = append(blocks, doc.Paragraph(doc.UserText(item.Title).Add(": "+b.outcomeWords(view).Label)))
+				blocks = append(blocks, doc.Paragraph(doc.Plain(b.outcomeWords(view).Label+": ").Add("", doc.UserText(feedv1.Wording(view))...)))
 			}
 		}
 	}

@@ -62,8 +62,8 @@ func (b builder) unsentRequests() (links doc.Line) {
 			request := view.Summary.GetRequest()
 			isUnsent := view.Summary.GetLabel() == string(decision.LabelUnsent) && !request.GetDormant()
 			if isUnsent && !request.GetToOtherBody() && b.input.Reader.Facilitates && !b.groupHasEnded() {
-				href := doc.DecisionAddress(b.input.Workspace, view.Id) + "/request"
-				links = append(links, doc.Piece{Text: typed.Isolate(item.Title), Href: href})
+				href := doc.RequestAddress(b.input.Workspace, view.Id)
+				links = append(links, doc.Piece{Text: typed.Isolate(view.Summary.Wording), Href: href})
 			}
 		}
 	}

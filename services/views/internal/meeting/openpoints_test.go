@@ -160,6 +160,19 @@ func TestMinutesKeepWhatTheirMeetingKnew(t *testing.T) {
 	check("after the approval")
 }
 
+func TestApprovedMinutesLoseASlipOfTheApprovingMeeting(t *testing.T) {
+	t.Parallel()
+	server := meetingWithWords(t)
+	server.Do(ask("csm:s1:a"))
+	beginMeeting(server, 2)
+	server.Do(report("csm:s1:a", 2, stepNo), &commandv1.AdoptMinutes{Workspace: "dsm", Session: "csm:s1", InSession: "csm:s2"},
+		report("csm:s1:a", 2, stepYes))
+
+	approved := meetingView(server, 1, true).Items[0].Decisions[0]
+	viewstest.Equal(t, "label in the approved minutes", approved.Summary.Label, "unsent")
+	viewstest.Equal(t, "steps in them", len(approved.Acts), 0)
+}
+
 func TestEveryDraftComesUpForApproval(t *testing.T) {
 	t.Parallel()
 	server := meetingWithWords(t)

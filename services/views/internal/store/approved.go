@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"tavolo/pkg/domain/aggregate"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/tables"
 )
 
@@ -30,8 +31,11 @@ func (w *Workspace) foldAsApproved(ctx context.Context, rowID int64, key aggrega
 		return agg, err
 	}
 
-	approvedSeq := agg.Seq
-	err := tables.Fold(ctx, w.DB, rowID, agg, tables.NoSeqLimit, aggregate.AsApproved(w.approval.Seq))
+	// The meeting that approves the minutes may have tapped a wrong answer just before, and undo it just after.
+	approvedSeq, atApproval, belongs := agg.Seq, agg.Decision, aggregate.AsApproved(w.approval.Seq)
+	err := tables.Fold(ctx, w.DB, rowID, agg, tables.NoSeqLimit, func(seq uint64, event *eventv1.Event) bool {
+		return belongs(seq, event) || atApproval != nil && atApproval.TakesBackSlip(event)
+	})
 	agg.Seq = approvedSeq
 
 	return agg, err

@@ -27,6 +27,9 @@ interface Props extends SheetProps<Agreement> {
   isPast?: boolean;
 }
 
+// Only a hint depends on these words, never the kind.
+const takesNote = /\b(prend\w+|pres[oa]) (d.)?atto\b|\b(tak\w+|took) note\b/i;
+
 export function AgreementSheet(props: Props) {
   const { id, first, present, alternatives = [], isPast, save, children } = props;
   const { answers, change, close } = useAnswers(props);
@@ -67,6 +70,7 @@ export function AgreementSheet(props: Props) {
           set={(wording) => change({ wording })}
           max={props.maxWording}
         />
+        {takesNote.test(wording) && <p class="notice">{t("web/agree-takes-note")}</p>}
         <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />
         {props.more}
         {!isPast && (
