@@ -20,9 +20,11 @@ import (
 var volatileFields = []string{"asOf", "next"}
 
 // correctedResults matches, for a folder, the released results that the changelog names as wrong. The department in
-// "phones" has no decision on planning, and Table 3 counted it as the answer "Other".
+// "phones" has no decision on planning, and Table 3 counted it as the answer "Other". It also has a decision that
+// still waits for the management, and was counted as due later.
 var correctedResults = map[string]*regexp.Regexp{
-	"phones": regexp.MustCompile(`/GetTable3\?.*\.(tooFew|rows\[\d\]\.(evidenced|sampled|finite|worstCase)\.\w+)$`),
+	"phones": regexp.MustCompile(`/GetTable3\?.*\.(tooFew|rows\[\d\]\.(evidenced|sampled|finite|worstCase)\.\w+)$` +
+		`|/GetFigures\?.*\.dueLater$`),
 }
 
 func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {

@@ -104,7 +104,7 @@ test("What is said and decided shows at once, to two who look, and nothing is lo
   await phone.locator(".news", { hasText: "Nuovo intervento di Ada." }).waitFor({ state: "attached" }); // a notice that is there already speaks the new language
 
   await vote(tavolo, seated);
-  await page.getByText("Approvata").first().waitFor();
+  await page.getByText("Decisa").first().waitFor();
   await page.locator(".news", { hasText: "Il voto è chiuso" }).waitFor({ state: "attached" });
   assert.equal(reloaded, false);
 
