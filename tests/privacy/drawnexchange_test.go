@@ -243,8 +243,9 @@ func (x *exchange) fail(what string, texts [2]string) {
 }
 
 // released returns what docs/rules/promises.md lets members read by side, and no more: the totals and roles of sides in
-// closed votes and meetings, the roles in a closed meeting's agreements, and who has a vote where a facilitator lets only
-// some sides vote. If that differs, everything that follows from it may too.
+// closed votes and meetings, the roles in a closed meeting's agreements, the outcome that a claimed ballot would give,
+// and who has a vote where a facilitator lets only some sides vote. If that differs, everything that follows from it may
+// too.
 func (x *exchange) released(srv *drawnServer) string {
 	x.t.Helper()
 
@@ -282,6 +283,11 @@ func (x *exchange) released(srv *drawnServer) string {
 		for _, side := range vote.Sides {
 			if isClosedVote {
 				add(id, side, vote.Count)
+			}
+		}
+		for _, dispute := range vote.OpenDisputes {
+			if dispute.Ballot != nil {
+				add(id, dispute.By, dispute.Ballot.Outcome)
 			}
 		}
 		for _, elector := range vote.Electors {

@@ -60,6 +60,6 @@ func TestPublicPage_HasThePathAndNoRoleOfAbsentUsers(t *testing.T) {
 	}}})
 
 	page := server.Get("/public/dsm", "Accept-Language", "en").WantOK()
-	page.WantBody("too few service users came", "who won the votes", "Raised: 33", "Decided: 11 · 22 stopped before")
+	page.WantBody("too few service users came", "who won the votes", "Raised: 33", "Decided or asked for: 11 · 22 stopped before")
 	page.WantBodyWithout("no service user was at the meeting", "Raised: 22", "Seen by a service user")
 }
