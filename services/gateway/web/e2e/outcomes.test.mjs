@@ -278,6 +278,10 @@ test("When someone disagrees, the vote keeps the request", async (t) => {
   await sheet.getByLabel("Quale ente?").fill("il Comune");
   await press("Qualcuno non è d'accordo");
   await sheet.getByRole("button", { name: /^Metti ai voti/ }).click();
+
+  // The server is slow, so the sheet's delayed announcement falls due while the vote is being opened.
+  await page.clock.install();
+  await page.route(/OpenVoting/, (route) => page.clock.runFor(1000).then(() => route.continue()));
   await finishVote(page, { kind: asked });
 
   const decision = (await meeting.view()).items[0].decisions[0].id;

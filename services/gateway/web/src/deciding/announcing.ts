@@ -1,6 +1,6 @@
 // A vote is written to the record before it opens, so that the room reads its question, rule and last word while they
 // can still be changed.
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { tell } from "../api";
 import type { WriteCharterJson } from "../gen/tavolo/command/v1/command_pb";
 import { newId } from "../uuid";
@@ -19,11 +19,12 @@ interface Place {
   // The decision, if it is already posed, and its question.
   posed?: { id?: string; question?: string } | undefined;
   repeats?: string | undefined;
-  // Names the decision that the caller shows itself.
+  // Is told which decision the sheet writes, so that the screen behind it does not show it too.
   posing?: ((decision: string) => void) | undefined;
 }
 
 export interface Announcer {
+  decision: string;
   // write records what differs from the last announcement. Calls run one after the other.
   write: (announcement: Announcement) => Promise<void>;
   open: (announcement: Announcement, blind: boolean) => Promise<void>;
@@ -34,6 +35,10 @@ export interface Announcer {
 export function useAnnouncer(place: Place): Announcer {
   const announcer = useRef<Announcer>(undefined);
   announcer.current ??= newAnnouncer(place);
+
+  // Not with each write: one that outlasts the sheet would make the caller hide the vote for good.
+  const { decision } = announcer.current;
+  useLayoutEffect(() => place.posing?.(decision), []);
   return announcer.current;
 }
 
@@ -48,7 +53,7 @@ export function useAnnouncing(announcer: Announcer, announcement: Announcement |
   }, [JSON.stringify(announcement)]);
 }
 
-function newAnnouncer({ workspace, session, item, posed, repeats, posing }: Place): Announcer {
+function newAnnouncer({ workspace, session, item, posed, repeats }: Place): Announcer {
   const of = { workspace, decision: posed?.id ?? `${session}:${newId("d")}` };
   const recorded = { question: posed?.question, proposal: "", terms: "" };
   let queue: Promise<unknown> = Promise.resolve();
@@ -59,7 +64,6 @@ function newAnnouncer({ workspace, session, item, posed, repeats, posing }: Plac
   };
 
   const record = async ({ question, proposal, terms }: Announcement) => {
-    posing?.(of.decision);
     if (question !== recorded.question) {
       const how = recorded.question === undefined ? repeats && { repeats } : { reword: true };
       await tell("DecisionService/PoseDecision", { ...of, item, question: { clear: question }, ...how });
@@ -76,6 +80,7 @@ function newAnnouncer({ workspace, session, item, posed, repeats, posing }: Plac
   };
 
   return {
+    decision: of.decision,
     write: (announcement) => inTurn(() => record(announcement)),
     open: (announcement, blind) =>
       inTurn(async () => {
