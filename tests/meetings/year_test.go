@@ -29,8 +29,9 @@ import (
 )
 
 // A group lives through a drawn year on a whole server. After each step, every reader must agree with one model.
-// yearmodel_test.go has the model, yearsteps_test.go what the group does, and yearreaders_test.go with
-// yearpages_test.go what is read. A new feature adds its facts to the model, and rows to the tables of steps and readers.
+// yearmodel_test.go has the model. yearsteps_test.go lists what the group does, with a file for each kind of step, and
+// yearreaders_test.go with yearpages_test.go what is read. A new feature adds its facts to the model, and rows to the
+// tables of steps and readers.
 
 const (
 	// drawnYearNumber is in the past, because the gateway has the real clock, and shows no year that is still to come.
