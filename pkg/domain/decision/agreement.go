@@ -79,7 +79,7 @@ func recordAgreement(
 		Rule:        &eventv1.Rule{Method: eventv1.Method_METHOD_AGREEMENT, Quorum: usual.Rule.GetQuorum()},
 		Electorate:  usualElectorate(usual.Rule),
 		Implementer: c.Implementer, Due: c.Due, Confirmer: c.Confirmer, ConfirmWithinDays: c.ConfirmWithinDays,
-		ToOtherBody: hasText(c.OtherBody), OpenQuestion: c.OpenQuestion,
+		ToOtherBody: hasText(c.OtherBody), OpenQuestion: c.OpenQuestion, Matter: c.Matter,
 	}
 	setLastWord(charter, lastWord)
 	CompleteLastWord(charter)
@@ -116,7 +116,7 @@ func recordOutsideDecision(
 
 	charter := &eventv1.Charter{
 		Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_ELSEWHERE, ByManagement: c.ByManagement},
-		Electorate: electorate, Followed: c.Followed,
+		Electorate: electorate, Followed: c.Followed, Matter: c.Matter,
 	}
 	electors, err := electorsPresent(charter, c, room, at.AsTime())
 	if err != nil {

@@ -17,6 +17,9 @@ import (
 // The two answers have the same length, so that the length of an encrypted answer reveals nothing.
 const answerConfirms, answerDenies = "confirms", "disputes"
 
+// UsersToConfirm is how many service users must vouch for a decision. One alone may only want to please the staff.
+const UsersToConfirm = 2
+
 // AnswerText returns the text that is encrypted for AnswerAgreement.answer.
 func AnswerText(participant string, confirmed bool) string {
 	if confirmed {
@@ -107,6 +110,7 @@ func countAnswers(s *State, c *commandv1.CountAgreementAnswers, room Room) (prot
 	if denied == 0 {
 		counted.StrictUsers = usersConfirmation(strictUsers, threshold)
 		counted.BroadUsers = usersConfirmation(broadUsers, threshold)
+		counted.TwoStrictUsers, counted.TwoBroadUsers = strictUsers >= UsersToConfirm, broadUsers >= UsersToConfirm
 	}
 
 	return counted, nil

@@ -45,6 +45,7 @@ func (facts *Reading) ApplyLabels(initiativeID string, labels initiative.Classif
 	}
 
 	// Report to auditors each change of scope or area after the group's first decision.
+	labels = slices.CompactFunc(slices.Clone(labels), initiative.Classification.HasLabelsOf)
 	for n := 1; n < len(labels); n++ {
 		oldLabel, newLabel := labels[n-1], labels[n]
 		differs := oldLabel.Scope != newLabel.Scope || oldLabel.Area != newLabel.Area

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -13,6 +14,8 @@ type Classification struct {
 	Scope eventv1.Scope
 	Area  eventv1.Area
 	Stage eventv1.Stage // the stage of co-production, such as designing or assessing a service
+	// Advises is true if the usual last word of the group belongs to others.
+	Advises bool
 	// Seq is the log sequence of the commit from which the classification applies.
 	Seq uint64
 	// At is when the group was given this classification.
@@ -35,13 +38,45 @@ func (history ClassificationHistory) At(seq uint64) (current Classification) {
 }
 
 func (s *State) recordClassification(f decider.Fact) {
+	current := Classification{
+		Scope: s.Scope, Area: s.Area, Stage: s.Stage, Advises: s.advises(), Seq: f.Seq, At: f.Event.OccurredAt.AsTime(),
+	}
 	previous := s.Classifications.At(f.Seq)
-	isUnchanged := previous.Scope == s.Scope && previous.Area == s.Area && previous.Stage == s.Stage
-	if len(s.Classifications) > 0 && isUnchanged {
+	if len(s.Classifications) > 0 && previous.HasLabelsOf(current) && previous.Advises == current.Advises {
 		return
 	}
 
-	current := Classification{Scope: s.Scope, Area: s.Area, Stage: s.Stage, Seq: f.Seq, At: f.Event.OccurredAt.AsTime()}
 	// Clip forces a copy, because clones of the state share the slice.
 	s.Classifications = append(slices.Clip(s.Classifications), current)
+}
+
+// HasLabelsOf reports whether two classifications have the same scope, area and stage.
+func (c Classification) HasLabelsOf(other Classification) bool {
+	return c.Scope == other.Scope && c.Area == other.Area && c.Stage == other.Stage
+}
+
+func (s *State) advises() bool {
+	if len(s.StandingRules) == 0 {
+		return false
+	}
+	lastWord := s.StandingRules[len(s.StandingRules)-1].LastWord
+	return lastWord == eventv1.LastWord_LAST_WORD_MANAGEMENT || lastWord == eventv1.LastWord_LAST_WORD_ADVICE
+}
+
+// MatterOf returns the matter of a decision that the group took under this classification. It is unspecified if it is
+// unknown, and for a request to another body (docs/rules/figures.md, "Matters").
+func (c Classification) MatterOf(claim decision.MatterClaim) eventv1.Matter {
+	switch {
+	case claim == decision.ForOtherBody:
+		return eventv1.Matter_MATTER_UNSPECIFIED
+	case claim.IsStated():
+		return eventv1.Matter(claim)
+	case claim == decision.UnstatedByGroup && c.Advises:
+		return eventv1.Matter_MATTER_GROUP
+	case c.Scope == eventv1.Scope_SCOPE_STRATEGIC_PLANNING:
+		return eventv1.Matter_MATTER_PLANS
+	case c.Scope == eventv1.Scope_SCOPE_AREA:
+		return eventv1.Matter_MATTER_SERVICE
+	}
+	return eventv1.Matter_MATTER_UNSPECIFIED
 }

@@ -97,4 +97,5 @@ func (s *State) evolveStandingRule(e *eventv1.StandingRuleSet, f decider.Fact) {
 	otherRules := slices.DeleteFunc(slices.Clone(s.StandingRules), sameDate)
 	s.StandingRules = append(otherRules, rule)
 	slices.SortFunc(s.StandingRules, func(a, b StandingRule) int { return a.Since.Compare(b.Since) })
+	s.recordClassification(f)
 }

@@ -14,8 +14,9 @@ import (
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
-	v11 "tavolo/proto/tavolo/command/v1"
-	v1 "tavolo/proto/tavolo/event/v1"
+	v12 "tavolo/proto/tavolo/command/v1"
+	v11 "tavolo/proto/tavolo/event/v1"
+	v1 "tavolo/proto/tavolo/feed/v1"
 	unsafe "unsafe"
 )
 
@@ -162,7 +163,9 @@ type OwnAgreement struct {
 	// Changes when the agreement is replaced or corrected. AnswerAgreement repeats it.
 	Version uint64 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`
 	// The caller's last answer. Absent: none.
-	Confirmed     *bool `protobuf:"varint,7,opt,name=confirmed,proto3,oneof" json:"confirmed,omitempty"`
+	Confirmed *bool `protobuf:"varint,7,opt,name=confirmed,proto3,oneof" json:"confirmed,omitempty"`
+	// Its kind and its matter, which the answer also confirms.
+	Summary       *v1.Summary `protobuf:"bytes,850,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -246,6 +249,13 @@ func (x *OwnAgreement) GetConfirmed() bool {
 	return false
 }
 
+func (x *OwnAgreement) GetSummary() *v1.Summary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
+}
+
 // PreviousAgreement is an agreement in the minutes that a session approves.
 type PreviousAgreement struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -254,7 +264,7 @@ type PreviousAgreement struct {
 	// What the record says was agreed.
 	Wording string `protobuf:"bytes,2,opt,name=wording,proto3" json:"wording,omitempty"`
 	// The members' answers. The group discusses an agreement that a member denied. Absent: not counted yet.
-	Answers *v1.AgreementAnswers `protobuf:"bytes,3,opt,name=answers,proto3" json:"answers,omitempty"`
+	Answers *v11.AgreementAnswers `protobuf:"bytes,3,opt,name=answers,proto3" json:"answers,omitempty"`
 	// Full id of its item.
 	Item string `protobuf:"bytes,800,opt,name=item,proto3" json:"item,omitempty"`
 	// Title of that item.
@@ -309,7 +319,7 @@ func (x *PreviousAgreement) GetWording() string {
 	return ""
 }
 
-func (x *PreviousAgreement) GetAnswers() *v1.AgreementAnswers {
+func (x *PreviousAgreement) GetAnswers() *v11.AgreementAnswers {
 	if x != nil {
 		return x.Answers
 	}
@@ -407,7 +417,7 @@ func (x *DueAnswerCountsRequest) GetAtLeastSequence() uint64 {
 type DueAnswerCountsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// One for each agreement.
-	Counts        []*v11.CountAgreementAnswers `protobuf:"bytes,1,rep,name=counts,proto3" json:"counts,omitempty"`
+	Counts        []*v12.CountAgreementAnswers `protobuf:"bytes,1,rep,name=counts,proto3" json:"counts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -442,7 +452,7 @@ func (*DueAnswerCountsResponse) Descriptor() ([]byte, []int) {
 	return file_tavolo_api_v1_agreement_proto_rawDescGZIP(), []int{5}
 }
 
-func (x *DueAnswerCountsResponse) GetCounts() []*v11.CountAgreementAnswers {
+func (x *DueAnswerCountsResponse) GetCounts() []*v12.CountAgreementAnswers {
 	if x != nil {
 		return x.Counts
 	}
@@ -453,7 +463,7 @@ var File_tavolo_api_v1_agreement_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_agreement_proto_rawDesc = "" +
 	"\n" +
-	"\x1dtavolo/api/v1/agreement.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\x1ftavolo/event/v1/agreement.proto\"\xa0\x01\n" +
+	"\x1dtavolo/api/v1/agreement.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xa0\x01\n" +
 	"\x18ListOwnAgreementsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12 \n" +
@@ -462,7 +472,7 @@ const file_tavolo_api_v1_agreement_proto_rawDesc = "" +
 	"\x19ListOwnAgreementsResponse\x12;\n" +
 	"\n" +
 	"agreements\x18\x01 \x03(\v2\x1b.tavolo.api.v1.OwnAgreementR\n" +
-	"agreements\"\x95\x02\n" +
+	"agreements\"\xc9\x02\n" +
 	"\fOwnAgreement\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x18\n" +
 	"\awording\x18\x02 \x01(\tR\awording\x12\x1f\n" +
@@ -472,7 +482,8 @@ const file_tavolo_api_v1_agreement_proto_rawDesc = "" +
 	"\n" +
 	"decided_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\tdecidedAt\x12\x18\n" +
 	"\aversion\x18\x06 \x01(\x04R\aversion\x12!\n" +
-	"\tconfirmed\x18\a \x01(\bH\x00R\tconfirmed\x88\x01\x01B\f\n" +
+	"\tconfirmed\x18\a \x01(\bH\x00R\tconfirmed\x88\x01\x01\x122\n" +
+	"\asummary\x18\xd2\x06 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummaryB\f\n" +
 	"\n" +
 	"_confirmed\"\xe4\x01\n" +
 	"\x11PreviousAgreement\x12\x1a\n" +
@@ -511,19 +522,21 @@ var file_tavolo_api_v1_agreement_proto_goTypes = []any{
 	(*DueAnswerCountsRequest)(nil),    // 4: tavolo.api.v1.DueAnswerCountsRequest
 	(*DueAnswerCountsResponse)(nil),   // 5: tavolo.api.v1.DueAnswerCountsResponse
 	(*timestamppb.Timestamp)(nil),     // 6: google.protobuf.Timestamp
-	(*v1.AgreementAnswers)(nil),       // 7: tavolo.event.v1.AgreementAnswers
-	(*v11.CountAgreementAnswers)(nil), // 8: tavolo.command.v1.CountAgreementAnswers
+	(*v1.Summary)(nil),                // 7: tavolo.feed.v1.Summary
+	(*v11.AgreementAnswers)(nil),      // 8: tavolo.event.v1.AgreementAnswers
+	(*v12.CountAgreementAnswers)(nil), // 9: tavolo.command.v1.CountAgreementAnswers
 }
 var file_tavolo_api_v1_agreement_proto_depIdxs = []int32{
 	2, // 0: tavolo.api.v1.ListOwnAgreementsResponse.agreements:type_name -> tavolo.api.v1.OwnAgreement
 	6, // 1: tavolo.api.v1.OwnAgreement.decided_at:type_name -> google.protobuf.Timestamp
-	7, // 2: tavolo.api.v1.PreviousAgreement.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	8, // 3: tavolo.api.v1.DueAnswerCountsResponse.counts:type_name -> tavolo.command.v1.CountAgreementAnswers
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	7, // 2: tavolo.api.v1.OwnAgreement.summary:type_name -> tavolo.feed.v1.Summary
+	8, // 3: tavolo.api.v1.PreviousAgreement.answers:type_name -> tavolo.event.v1.AgreementAnswers
+	9, // 4: tavolo.api.v1.DueAnswerCountsResponse.counts:type_name -> tavolo.command.v1.CountAgreementAnswers
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_agreement_proto_init() }

@@ -198,7 +198,10 @@ type EvidencePeriod struct {
 	EarlierRoles bool `protobuf:"varint,100,opt,name=earlier_roles,json=earlierRoles,proto3" json:"earlier_roles,omitempty"`
 	// Of the departments that the other fields select, only these. Unlike `departments`, it can name departments of other
 	// machines, and plays no part in authorization. Empty: all.
-	Only          []string `protobuf:"bytes,175,rep,name=only,proto3" json:"only,omitempty"`
+	Only []string `protobuf:"bytes,175,rep,name=only,proto3" json:"only,omitempty"`
+	// Table 3 reads the decisions of planning groups, not those on plans. This reproduces figures that were cited under
+	// version 3 of their rules. earlier_roles implies it. Without effect if known_at is unset.
+	BeforeMatters bool `protobuf:"varint,850,opt,name=before_matters,json=beforeMatters,proto3" json:"before_matters,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -336,6 +339,13 @@ func (x *EvidencePeriod) GetOnly() []string {
 		return x.Only
 	}
 	return nil
+}
+
+func (x *EvidencePeriod) GetBeforeMatters() bool {
+	if x != nil {
+		return x.BeforeMatters
+	}
+	return false
 }
 
 // ListRoleLedgerRequest asks for aggregated roles.
@@ -1582,7 +1592,11 @@ type Table3Row struct {
 	// missing.
 	Difference *ShareDifference `protobuf:"bytes,12,opt,name=difference,proto3" json:"difference,omitempty"`
 	// Ids of the departments that have this response according to the record, without those that are summary_only.
-	Departments   []string `protobuf:"bytes,13,rep,name=departments,proto3" json:"departments,omitempty"`
+	Departments []string `protobuf:"bytes,13,rep,name=departments,proto3" json:"departments,omitempty"`
+	// Only for the item role: number of the departments in `evidenced` whose row of plans is not confirmed.
+	NotConfirmed uint32 `protobuf:"varint,850,opt,name=not_confirmed,json=notConfirmed,proto3" json:"not_confirmed,omitempty"`
+	// Only for the item role: number of those whose row of plans is questioned.
+	Questioned    uint32 `protobuf:"varint,851,opt,name=questioned,proto3" json:"questioned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1706,6 +1720,20 @@ func (x *Table3Row) GetDepartments() []string {
 		return x.Departments
 	}
 	return nil
+}
+
+func (x *Table3Row) GetNotConfirmed() uint32 {
+	if x != nil {
+		return x.NotConfirmed
+	}
+	return 0
+}
+
+func (x *Table3Row) GetQuestioned() uint32 {
+	if x != nil {
+		return x.Questioned
+	}
+	return 0
 }
 
 // TableShare is a part of a total, with its percentage.
@@ -4812,7 +4840,7 @@ var File_tavolo_api_v1_evidence_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xbe\x04\n" +
+	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xe6\x04\n" +
 	"\x0eEvidencePeriod\x12 \n" +
 	"\vdepartments\x18\x01 \x03(\tR\vdepartments\x12\x18\n" +
 	"\aregions\x18\x02 \x03(\tR\aregions\x12\x10\n" +
@@ -4828,7 +4856,8 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\rlatest_labels\x18\xca\x04 \x01(\bR\flatestLabels\x12\x1f\n" +
 	"\vdays_in_utc\x18\x82\x01 \x01(\bR\tdaysInUtc\x12#\n" +
 	"\rearlier_roles\x18d \x01(\bR\fearlierRoles\x12\x13\n" +
-	"\x04only\x18\xaf\x01 \x03(\tR\x04only\"\xc9\x04\n" +
+	"\x04only\x18\xaf\x01 \x03(\tR\x04only\x12&\n" +
+	"\x0ebefore_matters\x18\xd2\x06 \x01(\bR\rbeforeMatters\"\xc9\x04\n" +
 	"\x15ListRoleLedgerRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -4955,7 +4984,7 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\fsummary_only\x18\xaf\x01 \x01(\bR\vsummaryOnly\x12\x1f\n" +
 	"\n" +
 	"checkpoint\x18\xb0\x01 \x01(\tR\n" +
-	"checkpoint\"\xdb\x04\n" +
+	"checkpoint\"\xa2\x05\n" +
 	"\tTable3Row\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x12\x16\n" +
 	"\x06option\x18\x02 \x01(\tR\x06option\x127\n" +
@@ -4973,7 +5002,11 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\n" +
 	"difference\x18\f \x01(\v2\x1e.tavolo.api.v1.ShareDifferenceR\n" +
 	"difference\x12 \n" +
-	"\vdepartments\x18\r \x03(\tR\vdepartments\"D\n" +
+	"\vdepartments\x18\r \x03(\tR\vdepartments\x12$\n" +
+	"\rnot_confirmed\x18\xd2\x06 \x01(\rR\fnotConfirmed\x12\x1f\n" +
+	"\n" +
+	"questioned\x18\xd3\x06 \x01(\rR\n" +
+	"questioned\"D\n" +
 	"\n" +
 	"TableShare\x12\f\n" +
 	"\x01n\x18\x01 \x01(\rR\x01n\x12\x0e\n" +

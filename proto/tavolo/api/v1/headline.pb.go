@@ -295,7 +295,13 @@ type Headline struct {
 	// How far the items of the period came, and the months that the record covers.
 	Path *Path `protobuf:"bytes,165,opt,name=path,proto3" json:"path,omitempty"`
 	// What the record cannot tell. Only without any can a page say that there are no cautions.
-	BlindSpots    []*BlindSpot `protobuf:"bytes,166,rep,name=blind_spots,json=blindSpots,proto3" json:"blind_spots,omitempty"`
+	BlindSpots []*BlindSpot `protobuf:"bytes,166,rep,name=blind_spots,json=blindSpots,proto3" json:"blind_spots,omitempty"`
+	// The role in each matter, which pages show in place of `roles`. Absent: a signed file without matters.
+	FirstPage *FirstPage `protobuf:"bytes,850,opt,name=first_page,json=firstPage,proto3" json:"first_page,omitempty"`
+	// Only without a workspace: the latest decisions on plans in public groups, without ids.
+	PublicPlans []*Quote `protobuf:"bytes,851,rep,name=public_plans,json=publicPlans,proto3" json:"public_plans,omitempty"`
+	// Only without a workspace: the department's name.
+	Name          string `protobuf:"bytes,852,opt,name=name,proto3" json:"name,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -433,6 +439,27 @@ func (x *Headline) GetBlindSpots() []*BlindSpot {
 		return x.BlindSpots
 	}
 	return nil
+}
+
+func (x *Headline) GetFirstPage() *FirstPage {
+	if x != nil {
+		return x.FirstPage
+	}
+	return nil
+}
+
+func (x *Headline) GetPublicPlans() []*Quote {
+	if x != nil {
+		return x.PublicPlans
+	}
+	return nil
+}
+
+func (x *Headline) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
 }
 
 // RoleCount is a median role with its cases.
@@ -1002,7 +1029,13 @@ type VoteRow struct {
 	// Codes of its findings about how the vote was held.
 	Findings []string `protobuf:"bytes,10,rep,name=findings,proto3" json:"findings,omitempty"`
 	// Start of the day (UTC) on which it was reported as done. Unset: it was not.
-	DoneOn        *timestamppb.Timestamp `protobuf:"bytes,165,opt,name=done_on,json=doneOn,proto3" json:"done_on,omitempty"`
+	DoneOn *timestamppb.Timestamp `protobuf:"bytes,165,opt,name=done_on,json=doneOn,proto3" json:"done_on,omitempty"`
+	// The matter in whose row it counts. Unset: it counts in none.
+	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	// The record does not state the matter.
+	MatterAssumed bool `protobuf:"varint,851,opt,name=matter_assumed,json=matterAssumed,proto3" json:"matter_assumed,omitempty"`
+	// A member denied it or the agreement that it replaces, and that is not cleared.
+	Questioned    bool `protobuf:"varint,852,opt,name=questioned,proto3" json:"questioned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1112,6 +1145,27 @@ func (x *VoteRow) GetDoneOn() *timestamppb.Timestamp {
 		return x.DoneOn
 	}
 	return nil
+}
+
+func (x *VoteRow) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
+}
+
+func (x *VoteRow) GetMatterAssumed() bool {
+	if x != nil {
+		return x.MatterAssumed
+	}
+	return false
+}
+
+func (x *VoteRow) GetQuestioned() bool {
+	if x != nil {
+		return x.Questioned
+	}
+	return false
 }
 
 // ProposalRow is what cautions use of one item.
@@ -1614,7 +1668,7 @@ var File_tavolo_api_v1_headline_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x83\x03\n" +
+	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x83\x03\n" +
 	"\x14ListHeadlinesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -1637,7 +1691,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x05basis\x18\x06 \x01(\v2\x14.tavolo.api.v1.BasisR\x05basis\x126\n" +
 	"\tdirection\x18\a \x01(\v2\x18.tavolo.api.v1.DirectionR\tdirection\x12(\n" +
 	"\x04path\x18\xa5\x01 \x01(\v2\x13.tavolo.api.v1.PathR\x04path\x12+\n" +
-	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\"\xbd\x06\n" +
+	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\"\xc6\a\n" +
 	"\bHeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12.\n" +
 	"\x05roles\x18\x02 \x01(\v2\x18.tavolo.api.v1.RoleCountR\x05roles\x12*\n" +
@@ -1655,7 +1709,11 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\tnew_users\x18\r \x01(\v2\x19.tavolo.api.v1.TableShareR\bnewUsers\x12(\n" +
 	"\x04path\x18\xa5\x01 \x01(\v2\x13.tavolo.api.v1.PathR\x04path\x12:\n" +
 	"\vblind_spots\x18\xa6\x01 \x03(\v2\x18.tavolo.api.v1.BlindSpotR\n" +
-	"blindSpots\x1aO\n" +
+	"blindSpots\x128\n" +
+	"\n" +
+	"first_page\x18\xd2\x06 \x01(\v2\x18.tavolo.api.v1.FirstPageR\tfirstPage\x128\n" +
+	"\fpublic_plans\x18\xd3\x06 \x03(\v2\x14.tavolo.api.v1.QuoteR\vpublicPlans\x12\x13\n" +
+	"\x04name\x18\xd4\x06 \x01(\tR\x04name\x1aO\n" +
 	"\vGroupsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12*\n" +
 	"\x05value\x18\x02 \x01(\v2\x14.tavolo.api.v1.BasisR\x05value:\x028\x01\"\xc6\x01\n" +
@@ -1711,7 +1769,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
 	"difference\x18\x03 \x01(\v2\x1e.tavolo.api.v1.ShareDifferenceR\n" +
 	"difference\x120\n" +
-	"\x05split\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x05split\"\xf4\x02\n" +
+	"\x05split\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x05split\"\xef\x03\n" +
 	"\aVoteRow\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x127\n" +
@@ -1724,7 +1782,12 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x06traits\x18\t \x03(\tR\x06traits\x12\x1a\n" +
 	"\bfindings\x18\n" +
 	" \x03(\tR\bfindings\x124\n" +
-	"\adone_on\x18\xa5\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06doneOnB\b\n" +
+	"\adone_on\x18\xa5\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06doneOn\x120\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12&\n" +
+	"\x0ematter_assumed\x18\xd3\x06 \x01(\bR\rmatterAssumed\x12\x1f\n" +
+	"\n" +
+	"questioned\x18\xd4\x06 \x01(\bR\n" +
+	"questionedB\b\n" +
 	"\x06_power\"R\n" +
 	"\vProposalRow\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x12\x17\n" +
@@ -1812,12 +1875,15 @@ var file_tavolo_api_v1_headline_proto_goTypes = []any{
 	(*BallotSpan)(nil),             // 26: tavolo.api.v1.BallotSpan
 	(*TableShare)(nil),             // 27: tavolo.api.v1.TableShare
 	(*BlindSpot)(nil),              // 28: tavolo.api.v1.BlindSpot
-	(*ShareDifference)(nil),        // 29: tavolo.api.v1.ShareDifference
-	(Origin)(0),                    // 30: tavolo.api.v1.Origin
-	(*ListPage)(nil),               // 31: tavolo.api.v1.ListPage
-	(*v11.AnswerCaution)(nil),      // 32: tavolo.command.v1.AnswerCaution
-	(*v11.MarkItem)(nil),           // 33: tavolo.command.v1.MarkItem
-	(*v11.Receipt)(nil),            // 34: tavolo.command.v1.Receipt
+	(*FirstPage)(nil),              // 29: tavolo.api.v1.FirstPage
+	(*Quote)(nil),                  // 30: tavolo.api.v1.Quote
+	(*ShareDifference)(nil),        // 31: tavolo.api.v1.ShareDifference
+	(Origin)(0),                    // 32: tavolo.api.v1.Origin
+	(v1.Matter)(0),                 // 33: tavolo.event.v1.Matter
+	(*ListPage)(nil),               // 34: tavolo.api.v1.ListPage
+	(*v11.AnswerCaution)(nil),      // 35: tavolo.command.v1.AnswerCaution
+	(*v11.MarkItem)(nil),           // 36: tavolo.command.v1.MarkItem
+	(*v11.Receipt)(nil),            // 37: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
 	19, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
@@ -1843,36 +1909,39 @@ var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
 	27, // 20: tavolo.api.v1.Headline.new_users:type_name -> tavolo.api.v1.TableShare
 	25, // 21: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
 	28, // 22: tavolo.api.v1.Headline.blind_spots:type_name -> tavolo.api.v1.BlindSpot
-	18, // 23: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
-	5,  // 24: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
-	3,  // 25: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
-	27, // 26: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
-	27, // 27: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
-	24, // 28: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
-	29, // 29: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
-	24, // 30: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
-	24, // 31: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
-	30, // 32: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
-	24, // 33: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
-	24, // 34: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
-	15, // 35: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
-	24, // 36: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
-	31, // 37: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
-	21, // 38: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
-	4,  // 39: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
-	0,  // 40: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
-	32, // 41: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
-	33, // 42: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
-	11, // 43: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
-	1,  // 44: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
-	34, // 45: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
-	34, // 46: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
-	12, // 47: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
-	44, // [44:48] is the sub-list for method output_type
-	40, // [40:44] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	29, // 23: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
+	30, // 24: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
+	18, // 25: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
+	5,  // 26: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
+	3,  // 27: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
+	27, // 28: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
+	27, // 29: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
+	24, // 30: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
+	31, // 31: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
+	24, // 32: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
+	24, // 33: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
+	32, // 34: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
+	24, // 35: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
+	33, // 36: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
+	24, // 37: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
+	15, // 38: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
+	24, // 39: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
+	34, // 40: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
+	21, // 41: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
+	4,  // 42: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
+	0,  // 43: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
+	35, // 44: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
+	36, // 45: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
+	11, // 46: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
+	1,  // 47: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
+	37, // 48: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
+	37, // 49: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
+	12, // 50: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
+	47, // [47:51] is the sub-list for method output_type
+	43, // [43:47] is the sub-list for method input_type
+	43, // [43:43] is the sub-list for extension type_name
+	43, // [43:43] is the sub-list for extension extendee
+	0,  // [0:43] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_headline_proto_init() }
@@ -1882,6 +1951,7 @@ func file_tavolo_api_v1_headline_proto_init() {
 	}
 	file_tavolo_api_v1_access_proto_init()
 	file_tavolo_api_v1_evidence_proto_init()
+	file_tavolo_api_v1_firstpage_proto_init()
 	file_tavolo_api_v1_group_proto_init()
 	file_tavolo_api_v1_path_proto_init()
 	file_tavolo_api_v1_roles_proto_init()

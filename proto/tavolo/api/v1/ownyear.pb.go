@@ -173,7 +173,9 @@ type OwnDecision struct {
 	// The participant's role: decisive, consultative, none or other.
 	Role string `protobuf:"bytes,3,opt,name=role,proto3" json:"role,omitempty"`
 	// When it was decided.
-	At            *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=at,proto3" json:"at,omitempty"`
+	At *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=at,proto3" json:"at,omitempty"`
+	// Whose outcome it is, its matter, and what came of it.
+	Summary       *v1.Summary `protobuf:"bytes,850,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -236,6 +238,13 @@ func (x *OwnDecision) GetAt() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *OwnDecision) GetSummary() *v1.Summary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
+}
+
 // OwnProposal is an item that a participant proposed, and what became of it.
 type OwnProposal struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -254,7 +263,9 @@ type OwnProposal struct {
 	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Whose outcome the latest decision is, and what came of it. Absent: there is none. One member's request counts as a
 	// decision here if the item has no other.
-	Summary       *v1.Summary `protobuf:"bytes,800,opt,name=summary,proto3" json:"summary,omitempty"`
+	Summary *v1.Summary `protobuf:"bytes,800,opt,name=summary,proto3" json:"summary,omitempty"`
+	// Number of meetings that put the item off.
+	Postponements uint32 `protobuf:"varint,850,opt,name=postponements,proto3" json:"postponements,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -338,6 +349,13 @@ func (x *OwnProposal) GetSummary() *v1.Summary {
 	return nil
 }
 
+func (x *OwnProposal) GetPostponements() uint32 {
+	if x != nil {
+		return x.Postponements
+	}
+	return 0
+}
+
 var File_tavolo_api_v1_ownyear_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_ownyear_proto_rawDesc = "" +
@@ -353,12 +371,13 @@ const file_tavolo_api_v1_ownyear_proto_rawDesc = "" +
 	"\aOwnYear\x12\x12\n" +
 	"\x04year\x18\x01 \x01(\rR\x04year\x128\n" +
 	"\tdecisions\x18\x02 \x03(\v2\x1a.tavolo.api.v1.OwnDecisionR\tdecisions\x128\n" +
-	"\tproposals\x18\x03 \x03(\v2\x1a.tavolo.api.v1.OwnProposalR\tproposals\"w\n" +
+	"\tproposals\x18\x03 \x03(\v2\x1a.tavolo.api.v1.OwnProposalR\tproposals\"\xab\x01\n" +
 	"\vOwnDecision\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\awording\x18\x02 \x01(\tR\awording\x12\x12\n" +
 	"\x04role\x18\x03 \x01(\tR\x04role\x12*\n" +
-	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xe1\x01\n" +
+	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x122\n" +
+	"\asummary\x18\xd2\x06 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"\x88\x02\n" +
 	"\vOwnProposal\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x1a\n" +
@@ -366,7 +385,8 @@ const file_tavolo_api_v1_ownyear_proto_rawDesc = "" +
 	"\x05state\x18\x04 \x01(\tR\x05state\x12*\n" +
 	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x16\n" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x122\n" +
-	"\asummary\x18\xa0\x06 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummaryB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\asummary\x18\xa0\x06 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12%\n" +
+	"\rpostponements\x18\xd2\x06 \x01(\rR\rpostponementsB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_ownyear_proto_rawDescOnce sync.Once
@@ -393,13 +413,14 @@ var file_tavolo_api_v1_ownyear_proto_depIdxs = []int32{
 	2, // 0: tavolo.api.v1.OwnYear.decisions:type_name -> tavolo.api.v1.OwnDecision
 	3, // 1: tavolo.api.v1.OwnYear.proposals:type_name -> tavolo.api.v1.OwnProposal
 	4, // 2: tavolo.api.v1.OwnDecision.at:type_name -> google.protobuf.Timestamp
-	4, // 3: tavolo.api.v1.OwnProposal.at:type_name -> google.protobuf.Timestamp
-	5, // 4: tavolo.api.v1.OwnProposal.summary:type_name -> tavolo.feed.v1.Summary
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	5, // 3: tavolo.api.v1.OwnDecision.summary:type_name -> tavolo.feed.v1.Summary
+	4, // 4: tavolo.api.v1.OwnProposal.at:type_name -> google.protobuf.Timestamp
+	5, // 5: tavolo.api.v1.OwnProposal.summary:type_name -> tavolo.feed.v1.Summary
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_ownyear_proto_init() }

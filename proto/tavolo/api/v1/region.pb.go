@@ -297,8 +297,10 @@ type SignedTally struct {
 	N uint32 `protobuf:"varint,5,opt,name=n,proto3" json:"n,omitempty"`
 	// They closed in the first hours of the quarter, which in UTC belong to the quarter before.
 	BeforeUtcQuarter bool `protobuf:"varint,6,opt,name=before_utc_quarter,json=beforeUtcQuarter,proto3" json:"before_utc_quarter,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The matter in whose row they count. Unset: none, or the file has no matters.
+	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SignedTally) Reset() {
@@ -373,6 +375,13 @@ func (x *SignedTally) GetBeforeUtcQuarter() bool {
 	return false
 }
 
+func (x *SignedTally) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
+}
+
 // SignedYear holds what cannot be added up over quarters.
 type SignedYear struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -383,7 +392,9 @@ type SignedYear struct {
 	// The numbers of findings, without the workspace.
 	Findings []*FindingCount `protobuf:"bytes,3,rep,name=findings,proto3" json:"findings,omitempty"`
 	// The figures of strength, without ids and times.
-	Strength      *GetFiguresResponse `protobuf:"bytes,4,opt,name=strength,proto3" json:"strength,omitempty"`
+	Strength *GetFiguresResponse `protobuf:"bytes,4,opt,name=strength,proto3" json:"strength,omitempty"`
+	// How decisive roles are spread among the service users.
+	Spread        *Spread `protobuf:"bytes,850,opt,name=spread,proto3" json:"spread,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -442,6 +453,13 @@ func (x *SignedYear) GetFindings() []*FindingCount {
 func (x *SignedYear) GetStrength() *GetFiguresResponse {
 	if x != nil {
 		return x.Strength
+	}
+	return nil
+}
+
+func (x *SignedYear) GetSpread() *Spread {
+	if x != nil {
+		return x.Spread
 	}
 	return nil
 }
@@ -853,7 +871,7 @@ var File_tavolo_api_v1_region_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_region_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/region.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1ctavolo/api/v1/headline.proto\x1a tavolo/event/v1/initiative.proto\"\x81\x01\n" +
+	"\x1atavolo/api/v1/region.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1ctavolo/api/v1/headline.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\"\x81\x01\n" +
 	"\rSignedFigures\x12\x1e\n" +
 	"\n" +
 	"checkpoint\x18\x01 \x01(\tR\n" +
@@ -876,20 +894,22 @@ const file_tavolo_api_v1_region_proto_rawDesc = "" +
 	"\x05tools\x18\x06 \x01(\bR\x05tools\x12\x18\n" +
 	"\aengages\x18\a \x01(\bR\aengages\x12\x16\n" +
 	"\x06unsaid\x18\b \x01(\bR\x06unsaid\x12+\n" +
-	"\x05areas\x18\t \x03(\x0e2\x15.tavolo.event.v1.AreaR\x05areas\"\xce\x01\n" +
+	"\x05areas\x18\t \x03(\x0e2\x15.tavolo.event.v1.AreaR\x05areas\"\x80\x02\n" +
 	"\vSignedTally\x12,\n" +
 	"\x05scope\x18\x01 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12)\n" +
 	"\x04area\x18\x02 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12\x12\n" +
 	"\x04role\x18\x03 \x01(\tR\x04role\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\f\n" +
 	"\x01n\x18\x05 \x01(\rR\x01n\x12,\n" +
-	"\x12before_utc_quarter\x18\x06 \x01(\bR\x10beforeUtcQuarter\"\xcd\x01\n" +
+	"\x12before_utc_quarter\x18\x06 \x01(\bR\x10beforeUtcQuarter\x120\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xfd\x01\n" +
 	"\n" +
 	"SignedYear\x12\x12\n" +
 	"\x04year\x18\x01 \x01(\rR\x04year\x123\n" +
 	"\bheadline\x18\x02 \x01(\v2\x17.tavolo.api.v1.HeadlineR\bheadline\x127\n" +
 	"\bfindings\x18\x03 \x03(\v2\x1b.tavolo.api.v1.FindingCountR\bfindings\x12=\n" +
-	"\bstrength\x18\x04 \x01(\v2!.tavolo.api.v1.GetFiguresResponseR\bstrength\"8\n" +
+	"\bstrength\x18\x04 \x01(\v2!.tavolo.api.v1.GetFiguresResponseR\bstrength\x12.\n" +
+	"\x06spread\x18\xd2\x06 \x01(\v2\x15.tavolo.api.v1.SpreadR\x06spread\"8\n" +
 	"\x18DepartmentFiguresRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"\x82\x02\n" +
 	"\x19DepartmentFiguresResponse\x12/\n" +
@@ -943,13 +963,15 @@ var file_tavolo_api_v1_region_proto_goTypes = []any{
 	(*TrendPoint)(nil),                // 12: tavolo.api.v1.TrendPoint
 	(v1.Area)(0),                      // 13: tavolo.event.v1.Area
 	(v1.Scope)(0),                     // 14: tavolo.event.v1.Scope
-	(*Headline)(nil),                  // 15: tavolo.api.v1.Headline
-	(*FindingCount)(nil),              // 16: tavolo.api.v1.FindingCount
-	(*GetFiguresResponse)(nil),        // 17: tavolo.api.v1.GetFiguresResponse
-	(*timestamppb.Timestamp)(nil),     // 18: google.protobuf.Timestamp
-	(*LedgerRow)(nil),                 // 19: tavolo.api.v1.LedgerRow
-	(*GetTable3Response)(nil),         // 20: tavolo.api.v1.GetTable3Response
-	(*ReceivedDepartment)(nil),        // 21: tavolo.api.v1.ReceivedDepartment
+	(v1.Matter)(0),                    // 15: tavolo.event.v1.Matter
+	(*Headline)(nil),                  // 16: tavolo.api.v1.Headline
+	(*FindingCount)(nil),              // 17: tavolo.api.v1.FindingCount
+	(*GetFiguresResponse)(nil),        // 18: tavolo.api.v1.GetFiguresResponse
+	(*Spread)(nil),                    // 19: tavolo.api.v1.Spread
+	(*timestamppb.Timestamp)(nil),     // 20: google.protobuf.Timestamp
+	(*LedgerRow)(nil),                 // 21: tavolo.api.v1.LedgerRow
+	(*GetTable3Response)(nil),         // 22: tavolo.api.v1.GetTable3Response
+	(*ReceivedDepartment)(nil),        // 23: tavolo.api.v1.ReceivedDepartment
 }
 var file_tavolo_api_v1_region_proto_depIdxs = []int32{
 	1,  // 0: tavolo.api.v1.SignedFigures.views:type_name -> tavolo.api.v1.SignedView
@@ -960,21 +982,23 @@ var file_tavolo_api_v1_region_proto_depIdxs = []int32{
 	13, // 5: tavolo.api.v1.SignedQuarter.areas:type_name -> tavolo.event.v1.Area
 	14, // 6: tavolo.api.v1.SignedTally.scope:type_name -> tavolo.event.v1.Scope
 	13, // 7: tavolo.api.v1.SignedTally.area:type_name -> tavolo.event.v1.Area
-	15, // 8: tavolo.api.v1.SignedYear.headline:type_name -> tavolo.api.v1.Headline
-	16, // 9: tavolo.api.v1.SignedYear.findings:type_name -> tavolo.api.v1.FindingCount
-	17, // 10: tavolo.api.v1.SignedYear.strength:type_name -> tavolo.api.v1.GetFiguresResponse
-	18, // 11: tavolo.api.v1.DepartmentFiguresResponse.as_of:type_name -> google.protobuf.Timestamp
-	0,  // 12: tavolo.api.v1.DepartmentFiguresResponse.figures:type_name -> tavolo.api.v1.SignedFigures
-	19, // 13: tavolo.api.v1.DepartmentFiguresResponse.rows:type_name -> tavolo.api.v1.LedgerRow
-	20, // 14: tavolo.api.v1.DepartmentFiguresResponse.tables:type_name -> tavolo.api.v1.GetTable3Response
-	9,  // 15: tavolo.api.v1.ReceivedFilesResponse.files:type_name -> tavolo.api.v1.ReceivedFile
-	18, // 16: tavolo.api.v1.ReceivedFile.as_of:type_name -> google.protobuf.Timestamp
-	21, // 17: tavolo.api.v1.ReceivedFile.departments:type_name -> tavolo.api.v1.ReceivedDepartment
-	18, // [18:18] is the sub-list for method output_type
-	18, // [18:18] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	15, // 8: tavolo.api.v1.SignedTally.matter:type_name -> tavolo.event.v1.Matter
+	16, // 9: tavolo.api.v1.SignedYear.headline:type_name -> tavolo.api.v1.Headline
+	17, // 10: tavolo.api.v1.SignedYear.findings:type_name -> tavolo.api.v1.FindingCount
+	18, // 11: tavolo.api.v1.SignedYear.strength:type_name -> tavolo.api.v1.GetFiguresResponse
+	19, // 12: tavolo.api.v1.SignedYear.spread:type_name -> tavolo.api.v1.Spread
+	20, // 13: tavolo.api.v1.DepartmentFiguresResponse.as_of:type_name -> google.protobuf.Timestamp
+	0,  // 14: tavolo.api.v1.DepartmentFiguresResponse.figures:type_name -> tavolo.api.v1.SignedFigures
+	21, // 15: tavolo.api.v1.DepartmentFiguresResponse.rows:type_name -> tavolo.api.v1.LedgerRow
+	22, // 16: tavolo.api.v1.DepartmentFiguresResponse.tables:type_name -> tavolo.api.v1.GetTable3Response
+	9,  // 17: tavolo.api.v1.ReceivedFilesResponse.files:type_name -> tavolo.api.v1.ReceivedFile
+	20, // 18: tavolo.api.v1.ReceivedFile.as_of:type_name -> google.protobuf.Timestamp
+	23, // 19: tavolo.api.v1.ReceivedFile.departments:type_name -> tavolo.api.v1.ReceivedDepartment
+	20, // [20:20] is the sub-list for method output_type
+	20, // [20:20] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_region_proto_init() }
@@ -984,6 +1008,7 @@ func file_tavolo_api_v1_region_proto_init() {
 	}
 	file_tavolo_api_v1_evidence_proto_init()
 	file_tavolo_api_v1_headline_proto_init()
+	file_tavolo_api_v1_personroles_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

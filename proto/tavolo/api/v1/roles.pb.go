@@ -127,7 +127,9 @@ type ListRolesRequest struct {
 	// As in EvidencePeriod.
 	EarlierRoles bool `protobuf:"varint,100,opt,name=earlier_roles,json=earlierRoles,proto3" json:"earlier_roles,omitempty"`
 	// With the full id of a `session` whose minutes are approved: returns the roles at the time of the approval.
-	ForMinutes    bool `protobuf:"varint,105,opt,name=for_minutes,json=forMinutes,proto3" json:"for_minutes,omitempty"`
+	ForMinutes bool `protobuf:"varint,105,opt,name=for_minutes,json=forMinutes,proto3" json:"for_minutes,omitempty"`
+	// Only decisions on this matter, stated or assumed. Unset: all.
+	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -309,6 +311,13 @@ func (x *ListRolesRequest) GetForMinutes() bool {
 	return false
 }
 
+func (x *ListRolesRequest) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
+}
+
 // ListRolesResponse lists decisions with their roles, in the order in which voting closed.
 type ListRolesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -424,7 +433,9 @@ type DecisionRoles struct {
 	// The area at that time.
 	Area v1.Area `protobuf:"varint,587,opt,name=area,proto3,enum=tavolo.event.v1.Area" json:"area,omitempty"`
 	// The stage at that time.
-	Stage         v1.Stage `protobuf:"varint,588,opt,name=stage,proto3,enum=tavolo.event.v1.Stage" json:"stage,omitempty"`
+	Stage v1.Stage `protobuf:"varint,588,opt,name=stage,proto3,enum=tavolo.event.v1.Stage" json:"stage,omitempty"`
+	// Its matter. It is assumed if the summary states none. Unset: unknown, or a request to another body.
+	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -597,6 +608,13 @@ func (x *DecisionRoles) GetStage() v1.Stage {
 		return x.Stage
 	}
 	return v1.Stage(0)
+}
+
+func (x *DecisionRoles) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
 }
 
 // Judgement is the role of one participant or group in a decision, by docs/rules/roles.md.
@@ -1991,7 +2009,7 @@ var File_tavolo_api_v1_roles_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xbd\x06\n" +
+	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xef\x06\n" +
 	"\x10ListRolesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2018,12 +2036,13 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\rlatest_labels\x18\xca\x04 \x01(\bR\flatestLabels\x12#\n" +
 	"\rearlier_roles\x18d \x01(\bR\fearlierRoles\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
-	"forMinutes\"\xcd\x01\n" +
+	"forMinutes\x120\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xcd\x01\n" +
 	"\x11ListRolesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12:\n" +
 	"\tdecisions\x18\x03 \x03(\v2\x1c.tavolo.api.v1.DecisionRolesR\tdecisions\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xb2\x06\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xe4\x06\n" +
 	"\rDecisionRoles\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2048,7 +2067,8 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x06origin\x18\xc9\x04 \x01(\x0e2\x15.tavolo.api.v1.OriginR\x06origin\x12-\n" +
 	"\x05scope\x18\xca\x04 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12*\n" +
 	"\x04area\x18\xcb\x04 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12-\n" +
-	"\x05stage\x18\xcc\x04 \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\"\xbd\x03\n" +
+	"\x05stage\x18\xcc\x04 \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\x120\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xbd\x03\n" +
 	"\tJudgement\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x12\x12\n" +
@@ -2216,14 +2236,15 @@ var file_tavolo_api_v1_roles_proto_goTypes = []any{
 	(v1.Area)(0),                   // 22: tavolo.event.v1.Area
 	(v1.Stage)(0),                  // 23: tavolo.event.v1.Stage
 	(v1.SessionKind)(0),            // 24: tavolo.event.v1.SessionKind
-	(v1.Outcome)(0),                // 25: tavolo.event.v1.Outcome
-	(*v11.Summary)(nil),            // 26: tavolo.feed.v1.Summary
-	(*StandingRuleView)(nil),       // 27: tavolo.api.v1.StandingRuleView
-	(v1.BallotOrigin)(0),           // 28: tavolo.event.v1.BallotOrigin
-	(*v1.Rule)(nil),                // 29: tavolo.event.v1.Rule
-	(*v1.Elector)(nil),             // 30: tavolo.event.v1.Elector
-	(*GetDecisionRequest)(nil),     // 31: tavolo.api.v1.GetDecisionRequest
-	(*PlannedVote)(nil),            // 32: tavolo.api.v1.PlannedVote
+	(v1.Matter)(0),                 // 25: tavolo.event.v1.Matter
+	(v1.Outcome)(0),                // 26: tavolo.event.v1.Outcome
+	(*v11.Summary)(nil),            // 27: tavolo.feed.v1.Summary
+	(*StandingRuleView)(nil),       // 28: tavolo.api.v1.StandingRuleView
+	(v1.BallotOrigin)(0),           // 29: tavolo.event.v1.BallotOrigin
+	(*v1.Rule)(nil),                // 30: tavolo.event.v1.Rule
+	(*v1.Elector)(nil),             // 31: tavolo.event.v1.Elector
+	(*GetDecisionRequest)(nil),     // 32: tavolo.api.v1.GetDecisionRequest
+	(*PlannedVote)(nil),            // 33: tavolo.api.v1.PlannedVote
 }
 var file_tavolo_api_v1_roles_proto_depIdxs = []int32{
 	20, // 0: tavolo.api.v1.ListRolesRequest.from:type_name -> google.protobuf.Timestamp
@@ -2235,50 +2256,52 @@ var file_tavolo_api_v1_roles_proto_depIdxs = []int32{
 	24, // 6: tavolo.api.v1.ListRolesRequest.kind:type_name -> tavolo.event.v1.SessionKind
 	20, // 7: tavolo.api.v1.ListRolesRequest.known_at:type_name -> google.protobuf.Timestamp
 	0,  // 8: tavolo.api.v1.ListRolesRequest.origin:type_name -> tavolo.api.v1.Origin
-	20, // 9: tavolo.api.v1.ListRolesResponse.as_of:type_name -> google.protobuf.Timestamp
-	3,  // 10: tavolo.api.v1.ListRolesResponse.decisions:type_name -> tavolo.api.v1.DecisionRoles
-	20, // 11: tavolo.api.v1.ListRolesResponse.known_at:type_name -> google.protobuf.Timestamp
-	25, // 12: tavolo.api.v1.DecisionRoles.outcome:type_name -> tavolo.event.v1.Outcome
-	20, // 13: tavolo.api.v1.DecisionRoles.closed_at:type_name -> google.protobuf.Timestamp
-	4,  // 14: tavolo.api.v1.DecisionRoles.roles:type_name -> tavolo.api.v1.Judgement
-	25, // 15: tavolo.api.v1.DecisionRoles.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	24, // 16: tavolo.api.v1.DecisionRoles.session_kind:type_name -> tavolo.event.v1.SessionKind
-	26, // 17: tavolo.api.v1.DecisionRoles.summary:type_name -> tavolo.feed.v1.Summary
-	0,  // 18: tavolo.api.v1.DecisionRoles.origin:type_name -> tavolo.api.v1.Origin
-	21, // 19: tavolo.api.v1.DecisionRoles.scope:type_name -> tavolo.event.v1.Scope
-	22, // 20: tavolo.api.v1.DecisionRoles.area:type_name -> tavolo.event.v1.Area
-	23, // 21: tavolo.api.v1.DecisionRoles.stage:type_name -> tavolo.event.v1.Stage
-	20, // 22: tavolo.api.v1.WhyRequest.as_of:type_name -> google.protobuf.Timestamp
-	20, // 23: tavolo.api.v1.WhyRequest.known_at:type_name -> google.protobuf.Timestamp
-	4,  // 24: tavolo.api.v1.WhyResponse.judgement:type_name -> tavolo.api.v1.Judgement
-	8,  // 25: tavolo.api.v1.WhyResponse.proof:type_name -> tavolo.api.v1.Proof
-	9,  // 26: tavolo.api.v1.WhyResponse.obstacles:type_name -> tavolo.api.v1.Obstacle
-	10, // 27: tavolo.api.v1.WhyResponse.strength:type_name -> tavolo.api.v1.Strength
-	27, // 28: tavolo.api.v1.WhyResponse.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	7,  // 29: tavolo.api.v1.WhyResponse.calculations:type_name -> tavolo.api.v1.Calculation
-	20, // 30: tavolo.api.v1.WhyResponse.rule_recorded_at:type_name -> google.protobuf.Timestamp
-	20, // 31: tavolo.api.v1.Proof.occurred_at:type_name -> google.protobuf.Timestamp
-	20, // 32: tavolo.api.v1.Proof.recorded_at:type_name -> google.protobuf.Timestamp
-	28, // 33: tavolo.api.v1.Proof.ballots:type_name -> tavolo.event.v1.BallotOrigin
-	29, // 34: tavolo.api.v1.PowerRequest.rule:type_name -> tavolo.event.v1.Rule
-	30, // 35: tavolo.api.v1.PowerRequest.electors:type_name -> tavolo.event.v1.Elector
-	31, // 36: tavolo.api.v1.PowerRequest.recorded:type_name -> tavolo.api.v1.GetDecisionRequest
-	32, // 37: tavolo.api.v1.PowerRequest.planned:type_name -> tavolo.api.v1.PlannedVote
-	13, // 38: tavolo.api.v1.PowerResponse.seats:type_name -> tavolo.api.v1.SeatPower
-	13, // 39: tavolo.api.v1.PowerResponse.groups:type_name -> tavolo.api.v1.SeatPower
-	14, // 40: tavolo.api.v1.PowerResponse.proposals:type_name -> tavolo.api.v1.Proposal
-	29, // 41: tavolo.api.v1.Proposal.rule:type_name -> tavolo.event.v1.Rule
-	1,  // 42: tavolo.api.v1.SummariseRolesRequest.decisions:type_name -> tavolo.api.v1.ListRolesRequest
-	20, // 43: tavolo.api.v1.SummariseRolesResponse.as_of:type_name -> google.protobuf.Timestamp
-	17, // 44: tavolo.api.v1.SummariseRolesResponse.summaries:type_name -> tavolo.api.v1.RoleSummary
-	20, // 45: tavolo.api.v1.SummariseRolesResponse.known_at:type_name -> google.protobuf.Timestamp
-	18, // 46: tavolo.api.v1.RoleSummary.distribution:type_name -> tavolo.api.v1.RoleSummary.DistributionEntry
-	19, // 47: tavolo.api.v1.RoleSummary.excluded:type_name -> tavolo.api.v1.RoleSummary.ExcludedEntry
-	48, // [48:48] is the sub-list for method output_type
-	48, // [48:48] is the sub-list for method input_type
-	48, // [48:48] is the sub-list for extension type_name
-	48, // [48:48] is the sub-list for extension extendee
-	0,  // [0:48] is the sub-list for field type_name
+	25, // 9: tavolo.api.v1.ListRolesRequest.matter:type_name -> tavolo.event.v1.Matter
+	20, // 10: tavolo.api.v1.ListRolesResponse.as_of:type_name -> google.protobuf.Timestamp
+	3,  // 11: tavolo.api.v1.ListRolesResponse.decisions:type_name -> tavolo.api.v1.DecisionRoles
+	20, // 12: tavolo.api.v1.ListRolesResponse.known_at:type_name -> google.protobuf.Timestamp
+	26, // 13: tavolo.api.v1.DecisionRoles.outcome:type_name -> tavolo.event.v1.Outcome
+	20, // 14: tavolo.api.v1.DecisionRoles.closed_at:type_name -> google.protobuf.Timestamp
+	4,  // 15: tavolo.api.v1.DecisionRoles.roles:type_name -> tavolo.api.v1.Judgement
+	26, // 16: tavolo.api.v1.DecisionRoles.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	24, // 17: tavolo.api.v1.DecisionRoles.session_kind:type_name -> tavolo.event.v1.SessionKind
+	27, // 18: tavolo.api.v1.DecisionRoles.summary:type_name -> tavolo.feed.v1.Summary
+	0,  // 19: tavolo.api.v1.DecisionRoles.origin:type_name -> tavolo.api.v1.Origin
+	21, // 20: tavolo.api.v1.DecisionRoles.scope:type_name -> tavolo.event.v1.Scope
+	22, // 21: tavolo.api.v1.DecisionRoles.area:type_name -> tavolo.event.v1.Area
+	23, // 22: tavolo.api.v1.DecisionRoles.stage:type_name -> tavolo.event.v1.Stage
+	25, // 23: tavolo.api.v1.DecisionRoles.matter:type_name -> tavolo.event.v1.Matter
+	20, // 24: tavolo.api.v1.WhyRequest.as_of:type_name -> google.protobuf.Timestamp
+	20, // 25: tavolo.api.v1.WhyRequest.known_at:type_name -> google.protobuf.Timestamp
+	4,  // 26: tavolo.api.v1.WhyResponse.judgement:type_name -> tavolo.api.v1.Judgement
+	8,  // 27: tavolo.api.v1.WhyResponse.proof:type_name -> tavolo.api.v1.Proof
+	9,  // 28: tavolo.api.v1.WhyResponse.obstacles:type_name -> tavolo.api.v1.Obstacle
+	10, // 29: tavolo.api.v1.WhyResponse.strength:type_name -> tavolo.api.v1.Strength
+	28, // 30: tavolo.api.v1.WhyResponse.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
+	7,  // 31: tavolo.api.v1.WhyResponse.calculations:type_name -> tavolo.api.v1.Calculation
+	20, // 32: tavolo.api.v1.WhyResponse.rule_recorded_at:type_name -> google.protobuf.Timestamp
+	20, // 33: tavolo.api.v1.Proof.occurred_at:type_name -> google.protobuf.Timestamp
+	20, // 34: tavolo.api.v1.Proof.recorded_at:type_name -> google.protobuf.Timestamp
+	29, // 35: tavolo.api.v1.Proof.ballots:type_name -> tavolo.event.v1.BallotOrigin
+	30, // 36: tavolo.api.v1.PowerRequest.rule:type_name -> tavolo.event.v1.Rule
+	31, // 37: tavolo.api.v1.PowerRequest.electors:type_name -> tavolo.event.v1.Elector
+	32, // 38: tavolo.api.v1.PowerRequest.recorded:type_name -> tavolo.api.v1.GetDecisionRequest
+	33, // 39: tavolo.api.v1.PowerRequest.planned:type_name -> tavolo.api.v1.PlannedVote
+	13, // 40: tavolo.api.v1.PowerResponse.seats:type_name -> tavolo.api.v1.SeatPower
+	13, // 41: tavolo.api.v1.PowerResponse.groups:type_name -> tavolo.api.v1.SeatPower
+	14, // 42: tavolo.api.v1.PowerResponse.proposals:type_name -> tavolo.api.v1.Proposal
+	30, // 43: tavolo.api.v1.Proposal.rule:type_name -> tavolo.event.v1.Rule
+	1,  // 44: tavolo.api.v1.SummariseRolesRequest.decisions:type_name -> tavolo.api.v1.ListRolesRequest
+	20, // 45: tavolo.api.v1.SummariseRolesResponse.as_of:type_name -> google.protobuf.Timestamp
+	17, // 46: tavolo.api.v1.SummariseRolesResponse.summaries:type_name -> tavolo.api.v1.RoleSummary
+	20, // 47: tavolo.api.v1.SummariseRolesResponse.known_at:type_name -> google.protobuf.Timestamp
+	18, // 48: tavolo.api.v1.RoleSummary.distribution:type_name -> tavolo.api.v1.RoleSummary.DistributionEntry
+	19, // 49: tavolo.api.v1.RoleSummary.excluded:type_name -> tavolo.api.v1.RoleSummary.ExcludedEntry
+	50, // [50:50] is the sub-list for method output_type
+	50, // [50:50] is the sub-list for method input_type
+	50, // [50:50] is the sub-list for extension type_name
+	50, // [50:50] is the sub-list for extension extendee
+	0,  // [0:50] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_roles_proto_init() }

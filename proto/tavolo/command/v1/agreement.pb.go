@@ -108,7 +108,9 @@ type RecordAgreement struct {
 	// The group asks this body, not the management. The last word is then advice.
 	OtherBody *Text `protobuf:"bytes,800,opt,name=other_body,json=otherBody,proto3" json:"other_body,omitempty"`
 	// The group asks a question, which ends with "answered". The last word is then advice.
-	OpenQuestion  bool `protobuf:"varint,801,opt,name=open_question,json=openQuestion,proto3" json:"open_question,omitempty"`
+	OpenQuestion bool `protobuf:"varint,801,opt,name=open_question,json=openQuestion,proto3" json:"open_question,omitempty"`
+	// What it is about. Unset: not stated, so that figures assume it.
+	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -241,6 +243,13 @@ func (x *RecordAgreement) GetOpenQuestion() bool {
 	return false
 }
 
+func (x *RecordAgreement) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
+}
+
 // RecordOutsideDecision records a whole decision that someone outside the group took.
 type RecordOutsideDecision struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -263,7 +272,9 @@ type RecordOutsideDecision struct {
 	// See RecordAgreement.
 	Replace bool `protobuf:"varint,9,opt,name=replace,proto3" json:"replace,omitempty"`
 	// Only if the group was heard first: whether the decision followed it.
-	Followed      v1.Followed `protobuf:"varint,800,opt,name=followed,proto3,enum=tavolo.event.v1.Followed" json:"followed,omitempty"`
+	Followed v1.Followed `protobuf:"varint,800,opt,name=followed,proto3,enum=tavolo.event.v1.Followed" json:"followed,omitempty"`
+	// What it is about. Unset: not stated, so that figures assume it.
+	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -366,6 +377,13 @@ func (x *RecordOutsideDecision) GetFollowed() v1.Followed {
 		return x.Followed
 	}
 	return v1.Followed(0)
+}
+
+func (x *RecordOutsideDecision) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
 }
 
 // TakeBackOutcome undoes RecordAgreement, RecordOutsideDecision or RecordMemberRequest during the meeting, unless the
@@ -585,7 +603,7 @@ var File_tavolo_command_v1_agreement_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\n" +
-	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xa4\x04\n" +
+	"!tavolo/command/v1/agreement.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xd6\x04\n" +
 	"\x0fRecordAgreement\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -603,7 +621,8 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\areplace\x18\f \x01(\bR\areplace\x12I\n" +
 	"\n" +
 	"other_body\x18\xa0\x06 \x01(\v2\x17.tavolo.command.v1.TextB\x10\x9a\xf4\x18\bratifier\xf0\xfc\x18\x01R\totherBody\x12$\n" +
-	"\ropen_question\x18\xa1\x06 \x01(\bR\fopenQuestion\"\x92\x03\n" +
+	"\ropen_question\x18\xa1\x06 \x01(\bR\fopenQuestion\x120\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xc4\x03\n" +
 	"\x15RecordOutsideDecision\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x12\n" +
@@ -615,7 +634,8 @@ const file_tavolo_command_v1_agreement_proto_rawDesc = "" +
 	"\vwithout_say\x18\b \x03(\tR\n" +
 	"withoutSay\x12\x18\n" +
 	"\areplace\x18\t \x01(\bR\areplace\x126\n" +
-	"\bfollowed\x18\xa0\x06 \x01(\x0e2\x19.tavolo.event.v1.FollowedR\bfollowed\"K\n" +
+	"\bfollowed\x18\xa0\x06 \x01(\x0e2\x19.tavolo.event.v1.FollowedR\bfollowed\x120\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"K\n" +
 	"\x0fTakeBackOutcome\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\"\xe7\x01\n" +
@@ -658,21 +678,24 @@ var file_tavolo_command_v1_agreement_proto_goTypes = []any{
 	(*CountAgreementAnswers)(nil), // 5: tavolo.command.v1.CountAgreementAnswers
 	(*Text)(nil),                  // 6: tavolo.command.v1.Text
 	(v1.LastWord)(0),              // 7: tavolo.event.v1.LastWord
-	(v1.Followed)(0),              // 8: tavolo.event.v1.Followed
+	(v1.Matter)(0),                // 8: tavolo.event.v1.Matter
+	(v1.Followed)(0),              // 9: tavolo.event.v1.Followed
 }
 var file_tavolo_command_v1_agreement_proto_depIdxs = []int32{
 	6, // 0: tavolo.command.v1.RecordAgreement.wording:type_name -> tavolo.command.v1.Text
 	7, // 1: tavolo.command.v1.RecordAgreement.last_word:type_name -> tavolo.event.v1.LastWord
 	6, // 2: tavolo.command.v1.RecordAgreement.other_body:type_name -> tavolo.command.v1.Text
-	6, // 3: tavolo.command.v1.RecordOutsideDecision.wording:type_name -> tavolo.command.v1.Text
-	0, // 4: tavolo.command.v1.RecordOutsideDecision.hearing:type_name -> tavolo.command.v1.Hearing
-	8, // 5: tavolo.command.v1.RecordOutsideDecision.followed:type_name -> tavolo.event.v1.Followed
-	6, // 6: tavolo.command.v1.AnswerAgreement.answer:type_name -> tavolo.command.v1.Text
-	7, // [7:7] is the sub-list for method output_type
-	7, // [7:7] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	8, // 3: tavolo.command.v1.RecordAgreement.matter:type_name -> tavolo.event.v1.Matter
+	6, // 4: tavolo.command.v1.RecordOutsideDecision.wording:type_name -> tavolo.command.v1.Text
+	0, // 5: tavolo.command.v1.RecordOutsideDecision.hearing:type_name -> tavolo.command.v1.Hearing
+	9, // 6: tavolo.command.v1.RecordOutsideDecision.followed:type_name -> tavolo.event.v1.Followed
+	8, // 7: tavolo.command.v1.RecordOutsideDecision.matter:type_name -> tavolo.event.v1.Matter
+	6, // 8: tavolo.command.v1.AnswerAgreement.answer:type_name -> tavolo.command.v1.Text
+	9, // [9:9] is the sub-list for method output_type
+	9, // [9:9] is the sub-list for method input_type
+	9, // [9:9] is the sub-list for extension type_name
+	9, // [9:9] is the sub-list for extension extendee
+	0, // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_agreement_proto_init() }

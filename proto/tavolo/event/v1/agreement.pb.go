@@ -133,6 +133,10 @@ type AgreementAnswersCounted struct {
 	BroadUsers UsersConfirmation `protobuf:"varint,3,opt,name=broad_users,json=broadUsers,proto3,enum=tavolo.event.v1.UsersConfirmation" json:"broad_users,omitempty"`
 	// Ids of the keys of all answers, which are destroyed.
 	DestroyedKeys [][]byte `protobuf:"bytes,4,rep,name=destroyed_keys,json=destroyedKeys,proto3" json:"destroyed_keys,omitempty"`
+	// At least two service users confirmed it, and no member denied it. Earlier versions did not record this.
+	TwoStrictUsers bool `protobuf:"varint,850,opt,name=two_strict_users,json=twoStrictUsers,proto3" json:"two_strict_users,omitempty"`
+	// The same for the broad view of service users.
+	TwoBroadUsers bool `protobuf:"varint,851,opt,name=two_broad_users,json=twoBroadUsers,proto3" json:"two_broad_users,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -193,6 +197,20 @@ func (x *AgreementAnswersCounted) GetDestroyedKeys() [][]byte {
 		return x.DestroyedKeys
 	}
 	return nil
+}
+
+func (x *AgreementAnswersCounted) GetTwoStrictUsers() bool {
+	if x != nil {
+		return x.TwoStrictUsers
+	}
+	return false
+}
+
+func (x *AgreementAnswersCounted) GetTwoBroadUsers() bool {
+	if x != nil {
+		return x.TwoBroadUsers
+	}
+	return false
 }
 
 // AgreementAnswers is the result of asking those present whether an agreement happened as recorded.
@@ -311,13 +329,15 @@ const file_tavolo_event_v1_agreement_proto_rawDesc = "" +
 	"\n" +
 	"\x1ftavolo/event/v1/agreement.proto\x12\x0ftavolo.event.v1\x1a\x1ctavolo/event/v1/sealed.proto\"D\n" +
 	"\x11AgreementAnswered\x12/\n" +
-	"\x06answer\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06answer\"\x89\x02\n" +
+	"\x06answer\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06answer\"\xdd\x02\n" +
 	"\x17AgreementAnswersCounted\x12;\n" +
 	"\aanswers\x18\x01 \x01(\v2!.tavolo.event.v1.AgreementAnswersR\aanswers\x12E\n" +
 	"\fstrict_users\x18\x02 \x01(\x0e2\".tavolo.event.v1.UsersConfirmationR\vstrictUsers\x12C\n" +
 	"\vbroad_users\x18\x03 \x01(\x0e2\".tavolo.event.v1.UsersConfirmationR\n" +
 	"broadUsers\x12%\n" +
-	"\x0edestroyed_keys\x18\x04 \x03(\fR\rdestroyedKeys\"\x8a\x01\n" +
+	"\x0edestroyed_keys\x18\x04 \x03(\fR\rdestroyedKeys\x12)\n" +
+	"\x10two_strict_users\x18\xd2\x06 \x01(\bR\x0etwoStrictUsers\x12'\n" +
+	"\x0ftwo_broad_users\x18\xd3\x06 \x01(\bR\rtwoBroadUsers\"\x8a\x01\n" +
 	"\x10AgreementAnswers\x12\x1d\n" +
 	"\n" +
 	"any_denied\x18\x01 \x01(\bR\tanyDenied\x12!\n" +

@@ -139,6 +139,63 @@ func (DisputeEnd) EnumDescriptor() ([]byte, []int) {
 	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{1}
 }
 
+// Matter is what a decision is about (docs/rules/figures.md).
+type Matter int32
+
+const (
+	// Not stated, or not known.
+	Matter_MATTER_UNSPECIFIED Matter = 0
+	// The department's plans, such as its budget, or which services exist.
+	Matter_MATTER_PLANS Matter = 1
+	// How one service works, including its day-to-day staffing.
+	Matter_MATTER_SERVICE Matter = 2
+	// The group and its activities, including its own money.
+	Matter_MATTER_GROUP Matter = 3
+)
+
+// Enum value maps for Matter.
+var (
+	Matter_name = map[int32]string{
+		0: "MATTER_UNSPECIFIED",
+		1: "MATTER_PLANS",
+		2: "MATTER_SERVICE",
+		3: "MATTER_GROUP",
+	}
+	Matter_value = map[string]int32{
+		"MATTER_UNSPECIFIED": 0,
+		"MATTER_PLANS":       1,
+		"MATTER_SERVICE":     2,
+		"MATTER_GROUP":       3,
+	}
+)
+
+func (x Matter) Enum() *Matter {
+	p := new(Matter)
+	*p = x
+	return p
+}
+
+func (x Matter) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Matter) Descriptor() protoreflect.EnumDescriptor {
+	return file_tavolo_event_v1_decision_proto_enumTypes[2].Descriptor()
+}
+
+func (Matter) Type() protoreflect.EnumType {
+	return &file_tavolo_event_v1_decision_proto_enumTypes[2]
+}
+
+func (x Matter) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Matter.Descriptor instead.
+func (Matter) EnumDescriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{2}
+}
+
 // Counting is how rankings are counted (METHOD_RANKED).
 type Counting int32
 
@@ -180,11 +237,11 @@ func (x Counting) String() string {
 }
 
 func (Counting) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[2].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[3].Descriptor()
 }
 
 func (Counting) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[2]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[3]
 }
 
 func (x Counting) Number() protoreflect.EnumNumber {
@@ -193,7 +250,7 @@ func (x Counting) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Counting.Descriptor instead.
 func (Counting) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{3}
 }
 
 // Role is the participation role that follows from the record. A charter also uses it for the role that was promised
@@ -242,11 +299,11 @@ func (x Role) String() string {
 }
 
 func (Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[3].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[4].Descriptor()
 }
 
 func (Role) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[3]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[4]
 }
 
 func (x Role) Number() protoreflect.EnumNumber {
@@ -255,7 +312,7 @@ func (x Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Role.Descriptor instead.
 func (Role) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{4}
 }
 
 // Method is the voting method.
@@ -336,11 +393,11 @@ func (x Method) String() string {
 }
 
 func (Method) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[4].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[5].Descriptor()
 }
 
 func (Method) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[4]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[5]
 }
 
 func (x Method) Number() protoreflect.EnumNumber {
@@ -349,7 +406,7 @@ func (x Method) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Method.Descriptor instead.
 func (Method) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{5}
 }
 
 // Base is the total that a threshold is a share of.
@@ -393,11 +450,11 @@ func (x Base) String() string {
 }
 
 func (Base) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[5].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[6].Descriptor()
 }
 
 func (Base) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[5]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[6]
 }
 
 func (x Base) Number() protoreflect.EnumNumber {
@@ -406,7 +463,7 @@ func (x Base) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Base.Descriptor instead.
 func (Base) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{6}
 }
 
 // Tie is what happens when as many vote for as against, or when options are tied.
@@ -458,11 +515,11 @@ func (x Tie) String() string {
 }
 
 func (Tie) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[6].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[7].Descriptor()
 }
 
 func (Tie) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[6]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[7]
 }
 
 func (x Tie) Number() protoreflect.EnumNumber {
@@ -471,7 +528,7 @@ func (x Tie) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Tie.Descriptor instead.
 func (Tie) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{7}
 }
 
 // Ratification is what an authority outside the electorate must approve after the vote.
@@ -515,11 +572,11 @@ func (x Ratification) String() string {
 }
 
 func (Ratification) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[7].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[8].Descriptor()
 }
 
 func (Ratification) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[7]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[8]
 }
 
 func (x Ratification) Number() protoreflect.EnumNumber {
@@ -528,7 +585,7 @@ func (x Ratification) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ratification.Descriptor instead.
 func (Ratification) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{7}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{8}
 }
 
 // LastWord says who decides in the end.
@@ -576,11 +633,11 @@ func (x LastWord) String() string {
 }
 
 func (LastWord) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[8].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[9].Descriptor()
 }
 
 func (LastWord) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[8]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[9]
 }
 
 func (x LastWord) Number() protoreflect.EnumNumber {
@@ -589,7 +646,7 @@ func (x LastWord) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LastWord.Descriptor instead.
 func (LastWord) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{9}
 }
 
 // Followed says whether an outside decision followed the opinion of the group.
@@ -633,11 +690,11 @@ func (x Followed) String() string {
 }
 
 func (Followed) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[9].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[10].Descriptor()
 }
 
 func (Followed) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[9]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[10]
 }
 
 func (x Followed) Number() protoreflect.EnumNumber {
@@ -646,7 +703,7 @@ func (x Followed) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Followed.Descriptor instead.
 func (Followed) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{10}
 }
 
 // Standing is what the charter entitles a participant to in one decision.
@@ -706,11 +763,11 @@ func (x Standing) String() string {
 }
 
 func (Standing) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[10].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[11].Descriptor()
 }
 
 func (Standing) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[10]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[11]
 }
 
 func (x Standing) Number() protoreflect.EnumNumber {
@@ -719,7 +776,7 @@ func (x Standing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Standing.Descriptor instead.
 func (Standing) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{11}
 }
 
 // ElectorateRule says who has a vote.
@@ -763,11 +820,11 @@ func (x ElectorateRule) String() string {
 }
 
 func (ElectorateRule) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[11].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[12].Descriptor()
 }
 
 func (ElectorateRule) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[11]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[12]
 }
 
 func (x ElectorateRule) Number() protoreflect.EnumNumber {
@@ -776,7 +833,7 @@ func (x ElectorateRule) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ElectorateRule.Descriptor instead.
 func (ElectorateRule) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{12}
 }
 
 // BallotOrigin is how a ballot was recorded.
@@ -824,11 +881,11 @@ func (x BallotOrigin) String() string {
 }
 
 func (BallotOrigin) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[12].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[13].Descriptor()
 }
 
 func (BallotOrigin) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[12]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[13]
 }
 
 func (x BallotOrigin) Number() protoreflect.EnumNumber {
@@ -837,7 +894,7 @@ func (x BallotOrigin) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use BallotOrigin.Descriptor instead.
 func (BallotOrigin) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{13}
 }
 
 // Choice on a ballot.
@@ -881,11 +938,11 @@ func (x Choice) String() string {
 }
 
 func (Choice) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[13].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[14].Descriptor()
 }
 
 func (Choice) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[13]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[14]
 }
 
 func (x Choice) Number() protoreflect.EnumNumber {
@@ -894,7 +951,7 @@ func (x Choice) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Choice.Descriptor instead.
 func (Choice) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{14}
 }
 
 // Outcome of a decision.
@@ -938,11 +995,11 @@ func (x Outcome) String() string {
 }
 
 func (Outcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[14].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[15].Descriptor()
 }
 
 func (Outcome) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[14]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[15]
 }
 
 func (x Outcome) Number() protoreflect.EnumNumber {
@@ -951,7 +1008,7 @@ func (x Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Outcome.Descriptor instead.
 func (Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{15}
 }
 
 // OutcomeReason says why there is no decision, or what determined the outcome.
@@ -1023,11 +1080,11 @@ func (x OutcomeReason) String() string {
 }
 
 func (OutcomeReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[15].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[16].Descriptor()
 }
 
 func (OutcomeReason) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[15]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[16]
 }
 
 func (x OutcomeReason) Number() protoreflect.EnumNumber {
@@ -1036,7 +1093,7 @@ func (x OutcomeReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use OutcomeReason.Descriptor instead.
 func (OutcomeReason) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{16}
 }
 
 // ActKind is the kind of a follow-up to a decision.
@@ -1128,11 +1185,11 @@ func (x ActKind) String() string {
 }
 
 func (ActKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[16].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[17].Descriptor()
 }
 
 func (ActKind) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[16]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[17]
 }
 
 func (x ActKind) Number() protoreflect.EnumNumber {
@@ -1141,7 +1198,7 @@ func (x ActKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ActKind.Descriptor instead.
 func (ActKind) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{17}
 }
 
 // Round is one step of a decision by consent.
@@ -1193,11 +1250,11 @@ func (x Round) String() string {
 }
 
 func (Round) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_event_v1_decision_proto_enumTypes[17].Descriptor()
+	return file_tavolo_event_v1_decision_proto_enumTypes[18].Descriptor()
 }
 
 func (Round) Type() protoreflect.EnumType {
-	return &file_tavolo_event_v1_decision_proto_enumTypes[17]
+	return &file_tavolo_event_v1_decision_proto_enumTypes[18]
 }
 
 func (x Round) Number() protoreflect.EnumNumber {
@@ -1206,7 +1263,7 @@ func (x Round) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Round.Descriptor instead.
 func (Round) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_event_v1_decision_proto_rawDescGZIP(), []int{18}
 }
 
 // DecisionPosed puts a question to the group, on an agenda item.
@@ -3965,7 +4022,9 @@ type Charter struct {
 	// Only with `only_advises`: the request is a question, which ends with "answered".
 	OpenQuestion bool `protobuf:"varint,801,opt,name=open_question,json=openQuestion,proto3" json:"open_question,omitempty"`
 	// Only for an outside decision after a hearing: whether it followed the group.
-	Followed      Followed `protobuf:"varint,802,opt,name=followed,proto3,enum=tavolo.event.v1.Followed" json:"followed,omitempty"`
+	Followed Followed `protobuf:"varint,802,opt,name=followed,proto3,enum=tavolo.event.v1.Followed" json:"followed,omitempty"`
+	// What the decision is about. Unset: not stated. A request to another body has none.
+	Matter        Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4124,6 +4183,13 @@ func (x *Charter) GetFollowed() Followed {
 		return x.Followed
 	}
 	return Followed_FOLLOWED_UNSPECIFIED
+}
+
+func (x *Charter) GetMatter() Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return Matter_MATTER_UNSPECIFIED
 }
 
 // Electorate is the rule that says who votes. It is frozen when voting opens; the voters follow from the record of
@@ -5274,7 +5340,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x120\n" +
 	"\x05since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x126\n" +
 	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\x12$\n" +
-	"\rawaits_answer\x18\xa0\x06 \x01(\bR\fawaitsAnswer\"\xfe\x05\n" +
+	"\rawaits_answer\x18\xa0\x06 \x01(\bR\fawaitsAnswer\"\xb0\x06\n" +
 	"\aCharter\x12)\n" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x12A\n" +
 	"\fratification\x18\x02 \x01(\x0e2\x1d.tavolo.event.v1.RatificationR\fratification\x12\x16\n" +
@@ -5297,7 +5363,8 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\fonly_advises\x18d \x01(\bR\vonlyAdvises\x12#\n" +
 	"\rto_other_body\x18\xa0\x06 \x01(\bR\vtoOtherBody\x12$\n" +
 	"\ropen_question\x18\xa1\x06 \x01(\bR\fopenQuestion\x126\n" +
-	"\bfollowed\x18\xa2\x06 \x01(\x0e2\x19.tavolo.event.v1.FollowedR\bfollowed\"\xc5\x01\n" +
+	"\bfollowed\x18\xa2\x06 \x01(\x0e2\x19.tavolo.event.v1.FollowedR\bfollowed\x120\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xc5\x01\n" +
 	"\n" +
 	"Electorate\x123\n" +
 	"\x04rule\x18\x01 \x01(\x0e2\x1f.tavolo.event.v1.ElectorateRuleR\x04rule\x125\n" +
@@ -5393,7 +5460,12 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x17DISPUTE_END_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12DISPUTE_END_AGREED\x10\x01\x12\x1a\n" +
 	"\x16DISPUTE_END_TAKEN_BACK\x10\x02\x12\x16\n" +
-	"\x12DISPUTE_END_LAPSED\x10\x03*^\n" +
+	"\x12DISPUTE_END_LAPSED\x10\x03*X\n" +
+	"\x06Matter\x12\x16\n" +
+	"\x12MATTER_UNSPECIFIED\x10\x00\x12\x10\n" +
+	"\fMATTER_PLANS\x10\x01\x12\x12\n" +
+	"\x0eMATTER_SERVICE\x10\x02\x12\x10\n" +
+	"\fMATTER_GROUP\x10\x03*^\n" +
 	"\bCounting\x12\x18\n" +
 	"\x14COUNTING_UNSPECIFIED\x10\x00\x12\x14\n" +
 	"\x10COUNTING_SCHULZE\x10\x01\x12\x10\n" +
@@ -5533,181 +5605,183 @@ func file_tavolo_event_v1_decision_proto_rawDescGZIP() []byte {
 	return file_tavolo_event_v1_decision_proto_rawDescData
 }
 
-var file_tavolo_event_v1_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 18)
+var file_tavolo_event_v1_decision_proto_enumTypes = make([]protoimpl.EnumInfo, 19)
 var file_tavolo_event_v1_decision_proto_msgTypes = make([]protoimpl.MessageInfo, 56)
 var file_tavolo_event_v1_decision_proto_goTypes = []any{
 	(Telling)(0),                  // 0: tavolo.event.v1.Telling
 	(DisputeEnd)(0),               // 1: tavolo.event.v1.DisputeEnd
-	(Counting)(0),                 // 2: tavolo.event.v1.Counting
-	(Role)(0),                     // 3: tavolo.event.v1.Role
-	(Method)(0),                   // 4: tavolo.event.v1.Method
-	(Base)(0),                     // 5: tavolo.event.v1.Base
-	(Tie)(0),                      // 6: tavolo.event.v1.Tie
-	(Ratification)(0),             // 7: tavolo.event.v1.Ratification
-	(LastWord)(0),                 // 8: tavolo.event.v1.LastWord
-	(Followed)(0),                 // 9: tavolo.event.v1.Followed
-	(Standing)(0),                 // 10: tavolo.event.v1.Standing
-	(ElectorateRule)(0),           // 11: tavolo.event.v1.ElectorateRule
-	(BallotOrigin)(0),             // 12: tavolo.event.v1.BallotOrigin
-	(Choice)(0),                   // 13: tavolo.event.v1.Choice
-	(Outcome)(0),                  // 14: tavolo.event.v1.Outcome
-	(OutcomeReason)(0),            // 15: tavolo.event.v1.OutcomeReason
-	(ActKind)(0),                  // 16: tavolo.event.v1.ActKind
-	(Round)(0),                    // 17: tavolo.event.v1.Round
-	(*DecisionPosed)(nil),         // 18: tavolo.event.v1.DecisionPosed
-	(*CharterWritten)(nil),        // 19: tavolo.event.v1.CharterWritten
-	(*Option)(nil),                // 20: tavolo.event.v1.Option
-	(*Selection)(nil),             // 21: tavolo.event.v1.Selection
-	(*Mark)(nil),                  // 22: tavolo.event.v1.Mark
-	(*RoundBegun)(nil),            // 23: tavolo.event.v1.RoundBegun
-	(*ProposalAmended)(nil),       // 24: tavolo.event.v1.ProposalAmended
-	(*VotingOpened)(nil),          // 25: tavolo.event.v1.VotingOpened
-	(*Box)(nil),                   // 26: tavolo.event.v1.Box
-	(*BoxOpened)(nil),             // 27: tavolo.event.v1.BoxOpened
-	(*OptionFigure)(nil),          // 28: tavolo.event.v1.OptionFigure
-	(*BallotCast)(nil),            // 29: tavolo.event.v1.BallotCast
-	(*AdviceGiven)(nil),           // 30: tavolo.event.v1.AdviceGiven
-	(*TallyReported)(nil),         // 31: tavolo.event.v1.TallyReported
-	(*ConsensusClaimed)(nil),      // 32: tavolo.event.v1.ConsensusClaimed
-	(*VotingClosed)(nil),          // 33: tavolo.event.v1.VotingClosed
-	(*PaperCodeGiven)(nil),        // 34: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),    // 35: tavolo.event.v1.PaperCodeTakenBack
-	(*LotDrawn)(nil),              // 36: tavolo.event.v1.LotDrawn
-	(*ActRecorded)(nil),           // 37: tavolo.event.v1.ActRecorded
-	(*DecisionCorrected)(nil),     // 38: tavolo.event.v1.DecisionCorrected
-	(*InquiryMade)(nil),           // 39: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),       // 40: tavolo.event.v1.InquiryAnswered
-	(*DecisionStruck)(nil),        // 41: tavolo.event.v1.DecisionStruck
-	(*VotingCancelled)(nil),       // 42: tavolo.event.v1.VotingCancelled
-	(*VotingStopped)(nil),         // 43: tavolo.event.v1.VotingStopped
-	(*VotingResumed)(nil),         // 44: tavolo.event.v1.VotingResumed
-	(*MinutesContested)(nil),      // 45: tavolo.event.v1.MinutesContested
-	(*BallotClaim)(nil),           // 46: tavolo.event.v1.BallotClaim
-	(*BallotClaimAnswered)(nil),   // 47: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),       // 48: tavolo.event.v1.BallotCorrected
-	(*SettlementProposed)(nil),    // 49: tavolo.event.v1.SettlementProposed
-	(*SettlementDeclined)(nil),    // 50: tavolo.event.v1.SettlementDeclined
-	(*DisputeSettled)(nil),        // 51: tavolo.event.v1.DisputeSettled
-	(*PresenceNoted)(nil),         // 52: tavolo.event.v1.PresenceNoted
-	(*ElectorJoined)(nil),         // 53: tavolo.event.v1.ElectorJoined
-	(*ElectorMerged)(nil),         // 54: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),          // 55: tavolo.event.v1.ElectorSplit
-	(*ProxyGiven)(nil),            // 56: tavolo.event.v1.ProxyGiven
-	(*ProxyTakenBack)(nil),        // 57: tavolo.event.v1.ProxyTakenBack
-	(*StandingRuleApplied)(nil),   // 58: tavolo.event.v1.StandingRuleApplied
-	(*Charter)(nil),               // 59: tavolo.event.v1.Charter
-	(*Electorate)(nil),            // 60: tavolo.event.v1.Electorate
-	(*Rule)(nil),                  // 61: tavolo.event.v1.Rule
-	(*SecondCall)(nil),            // 62: tavolo.event.v1.SecondCall
-	(*Threshold)(nil),             // 63: tavolo.event.v1.Threshold
-	(*Fraction)(nil),              // 64: tavolo.event.v1.Fraction
-	(*Quorum)(nil),                // 65: tavolo.event.v1.Quorum
-	(*ConstituencyRule)(nil),      // 66: tavolo.event.v1.ConstituencyRule
-	(*Elector)(nil),               // 67: tavolo.event.v1.Elector
-	(*Proxy)(nil),                 // 68: tavolo.event.v1.Proxy
-	(*Tally)(nil),                 // 69: tavolo.event.v1.Tally
-	nil,                           // 70: tavolo.event.v1.VotingOpened.UnnamedEntry
-	nil,                           // 71: tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	nil,                           // 72: tavolo.event.v1.TallyReported.ByConstituencyEntry
-	nil,                           // 73: tavolo.event.v1.Quorum.ConstituenciesEntry
-	(*Sealed)(nil),                // 74: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil), // 75: google.protobuf.Timestamp
-	(*PaperKey)(nil),              // 76: tavolo.event.v1.PaperKey
-	(*BallotPaper)(nil),           // 77: tavolo.event.v1.BallotPaper
+	(Matter)(0),                   // 2: tavolo.event.v1.Matter
+	(Counting)(0),                 // 3: tavolo.event.v1.Counting
+	(Role)(0),                     // 4: tavolo.event.v1.Role
+	(Method)(0),                   // 5: tavolo.event.v1.Method
+	(Base)(0),                     // 6: tavolo.event.v1.Base
+	(Tie)(0),                      // 7: tavolo.event.v1.Tie
+	(Ratification)(0),             // 8: tavolo.event.v1.Ratification
+	(LastWord)(0),                 // 9: tavolo.event.v1.LastWord
+	(Followed)(0),                 // 10: tavolo.event.v1.Followed
+	(Standing)(0),                 // 11: tavolo.event.v1.Standing
+	(ElectorateRule)(0),           // 12: tavolo.event.v1.ElectorateRule
+	(BallotOrigin)(0),             // 13: tavolo.event.v1.BallotOrigin
+	(Choice)(0),                   // 14: tavolo.event.v1.Choice
+	(Outcome)(0),                  // 15: tavolo.event.v1.Outcome
+	(OutcomeReason)(0),            // 16: tavolo.event.v1.OutcomeReason
+	(ActKind)(0),                  // 17: tavolo.event.v1.ActKind
+	(Round)(0),                    // 18: tavolo.event.v1.Round
+	(*DecisionPosed)(nil),         // 19: tavolo.event.v1.DecisionPosed
+	(*CharterWritten)(nil),        // 20: tavolo.event.v1.CharterWritten
+	(*Option)(nil),                // 21: tavolo.event.v1.Option
+	(*Selection)(nil),             // 22: tavolo.event.v1.Selection
+	(*Mark)(nil),                  // 23: tavolo.event.v1.Mark
+	(*RoundBegun)(nil),            // 24: tavolo.event.v1.RoundBegun
+	(*ProposalAmended)(nil),       // 25: tavolo.event.v1.ProposalAmended
+	(*VotingOpened)(nil),          // 26: tavolo.event.v1.VotingOpened
+	(*Box)(nil),                   // 27: tavolo.event.v1.Box
+	(*BoxOpened)(nil),             // 28: tavolo.event.v1.BoxOpened
+	(*OptionFigure)(nil),          // 29: tavolo.event.v1.OptionFigure
+	(*BallotCast)(nil),            // 30: tavolo.event.v1.BallotCast
+	(*AdviceGiven)(nil),           // 31: tavolo.event.v1.AdviceGiven
+	(*TallyReported)(nil),         // 32: tavolo.event.v1.TallyReported
+	(*ConsensusClaimed)(nil),      // 33: tavolo.event.v1.ConsensusClaimed
+	(*VotingClosed)(nil),          // 34: tavolo.event.v1.VotingClosed
+	(*PaperCodeGiven)(nil),        // 35: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),    // 36: tavolo.event.v1.PaperCodeTakenBack
+	(*LotDrawn)(nil),              // 37: tavolo.event.v1.LotDrawn
+	(*ActRecorded)(nil),           // 38: tavolo.event.v1.ActRecorded
+	(*DecisionCorrected)(nil),     // 39: tavolo.event.v1.DecisionCorrected
+	(*InquiryMade)(nil),           // 40: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),       // 41: tavolo.event.v1.InquiryAnswered
+	(*DecisionStruck)(nil),        // 42: tavolo.event.v1.DecisionStruck
+	(*VotingCancelled)(nil),       // 43: tavolo.event.v1.VotingCancelled
+	(*VotingStopped)(nil),         // 44: tavolo.event.v1.VotingStopped
+	(*VotingResumed)(nil),         // 45: tavolo.event.v1.VotingResumed
+	(*MinutesContested)(nil),      // 46: tavolo.event.v1.MinutesContested
+	(*BallotClaim)(nil),           // 47: tavolo.event.v1.BallotClaim
+	(*BallotClaimAnswered)(nil),   // 48: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),       // 49: tavolo.event.v1.BallotCorrected
+	(*SettlementProposed)(nil),    // 50: tavolo.event.v1.SettlementProposed
+	(*SettlementDeclined)(nil),    // 51: tavolo.event.v1.SettlementDeclined
+	(*DisputeSettled)(nil),        // 52: tavolo.event.v1.DisputeSettled
+	(*PresenceNoted)(nil),         // 53: tavolo.event.v1.PresenceNoted
+	(*ElectorJoined)(nil),         // 54: tavolo.event.v1.ElectorJoined
+	(*ElectorMerged)(nil),         // 55: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),          // 56: tavolo.event.v1.ElectorSplit
+	(*ProxyGiven)(nil),            // 57: tavolo.event.v1.ProxyGiven
+	(*ProxyTakenBack)(nil),        // 58: tavolo.event.v1.ProxyTakenBack
+	(*StandingRuleApplied)(nil),   // 59: tavolo.event.v1.StandingRuleApplied
+	(*Charter)(nil),               // 60: tavolo.event.v1.Charter
+	(*Electorate)(nil),            // 61: tavolo.event.v1.Electorate
+	(*Rule)(nil),                  // 62: tavolo.event.v1.Rule
+	(*SecondCall)(nil),            // 63: tavolo.event.v1.SecondCall
+	(*Threshold)(nil),             // 64: tavolo.event.v1.Threshold
+	(*Fraction)(nil),              // 65: tavolo.event.v1.Fraction
+	(*Quorum)(nil),                // 66: tavolo.event.v1.Quorum
+	(*ConstituencyRule)(nil),      // 67: tavolo.event.v1.ConstituencyRule
+	(*Elector)(nil),               // 68: tavolo.event.v1.Elector
+	(*Proxy)(nil),                 // 69: tavolo.event.v1.Proxy
+	(*Tally)(nil),                 // 70: tavolo.event.v1.Tally
+	nil,                           // 71: tavolo.event.v1.VotingOpened.UnnamedEntry
+	nil,                           // 72: tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	nil,                           // 73: tavolo.event.v1.TallyReported.ByConstituencyEntry
+	nil,                           // 74: tavolo.event.v1.Quorum.ConstituenciesEntry
+	(*Sealed)(nil),                // 75: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil), // 76: google.protobuf.Timestamp
+	(*PaperKey)(nil),              // 77: tavolo.event.v1.PaperKey
+	(*BallotPaper)(nil),           // 78: tavolo.event.v1.BallotPaper
 }
 var file_tavolo_event_v1_decision_proto_depIdxs = []int32{
-	74, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
-	59, // 1: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
-	67, // 2: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
-	74, // 3: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
-	20, // 4: tavolo.event.v1.CharterWritten.options:type_name -> tavolo.event.v1.Option
-	74, // 5: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
-	74, // 6: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
-	22, // 7: tavolo.event.v1.Selection.marks:type_name -> tavolo.event.v1.Mark
-	17, // 8: tavolo.event.v1.RoundBegun.round:type_name -> tavolo.event.v1.Round
-	74, // 9: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
-	67, // 10: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
-	75, // 11: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
-	70, // 12: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
-	26, // 13: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
-	76, // 14: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
+	75, // 0: tavolo.event.v1.DecisionPosed.question:type_name -> tavolo.event.v1.Sealed
+	60, // 1: tavolo.event.v1.CharterWritten.charter:type_name -> tavolo.event.v1.Charter
+	68, // 2: tavolo.event.v1.CharterWritten.electors:type_name -> tavolo.event.v1.Elector
+	75, // 3: tavolo.event.v1.CharterWritten.ratifier:type_name -> tavolo.event.v1.Sealed
+	21, // 4: tavolo.event.v1.CharterWritten.options:type_name -> tavolo.event.v1.Option
+	75, // 5: tavolo.event.v1.CharterWritten.lot:type_name -> tavolo.event.v1.Sealed
+	75, // 6: tavolo.event.v1.Option.title:type_name -> tavolo.event.v1.Sealed
+	23, // 7: tavolo.event.v1.Selection.marks:type_name -> tavolo.event.v1.Mark
+	18, // 8: tavolo.event.v1.RoundBegun.round:type_name -> tavolo.event.v1.Round
+	75, // 9: tavolo.event.v1.ProposalAmended.text:type_name -> tavolo.event.v1.Sealed
+	68, // 10: tavolo.event.v1.VotingOpened.electors:type_name -> tavolo.event.v1.Elector
+	76, // 11: tavolo.event.v1.VotingOpened.closes_at:type_name -> google.protobuf.Timestamp
+	71, // 12: tavolo.event.v1.VotingOpened.unnamed:type_name -> tavolo.event.v1.VotingOpened.UnnamedEntry
+	27, // 13: tavolo.event.v1.VotingOpened.box:type_name -> tavolo.event.v1.Box
+	77, // 14: tavolo.event.v1.Box.paper_key:type_name -> tavolo.event.v1.PaperKey
 	0,  // 15: tavolo.event.v1.BoxOpened.telling:type_name -> tavolo.event.v1.Telling
-	71, // 16: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
-	28, // 17: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
-	77, // 18: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
-	13, // 19: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
-	12, // 20: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
-	21, // 21: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
-	13, // 22: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
-	21, // 23: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
-	69, // 24: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
-	72, // 25: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
-	28, // 26: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
-	14, // 27: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
-	14, // 28: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
-	15, // 29: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
-	69, // 30: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
-	14, // 31: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
-	27, // 32: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
-	36, // 33: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
-	16, // 34: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
-	74, // 35: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
-	74, // 36: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
-	74, // 37: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
-	74, // 38: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
-	74, // 39: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
-	74, // 40: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
-	74, // 41: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
-	46, // 42: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
-	13, // 43: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
-	21, // 44: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
-	13, // 45: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
-	21, // 46: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
-	33, // 47: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
-	75, // 48: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
-	74, // 49: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
-	74, // 50: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
-	74, // 51: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
+	72, // 16: tavolo.event.v1.BoxOpened.by_constituency:type_name -> tavolo.event.v1.BoxOpened.ByConstituencyEntry
+	29, // 17: tavolo.event.v1.BoxOpened.options:type_name -> tavolo.event.v1.OptionFigure
+	78, // 18: tavolo.event.v1.BoxOpened.papers:type_name -> tavolo.event.v1.BallotPaper
+	14, // 19: tavolo.event.v1.BallotCast.choice:type_name -> tavolo.event.v1.Choice
+	13, // 20: tavolo.event.v1.BallotCast.origin:type_name -> tavolo.event.v1.BallotOrigin
+	22, // 21: tavolo.event.v1.BallotCast.selection:type_name -> tavolo.event.v1.Selection
+	14, // 22: tavolo.event.v1.AdviceGiven.advice:type_name -> tavolo.event.v1.Choice
+	22, // 23: tavolo.event.v1.AdviceGiven.selection:type_name -> tavolo.event.v1.Selection
+	70, // 24: tavolo.event.v1.TallyReported.total:type_name -> tavolo.event.v1.Tally
+	73, // 25: tavolo.event.v1.TallyReported.by_constituency:type_name -> tavolo.event.v1.TallyReported.ByConstituencyEntry
+	29, // 26: tavolo.event.v1.TallyReported.options:type_name -> tavolo.event.v1.OptionFigure
+	15, // 27: tavolo.event.v1.ConsensusClaimed.outcome:type_name -> tavolo.event.v1.Outcome
+	15, // 28: tavolo.event.v1.VotingClosed.outcome:type_name -> tavolo.event.v1.Outcome
+	16, // 29: tavolo.event.v1.VotingClosed.reason:type_name -> tavolo.event.v1.OutcomeReason
+	70, // 30: tavolo.event.v1.VotingClosed.tally:type_name -> tavolo.event.v1.Tally
+	15, // 31: tavolo.event.v1.VotingClosed.stated:type_name -> tavolo.event.v1.Outcome
+	28, // 32: tavolo.event.v1.VotingClosed.box:type_name -> tavolo.event.v1.BoxOpened
+	37, // 33: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
+	17, // 34: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
+	75, // 35: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
+	75, // 36: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
+	75, // 37: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
+	75, // 38: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
+	75, // 39: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
+	75, // 40: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	75, // 41: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
+	47, // 42: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
+	14, // 43: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
+	22, // 44: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
+	14, // 45: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
+	22, // 46: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
+	34, // 47: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
+	76, // 48: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
+	75, // 49: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
+	75, // 50: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
+	75, // 51: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
 	1,  // 52: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
-	67, // 53: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
-	67, // 54: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
-	67, // 55: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
-	61, // 56: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
-	75, // 57: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
-	8,  // 58: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
-	61, // 59: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
-	7,  // 60: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
-	3,  // 61: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
-	3,  // 62: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
-	60, // 63: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
-	9,  // 64: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
-	11, // 65: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
-	10, // 66: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
-	4,  // 67: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
-	63, // 68: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
-	5,  // 69: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
-	6,  // 70: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
-	65, // 71: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
-	66, // 72: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	64, // 73: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
-	2,  // 74: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
-	62, // 75: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
-	65, // 76: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
-	64, // 77: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
-	64, // 78: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
-	73, // 79: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
-	63, // 80: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
-	5,  // 81: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
-	10, // 82: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
-	68, // 83: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
-	75, // 84: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
-	69, // 85: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	69, // 86: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	87, // [87:87] is the sub-list for method output_type
-	87, // [87:87] is the sub-list for method input_type
-	87, // [87:87] is the sub-list for extension type_name
-	87, // [87:87] is the sub-list for extension extendee
-	0,  // [0:87] is the sub-list for field type_name
+	68, // 53: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
+	68, // 54: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
+	68, // 55: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
+	62, // 56: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
+	76, // 57: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
+	9,  // 58: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
+	62, // 59: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
+	8,  // 60: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
+	4,  // 61: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
+	4,  // 62: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
+	61, // 63: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
+	10, // 64: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
+	2,  // 65: tavolo.event.v1.Charter.matter:type_name -> tavolo.event.v1.Matter
+	12, // 66: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
+	11, // 67: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
+	5,  // 68: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
+	64, // 69: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
+	6,  // 70: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
+	7,  // 71: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
+	66, // 72: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
+	67, // 73: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	65, // 74: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
+	3,  // 75: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
+	63, // 76: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
+	66, // 77: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
+	65, // 78: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
+	65, // 79: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
+	74, // 80: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
+	64, // 81: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
+	6,  // 82: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
+	11, // 83: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
+	69, // 84: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
+	76, // 85: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
+	70, // 86: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	70, // 87: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	88, // [88:88] is the sub-list for method output_type
+	88, // [88:88] is the sub-list for method input_type
+	88, // [88:88] is the sub-list for extension type_name
+	88, // [88:88] is the sub-list for extension extendee
+	0,  // [0:88] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_decision_proto_init() }
@@ -5727,7 +5801,7 @@ func file_tavolo_event_v1_decision_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_decision_proto_rawDesc), len(file_tavolo_event_v1_decision_proto_rawDesc)),
-			NumEnums:      18,
+			NumEnums:      19,
 			NumMessages:   56,
 			NumExtensions: 0,
 			NumServices:   0,

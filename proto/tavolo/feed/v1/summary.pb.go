@@ -64,7 +64,9 @@ type Summary struct {
 	// The last day for carrying it out, as yyyy-mm-dd or as a date-time. Empty: not fixed.
 	Due string `protobuf:"bytes,804,opt,name=due,proto3" json:"due,omitempty"`
 	// When it was carried out. Unset: it has not been.
-	DoneAt        *timestamppb.Timestamp `protobuf:"bytes,805,opt,name=done_at,json=doneAt,proto3" json:"done_at,omitempty"`
+	DoneAt *timestamppb.Timestamp `protobuf:"bytes,805,opt,name=done_at,json=doneAt,proto3" json:"done_at,omitempty"`
+	// What the record says it is about. Unset: it does not say.
+	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -209,6 +211,13 @@ func (x *Summary) GetDoneAt() *timestamppb.Timestamp {
 		return x.DoneAt
 	}
 	return nil
+}
+
+func (x *Summary) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
 }
 
 // RequestSummary says whom a request went to, and what came of it.
@@ -424,7 +433,7 @@ var File_tavolo_feed_v1_summary_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\x98\x04\n" +
+	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xca\x04\n" +
 	"\aSummary\x12\x18\n" +
 	"\awording\x18\x01 \x01(\tR\awording\x12\x18\n" +
 	"\aamended\x18\x02 \x01(\bR\aamended\x12\x14\n" +
@@ -442,7 +451,8 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\arequest\x18\xa2\x06 \x01(\v2\x1e.tavolo.feed.v1.RequestSummaryR\arequest\x129\n" +
 	"\aoutside\x18\xa3\x06 \x01(\v2\x1e.tavolo.feed.v1.OutsideSummaryR\aoutside\x12\x11\n" +
 	"\x03due\x18\xa4\x06 \x01(\tR\x03due\x124\n" +
-	"\adone_at\x18\xa5\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x06doneAt\"\xc7\x03\n" +
+	"\adone_at\x18\xa5\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x06doneAt\x120\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xc7\x03\n" +
 	"\x0eRequestSummary\x12\"\n" +
 	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\tR\x04body\x12#\n" +
@@ -485,23 +495,25 @@ var file_tavolo_feed_v1_summary_proto_goTypes = []any{
 	(*OutsideSummary)(nil),        // 2: tavolo.feed.v1.OutsideSummary
 	(*timestamppb.Timestamp)(nil), // 3: google.protobuf.Timestamp
 	(*v1.Tally)(nil),              // 4: tavolo.event.v1.Tally
-	(v1.Followed)(0),              // 5: tavolo.event.v1.Followed
+	(v1.Matter)(0),                // 5: tavolo.event.v1.Matter
+	(v1.Followed)(0),              // 6: tavolo.event.v1.Followed
 }
 var file_tavolo_feed_v1_summary_proto_depIdxs = []int32{
-	3, // 0: tavolo.feed.v1.Summary.decided_at:type_name -> google.protobuf.Timestamp
-	4, // 1: tavolo.feed.v1.Summary.tally:type_name -> tavolo.event.v1.Tally
-	1, // 2: tavolo.feed.v1.Summary.request:type_name -> tavolo.feed.v1.RequestSummary
-	2, // 3: tavolo.feed.v1.Summary.outside:type_name -> tavolo.feed.v1.OutsideSummary
-	3, // 4: tavolo.feed.v1.Summary.done_at:type_name -> google.protobuf.Timestamp
-	3, // 5: tavolo.feed.v1.RequestSummary.sent_at:type_name -> google.protobuf.Timestamp
-	3, // 6: tavolo.feed.v1.RequestSummary.answered_at:type_name -> google.protobuf.Timestamp
-	3, // 7: tavolo.feed.v1.RequestSummary.stopped_at:type_name -> google.protobuf.Timestamp
-	5, // 8: tavolo.feed.v1.OutsideSummary.followed:type_name -> tavolo.event.v1.Followed
-	9, // [9:9] is the sub-list for method output_type
-	9, // [9:9] is the sub-list for method input_type
-	9, // [9:9] is the sub-list for extension type_name
-	9, // [9:9] is the sub-list for extension extendee
-	0, // [0:9] is the sub-list for field type_name
+	3,  // 0: tavolo.feed.v1.Summary.decided_at:type_name -> google.protobuf.Timestamp
+	4,  // 1: tavolo.feed.v1.Summary.tally:type_name -> tavolo.event.v1.Tally
+	1,  // 2: tavolo.feed.v1.Summary.request:type_name -> tavolo.feed.v1.RequestSummary
+	2,  // 3: tavolo.feed.v1.Summary.outside:type_name -> tavolo.feed.v1.OutsideSummary
+	3,  // 4: tavolo.feed.v1.Summary.done_at:type_name -> google.protobuf.Timestamp
+	5,  // 5: tavolo.feed.v1.Summary.matter:type_name -> tavolo.event.v1.Matter
+	3,  // 6: tavolo.feed.v1.RequestSummary.sent_at:type_name -> google.protobuf.Timestamp
+	3,  // 7: tavolo.feed.v1.RequestSummary.answered_at:type_name -> google.protobuf.Timestamp
+	3,  // 8: tavolo.feed.v1.RequestSummary.stopped_at:type_name -> google.protobuf.Timestamp
+	6,  // 9: tavolo.feed.v1.OutsideSummary.followed:type_name -> tavolo.event.v1.Followed
+	10, // [10:10] is the sub-list for method output_type
+	10, // [10:10] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_summary_proto_init() }

@@ -40,11 +40,11 @@ func (s *selection) readInitiatives(ctx context.Context, ws *store.Workspace) ([
 }
 
 func selectInitiatives(ctx context.Context, ws *store.Workspace) (initiatives []labelledInitiative, err error) {
-	query := sqlq.On(ctx, ws.DB).Query(`SELECT initiative, since, at, scope, area, stage FROM label ORDER BY 1, 2`)
+	query := sqlq.On(ctx, ws.DB).Query(`SELECT initiative, since, at, scope, area, stage, advises FROM label ORDER BY 1, 2`)
 	var initiativeID string
 	var labelledAtMilli int64
 	var label initiative.Classification
-	columns := []any{&initiativeID, &label.Seq, &labelledAtMilli, &label.Scope, &label.Area, &label.Stage}
+	columns := []any{&initiativeID, &label.Seq, &labelledAtMilli, &label.Scope, &label.Area, &label.Stage, &label.Advises}
 	err = query.EachInto(columns, func() error {
 		if len(initiatives) == 0 || initiatives[len(initiatives)-1].id != initiativeID {
 			initiatives = append(initiatives, labelledInitiative{id: initiativeID})

@@ -33,7 +33,7 @@ func StoredSummary(vote *decision.State) *feedv1.Summary {
 		Amended: summary.Amendment.Sealed != nil, State: string(summary.Status), DecidedAt: Time(summary.DecidedAt),
 		WaitsFor: summary.WaitsFor, Until: summary.Until, Unsent: summary.Unsent, Way: summary.Way,
 		Kind: string(summary.Kind), Label: string(summary.Label), Due: summary.Due, DoneAt: Time(vote.DoneAt()),
-		Request: requestSummary(vote), Outside: outsideSummary(vote),
+		Request: requestSummary(vote), Outside: outsideSummary(vote), Matter: vote.Charter.GetMatter(),
 	}
 }
 

@@ -27,9 +27,10 @@ func (b *batch) writeClassification(ctx context.Context, agg *aggregate.Aggregat
 		return err
 	}
 
-	const insert = `INSERT INTO label (initiative, since, until, at, scope, area, stage) VALUES (?, ?, ?, ?, ?, ?, ?)`
+	const insert = `INSERT INTO label (initiative, since, until, at, scope, area, stage, advises)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?)`
 	const openEnded int64 = math.MaxInt64
 	return sqlq.On(ctx, b.tx).Exec(insert, agg.ID, int64(classification.Seq), openEnded,
 		unixMilli(classification.At),
-		int32(classification.Scope), int32(classification.Area), int32(classification.Stage))
+		int32(classification.Scope), int32(classification.Area), int32(classification.Stage), classification.Advises)
 }

@@ -47,6 +47,7 @@ type decisionRow struct {
 	encodedRoles                     []byte
 	heldLive                         bool // the vote was held in Tavolo, not imported from minutes
 	classification                   initiative.Classification
+	matter                           decision.MatterClaim
 }
 
 // readDecisions returns the decisions that match a request, in the order in which they closed. Their roles are those
@@ -137,14 +138,19 @@ func selectDecisionRows(
 	// "judged" has the precomputed roles.
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT d.aggregate, d.session, d.own, d.outcome, d.stated, d.kind,
 			d.closed_at, d.last_at, d.due_end, d.question, d.question_commit, d.titles, d.summary, j.roles,
-			d.held_here, coalesce(g.scope, 0), coalesce(g.area, 0), coalesce(g.stage, 0)
+			d.held_here, coalesce(g.scope, 0), coalesce(g.area, 0), coalesce(g.stage, 0), coalesce(g.advises, 0), d.matter
 		FROM decision d LEFT JOIN judged j ON j.decision = d.aggregate`+joinClassification+
 		where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
 	var r decisionRow
-	return sqlq.Select(query, &r, &r.id, &r.sessionID, &r.localID, &r.outcome, &r.statedOutcome,
+	rows, err := sqlq.Select(query, &r, &r.id, &r.sessionID, &r.localID, &r.outcome, &r.statedOutcome,
 		&r.sessionKind, &r.closedAt, &r.lastEventAt, &r.overdueAt,
 		&r.listEntry.Question, &r.listEntry.QuestionCommit, &r.listEntry.Titles, &r.listEntry.Summary, &r.encodedRoles,
-		&r.heldLive, &r.classification.Scope, &r.classification.Area, &r.classification.Stage)
+		&r.heldLive, &r.classification.Scope, &r.classification.Area, &r.classification.Stage,
+		&r.classification.Advises, &r.matter)
+
+	return slices.DeleteFunc(rows, func(row decisionRow) bool {
+		return req.Matter != 0 && req.Matter != row.classification.MatterOf(row.matter)
+	}), err
 }
 
 // decode converts a database row to a closed decision with its outcome and its still encrypted texts. The caller adds
@@ -163,6 +169,7 @@ func (r decisionRow) decode(workspaceID string, asOf time.Time) (*decisionWithRo
 			Winners:  listEntry.Summary.Winners, Tied: listEntry.Summary.Tied, Options: listEntry.Summary.Options,
 			Summary: listEntry.Summary.Summary, Origin: present.Origin(r.heldLive),
 			Scope: r.classification.Scope, Area: r.classification.Area, Stage: r.classification.Stage,
+			Matter: r.classification.MatterOf(r.matter),
 		},
 	}, err
 }

@@ -5,6 +5,7 @@
 /* eslint-disable */
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
+import type { SummaryJson } from "../../feed/v1/summary_pb";
 import type { AgreementAnswersJson } from "../../event/v1/agreement_pb";
 import type { CountAgreementAnswersJson } from "../../command/v1/agreement_pb";
 
@@ -112,6 +113,13 @@ export declare type OwnAgreementJson = {
    * @generated from field: optional bool confirmed = 7;
    */
   confirmed?: boolean;
+
+  /**
+   * Its kind and its matter, which the answer also confirms.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 850;
+   */
+  summary?: SummaryJson;
 };
 
 /**

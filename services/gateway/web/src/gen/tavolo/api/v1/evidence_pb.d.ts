@@ -132,6 +132,14 @@ export declare type EvidencePeriodJson = {
    * @generated from field: repeated string only = 175;
    */
   only?: string[];
+
+  /**
+   * Table 3 reads the decisions of planning groups, not those on plans. This reproduces figures that were cited under
+   * version 3 of their rules. earlier_roles implies it. Without effect if known_at is unset.
+   *
+   * @generated from field: bool before_matters = 850;
+   */
+  beforeMatters?: boolean;
 };
 
 /**
@@ -962,6 +970,20 @@ export declare type Table3RowJson = {
    * @generated from field: repeated string departments = 13;
    */
   departments?: string[];
+
+  /**
+   * Only for the item role: number of the departments in `evidenced` whose row of plans is not confirmed.
+   *
+   * @generated from field: uint32 not_confirmed = 850;
+   */
+  notConfirmed?: number;
+
+  /**
+   * Only for the item role: number of those whose row of plans is questioned.
+   *
+   * @generated from field: uint32 questioned = 851;
+   */
+  questioned?: number;
 };
 
 /**

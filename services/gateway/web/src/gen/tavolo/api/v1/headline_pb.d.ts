@@ -9,7 +9,9 @@ import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_p
 import type { SessionKindJson } from "../../event/v1/session_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { BlindSpotJson, PathJson } from "./path_pb";
+import type { FirstPageJson, QuoteJson } from "./firstpage_pb";
 import type { OriginJson } from "./roles_pb";
+import type { MatterJson } from "../../event/v1/decision_pb";
 import type { ListPageJson } from "./group_pb";
 
 /**
@@ -263,6 +265,27 @@ export declare type HeadlineJson = {
    * @generated from field: repeated tavolo.api.v1.BlindSpot blind_spots = 166;
    */
   blindSpots?: BlindSpotJson[];
+
+  /**
+   * The role in each matter, which pages show in place of `roles`. Absent: a signed file without matters.
+   *
+   * @generated from field: tavolo.api.v1.FirstPage first_page = 850;
+   */
+  firstPage?: FirstPageJson;
+
+  /**
+   * Only without a workspace: the latest decisions on plans in public groups, without ids.
+   *
+   * @generated from field: repeated tavolo.api.v1.Quote public_plans = 851;
+   */
+  publicPlans?: QuoteJson[];
+
+  /**
+   * Only without a workspace: the department's name.
+   *
+   * @generated from field: string name = 852;
+   */
+  name?: string;
 };
 
 /**
@@ -640,6 +663,27 @@ export declare type VoteRowJson = {
    * @generated from field: google.protobuf.Timestamp done_on = 165;
    */
   doneOn?: TimestampJson;
+
+  /**
+   * The matter in whose row it counts. Unset: it counts in none.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter = 850;
+   */
+  matter?: MatterJson;
+
+  /**
+   * The record does not state the matter.
+   *
+   * @generated from field: bool matter_assumed = 851;
+   */
+  matterAssumed?: boolean;
+
+  /**
+   * A member denied it or the agreement that it replaces, and that is not cleared.
+   *
+   * @generated from field: bool questioned = 852;
+   */
+  questioned?: boolean;
 };
 
 /**

@@ -104,6 +104,13 @@ export declare type OwnDecisionJson = {
    * @generated from field: google.protobuf.Timestamp at = 4;
    */
   at?: TimestampJson;
+
+  /**
+   * Whose outcome it is, its matter, and what came of it.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 850;
+   */
+  summary?: SummaryJson;
 };
 
 /**
@@ -162,5 +169,12 @@ export declare type OwnProposalJson = {
    * @generated from field: tavolo.feed.v1.Summary summary = 800;
    */
   summary?: SummaryJson;
+
+  /**
+   * Number of meetings that put the item off.
+   *
+   * @generated from field: uint32 postponements = 850;
+   */
+  postponements?: number;
 };
 

@@ -8,7 +8,7 @@
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { SessionKindJson } from "../../event/v1/session_pb";
-import type { BallotOriginJson, ElectorJson, OutcomeJson, RuleJson } from "../../event/v1/decision_pb";
+import type { BallotOriginJson, ElectorJson, MatterJson, OutcomeJson, RuleJson } from "../../event/v1/decision_pb";
 import type { SummaryJson } from "../../feed/v1/summary_pb";
 import type { GetDecisionRequestJson, StandingRuleViewJson } from "./record_pb";
 import type { PlannedVoteJson } from "./commitments_pb";
@@ -168,6 +168,13 @@ export declare type ListRolesRequestJson = {
    * @generated from field: bool for_minutes = 105;
    */
   forMinutes?: boolean;
+
+  /**
+   * Only decisions on this matter, stated or assumed. Unset: all.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter = 850;
+   */
+  matter?: MatterJson;
 };
 
 /**
@@ -350,6 +357,13 @@ export declare type DecisionRolesJson = {
    * @generated from field: tavolo.event.v1.Stage stage = 588;
    */
   stage?: StageJson;
+
+  /**
+   * Its matter. It is assumed if the summary states none. Unset: unknown, or a request to another body.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter = 850;
+   */
+  matter?: MatterJson;
 };
 
 /**

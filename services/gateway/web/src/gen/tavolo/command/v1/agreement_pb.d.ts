@@ -5,7 +5,7 @@
 /* eslint-disable */
 
 import type { TextJson } from "./text_pb";
-import type { FollowedJson, LastWordJson } from "../../event/v1/decision_pb";
+import type { FollowedJson, LastWordJson, MatterJson } from "../../event/v1/decision_pb";
 
 /**
  * RecordAgreement records a whole decision: the wording was read out, those present were asked for objections, and no
@@ -111,6 +111,13 @@ export declare type RecordAgreementJson = {
    * @generated from field: bool open_question = 801;
    */
   openQuestion?: boolean;
+
+  /**
+   * What it is about. Unset: not stated, so that figures assume it.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter = 850;
+   */
+  matter?: MatterJson;
 };
 
 /**
@@ -188,6 +195,13 @@ export declare type RecordOutsideDecisionJson = {
    * @generated from field: tavolo.event.v1.Followed followed = 800;
    */
   followed?: FollowedJson;
+
+  /**
+   * What it is about. Unset: not stated, so that figures assume it.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter = 850;
+   */
+  matter?: MatterJson;
 };
 
 /**

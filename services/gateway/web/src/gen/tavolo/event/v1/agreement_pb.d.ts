@@ -53,6 +53,20 @@ export declare type AgreementAnswersCountedJson = {
    * @generated from field: repeated bytes destroyed_keys = 4;
    */
   destroyedKeys?: string[];
+
+  /**
+   * At least two service users confirmed it, and no member denied it. Earlier versions did not record this.
+   *
+   * @generated from field: bool two_strict_users = 850;
+   */
+  twoStrictUsers?: boolean;
+
+  /**
+   * The same for the broad view of service users.
+   *
+   * @generated from field: bool two_broad_users = 851;
+   */
+  twoBroadUsers?: boolean;
 };
 
 /**

@@ -1371,6 +1371,13 @@ export declare type CharterJson = {
    * @generated from field: tavolo.event.v1.Followed followed = 802;
    */
   followed?: FollowedJson;
+
+  /**
+   * What the decision is about. Unset: not stated. A request to another body has none.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter = 850;
+   */
+  matter?: MatterJson;
 };
 
 /**
@@ -1880,6 +1887,13 @@ export declare type TellingJson = "TELLING_UNSPECIFIED" | "TELLING_TOTALS" | "TE
  * @generated from enum tavolo.event.v1.DisputeEnd
  */
 export declare type DisputeEndJson = "DISPUTE_END_UNSPECIFIED" | "DISPUTE_END_AGREED" | "DISPUTE_END_TAKEN_BACK" | "DISPUTE_END_LAPSED";
+
+/**
+ * Matter is what a decision is about (docs/rules/figures.md).
+ *
+ * @generated from enum tavolo.event.v1.Matter
+ */
+export declare type MatterJson = "MATTER_UNSPECIFIED" | "MATTER_PLANS" | "MATTER_SERVICE" | "MATTER_GROUP";
 
 /**
  * Counting is how rankings are counted (METHOD_RANKED).

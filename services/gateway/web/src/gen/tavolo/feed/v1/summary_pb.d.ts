@@ -5,7 +5,7 @@
 /* eslint-disable */
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
-import type { FollowedJson, TallyJson } from "../../event/v1/decision_pb";
+import type { FollowedJson, MatterJson, TallyJson } from "../../event/v1/decision_pb";
 
 /**
  * Summary is what every list, page and feed says about a decision. It contains nothing about a person.
@@ -129,6 +129,13 @@ export declare type SummaryJson = {
    * @generated from field: google.protobuf.Timestamp done_at = 805;
    */
   doneAt?: TimestampJson;
+
+  /**
+   * What the record says it is about. Unset: it does not say.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter = 850;
+   */
+  matter?: MatterJson;
 };
 
 /**
