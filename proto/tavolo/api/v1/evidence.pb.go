@@ -2708,8 +2708,10 @@ type GetFiguresResponse struct {
 	ReceivedLeftOut uint32 `protobuf:"varint,175,opt,name=received_left_out,json=receivedLeftOut,proto3" json:"received_left_out,omitempty"`
 	// Medians, gini and voice are omitted, because they cannot be added up with those of other machines.
 	WithoutMedians bool `protobuf:"varint,176,opt,name=without_medians,json=withoutMedians,proto3" json:"without_medians,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Number of departments of other machines that sides_entered omits, because their files withhold small numbers.
+	SidesEnteredLeftOut uint32 `protobuf:"varint,850,opt,name=sides_entered_left_out,json=sidesEnteredLeftOut,proto3" json:"sides_entered_left_out,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *GetFiguresResponse) Reset() {
@@ -3069,6 +3071,13 @@ func (x *GetFiguresResponse) GetWithoutMedians() bool {
 		return x.WithoutMedians
 	}
 	return false
+}
+
+func (x *GetFiguresResponse) GetSidesEnteredLeftOut() uint32 {
+	if x != nil {
+		return x.SidesEnteredLeftOut
+	}
+	return 0
 }
 
 // BallotSpan says how users voted over a span of time, exactly or as a band.
@@ -5087,7 +5096,7 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\x05scope\x18\x04 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12)\n" +
 	"\x04area\x18\x05 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12,\n" +
 	"\x05stage\x18\x06 \x01(\x0e2\x16.tavolo.event.v1.StageR\x05stage\x120\n" +
-	"\x04kind\x18\a \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kind\"\xa5\x10\n" +
+	"\x04kind\x18\a \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kind\"\xdb\x10\n" +
 	"\x12GetFiguresResponse\x12/\n" +
 	"\x05as_of\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x123\n" +
 	"\asuccess\x18\x02 \x01(\v2\x19.tavolo.api.v1.TableShareR\asuccess\x12J\n" +
@@ -5139,7 +5148,8 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\x0esides_withheld\x18\xcb\x04 \x01(\bR\rsidesWithheld\x12>\n" +
 	"\rsides_entered\x18x \x01(\v2\x19.tavolo.api.v1.TableShareR\fsidesEntered\x12+\n" +
 	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\x12(\n" +
-	"\x0fwithout_medians\x18\xb0\x01 \x01(\bR\x0ewithoutMediansB\b\n" +
+	"\x0fwithout_medians\x18\xb0\x01 \x01(\bR\x0ewithoutMedians\x124\n" +
+	"\x16sides_entered_left_out\x18\xd2\x06 \x01(\rR\x13sidesEnteredLeftOutB\b\n" +
 	"\x06_voice\"\xc7\x01\n" +
 	"\n" +
 	"BallotSpan\x12\x18\n" +

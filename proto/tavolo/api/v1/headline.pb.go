@@ -166,8 +166,10 @@ type ListHeadlinesResponse struct {
 	// Only with other_machines: number of departments of other machines that the response does not count, because their
 	// files do not answer the request.
 	ReceivedLeftOut uint32 `protobuf:"varint,175,opt,name=received_left_out,json=receivedLeftOut,proto3" json:"received_left_out,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The departments that received_left_out counts, sorted by name and without a role.
+	LeftOut       []*ReceivedDepartment `protobuf:"bytes,850,rep,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListHeadlinesResponse) Reset() {
@@ -263,6 +265,13 @@ func (x *ListHeadlinesResponse) GetReceivedLeftOut() uint32 {
 	return 0
 }
 
+func (x *ListHeadlinesResponse) GetLeftOut() []*ReceivedDepartment {
+	if x != nil {
+		return x.LeftOut
+	}
+	return nil
+}
+
 // Headline is the median role of users in a department, with what a reader needs to judge it.
 type Headline struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -301,7 +310,9 @@ type Headline struct {
 	// Only without a workspace: the latest decisions on plans in public groups, without ids.
 	PublicPlans []*Quote `protobuf:"bytes,851,rep,name=public_plans,json=publicPlans,proto3" json:"public_plans,omitempty"`
 	// Only without a workspace: the department's name.
-	Name          string `protobuf:"bytes,852,opt,name=name,proto3" json:"name,omitempty"`
+	Name string `protobuf:"bytes,852,opt,name=name,proto3" json:"name,omitempty"`
+	// Only for a department of another machine: how decisive roles are spread among its service users.
+	Spread        *Spread `protobuf:"bytes,853,opt,name=spread,proto3" json:"spread,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -460,6 +471,13 @@ func (x *Headline) GetName() string {
 		return x.Name
 	}
 	return ""
+}
+
+func (x *Headline) GetSpread() *Spread {
+	if x != nil {
+		return x.Spread
+	}
+	return nil
 }
 
 // RoleCount is a median role with its cases.
@@ -1668,7 +1686,7 @@ var File_tavolo_api_v1_headline_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x83\x03\n" +
+	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x83\x03\n" +
 	"\x14ListHeadlinesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -1681,7 +1699,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x04kind\x18\a \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kind\x12\x1b\n" +
 	"\twith_rows\x18\b \x01(\bR\bwithRows\x12 \n" +
 	"\vonly_public\x18\xa5\x01 \x01(\bR\n" +
-	"onlyPublic\"\x99\x03\n" +
+	"onlyPublic\"\xd8\x03\n" +
 	"\x15ListHeadlinesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x125\n" +
@@ -1691,7 +1709,8 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x05basis\x18\x06 \x01(\v2\x14.tavolo.api.v1.BasisR\x05basis\x126\n" +
 	"\tdirection\x18\a \x01(\v2\x18.tavolo.api.v1.DirectionR\tdirection\x12(\n" +
 	"\x04path\x18\xa5\x01 \x01(\v2\x13.tavolo.api.v1.PathR\x04path\x12+\n" +
-	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\"\xc6\a\n" +
+	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\x12=\n" +
+	"\bleft_out\x18\xd2\x06 \x03(\v2!.tavolo.api.v1.ReceivedDepartmentR\aleftOut\"\xf6\a\n" +
 	"\bHeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12.\n" +
 	"\x05roles\x18\x02 \x01(\v2\x18.tavolo.api.v1.RoleCountR\x05roles\x12*\n" +
@@ -1713,7 +1732,8 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
 	"first_page\x18\xd2\x06 \x01(\v2\x18.tavolo.api.v1.FirstPageR\tfirstPage\x128\n" +
 	"\fpublic_plans\x18\xd3\x06 \x03(\v2\x14.tavolo.api.v1.QuoteR\vpublicPlans\x12\x13\n" +
-	"\x04name\x18\xd4\x06 \x01(\tR\x04name\x1aO\n" +
+	"\x04name\x18\xd4\x06 \x01(\tR\x04name\x12.\n" +
+	"\x06spread\x18\xd5\x06 \x01(\v2\x15.tavolo.api.v1.SpreadR\x06spread\x1aO\n" +
 	"\vGroupsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12*\n" +
 	"\x05value\x18\x02 \x01(\v2\x14.tavolo.api.v1.BasisR\x05value:\x028\x01\"\xc6\x01\n" +
@@ -1872,18 +1892,20 @@ var file_tavolo_api_v1_headline_proto_goTypes = []any{
 	(v1.SessionKind)(0),            // 23: tavolo.event.v1.SessionKind
 	(*timestamppb.Timestamp)(nil),  // 24: google.protobuf.Timestamp
 	(*Path)(nil),                   // 25: tavolo.api.v1.Path
-	(*BallotSpan)(nil),             // 26: tavolo.api.v1.BallotSpan
-	(*TableShare)(nil),             // 27: tavolo.api.v1.TableShare
-	(*BlindSpot)(nil),              // 28: tavolo.api.v1.BlindSpot
-	(*FirstPage)(nil),              // 29: tavolo.api.v1.FirstPage
-	(*Quote)(nil),                  // 30: tavolo.api.v1.Quote
-	(*ShareDifference)(nil),        // 31: tavolo.api.v1.ShareDifference
-	(Origin)(0),                    // 32: tavolo.api.v1.Origin
-	(v1.Matter)(0),                 // 33: tavolo.event.v1.Matter
-	(*ListPage)(nil),               // 34: tavolo.api.v1.ListPage
-	(*v11.AnswerCaution)(nil),      // 35: tavolo.command.v1.AnswerCaution
-	(*v11.MarkItem)(nil),           // 36: tavolo.command.v1.MarkItem
-	(*v11.Receipt)(nil),            // 37: tavolo.command.v1.Receipt
+	(*ReceivedDepartment)(nil),     // 26: tavolo.api.v1.ReceivedDepartment
+	(*BallotSpan)(nil),             // 27: tavolo.api.v1.BallotSpan
+	(*TableShare)(nil),             // 28: tavolo.api.v1.TableShare
+	(*BlindSpot)(nil),              // 29: tavolo.api.v1.BlindSpot
+	(*FirstPage)(nil),              // 30: tavolo.api.v1.FirstPage
+	(*Quote)(nil),                  // 31: tavolo.api.v1.Quote
+	(*Spread)(nil),                 // 32: tavolo.api.v1.Spread
+	(*ShareDifference)(nil),        // 33: tavolo.api.v1.ShareDifference
+	(Origin)(0),                    // 34: tavolo.api.v1.Origin
+	(v1.Matter)(0),                 // 35: tavolo.event.v1.Matter
+	(*ListPage)(nil),               // 36: tavolo.api.v1.ListPage
+	(*v11.AnswerCaution)(nil),      // 37: tavolo.command.v1.AnswerCaution
+	(*v11.MarkItem)(nil),           // 38: tavolo.command.v1.MarkItem
+	(*v11.Receipt)(nil),            // 39: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
 	19, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
@@ -1897,51 +1919,53 @@ var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
 	4,  // 8: tavolo.api.v1.ListHeadlinesResponse.basis:type_name -> tavolo.api.v1.Basis
 	8,  // 9: tavolo.api.v1.ListHeadlinesResponse.direction:type_name -> tavolo.api.v1.Direction
 	25, // 10: tavolo.api.v1.ListHeadlinesResponse.path:type_name -> tavolo.api.v1.Path
-	3,  // 11: tavolo.api.v1.Headline.roles:type_name -> tavolo.api.v1.RoleCount
-	4,  // 12: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
-	6,  // 13: tavolo.api.v1.Headline.checks:type_name -> tavolo.api.v1.RoleCheck
-	7,  // 14: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
-	8,  // 15: tavolo.api.v1.Headline.direction:type_name -> tavolo.api.v1.Direction
-	26, // 16: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
-	17, // 17: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
-	9,  // 18: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
-	10, // 19: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
-	27, // 20: tavolo.api.v1.Headline.new_users:type_name -> tavolo.api.v1.TableShare
-	25, // 21: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
-	28, // 22: tavolo.api.v1.Headline.blind_spots:type_name -> tavolo.api.v1.BlindSpot
-	29, // 23: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
-	30, // 24: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
-	18, // 25: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
-	5,  // 26: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
-	3,  // 27: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
-	27, // 28: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
-	27, // 29: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
-	24, // 30: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
-	31, // 31: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
-	24, // 32: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
-	24, // 33: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
-	32, // 34: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
-	24, // 35: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
-	33, // 36: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
-	24, // 37: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
-	15, // 38: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
-	24, // 39: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
-	34, // 40: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
-	21, // 41: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
-	4,  // 42: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
-	0,  // 43: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
-	35, // 44: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
-	36, // 45: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
-	11, // 46: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
-	1,  // 47: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
-	37, // 48: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
-	37, // 49: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
-	12, // 50: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
-	47, // [47:51] is the sub-list for method output_type
-	43, // [43:47] is the sub-list for method input_type
-	43, // [43:43] is the sub-list for extension type_name
-	43, // [43:43] is the sub-list for extension extendee
-	0,  // [0:43] is the sub-list for field type_name
+	26, // 11: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
+	3,  // 12: tavolo.api.v1.Headline.roles:type_name -> tavolo.api.v1.RoleCount
+	4,  // 13: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
+	6,  // 14: tavolo.api.v1.Headline.checks:type_name -> tavolo.api.v1.RoleCheck
+	7,  // 15: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
+	8,  // 16: tavolo.api.v1.Headline.direction:type_name -> tavolo.api.v1.Direction
+	27, // 17: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
+	17, // 18: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
+	9,  // 19: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
+	10, // 20: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
+	28, // 21: tavolo.api.v1.Headline.new_users:type_name -> tavolo.api.v1.TableShare
+	25, // 22: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
+	29, // 23: tavolo.api.v1.Headline.blind_spots:type_name -> tavolo.api.v1.BlindSpot
+	30, // 24: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
+	31, // 25: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
+	32, // 26: tavolo.api.v1.Headline.spread:type_name -> tavolo.api.v1.Spread
+	18, // 27: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
+	5,  // 28: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
+	3,  // 29: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
+	28, // 30: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
+	28, // 31: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
+	24, // 32: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
+	33, // 33: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
+	24, // 34: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
+	24, // 35: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
+	34, // 36: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
+	24, // 37: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
+	35, // 38: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
+	24, // 39: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
+	15, // 40: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
+	24, // 41: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
+	36, // 42: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
+	21, // 43: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
+	4,  // 44: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
+	0,  // 45: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
+	37, // 46: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
+	38, // 47: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
+	11, // 48: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
+	1,  // 49: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
+	39, // 50: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
+	39, // 51: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
+	12, // 52: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
+	49, // [49:53] is the sub-list for method output_type
+	45, // [45:49] is the sub-list for method input_type
+	45, // [45:45] is the sub-list for extension type_name
+	45, // [45:45] is the sub-list for extension extendee
+	0,  // [0:45] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_headline_proto_init() }
@@ -1954,6 +1978,7 @@ func file_tavolo_api_v1_headline_proto_init() {
 	file_tavolo_api_v1_firstpage_proto_init()
 	file_tavolo_api_v1_group_proto_init()
 	file_tavolo_api_v1_path_proto_init()
+	file_tavolo_api_v1_personroles_proto_init()
 	file_tavolo_api_v1_roles_proto_init()
 	file_tavolo_api_v1_headline_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_api_v1_headline_proto_msgTypes[9].OneofWrappers = []any{}

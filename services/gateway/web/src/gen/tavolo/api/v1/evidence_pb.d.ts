@@ -1811,6 +1811,13 @@ export declare type GetFiguresResponseJson = {
    * @generated from field: bool without_medians = 176;
    */
   withoutMedians?: boolean;
+
+  /**
+   * Number of departments of other machines that sides_entered omits, because their files withhold small numbers.
+   *
+   * @generated from field: uint32 sides_entered_left_out = 850;
+   */
+  sidesEnteredLeftOut?: number;
 };
 
 /**

@@ -4,12 +4,13 @@
 // @generated from file tavolo/api/v1/headline.proto (package tavolo.api.v1, syntax proto3)
 /* eslint-disable */
 
-import type { BallotSpanJson, EvidencePeriodJson, ShareDifferenceJson, TableShareJson } from "./evidence_pb";
+import type { BallotSpanJson, EvidencePeriodJson, ReceivedDepartmentJson, ShareDifferenceJson, TableShareJson } from "./evidence_pb";
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { SessionKindJson } from "../../event/v1/session_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { BlindSpotJson, PathJson } from "./path_pb";
 import type { FirstPageJson, QuoteJson } from "./firstpage_pb";
+import type { SpreadJson } from "./personroles_pb";
 import type { OriginJson } from "./roles_pb";
 import type { MatterJson } from "../../event/v1/decision_pb";
 import type { ListPageJson } from "./group_pb";
@@ -153,6 +154,13 @@ export declare type ListHeadlinesResponseJson = {
    * @generated from field: uint32 received_left_out = 175;
    */
   receivedLeftOut?: number;
+
+  /**
+   * The departments that received_left_out counts, sorted by name and without a role.
+   *
+   * @generated from field: repeated tavolo.api.v1.ReceivedDepartment left_out = 850;
+   */
+  leftOut?: ReceivedDepartmentJson[];
 };
 
 /**
@@ -286,6 +294,13 @@ export declare type HeadlineJson = {
    * @generated from field: string name = 852;
    */
   name?: string;
+
+  /**
+   * Only for a department of another machine: how decisive roles are spread among its service users.
+   *
+   * @generated from field: tavolo.api.v1.Spread spread = 853;
+   */
+  spread?: SpreadJson;
 };
 
 /**
