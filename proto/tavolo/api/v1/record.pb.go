@@ -5254,8 +5254,12 @@ type CorrectionView struct {
 	PrecommittedBefore string `protobuf:"bytes,17,opt,name=precommitted_before,json=precommittedBefore,proto3" json:"precommitted_before,omitempty"`
 	// The same after the correction.
 	PrecommittedAfter string `protobuf:"bytes,18,opt,name=precommitted_after,json=precommittedAfter,proto3" json:"precommitted_after,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// The stated matter before. Unset: none, or it did not change.
+	MatterBefore v1.Matter `protobuf:"varint,850,opt,name=matter_before,json=matterBefore,proto3,enum=tavolo.event.v1.Matter" json:"matter_before,omitempty"`
+	// The stated matter after.
+	MatterAfter   v1.Matter `protobuf:"varint,851,opt,name=matter_after,json=matterAfter,proto3,enum=tavolo.event.v1.Matter" json:"matter_after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CorrectionView) Reset() {
@@ -5412,6 +5416,20 @@ func (x *CorrectionView) GetPrecommittedAfter() string {
 		return x.PrecommittedAfter
 	}
 	return ""
+}
+
+func (x *CorrectionView) GetMatterBefore() v1.Matter {
+	if x != nil {
+		return x.MatterBefore
+	}
+	return v1.Matter(0)
+}
+
+func (x *CorrectionView) GetMatterAfter() v1.Matter {
+	if x != nil {
+		return x.MatterAfter
+	}
+	return v1.Matter(0)
 }
 
 // AskedAgainView says why there was another consent round, and how the text changed since the previous one.
@@ -10174,7 +10192,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\basked_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\aaskedAt\x12\x16\n" +
 	"\x06answer\x18\x04 \x01(\tR\x06answer\x12;\n" +
 	"\vanswered_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
-	"answeredAt\"\xa6\a\n" +
+	"answeredAt\"\xa2\b\n" +
 	"\x0eCorrectionView\x12;\n" +
 	"\vrecorded_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"recordedAt\x12\x0e\n" +
@@ -10198,7 +10216,9 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x13ratification_before\x18\x0f \x01(\x0e2\x1d.tavolo.event.v1.RatificationR\x12ratificationBefore\x12L\n" +
 	"\x12ratification_after\x18\x10 \x01(\x0e2\x1d.tavolo.event.v1.RatificationR\x11ratificationAfter\x12/\n" +
 	"\x13precommitted_before\x18\x11 \x01(\tR\x12precommittedBefore\x12-\n" +
-	"\x12precommitted_after\x18\x12 \x01(\tR\x11precommittedAfter\"\x96\x01\n" +
+	"\x12precommitted_after\x18\x12 \x01(\tR\x11precommittedAfter\x12=\n" +
+	"\rmatter_before\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\fmatterBefore\x12;\n" +
+	"\fmatter_after\x18\xd3\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\vmatterAfter\"\x96\x01\n" +
 	"\x0eAskedAgainView\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\tR\x06before\x12\x18\n" +
 	"\aremoved\x18\x02 \x01(\tR\aremoved\x12\x14\n" +
@@ -10748,17 +10768,18 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(*v11.Summary)(nil),               // 134: tavolo.feed.v1.Summary
 	(v1.Capacity)(0),                  // 135: tavolo.event.v1.Capacity
 	(v1.Ratification)(0),              // 136: tavolo.event.v1.Ratification
-	(v1.Telling)(0),                   // 137: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 138: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 139: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 140: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 141: tavolo.event.v1.DisputeEnd
-	(OpenPointKind)(0),                // 142: tavolo.api.v1.OpenPointKind
-	(*ReportedStep)(nil),              // 143: tavolo.api.v1.ReportedStep
-	(*v1.ActRecorded)(nil),            // 144: tavolo.event.v1.ActRecorded
-	(v1.FollowUpStep)(0),              // 145: tavolo.event.v1.FollowUpStep
-	(v1.CircleForm)(0),                // 146: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 147: tavolo.event.v1.BallotOrigin
+	(v1.Matter)(0),                    // 137: tavolo.event.v1.Matter
+	(v1.Telling)(0),                   // 138: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 139: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 140: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 141: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 142: tavolo.event.v1.DisputeEnd
+	(OpenPointKind)(0),                // 143: tavolo.api.v1.OpenPointKind
+	(*ReportedStep)(nil),              // 144: tavolo.api.v1.ReportedStep
+	(*v1.ActRecorded)(nil),            // 145: tavolo.event.v1.ActRecorded
+	(v1.FollowUpStep)(0),              // 146: tavolo.event.v1.FollowUpStep
+	(v1.CircleForm)(0),                // 147: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 148: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	102, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
@@ -10926,78 +10947,80 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	107, // 162: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
 	136, // 163: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
 	136, // 164: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	48,  // 165: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	102, // 166: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	137, // 167: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	138, // 168: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	102, // 169: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	102, // 170: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	102, // 171: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	55,  // 172: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	139, // 173: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	140, // 174: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	139, // 175: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	140, // 176: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	128, // 177: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	139, // 178: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	140, // 179: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	139, // 180: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	140, // 181: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	128, // 182: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	128, // 183: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	130, // 184: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	130, // 185: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	102, // 186: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	102, // 187: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	141, // 188: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	142, // 189: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	134, // 190: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	17,  // 191: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	143, // 192: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	144, // 193: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	102, // 194: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	145, // 195: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	119, // 196: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	23,  // 197: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	27,  // 198: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	71,  // 199: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	102, // 200: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	72,  // 201: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	101, // 202: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 203: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	128, // 204: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	102, // 205: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	102, // 206: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 207: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	102, // 208: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	102, // 209: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	81,  // 210: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	133, // 211: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	134, // 212: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	102, // 213: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	102, // 214: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	102, // 215: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	146, // 216: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	102, // 217: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	102, // 218: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	89,  // 219: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	91,  // 220: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	97,  // 221: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	96,  // 222: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	125, // 223: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	126, // 224: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	127, // 225: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	139, // 226: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	147, // 227: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	140, // 228: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	139, // 229: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	140, // 230: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	112, // 231: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	232, // [232:232] is the sub-list for method output_type
-	232, // [232:232] is the sub-list for method input_type
-	232, // [232:232] is the sub-list for extension type_name
-	232, // [232:232] is the sub-list for extension extendee
-	0,   // [0:232] is the sub-list for field type_name
+	137, // 165: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	137, // 166: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	48,  // 167: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	102, // 168: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	138, // 169: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	139, // 170: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	102, // 171: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	102, // 172: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	102, // 173: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	55,  // 174: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	140, // 175: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	141, // 176: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	140, // 177: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	141, // 178: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	128, // 179: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	140, // 180: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	141, // 181: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	140, // 182: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	141, // 183: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	128, // 184: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	128, // 185: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	130, // 186: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	130, // 187: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	102, // 188: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	102, // 189: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	142, // 190: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	143, // 191: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	134, // 192: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	17,  // 193: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	144, // 194: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	145, // 195: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	102, // 196: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	146, // 197: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	119, // 198: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	23,  // 199: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	27,  // 200: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	71,  // 201: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	102, // 202: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	72,  // 203: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	101, // 204: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 205: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	128, // 206: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	102, // 207: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	102, // 208: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 209: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	102, // 210: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	102, // 211: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	81,  // 212: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	133, // 213: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	134, // 214: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	102, // 215: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	102, // 216: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	102, // 217: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	147, // 218: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	102, // 219: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	102, // 220: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	89,  // 221: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	91,  // 222: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	97,  // 223: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	96,  // 224: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	125, // 225: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	126, // 226: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	127, // 227: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	140, // 228: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	148, // 229: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	141, // 230: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	140, // 231: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	141, // 232: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	112, // 233: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	234, // [234:234] is the sub-list for method output_type
+	234, // [234:234] is the sub-list for method input_type
+	234, // [234:234] is the sub-list for extension type_name
+	234, // [234:234] is the sub-list for extension extendee
+	0,   // [0:234] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }

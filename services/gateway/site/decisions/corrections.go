@@ -64,6 +64,9 @@ func (b Builder) correctedFieldsTable(c *apiv1.CorrectionView) *doc.Table {
 	if c.QuestionBefore != c.QuestionAfter {
 		addRow("page/correction-question", doc.UserText, c.QuestionBefore, c.QuestionAfter)
 	}
+	if c.MatterBefore != c.MatterAfter {
+		addRow("page/outcome-about-what", doc.Plain, b.Label(c.MatterBefore), b.Label(c.MatterAfter))
+	}
 	if c.OutcomeBefore != c.OutcomeAfter {
 		addRow("page/outcome", doc.Plain, b.Label(c.OutcomeBefore), b.Label(c.OutcomeAfter))
 	}

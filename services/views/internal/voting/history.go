@@ -131,6 +131,7 @@ func correctionViews(vote *decision.State, decrypt present.Decrypt) (views []*ap
 		view.RatificationBefore, view.RatificationAfter = ifChanged(ratification(before), ratification(after))
 		view.PrecommittedBefore, view.PrecommittedAfter = ifChanged(before.Charter.GetPrecommittedBy(),
 			after.Charter.GetPrecommittedBy())
+		view.MatterBefore, view.MatterAfter = ifChanged(before.Charter.GetMatter(), after.Charter.GetMatter())
 
 		if !proto.Equal(before.Tally, after.Tally) {
 			view.TallyBefore, view.TallyAfter = before.Tally, after.Tally

@@ -6,7 +6,7 @@
 
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { AreaJson, ConsentStatedJson, ScopeJson, StageJson, TaskEndJson } from "../../event/v1/initiative_pb";
-import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotOriginJson, CharterJson, ChoiceJson, DisputeEndJson, ElectorJson, LastWordJson, OutcomeJson, OutcomeReasonJson, RatificationJson, RoundJson, RuleJson, SelectionJson, TallyJson, TellingJson } from "../../event/v1/decision_pb";
+import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotOriginJson, CharterJson, ChoiceJson, DisputeEndJson, ElectorJson, LastWordJson, MatterJson, OutcomeJson, OutcomeReasonJson, RatificationJson, RoundJson, RuleJson, SelectionJson, TallyJson, TellingJson } from "../../event/v1/decision_pb";
 import type { CircleFormJson, DocumentKindJson, OfficeJson, SessionKindJson } from "../../event/v1/session_pb";
 import type { ConfirmationViewJson, MembershipEndViewJson, MinutesViewJson } from "./commitments_pb";
 import type { AnswerSourceJson, AttendanceCorrectionJson } from "./person_pb";
@@ -3020,6 +3020,20 @@ export declare type CorrectionViewJson = {
    * @generated from field: string precommitted_after = 18;
    */
   precommittedAfter?: string;
+
+  /**
+   * The stated matter before. Unset: none, or it did not change.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter_before = 850;
+   */
+  matterBefore?: MatterJson;
+
+  /**
+   * The stated matter after.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter_after = 851;
+   */
+  matterAfter?: MatterJson;
 };
 
 /**
