@@ -188,8 +188,11 @@ test("Without a connection all kinds are written, changed and taken back", async
   await look("outcome-member");
   await press("Scrivi la richiesta");
 
-  await begin("Il laboratorio passa al primo piano.");
-  await press("Ha deciso qualcun altro");
+  const noted = "Prendiamo atto della decisione del direttore.";
+  await begin(noted);
+  await look("outcome-noted");
+  await press("Sì, ha deciso qualcun altro");
+  assert.equal(await sheet.getByLabel("Che cosa è stato deciso?").inputValue(), noted);
   for (const name of ["La direzione", "Sì, e lo abbiamo dato", "In parte"]) await choose(name);
   await look("outcome-followed");
   await press("Scrivi la decisione");

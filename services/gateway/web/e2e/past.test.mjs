@@ -72,8 +72,10 @@ test("by hand, the page names the one answer that a role still lacks", async () 
   await button(coffee, /^All'unanimità/).click();
   assert.deepEqual(await previewed(page), ["Decisionale"]);
 
-  await button(page, "Ha deciso qualcun altro").click();
-  await sheet.getByLabel("Che cosa è stato deciso?").fill("La macchina sta in cucina.");
+  await button(page, "Siamo d'accordo").click();
+  await sheet.getByLabel("Su che cosa?").fill("We take note of the director's decision.");
+  await button(sheet, "Sì, ha deciso qualcun altro").click();
+  assert.match(await sheet.getByLabel("Che cosa è stato deciso?").inputValue(), /^We take note/);
   await sheet.getByLabel("La direzione").check();
   await sheet.getByLabel("No, ci ha solo informati").check();
   await button(sheet, "Scrivi la decisione").click();

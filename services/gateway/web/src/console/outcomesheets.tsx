@@ -96,7 +96,12 @@ export function OutcomeSheet(props: ItemSheetProps) {
       {prerequisites}
     </ElsewhereSheet>
   ) : (
-    <AgreementSheet {...common} present={present} alternatives={changed ? [] : alternatives(props, draft)}>
+    <AgreementSheet
+      {...common}
+      present={present}
+      alternatives={changed ? [] : alternatives(props, draft)}
+      toElsewhere={() => change({ way: "elsewhere" })}
+    >
       {prerequisites}
     </AgreementSheet>
   );

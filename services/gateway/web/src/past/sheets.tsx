@@ -130,6 +130,8 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
   const [asksAttendance] = useState(() => presentIn(m).length + unnamedIn(m) === 0);
   const change = (changed: Partial<Decided>) => setDecided((before) => ({ ...before, ...changed }));
   const isNew = !decisionsOf(m).some(({ id }) => id === d.id);
+  // The button that opens a new outcome has chosen its way. Whoever left that way needs a way back.
+  const offersWays = !isNew || d.how !== first.how;
   const how = howOf(d, terms);
   const way = how === "agreed" || how === "elsewhere" || how === "member" ? how : "counted";
   // The same id in all sheets keeps the typed wording when a person changes between them.
@@ -154,7 +156,7 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
     takeBack: isNew ? undefined : takeBack,
     children: (
       <>
-        {!isNew && (
+        {offersWays && (
           <fieldset class="ask">
             <legend>{t("web/past-how")}</legend>
             <div class="pills">
@@ -203,6 +205,7 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
         {...common}
         isPast
         first={start}
+        toElsewhere={(words) => change({ how: "elsewhere", words })}
         present={votersOf(m, d).length + unnamedIn(m)}
         save={({ wording, kind }) =>
           save({

@@ -1,6 +1,6 @@
 // "We agree": the wording is read out, and those present are asked for objections.
 import { useState } from "preact/hooks";
-import { Button, Form, type Problems } from "../parts/form";
+import { Button, Form, Notice, type Problems } from "../parts/form";
 import { type Key, t } from "../words";
 import { Dialog } from "./dialog";
 import type { Kind } from "./kind";
@@ -25,9 +25,11 @@ interface Props extends SheetProps<Agreement> {
   alternatives?: Alternative[];
   // The meeting is over, so no one is left to ask.
   isPast?: boolean;
+  // Changes to the sheet of an outside decision.
+  toElsewhere: (wording: string) => void;
 }
 
-// Only a hint depends on these words, never the kind.
+// Only a question depends on these words, never the kind.
 const takesNote = /\b(prend\w+|pres[oa]) (d.)?atto\b|\b(tak\w+|took) note\b/i;
 
 export function AgreementSheet(props: Props) {
@@ -70,7 +72,14 @@ export function AgreementSheet(props: Props) {
           set={(wording) => change({ wording })}
           max={props.maxWording}
         />
-        {takesNote.test(wording) && <p class="notice">{t("web/agree-takes-note")}</p>}
+        {takesNote.test(wording) && (
+          <Notice>
+            <p>{t("web/agree-takes-note")}</p>
+            <Button look="small" onClick={() => props.toElsewhere(wording)}>
+              {t("web/agree-takes-note-yes")}
+            </Button>
+          </Notice>
+        )}
         <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />
         {props.more}
         {!isPast && (
