@@ -37,20 +37,28 @@ func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
 // Waited says how long a request has waited, in months from the third on. It is empty on the first day, and if the
 // day of the sending is unknown.
 func Waited(lang string, summary *feedv1.Summary, now time.Time) string {
-	const daysPerMonth, maxDays = 30, 59
-
 	sentAt := summary.GetRequest().GetSentAt()
 	if sentAt == nil || decision.Label(summary.Label) != decision.LabelWaiting {
 		return ""
 	}
 
 	o := outcome{lang: lang}
-	switch days := int(now.Sub(sentAt.AsTime()) / (24 * time.Hour)); {
-	case days < 1:
-		return ""
-	case days <= maxDays:
-		return o.say("page/outcome-waited-days", "n", strconv.Itoa(days))
-	default:
-		return o.say("page/outcome-waited-months", "n", strconv.Itoa(days/365*12+min(11, days%365/daysPerMonth)))
+	switch n, inMonths := WaitLength(sentAt.AsTime(), now); {
+	case inMonths:
+		return o.say("page/outcome-waited-months", "n", strconv.Itoa(n))
+	case n > 0:
+		return o.say("page/outcome-waited-days", "n", strconv.Itoa(n))
 	}
+	return ""
+}
+
+// WaitLength returns the whole days between two instants or, from the third month on, the whole months.
+func WaitLength(since, now time.Time) (n int, inMonths bool) {
+	const daysPerMonth, maxDays = 30, 59
+
+	days := int(now.Sub(since) / (24 * time.Hour))
+	if days <= maxDays {
+		return days, false
+	}
+	return days/365*12 + min(11, days%365/daysPerMonth), true
 }

@@ -44,7 +44,8 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 
 	used := map[string]bool{}
 	keyLiteral := regexp.MustCompile(`"(page/[a-z0-9-]+)"`)
-	sources := readSources(t, "services/gateway") + readSources(t, "pkg/headlinetext") + readSources(t, "internal/outcometext")
+	sources := readSources(t, "services/gateway") + readSources(t, "pkg/headlinetext") + readSources(t, "internal/outcometext") +
+		readSources(t, "internal/firstpagetext")
 	for _, match := range keyLiteral.FindAllStringSubmatch(sources, -1) {
 		used[match[1]] = true
 	}

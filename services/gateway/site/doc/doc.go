@@ -31,6 +31,8 @@ type Piece struct {
 	Href string
 	// Bar is a small picture in place of text. Formats without images omit it, so the line must say the same in words.
 	Bar *Bar
+	// Cells is the compact bar of a matter in place of text. Only web pages show it.
+	Cells *Cells
 }
 
 // Line is a line of text.
@@ -50,6 +52,8 @@ type Block struct {
 	Table   *Table
 	// Chart is a bar chart that illustrates a nearby table. Formats without images omit it.
 	Chart *Chart
+	// Matters is the top of a first page about a department.
+	Matters *Matters
 	// Picture is an image, and Link is a link on a line of its own. Both appear only on web pages.
 	Picture *Picture
 	Link    *Piece

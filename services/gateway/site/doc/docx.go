@@ -96,6 +96,8 @@ func (f *docx) blocks(blocks []Block) {
 		case block.Section != nil: // Level starts at 2, as in HTML, but Word's heading styles start at 1
 			f.paragraph("Heading"+strconv.Itoa(block.Section.Level-1), block.Section.Title, "")
 			f.blocks(block.Section.Blocks)
+		case block.Matters != nil:
+			f.blocks(block.Matters.asText())
 		case block.Fold != nil:
 			f.paragraph("Subtitle", Plain(block.Fold.Title), `<w:pageBreakBefore/>`)
 			f.blocks(block.Fold.Blocks)

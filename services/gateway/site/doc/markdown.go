@@ -29,6 +29,8 @@ func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 		case block.Section != nil:
 			fmt.Fprintf(buffer, "\n%s %s\n", strings.Repeat("#", block.Section.Level), markdownHeading(block.Section.Title))
 			markdownBlocks(buffer, block.Section.Blocks)
+		case block.Matters != nil:
+			markdownBlocks(buffer, block.Matters.asText())
 		case block.Fold != nil:
 			fmt.Fprintf(buffer, "\n---\n\n*%s*\n", escapeMarkdown(block.Fold.Title))
 			markdownBlocks(buffer, block.Fold.Blocks)

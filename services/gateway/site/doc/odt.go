@@ -78,6 +78,8 @@ func (f *odt) blocks(blocks []Block) {
 			f.line(block.Section.Title)
 			f.Body.WriteString(`</text:h>`)
 			f.blocks(block.Section.Blocks)
+		case block.Matters != nil:
+			f.blocks(block.Matters.asText())
 		case block.Fold != nil:
 			f.paragraph("Rest", Plain(block.Fold.Title)) // a collapsible section; its style starts a new page
 			f.blocks(block.Fold.Blocks)

@@ -1,0 +1,158 @@
+package firstpagetext
+
+import (
+	"cmp"
+
+	"tavolo/internal/outcometext"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// Answers says what the management did with requests and opinions. A part that would count nothing is empty.
+type Answers struct {
+	// Sentence says how many were answered.
+	Sentence string
+	// Stages count those that were sent, answered and done.
+	Stages []Stage
+	// Rest counts those that ended without an answer or were not sent.
+	Rest string
+	// Waiting introduces Waits, which are the longest ones.
+	Waiting string
+	Waits   []Wait
+}
+
+// IsEmpty reports whether there is nothing to say.
+func (a Answers) IsEmpty() bool { return len(a.Stages) == 0 && a.Rest == "" && a.Waiting == "" }
+
+// Stage is a number with its unit, such as 12 "answers", and its parts, such as "8 yes, 4 no".
+type Stage struct {
+	Number       uint32
+	Unit, Detail string
+}
+
+// Wait is a request without an answer.
+type Wait struct {
+	Quote
+	// Length is short, such as "For 9 months".
+	Length string
+}
+
+// Answers words the requests of a page.
+func (w Writer) Answers(page *apiv1.FirstPage) Answers {
+	counts := cmp.Or(page.GetRequests(), &apiv1.RequestCounts{})
+	answers := Answers{
+		Sentence: w.AnswersSentence(counts), Stages: w.stages(counts),
+		Rest: join(" ", w.count("page/first-unanswered", counts.Unanswered), w.count("page/first-unsent", counts.Unsent)),
+	}
+
+	for _, quote := range page.GetLongestWaits() {
+		answers.Waits = append(answers.Waits, Wait{w.Quote(quote), capitalized(w.waited(quote))})
+	}
+	answers.Waiting = w.count("page/first-waiting", counts.Waiting)
+	if len(answers.Waits) > int(counts.Waiting) { // some are from before the period
+		answers.Waiting = w.say("page/first-longest-waits")
+	}
+	return answers
+}
+
+// Answered returns the number of requests that got any answer.
+func Answered(counts *apiv1.RequestCounts) uint32 {
+	return counts.GetYes() + counts.GetInPart() + counts.GetNo() + counts.GetQuestionsAnswered()
+}
+
+// AnswersSentence says how many requests the management answered. It returns "" if none was sent.
+func (w Writer) AnswersSentence(counts *apiv1.RequestCounts) string {
+	if Answered(counts) == 0 {
+		return w.count("page/first-answered-none", counts.GetSent())
+	}
+	return w.say("page/first-answered", "n", Answered(counts), "all", counts.Sent)
+}
+
+func (w Writer) stages(counts *apiv1.RequestCounts) (stages []Stage) {
+	add := func(number uint32, oneKey, otherKey, detail string) {
+		if number == 1 {
+			otherKey = oneKey
+		}
+		if number > 0 {
+			stages = append(stages, Stage{number, w.say(otherKey), detail})
+		}
+	}
+
+	add(counts.Sent, "page/first-unit-request", "page/first-unit-requests", "")
+	add(Answered(counts), "page/first-unit-answer", "page/first-unit-answers", join(", ",
+		w.count("page/first-yes", counts.Yes), w.count("page/first-in-part", counts.InPart),
+		w.count("page/first-no", counts.No), w.count("page/first-to-questions", counts.QuestionsAnswered)))
+
+	granted := counts.Yes + counts.InPart
+	notDone := granted - min(granted, counts.Done)
+	if counts.Done == 0 {
+		add(notDone, "page/first-unit-to-do", "page/first-unit-to-dos", "")
+	}
+	add(counts.Done, "page/first-unit-done", "page/first-unit-dones", w.count("page/first-to-do", notDone))
+	return stages
+}
+
+func (w Writer) waited(request *apiv1.Quote) string {
+	switch n, inMonths := outcometext.WaitLength(request.GetAt().AsTime(), w.Now); {
+	case inMonths:
+		return w.say("page/first-for-months", "n", n)
+	case n > 0:
+		return w.say("page/first-for-days", "n", n)
+	}
+	return w.say("page/first-since-today")
+}
+
+// Proposals says what came of the service users' own proposals. It is empty if there are none, or they are withheld.
+type Proposals struct {
+	// Counts names no proposal, so it can be printed.
+	Counts string
+	Listed []Proposal
+}
+
+// Proposal is an item that a service user proposed.
+type Proposal struct {
+	// Item and Decision are full ids. Decision is "" if there is none.
+	Item, Decision string
+	// Text is the title between quotation marks.
+	Text string
+	// State is a word or two.
+	State string
+	// Outcome is the summary that State words, or nil if the item has no outcome.
+	Outcome *feedv1.Summary
+}
+
+var itemStateKeys = map[string]string{
+	"proposed": "page/proposal-proposed", "not_admitted": "page/proposal-not-admitted",
+	"withdrawn": "page/proposal-withdrawn",
+}
+
+// Proposals words the proposals of a page.
+func (w Writer) Proposals(page *apiv1.FirstPage) (proposals Proposals) {
+	all := page.GetProposals()
+	if all.GetRaised() == 0 {
+		return proposals
+	}
+
+	rest := all.Raised - min(all.Raised, all.Passed+all.Failed)
+	proposals.Counts = w.count("page/first-proposals-raised", all.Raised) + ": " + join(", ",
+		w.count("page/first-proposals-passed", all.Passed), w.count("page/first-proposals-failed", all.Failed),
+		w.count("page/first-proposals-open", rest)) + "."
+	for _, proposal := range all.Listed {
+		proposals.Listed = append(proposals.Listed, w.Proposal(proposal))
+	}
+	return proposals
+}
+
+// Proposal words one proposal.
+func (w Writer) Proposal(proposal *apiv1.OwnProposal) Proposal {
+	worded := Proposal{Item: proposal.Item, Decision: proposal.Decision, Text: w.quoted(proposal.Title)}
+	switch label := outcometext.Of(w.Language, proposal.Summary, outcometext.Names{}).Label; {
+	case label != "":
+		worded.State, worded.Outcome = label, proposal.Summary
+	case proposal.Postponements > 0 && proposal.State != "withdrawn":
+		worded.State = w.say("page/first-postponed", "n", proposal.Postponements)
+	default:
+		worded.State = w.say(cmp.Or(itemStateKeys[proposal.State], "page/proposal-admitted"))
+	}
+	return worded
+}

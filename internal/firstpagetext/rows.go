@@ -1,0 +1,186 @@
+package firstpagetext
+
+import (
+	"cmp"
+	"slices"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Row is the role of service users in the decisions on one matter.
+type Row struct {
+	Matter eventv1.Matter
+	Title  string
+	// Word is what the row is called, such as "Not confirmed", and Sign is drawn before it.
+	Word string
+	Sign Sign
+	// Decisions is their number, such as "12 decisions", or "" if there are none.
+	Decisions string
+	// Confirmed says how many of them service users confirmed. It is "" if that is withheld or does not apply.
+	Confirmed string
+	Counts    []Count
+	// Runs are the row's bar.
+	Runs []Run
+}
+
+// Sign says how a cell is drawn. The zero value has no picture.
+type Sign struct {
+	// Kind is a code of RowPart.kind.
+	Kind string
+	// Hollow is true if only the note-taker vouches for the role.
+	Hollow bool
+}
+
+// Run is the adjacent cells of a bar that have the same sign.
+type Run struct {
+	Sign
+	Decisions uint32
+}
+
+// Count is the decisions of a row that are of one kind, with the latest of them.
+type Count struct {
+	Sign   Sign
+	Text   Text
+	Quotes []Quote
+}
+
+var titleKeys = map[eventv1.Matter]string{
+	eventv1.Matter_MATTER_PLANS: "page/matter-plans", eventv1.Matter_MATTER_SERVICE: "page/matter-service",
+	eventv1.Matter_MATTER_GROUP: "page/matter-group",
+}
+
+var words = map[string]struct {
+	key  string
+	sign Sign
+}{
+	"decisive":      {"role/decisive", Sign{Kind: "decisive"}},
+	"not_confirmed": {"page/first-word-not-confirmed", Sign{Kind: "decisive", Hollow: true}},
+	"consultative":  {"role/consultative", Sign{Kind: "consultative"}},
+	"none":          {"page/first-word-none", Sign{Kind: "none"}},
+	"questioned":    {"page/first-word-questioned", Sign{Kind: "questioned"}},
+	"other":         {"role/other", Sign{Kind: "other"}},
+	"too_few":       {key: "page/first-word-too-few"},
+	"nothing":       {key: "page/first-word-nothing"},
+	"withheld":      {key: "page/figure-withheld"},
+}
+
+var countKeys = map[string]string{
+	"decisive": "page/first-count-decisive", "consultative": "page/first-count-consultative",
+	"none": "page/first-count-none", "other": "page/first-count-other", "questioned": "page/first-count-questioned",
+}
+
+// Title returns the name of a matter.
+func (w Writer) Title(matter eventv1.Matter) string { return w.say(titleKeys[matter]) }
+
+// Word returns the name and the sign of a code of MatterRow.word. An unknown code reads like too_few.
+func (w Writer) Word(code string) (string, Sign) {
+	return w.say(cmp.Or(words[code].key, words["too_few"].key)), words[code].sign
+}
+
+// Rows words the rows of a page.
+func (w Writer) Rows(page *apiv1.FirstPage) (rows []Row) {
+	for _, row := range page.GetRows() {
+		rows = append(rows, w.Row(row))
+	}
+	return rows
+}
+
+// Row words one row. A withheld row has only its word and its number of decisions.
+func (w Writer) Row(row *apiv1.MatterRow) Row {
+	worded := Row{Matter: row.Matter, Title: w.Title(row.Matter), Decisions: w.count("page/basis-decisions", row.Decisions)}
+	worded.Word, worded.Sign = w.Word(row.Word)
+	if row.Word == "withheld" {
+		return worded
+	}
+
+	var confirmed, unconfirmed uint32
+	for _, part := range row.Parts {
+		hollow := unconfirmedIn(part)
+		confirmed, unconfirmed = confirmed+part.GetConfirmed(), unconfirmed+hollow
+		worded.Runs = append(worded.Runs,
+			Run{Sign{Kind: part.Kind}, part.Decisions - hollow}, Run{Sign{Kind: part.Kind, Hollow: true}, hollow})
+		worded.Counts = append(worded.Counts, w.partCount(row, part))
+	}
+	worded.Runs = slices.DeleteFunc(worded.Runs, func(run Run) bool { return run.Decisions == 0 })
+
+	worded.Confirmed = w.count("page/first-confirmed", confirmed)
+	if confirmed == 0 && unconfirmed > 0 {
+		worded.Confirmed = w.say("page/first-unconfirmed")
+	}
+	return worded
+}
+
+func unconfirmedIn(part *apiv1.RowPart) uint32 {
+	if part.Confirmed == nil {
+		return 0
+	}
+	return part.Decisions - min(part.Decisions, *part.Confirmed)
+}
+
+func (w Writer) partCount(row *apiv1.MatterRow, part *apiv1.RowPart) Count {
+	key, sign := countKeys[part.Kind], Sign{Kind: part.Kind, Hollow: unconfirmedIn(part) == part.Decisions}
+	isDoubted := row.Word == "not_confirmed" || row.Word == "questioned"
+	if part.Kind == "decisive" && (sign.Hollow || isDoubted) {
+		key = "page/first-count-claimed"
+	}
+
+	count := Count{Sign: sign, Text: emphasized(w.say(key, "n", part.Decisions))}
+	for _, quote := range part.Latest[:min(len(part.Latest), quotesFor(row, part))] {
+		count.Quotes = append(count.Quotes, w.Quote(quote))
+	}
+	return count
+}
+
+// quotesFor gives the largest part a second quote, if the row then has at most three lines.
+func quotesFor(row *apiv1.MatterRow, part *apiv1.RowPart) int {
+	largest := slices.MaxFunc(row.Parts, func(a, b *apiv1.RowPart) int { return cmp.Compare(a.Decisions, b.Decisions) })
+	if part == largest && len(row.Parts) < 3 {
+		return 2
+	}
+	return 1
+}
+
+// KeyEntry explains the cells that have one of its signs.
+type KeyEntry struct {
+	Signs []Sign
+	Text  Text
+}
+
+// Key explains the bars of the rows. It mentions full and empty cells only as far as the rows tell them apart.
+func (w Writer) Key(rows ...*apiv1.MatterRow) (key []KeyEntry) {
+	var hasCells, hasFull, hasHollow bool
+	for _, row := range rows {
+		for _, part := range row.GetParts() {
+			hasCells = hasCells || row.Word != "withheld"
+			hasFull, hasHollow = hasFull || part.GetConfirmed() > 0, hasHollow || unconfirmedIn(part) > 0
+		}
+	}
+
+	if hasCells {
+		key = append(key, KeyEntry{Text: emphasized(w.say("page/first-key"))})
+	}
+	if hasFull {
+		key = append(key, KeyEntry{[]Sign{{"decisive", false}, {"consultative", false}}, emphasized(w.say("page/first-key-full"))})
+	}
+	if hasHollow {
+		key = append(key, KeyEntry{[]Sign{{"decisive", true}, {"consultative", true}}, emphasized(w.say("page/first-key-empty"))})
+	}
+	return key
+}
+
+// Meanings explains the two words of the national survey.
+func (w Writer) Meanings() Text {
+	return emphasized(w.say("page/first-meanings", "decisive", w.say("role/decisive"), "advice", w.say("role/consultative")))
+}
+
+// Notes says what the rows assume and leave out.
+func (w Writer) Notes(page *apiv1.FirstPage) string {
+	var withheld string
+	if page.GetAnswersWithheld() {
+		withheld = w.say("page/first-answers-withheld")
+	}
+	return join(" ", w.count("page/first-assumed", page.GetMatterAssumed()),
+		w.count("page/first-unknown", page.GetMatterUnknown()),
+		w.count("page/first-other-bodies", page.GetToOtherBodies()), withheld)
+}
