@@ -12,7 +12,7 @@ import { type Plan, type RuleChoice, charterOf, choices, electorsOf, firstPlan, 
 import type { ParticipantViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../src/gen/tavolo/event/v1/decision_pb";
 import { type Unsent } from "../src/outbox";
-import { isLate } from "../src/parts/followup";
+import { isLate } from "../src/parts/task";
 import { type Texts, render, spoken } from "../src/words";
 // @ts-expect-error: a plain script of the build
 import { wordsOf } from "../words.mjs";

@@ -8,7 +8,7 @@ import { wordsInGroup } from "../parts/outcomenames";
 import { named } from "../parts/people";
 import { tallyWords } from "../parts/result";
 import { A } from "../parts/screen";
-import { asks, isOutcome } from "../parts/summary";
+import { asks, hasOwnAnswer, isOutcome } from "../parts/summary";
 import { peopleOf } from "../parts/task";
 import { nearDay } from "../parts/weekday";
 import { address } from "../route";
@@ -60,9 +60,6 @@ export function Outcomes({ book, item, except, activate }: Of & { except: unknow
     </ul>
   );
 }
-
-const hasOwnAnswer = ({ summary }: DecisionViewJson): boolean =>
-  Boolean(summary?.request?.answer && !summary.request.writtenDown);
 
 // hasSheet is false for an outcome that others have relied on, which the server would refuse to replace.
 const hasSheet = (d: DecisionViewJson): boolean => !isVote(d) && !hasOwnAnswer(d) && !d.contested;

@@ -5,6 +5,7 @@ import { now } from "../clock";
 import type { DecisionViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RequestSummaryJson, SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import type { Unsent } from "../outbox";
+import { hasOwnAnswer } from "../parts/summary";
 import { dayOf } from "../parts/weekday";
 import { stepOfAnswer } from "../sheets/answer";
 import { inDays, usualDays } from "../sheets/requestterms";
@@ -69,8 +70,7 @@ function afterStep(d: DecisionViewJson, { step, undo, reason, due = "" }: Follow
 
 function withStep(view: SessionViewJson, command: FollowUp): SessionViewJson {
   const change = (d: DecisionViewJson): DecisionViewJson => {
-    const { answer, writtenDown } = d.summary?.request ?? {};
-    if (d.id !== command.decision || (answer && !writtenDown)) return d; // the management's own answer is final
+    if (d.id !== command.decision || hasOwnAnswer(d)) return d;
 
     const { sequence: _, ...unsaved } = d;
     return { ...unsaved, summary: { ...d.summary, ...afterStep(d, command) } };

@@ -7,6 +7,7 @@ import { runs } from "../me";
 import { Field } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
 import { address } from "../route";
+import { grants } from "../sheets/answer";
 import { Chip } from "../sheets/chips";
 import { SinceLastTime, stepNames, titleId } from "../since/block";
 import { withReports } from "../since/pending";
@@ -133,7 +134,7 @@ function FollowUp({ point, ...of }: Of & { point: OpenPointJson }) {
     if (document.activeElement?.id !== id) finishTyping();
   }, [unsaved]);
 
-  const next = rows.isGrant(current) ? rows.done : !rows.isAnswer(current) && rows.stopped;
+  const next = grants(current) ? rows.done : !rows.isAnswer(current) && rows.stopped;
   const submit = (event: Event) => {
     event.preventDefault();
     finishTyping();

@@ -2,14 +2,14 @@
 // what came of it.
 import { runs } from "../me";
 import { isAdopted } from "../parts/outcomelabel";
+import { hasOwnAnswer } from "../parts/summary";
 import { address } from "../route";
 import { t } from "../words";
 import type { Desk } from "./desk";
 
 export function RequestLinks({ desk: { workspace, initiative, id, d, mine } }: { desk: Desk }) {
   const { summary } = d;
-  const hasOwnAnswer = summary?.request?.answer && !summary.request.writtenDown;
-  if (!summary?.request || !isAdopted(summary) || hasOwnAnswer) return null;
+  if (!summary?.request || !isAdopted(summary) || hasOwnAnswer(d)) return null;
 
   const page = address.decision(workspace, id);
   if (mine !== undefined && d.request?.confirmer === mine) {

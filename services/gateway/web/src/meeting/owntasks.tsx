@@ -1,8 +1,8 @@
 // The person's own tasks, the next one due first, on the page of a closed session.
 import { now } from "../clock";
 import type { TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { isLate } from "../parts/followup";
 import { A } from "../parts/screen";
+import { isLate } from "../parts/task";
 import { address } from "../route";
 import { own } from "../typed";
 import { day, t } from "../words";

@@ -6,12 +6,11 @@ import { now } from "../clock";
 import type { DecisionViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
 import { announce } from "../parts/announce";
-import { isLate } from "../parts/followup";
 import { Button, Refused, useSending } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { isMember, named, type People } from "../parts/people";
 import { Empty } from "../parts/screen";
-import { changedFields, newTaskFields, peopleOf, type Task as TaskFields, taskOf } from "../parts/task";
+import { changedFields, isLate, newTaskFields, peopleOf, type Task as TaskFields, taskOf } from "../parts/task";
 import { day, type Key, list, t, withWords } from "../words";
 
 const sheet = () => withWords(import("../sheets/task"), "notebook");

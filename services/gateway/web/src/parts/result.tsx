@@ -10,7 +10,7 @@ const of = (weight: string | number | undefined): string => number(Number(weight
 export const untold = (d: DecisionViewJson): string | undefined => d.countsWithheld ? t("web/counts-withheld") : d.box?.telling === "TELLING_TOTALS" ? undefined : label("telling", d.box?.telling);
 
 // tallied tells whether there were votes to count.
-export const tallied = (d: DecisionViewJson): boolean => [d.tally?.for, d.tally?.against, d.tally?.abstain].some((w) => Number(w ?? 0) > 0);
+const tallied = (d: DecisionViewJson): boolean => [d.tally?.for, d.tally?.against, d.tally?.abstain].some((w) => Number(w ?? 0) > 0);
 
 // tallyWords gives the totals of a vote in one line, or "" if there are none.
 export const tallyWords = (d: DecisionViewJson): string =>

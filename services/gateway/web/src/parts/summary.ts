@@ -26,5 +26,9 @@ export const hasAgreements = (view: SessionViewJson | undefined): boolean =>
     item.decisions?.some((d) => d.summary?.way && d.phase === "DECISION_PHASE_CLOSED"),
   );
 
+// hasOwnAnswer reports whether those who were asked have answered themselves. Such an answer is final.
+export const hasOwnAnswer = ({ summary }: Summarized): boolean =>
+  Boolean(summary?.request?.answer && !summary.request.writtenDown);
+
 // pending reports whether the decision waits to be carried out.
 export const pending = (d: Summarized): boolean => d.summary?.waitsFor === "implementation";

@@ -17,6 +17,14 @@ export interface Task extends Assignment {
 export const peopleOf = ({ participant, others = [] }: Pick<TaskViewJson, "participant" | "others">): string[] =>
   participant ? [participant, ...others] : [];
 
+// isLate reports whether a last day (yyyy-mm-dd) or a moment is over. A day ends in UTC, as in the ledger, or a list
+// would say what the ledger denies.
+export function isLate(due: string, now: string): boolean {
+  const end = new Date(due);
+  if (due.length === 10) end.setUTCDate(end.getUTCDate() + 1);
+  return due !== "" && end <= new Date(now);
+}
+
 export const taskOf = (view: TaskViewJson): Task => ({
   text: view.text ?? "",
   people: peopleOf(view),

@@ -5,6 +5,7 @@ import { RoleName } from "../parts/badges";
 import { Button, Field, focusOn } from "../parts/form";
 import { enumerate } from "../parts/many";
 import { followings } from "../sheets/followed";
+import { maxBody } from "../sheets/requestterms";
 import { own } from "../typed";
 import { type Key, constituency, label, t } from "../words";
 import type { Draft } from "./draft";
@@ -20,7 +21,6 @@ import {
   hasSay,
   hasTotals,
   isRequest,
-  maxBody,
   presentIn,
   votersOf,
   withDecided,

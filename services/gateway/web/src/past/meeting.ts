@@ -12,7 +12,6 @@ import { newId } from "../uuid";
 export type How = "" | "agreed" | "all" | "counted" | "named" | "elsewhere" | "member";
 // Way is how a whole meeting decided. Empty: as the group usually does.
 export type Way = "" | "agreed" | "voted" | "unknown";
-export type { Kind };
 export type Outcome = "" | "adopted" | "rejected" | "no_decision";
 
 // Lengths in characters, as in pkg/draft.
@@ -20,7 +19,6 @@ export const maxTitle = 400;
 export const maxWords = 2000;
 export const maxMeetingTitle = 200;
 export const maxPlace = 400;
-export const maxBody = 200;
 
 export interface Person {
   id: string;

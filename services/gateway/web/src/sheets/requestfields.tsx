@@ -4,9 +4,7 @@ import { useState } from "preact/hooks";
 import { Button, Check, Choice, Field, focusOn } from "../parts/form";
 import { nearDay } from "../parts/weekday";
 import { t } from "../words";
-import { type RequestTerms, termsProblems } from "./requestterms";
-
-const maxBody = 200; // characters
+import { type RequestTerms, maxBody, termsProblems } from "./requestterms";
 
 interface Props {
   id: string;

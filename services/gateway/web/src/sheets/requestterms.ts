@@ -14,6 +14,7 @@ export interface RequestTerms {
 
 export const usualDays = 30; // decision.DefaultConfirmDays
 const maxDays = 365;
+export const maxBody = 200; // characters
 
 // The ledger counts the days of a request in UTC.
 export const inDays = (days: number): string => new Date(now() + days * dayLength).toISOString().slice(0, 10);

@@ -5,6 +5,7 @@ import type { OpenPointJson, SessionSummaryJson, TaskViewJson } from "../gen/tav
 import type { Here } from "../meeting/here";
 import { outcomeWords } from "../parts/outcomewords";
 import { named } from "../parts/people";
+import { peopleOf } from "../parts/task";
 import { address } from "../route";
 import { own } from "../typed";
 import { type Key, day, list, t } from "../words";
@@ -106,11 +107,11 @@ function aboutMinutes({ view }: Here, { id, approval }: SessionSummaryJson): str
   );
 }
 
-function aboutTask({ all }: Here, { participant, others = [], due }: TaskViewJson): string {
-  const who = participant && list([participant, ...others].map((id) => named(all, id)));
+function aboutTask({ all }: Here, task: TaskViewJson): string {
+  const who = list(peopleOf(task).map((id) => named(all, id)));
   return sentences(
     who ? t("web/since-task", { who }) : t("web/since-task-free"),
-    due && t("web/since-task-due", { day: day(due) }),
+    task.due && t("web/since-task-due", { day: day(task.due) }),
   );
 }
 

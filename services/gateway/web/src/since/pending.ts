@@ -4,7 +4,8 @@ import type { Commands } from "../api";
 import type { OpenPointJson, SessionSummaryJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ReportedStepJson } from "../gen/tavolo/api/v1/request_pb";
 import type { Unsent } from "../outbox";
-import { type Step, askedAgain, done, isAnswer, isGrant, notYet, sent, stepsOf } from "./rows";
+import { grants } from "../sheets/answer";
+import { type Step, askedAgain, done, isAnswer, notYet, sent, stepsOf } from "./rows";
 
 type FollowUp = Commands["DecisionService/RecordFollowUp"];
 
@@ -14,7 +15,7 @@ function isReplacedBy(old: Step | undefined, { step, undo }: FollowUp): boolean 
   if (undo) return isAnswer(step) && old === done;
   if (old === sent || step === askedAgain) return false;
   if (step === sent || step === done) return old === notYet;
-  return old !== done || !isGrant(step);
+  return old !== done || !grants(step);
 }
 
 function withFollowUp(points: OpenPointJson[], followUp: FollowUp): OpenPointJson[] {

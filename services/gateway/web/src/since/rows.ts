@@ -3,6 +3,7 @@ import type { PreviousAgreementJson } from "../gen/tavolo/api/v1/agreement_pb";
 import type { OpenPointJson, SessionSummaryJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ReportedStepJson } from "../gen/tavolo/api/v1/request_pb";
 import type { FollowUpStepJson } from "../gen/tavolo/event/v1/request_pb";
+import { grants } from "../sheets/answer";
 
 export type Step = FollowUpStepJson;
 
@@ -16,8 +17,7 @@ export const stopped = "FOLLOW_UP_STEP_STOPPED_WAITING";
 export const done = "FOLLOW_UP_STEP_DONE";
 export const askedAgain = "FOLLOW_UP_STEP_ASKED_AGAIN";
 
-export const isGrant = (step: Step | undefined): boolean => step === yes || step === inPart;
-export const isAnswer = (step: Step | undefined): boolean => isGrant(step) || step === no || step === answered;
+export const isAnswer = (step: Step | undefined): boolean => grants(step) || step === no || step === answered;
 
 // A row has minutes, or else an open point, a denied agreement, or both.
 export interface Row {
