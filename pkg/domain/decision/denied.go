@@ -1,6 +1,8 @@
 package decision
 
 import (
+	"slices"
+
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
@@ -14,6 +16,14 @@ const stepAskedAgain = eventv1.FollowUpStep_FOLLOW_UP_STEP_ASKED_AGAIN
 
 // IsDenied reports whether a member says that the agreement did not happen as recorded, and it still stands.
 func (s *State) IsDenied() bool { return s.label() == LabelQuestioned }
+
+// AskedAgainIn returns the full id of the session that asked the group again about a denied agreement, or "".
+func (s *State) AskedAgainIn() string {
+	if i := slices.IndexFunc(s.Acts, Act.isAskedAgain); i >= 0 {
+		return s.Acts[i].InSession
+	}
+	return ""
+}
 
 func (a Act) isAskedAgain() bool {
 	return a.Kind == eventv1.ActKind_ACT_KIND_REVERSED && a.ByElectorate && a.InSession != ""

@@ -274,10 +274,12 @@ func (r PeriodData) roleCautions(medianRole role.Role, recounts []Check) []Cauti
 // must be at least a fifth. It must also be statistically significant, either for all these decisions or for just the
 // decisions that ignored the users' advice.
 func (r PeriodData) decidedAloneCautions() []Caution {
+	const withoutTheGroup = WasDecidedAlone | WasDecidedElsewhere
 	var ignoredAdviceRate Share
 	for i := range r.Votes {
 		if v := &r.Votes[i]; v.CountsInRoleStats() {
-			ignoredAdviceRate.addCase(v.Traits.Has(WasDecidedAlone) && v.Reason != role.AdviceAdopted)
+			followedGroup := v.Reason == role.AdviceAdopted || v.Traits.Has(WasDecidedElsewhere) && isInForce(v)
+			ignoredAdviceRate.addCase(v.Traits.Has(withoutTheGroup) && !followedGroup)
 		}
 	}
 
@@ -291,7 +293,7 @@ func (r PeriodData) decidedAloneCautions() []Caution {
 	}
 
 	return r.applyWarningRules(warningRule{
-		code: DecidedAlone, appliesTo: (*Vote).CountsInRoleStats, hasProblem: hasTrait(WasDecidedAlone),
+		code: DecidedAlone, appliesTo: (*Vote).CountsInRoleStats, hasProblem: hasTrait(withoutTheGroup),
 		warnIf: tooManySoloDecisions,
 	})
 }
@@ -351,7 +353,7 @@ func (c Check) includes(v *Vote) bool {
 	case OnlyHeldLive:
 		return v.HeldLive
 	case OnlyPlanning:
-		return v.Traits.Has(InPlanningGroup)
+		return isOnPlans(v)
 	case LaterHalf:
 		return !v.ClosedAt.Before(c.laterHalfStart)
 	case WithoutGroup:

@@ -72,6 +72,10 @@ func (c *codec) readOrWriteDecision(d *decisionFacts) {
 	c.flags(&d.adopted, &d.amended,
 		&d.implementation.done, &d.implementation.refused, &d.implementation.explained)
 	c.flags(&d.heldInTavolo, &d.isRequestOverdue, &d.hasOptions)
+	c.flags(&d.denial.isDenied, &d.denial.takesAnswers, &d.denial.fewCouldAnswer)
+	c.text(&d.denial.askedAgainIn)
+	readOrWriteNumber(c, &d.matterClaim)
+	readOrWriteNumber(c, &d.request)
 	readOrWriteNumber(c, &d.fate)
 	c.instant(&d.fateSince)
 	readOrWriteNumber(c, &d.firstSeq)
@@ -97,7 +101,7 @@ func (c *codec) readOrWriteInfluence(influence *userInfluence) {
 	c.flags(&influence.professionalsDisagreed, &influence.promptedAmendment, &influence.adoptedUserSuggestion,
 		&influence.totalsHideUsersSide)
 	c.flags(&influence.castNonSecretBallot, &influence.abstained,
-		&influence.usersSideIsSecret, &influence.mayAllHaveAbstained)
+		&influence.usersSideIsSecret, &influence.mayAllHaveAbstained, &influence.hasTwoOwnBallots)
 	c.text((*string)(&influence.role))
 	c.text((*string)(&influence.roleReason))
 	readOrWriteNumber(c, &influence.traits)
@@ -159,6 +163,7 @@ func (c *codec) readOrWriteSession(s *sessionExtract) {
 	readOrWriteNumber(c, &s.openedSeq)
 	readOrWriteList(c, &s.agenda, (*codec).text)
 	readOrWriteList(c, &s.discussed, (*codec).text)
+	readOrWriteList(c, &s.postponed, (*codec).text)
 	readOrWriteList(c, &s.attendees, (*codec).text)
 	readOrWriteList(c, &s.findings, (*codec).readOrWriteFinding)
 
@@ -219,6 +224,18 @@ func (c *codec) readOrWriteInitiative(part *initiativeFacts) {
 	readOrWriteList(c, &part.members, (*codec).readOrWriteMember)
 	readOrWriteList(c, &part.findings, (*codec).readOrWriteFinding)
 	readOrWriteList(c, &part.statedSides, (*codec).readOrWriteStatedSide)
+	readOrWriteList(c, &part.visits, (*codec).readOrWriteVisit)
+}
+
+func (c *codec) readOrWriteVisit(visit *Visit) {
+	c.text(&visit.Initiative)
+	readOrWriteNumber(c, &visit.Number)
+	c.instant(&visit.Day)
+	readOrWriteNumber(c, &visit.Seq)
+	readOrWriteNumber(c, &visit.Asked)
+	readOrWriteList(c, &visit.Confirmed, readOrWriteNumber[eventv1.Matter])
+	readOrWriteList(c, &visit.Denied, readOrWriteNumber[eventv1.Matter])
+	c.flags(&visit.DecidedWithoutThem)
 }
 
 func (c *codec) readOrWriteStatedSide(side *statedSide) {

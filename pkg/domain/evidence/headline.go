@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tavolo/pkg/domain/role"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // This file computes the context for the headline, which is the median role of service users in a period: the data on
@@ -206,7 +207,7 @@ func (r PeriodData) Checks() []Check {
 		{Code: OnlyHeldLive, Roles: countRoles(r.Votes, func(v *Vote) bool { return v.HeldLive })},
 		importantOnly,
 		{Code: PerItem, Roles: r.countMediansBy(func(v *Vote) string { return v.Item })},
-		{Code: OnlyPlanning, Roles: countRoles(r.Votes, hasTrait(InPlanningGroup))},
+		{Code: OnlyPlanning, Roles: countRoles(r.Votes, isOnPlans)},
 	}
 	if start, found := laterHalfStart(r.RolesByQuarter()); found {
 		secondHalfRecount := Check{Code: LaterHalf, laterHalfStart: start}
@@ -219,6 +220,8 @@ func (r PeriodData) Checks() []Check {
 
 	return append(checks, Check{Code: OnlyInvited, Roles: countRoles(r.Votes, usersWereInvited)}, r.confirmedCheck())
 }
+
+func isOnPlans(v *Vote) bool { return v.Row() == eventv1.Matter_MATTER_PLANS }
 
 func usersWereInvited(v *Vote) bool { return v.Reason != role.NotInvited }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -17,9 +18,11 @@ import (
 type ScopeChange struct{ Before, After eventv1.Scope }
 
 // ApplyLabels takes labels, the history of a group's declared scope and subject area, and updates the facts with it. It
-// records for each decision whether it was about strategic planning, and when the scope changed afterwards. It also
-// adds audit findings. It modifies the facts in place, so call it before they are shared.
+// records each decision's matter with all that depends on it, and when the scope changed afterwards. It also adds
+// audit findings. It modifies the facts in place, so call it before they are shared.
 func (facts *Reading) ApplyLabels(initiativeID string, labels initiative.ClassificationHistory) {
+	facts.applyMatters(initiativeID, labels)
+
 	var firstDecisionSeq uint64
 	for i := range facts.decisions {
 		d := &facts.decisions[i]
@@ -58,6 +61,31 @@ func (facts *Reading) ApplyLabels(initiativeID string, labels initiative.Classif
 	}
 }
 
+func (facts *Reading) applyMatters(initiativeID string, labels initiative.ClassificationHistory) {
+	const plans = eventv1.Matter_MATTER_PLANS
+	var ofGroup []*decisionFacts
+	isDecidedOnPlans := map[string]bool{}
+	for i := range facts.decisions {
+		if d := &facts.decisions[i]; initiativeOf(d.id) == initiativeID {
+			d.matter = labels.At(d.firstSeq).MatterOf(d.matterClaim)
+			d.applyVisits(facts.visits)
+			isDecidedOnPlans[d.item] = isDecidedOnPlans[d.item] || d.matter == plans
+			ofGroup = append(ofGroup, d)
+		}
+	}
+
+	for definition := range userDefinitions {
+		collectAnswerSets(ofGroup, definition)
+	}
+
+	for i := range facts.items {
+		if item := &facts.items[i]; initiativeOf(item.id) == initiativeID {
+			isOnPlans, isDecided := isDecidedOnPlans[item.id]
+			item.isOnPlans = isOnPlans || !isDecided && labels.At(item.proposedSeq).MatterOf(decision.Unstated) == plans
+		}
+	}
+}
+
 func initiativeOf(fullID string) string {
 	id, _, _ := strings.Cut(fullID, ":")
 	return id
@@ -71,6 +99,7 @@ func (facts *Reading) FilterBySequence(keep func(seq uint64) bool) *Reading {
 		sessions:  filter(facts.sessions, func(s *sessionFacts) bool { return keep(s.openedSeq) }),
 		items:     filter(facts.items, func(i *itemFacts) bool { return keep(i.proposedSeq) }),
 		advice:    filter(facts.advice, func(a *adviceFacts) bool { return keep(a.Seq) }),
+		visits:    facts.visits,
 		otherFindings: filter(facts.otherFindings, func(f *Finding) bool {
 			return f.Code == Relabelled || len(f.Evidence) == 0 || keep(f.Evidence[0])
 		}),
@@ -113,6 +142,7 @@ func (facts *Reading) FilterByOrigin(heldLive bool) *Reading {
 		sessions:  filter(facts.sessions, func(s *sessionFacts) bool { return keptSessions[s.id] }),
 		items:     filter(facts.items, itemPassesFilter),
 		advice:    filter(facts.advice, func(a *adviceFacts) bool { return keptSessions[a.Session] }),
+		visits:    filter(facts.visits, func(v *Visit) bool { return keptInitiatives[v.Initiative] }),
 		otherFindings: filter(facts.otherFindings, func(f *Finding) bool {
 			return f.Code == Relabelled && keptInitiatives[f.Initiative]
 		}),

@@ -48,6 +48,9 @@ type decisionFacts struct {
 	// isRequestOverdue is true if the request to the management is unsent, or was sent too late.
 	isRequestOverdue bool
 	answersCountedAt time.Time
+	matterClaim      decision.MatterClaim
+	request          requestState
+	denial           denialFacts
 
 	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
 
@@ -55,6 +58,9 @@ type decisionFacts struct {
 	isStrategicPlanning bool
 	scopeChangedAt      time.Time // when the group first changed its scope after the decision, or zero
 	minutesApprovedAt   time.Time
+	matter              eventv1.Matter
+
+	isConfirmedAtVisit, isDeniedAtVisit bool
 }
 
 func (d *decisionFacts) sessionID() string {
@@ -98,6 +104,9 @@ type userInfluence struct {
 	// isRedacted is true if the fact whether the users won was erased, to keep their ballots secret from evaluators.
 	isRedacted bool
 	answer     usersAnswer
+	// answerSet is nil while the answer counts in no total. Reading.ApplyLabels sets it.
+	answerSet        *answerSet
+	hasTwoOwnBallots bool
 }
 
 // sessionExtract holds what the evaluation needs to know about a session.
@@ -111,6 +120,7 @@ type sessionExtract struct {
 	agenda         []string // full ids of the agenda items
 	// discussed lists the items that the meeting dealt with, as far as the session itself records it.
 	discussed []string
+	postponed []string
 	// attendance lists the service users who were present, once narrowly and once widely defined.
 	attendance        perUserDefinition[Attendance]
 	attendees         []string
@@ -153,6 +163,9 @@ type itemFacts struct {
 
 	history         itemHistory
 	proposerHasSide bool
+	postponements   int
+	// isOnPlans is true if a decision on the item is on plans or, without any, if its group works on plans.
+	isOnPlans bool
 	// decided is true if a vote on the item adopted or rejected a proposal.
 	decided bool
 	// passed is true if an outcome of the item is in force or answered. failed is true if one ended otherwise.
@@ -199,6 +212,7 @@ type initiativeFacts struct {
 	members     []classifiedMember
 	statedSides []statedSide
 	findings    []Finding
+	visits      []Visit
 }
 
 // OfInitiative extracts the facts about an initiative (a group) for the statistics and audit findings. These are its
@@ -216,6 +230,7 @@ func OfSession(a *aggregate.Aggregate) Part {
 	extract := &sessionExtract{id: a.ID, openedAt: a.Session.OpenedAt, kind: a.Session.Kind, findings: attendanceFindings(a)}
 	extract.openedSeq, extract.agenda = a.Session.OpenedSeq, a.Session.Items
 	extract.minutesApprovedAt, extract.discussed = a.Session.Adoption.At, discussedItems(a.Session)
+	extract.postponed = a.Session.Postponed
 	for n, whoCountsAsUser := range userDefinitions {
 		extract.attendance[n] = attendanceOf(a.Session, whoCountsAsUser)
 	}
@@ -338,6 +353,9 @@ func OfDecision(
 		hasOptions:       len(vote.Options) > 0,
 		isRequestOverdue: isRequestOverdue(vote),
 		answersCountedAt: vote.AnswersCountedAt,
+		matterClaim:      vote.MatterClaim(),
+		request:          requestStateOf(vote),
+		denial:           denialOf(vote),
 	}
 
 	for _, act := range vote.Acts {
@@ -401,6 +419,7 @@ func ballotInfluence(
 		influence.traits = voteTraits(vote, poll, userGroup)
 		influence.setBallotFields(vote, poll, userGroup)
 		influence.answer = usersAnswerTo(vote, userGroup, definitionIndex)
+		influence.hasTwoOwnBallots = includesTwo(userGroup, vote.VotedInPerson)
 
 		if usersWon == "no" && professionalsWon == "no" { // opposed only if they backed different losing options
 			influence.professionalsDisagreed = roleInput.LostApart(userGroup, partyByGroup[professionalsGroupID])

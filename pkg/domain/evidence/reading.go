@@ -20,6 +20,7 @@ type Reading struct {
 	sessions  []sessionFacts
 	items     []itemFacts
 	advice    []adviceFacts
+	visits    []Visit
 	// otherFindings holds the findings that do not belong to a closed decision, such as cancelled votes.
 	otherFindings []Finding
 	// redacted is true if the data that could reveal individual ballots have been removed (see ForEvaluators).
@@ -127,6 +128,7 @@ func Assemble(parts []Part) *Reading {
 			discussions = append(discussions, part.discussion)
 		case part.initiative != nil:
 			allFacts.otherFindings = append(allFacts.otherFindings, part.initiative.findings...)
+			allFacts.visits = append(allFacts.visits, part.initiative.visits...)
 			for _, m := range part.initiative.members {
 				isServiceUser[scopedID{part.initiative.id, m.participant}] = m.isServiceUser
 			}
@@ -214,6 +216,11 @@ func (facts *Reading) connectDecisions(sessions map[string]*sessionExtract, disc
 				item.onAgenda = true
 			}
 		}
+		for _, id := range meeting.postponed {
+			if item := itemsByID[id]; item != nil {
+				item.postponements++
+			}
+		}
 	}
 
 	for i := range facts.decisions {
@@ -235,6 +242,10 @@ func (facts *Reading) connectDecisions(sessions map[string]*sessionExtract, disc
 		if f, ok := d.rerunFinding(decisionsByItem[d.item]); ok {
 			d.findings = append(slices.Clip(d.findings), f) // Clip, because the array is shared with the caller's Part
 		}
+	}
+
+	for _, onItem := range decisionsByItem {
+		followDenials(onItem)
 	}
 
 	for _, itemDiscussion := range discussions {
@@ -361,6 +372,7 @@ func (facts *Reading) FilterBySessionKind(kind eventv1.SessionKind) *Reading {
 		sessions:  filter(facts.sessions, func(s *sessionFacts) bool { return s.kind == kind }),
 		items:     filter(facts.items, hasKind),
 		advice:    filter(facts.advice, func(a *adviceFacts) bool { return a.sessionKind == kind }),
+		visits:    facts.visits,
 	}
 }
 
@@ -394,6 +406,7 @@ func JoinDepartments(factSets ...*Reading) *Reading {
 		sessions:      concat(factSets, func(r *Reading) []sessionFacts { return r.sessions }),
 		items:         concat(factSets, func(r *Reading) []itemFacts { return r.items }),
 		advice:        concat(factSets, func(r *Reading) []adviceFacts { return r.advice }),
+		visits:        concat(factSets, func(r *Reading) []Visit { return r.visits }),
 		otherFindings: concat(factSets, func(r *Reading) []Finding { return r.otherFindings }),
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -29,6 +30,10 @@ type PeriodData struct {
 	// BallotsWithheld is true if Ballots omits some votes to protect the voters.
 	BallotsWithheld bool
 	Path            Path
+	Requests        RequestCounts
+	// Waits lists the requests that wait for the management, also from before the period, the oldest first.
+	Waits  []Quote
+	Visits []Visit
 }
 
 // Vote is the statistics' summary of a closed vote: the service users' role in it, and what became of the decision.
@@ -45,14 +50,23 @@ type Vote struct {
 	Findings []Code
 	// DoneOn is the day (UTC) on which the decision was reported as done, or zero.
 	DoneOn time.Time
+	// Matter is stated or assumed. It is unspecified if it is unknown, and for a request to another body.
+	Matter        eventv1.Matter
+	MatterAssumed bool
+	// Questioned is true if a member denied this agreement or one that it replaces, and that is not cleared.
+	Questioned bool
+	// The next fields are those of the decision's denialFacts and visits.
+	isReplaced, fewCouldAnswer, awaitsAnswers, isDeniedAtVisit bool
+	isForOtherBody                                             bool
 	// lacksUsersBallots is true for a yes-or-no vote in which the record has no service user's ballot.
 	lacksUsersBallots bool
 	// important is true if a service user had marked the agenda item as "important to me". It is unexported because the
 	// marks are private: only their totals may be published.
 	important bool
-	// usersAnswer is as private as important.
-	usersAnswer usersAnswer
-	sessionKind eventv1.SessionKind
+	// The remaining fields are as private as important.
+	usersAnswer                   usersAnswer
+	answerSet                     *answerSet
+	isConfirmed, isAnswerWithheld bool
 }
 
 // CountsInRoleStats reports whether the vote is usable for the statistics on the service users' role. It is not if the
@@ -76,6 +90,10 @@ type Proposal struct {
 	Item   string // full id
 	ByUser bool
 	Result ProposalResult
+	// Postponements counts the meetings that put the item off.
+	Postponements int
+	proposedAt    time.Time
+	isOnPlans     bool
 }
 
 // ProposalResult says whether a proposed agenda item led to a decision that is in force. Its values are part of the API
@@ -117,6 +135,8 @@ func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Tim
 	data.Ballots, data.BallotsWithheld = facts.winAndAbstentionRates(whoCountsAsUser, from, to)
 	data.Path = facts.path(whoCountsAsUser, from, to, asOf)
 	data.Advice = facts.Responsiveness(whoCountsAsUser, from, to, asOf)
+	data.Requests, data.Waits = facts.requests(from, to)
+	data.Visits = facts.visitsAbout(from, to)
 	data.AllNewUsersShare = facts.allNewcomersShare(whoCountsAsUser, from, to)
 
 	for i := range facts.decisions {
@@ -125,12 +145,13 @@ func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Tim
 			data.Votes = append(data.Votes, d.asVote(whoCountsAsUser, asOf))
 		}
 	}
-	withholdSmallAnswers(data.Votes, from, to, asOf)
+	confirmByAnswers(data.Votes, asOf)
 
 	for i := range facts.items {
 		if item := &facts.items[i]; item.proposer != "" && inPeriod(item.proposedAt, from, to) {
 			proposal := Proposal{
 				Item: item.id, ByUser: item.proposerIsUser.get(whoCountsAsUser), Result: item.result(asOf),
+				Postponements: item.postponements, proposedAt: item.proposedAt, isOnPlans: item.isOnPlans,
 			}
 			data.Proposals = append(data.Proposals, proposal)
 		}
@@ -199,6 +220,8 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, asOf time.Time) Vote {
 		Role: influence.role, Reason: influence.roleReason, Power: influence.power, HeldLive: d.heldInTavolo,
 		Effect: d.implementationStatus(asOf),
 		Traits: influence.traits, important: influence.markedImportant,
+		Matter: d.matter, isForOtherBody: d.matterClaim == decision.ForOtherBody,
+		MatterAssumed: !d.matterClaim.IsStated() && d.matter != eventv1.Matter_MATTER_UNSPECIFIED,
 	}
 
 	vote.DoneOn = d.implementation.doneAt.UTC().Truncate(24 * time.Hour)
@@ -207,7 +230,7 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, asOf time.Time) Vote {
 	vote.Traits.setIf(d.sessionKind == eventv1.SessionKind_SESSION_KIND_WORKING_GROUP, InWorkingGroup)
 	groupChangedScope := !d.scopeChangedAt.IsZero() && !d.scopeChangedAt.After(asOf)
 	vote.Traits.setIf(groupChangedScope, ScopeChangedLater)
-	vote.addVouching(d, influence.answer, asOf)
+	vote.addVouching(d, &influence, asOf)
 
 	for i := range d.findings {
 		if d.findings[i].Code == SideChanged {

@@ -39,7 +39,7 @@ const (
 	HadSideChange
 	// WasAgreement means that there was no vote: those present were asked for objections, and had none.
 	WasAgreement
-	// WasDenied means that a member denied that the agreement happened as recorded.
+	// WasDenied means that a member denied that the agreement happened as recorded, and that is not cleared.
 	WasDenied
 	// HasOwnBallots means that a service user voted while signed in as themselves.
 	HasOwnBallots
@@ -116,7 +116,7 @@ func voteTraits(vote *decision.State, poll *decision.Poll, users role.Party) (tr
 
 	isRefusedByManagement := managementRequest(vote) != nil && vote.Progress() == decision.LabelRefused
 	traits.setIf(isRefusedByManagement || vetoedByOthers(vote, users), WasVetoed)
-	traits.setIf(vote.IsAdopted() && isUndone(vote.Progress()), WasReversed)
+	traits.setIf(vote.IsAdopted() && isUndone(vote.Progress()) && vote.AskedAgainIn() == "", WasReversed)
 	traits.setIf(vote.IsOutside(), WasDecidedElsewhere)
 
 	wasImportedLate := !vote.HeldLive() && vote.RuleRecordedAt.Sub(vote.ClosedAt) > maxImportDelay

@@ -6,7 +6,6 @@ import (
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // A role says what happened, and this file says who vouches for it (docs/rules/figures.md, "Who vouches for a role").
@@ -28,49 +27,6 @@ func (v Vouching) Plus(other Vouching) Vouching {
 	}
 }
 
-// usersAnswer is what service users said about an agreement.
-type usersAnswer int
-
-const (
-	// noAnswer means that this is no agreement, that no service user could answer, or that a member denied it.
-	noAnswer usersAnswer = iota
-	notCounted
-	answerWithheld
-	confirmedByNone
-	confirmedByFew
-	confirmedByMany
-)
-
-func usersAnswerTo(vote *decision.State, users role.Party, definition int) usersAnswer {
-	counted := vote.AnswersCounted
-	if vote.TakesAnswers() {
-		return notCounted
-	}
-	if counted == nil || counted.Answers.GetAnyDenied() {
-		return noAnswer
-	}
-
-	asked := 0
-	for _, user := range users.Members {
-		if vote.MayAnswer(user, vote.CanonicalID) {
-			asked++
-		}
-	}
-
-	confirmation := perUserDefinition[eventv1.UsersConfirmation]{counted.StrictUsers, counted.BroadUsers}[definition]
-	switch {
-	case asked == 0:
-		return noAnswer
-	case asked == 1:
-		return answerWithheld
-	case confirmation == eventv1.UsersConfirmation_USERS_CONFIRMATION_MANY:
-		return confirmedByMany
-	case confirmation == eventv1.UsersConfirmation_USERS_CONFIRMATION_FEW:
-		return confirmedByFew
-	}
-	return confirmedByNone
-}
-
 func vouchingTraits(vote *decision.State, users role.Party) (traits Traits) {
 	traits.setIf(vote.IsAgreement(), WasAgreement)
 	traits.setIf(vote.AnswersCounted.GetAnswers().GetAnyDenied(), WasDenied)
@@ -78,48 +34,19 @@ func vouchingTraits(vote *decision.State, users role.Party) (traits Traits) {
 	return traits
 }
 
-func (v *Vote) addVouching(d *decisionFacts, answer usersAnswer, asOf time.Time) {
+func (v *Vote) addVouching(d *decisionFacts, influence *userInfluence, asOf time.Time) {
 	v.Traits.setIf(!d.minutesApprovedAt.IsZero() && !d.minutesApprovedAt.After(asOf), InApprovedMinutes)
-	v.usersAnswer, v.sessionKind = answer, d.sessionKind
-	if d.answersCountedAt.After(asOf) {
-		v.usersAnswer, v.Traits = notCounted, v.Traits&^WasDenied
+	v.usersAnswer, v.answerSet, v.isDeniedAtVisit = influence.answer, influence.answerSet, d.isDeniedAtVisit
+	v.isReplaced, v.fewCouldAnswer, v.awaitsAnswers = d.denial.isReplaced, d.denial.fewCouldAnswer, d.denial.takesAnswers
+
+	v.Questioned = d.denial.isQuestioned && !(d.denial.isDenied && d.answersCountedAt.After(asOf))
+	if !v.Questioned {
+		v.Traits &^= WasDenied
 	}
+	v.isConfirmed = !v.Questioned && !v.isReplaced && (influence.hasTwoOwnBallots || d.isConfirmedAtVisit)
 }
 
 func isDecisive(v *Vote) bool { return v.CountsInRoleStats() && v.Role == role.Decisive }
-
-// withholdSmallAnswers keeps the answers of a few users only for a group's whole quarter that has several of them and
-// no agreement left to count. Otherwise two responses could differ by the answers about one agreement.
-func withholdSmallAnswers(votes []Vote, from, to, asOf time.Time) {
-	type cell struct {
-		group   string
-		kind    eventv1.SessionKind
-		quarter time.Time
-	}
-	cellOf := func(v *Vote) cell { return cell{v.Initiative, v.sessionKind, quarterStart(v.ClosedAt)} }
-	isSmall := func(v *Vote) bool { return v.usersAnswer == confirmedByNone || v.usersAnswer == confirmedByFew }
-
-	smallAnswers, isIncomplete := map[cell]int{}, map[cell]bool{}
-	for i := range votes {
-		switch v := &votes[i]; {
-		case !isDecisive(v):
-		case v.usersAnswer == notCounted:
-			isIncomplete[cellOf(v)] = true
-		case isSmall(v):
-			smallAnswers[cellOf(v)]++
-		}
-	}
-
-	for i := range votes {
-		if v := &votes[i]; isSmall(v) {
-			c := cellOf(v)
-			isWhole := liesWithin(c.quarter, c.quarter.AddDate(0, monthsPerQuarter, 0), from, to, asOf)
-			if !isWhole || isIncomplete[c] || smallAnswers[c] < role.LeastIncluded {
-				v.usersAnswer = answerWithheld
-			}
-		}
-	}
-}
 
 func (r PeriodData) vouching() (vouching Vouching) {
 	for i := range r.Votes {
@@ -128,9 +55,9 @@ func (r PeriodData) vouching() (vouching Vouching) {
 			continue
 		}
 
-		vouching.AnswersWithheld = vouching.AnswersWithheld || v.usersAnswer == answerWithheld
+		vouching.AnswersWithheld = vouching.AnswersWithheld || v.isAnswerWithheld
 		switch {
-		case v.Traits.Has(HasOwnBallots), v.usersAnswer == confirmedByFew, v.usersAnswer == confirmedByMany:
+		case v.isConfirmed:
 			vouching.ConfirmedByUsers++
 		case v.Traits.Has(InApprovedMinutes):
 			vouching.InApprovedMinutes++
@@ -143,7 +70,7 @@ func (r PeriodData) vouching() (vouching Vouching) {
 
 // confirmedCheck counts a decisive role that service users did not confirm as consultative.
 func (r PeriodData) confirmedCheck() Check {
-	roles, confirmed := r.Roles(), r.vouching().ConfirmedByUsers
-	roles.Consultative, roles.Decisive = roles.Consultative+roles.Decisive-confirmed, confirmed
+	roles, byUsers := r.Roles(), r.vouching().ConfirmedByUsers
+	roles.Consultative, roles.Decisive = roles.Consultative+roles.Decisive-byUsers, byUsers
 	return Check{Code: OnlyConfirmed, Roles: roles}
 }

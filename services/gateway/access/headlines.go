@@ -75,9 +75,52 @@ func redactHeadlineForMember(keyFigure *apiv1.Headline) {
 	})
 	keyFigure.BlindSpots = append(keyFigure.BlindSpots, &apiv1.BlindSpot{Code: string(evidence.WithheldSides)})
 
+	withholdWhoVouches(keyFigure.FirstPage)
 	withholdUserCount(keyFigure.Basis)
 	for _, groupBasis := range keyFigure.Groups {
 		withholdUserCount(groupBasis)
+	}
+}
+
+// withholdWhoVouches leaves each row its word. Members know who proposed, voted and was asked at a visit.
+func withholdWhoVouches(page *apiv1.FirstPage) {
+	if page == nil {
+		return
+	}
+
+	page.Proposals, page.AnswersWithheld = nil, false
+	for _, row := range page.Rows {
+		for _, part := range row.Parts {
+			part.Confirmed = nil
+		}
+	}
+	for _, visit := range page.Visits {
+		visit.Asked = nil
+	}
+}
+
+// withholdQuotes removes the single decisions and items from a first page, and the names from its visits.
+func withholdQuotes(page *apiv1.FirstPage) {
+	if page == nil {
+		return
+	}
+
+	for _, row := range page.Rows {
+		for _, part := range row.Parts {
+			part.Latest = nil
+		}
+	}
+	for _, wait := range page.LongestWaits {
+		wait.Decision, wait.Wording = "", ""
+	}
+	for _, step := range page.NextSteps {
+		step.Decision = nil
+	}
+	for _, visit := range page.Visits {
+		visit.Evaluator, visit.Organisation, visit.RightGivenBy = "", "", ""
+	}
+	if page.Proposals != nil {
+		page.Proposals.Listed = nil
 	}
 }
 
@@ -85,6 +128,7 @@ func redactHeadlineForMember(keyFigure *apiv1.Headline) {
 // and the department's written reply. The counts stay.
 func withholdWarningDetails(list *apiv1.ListHeadlinesResponse) {
 	for _, keyFigure := range list.Headlines {
+		withholdQuotes(keyFigure.FirstPage)
 		for _, warning := range keyFigure.Cautions {
 			warning.Decisions, warning.Items, warning.Answer = nil, nil, ""
 		}

@@ -2,6 +2,7 @@ package evaluation
 
 import (
 	"context"
+	"errors"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -96,6 +97,9 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 		apiResult.Checks = append(apiResult.Checks, sensitivityCheckMessage(check))
 	}
 
+	firstPage := periodData.FirstPage(s.asOf)
+	apiResult.FirstPage = firstPageCounts(&firstPage)
+
 	requestsOneDepartment := s.Workspace != ""
 	cautions := evidence.Cautions(periodData, sensitivityChecks)
 	apiResult.Path = pathMessage(&periodData.Path)
@@ -110,7 +114,8 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 			apiResult.Groups[id] = sampleSizeMessage(groupSampleSize)
 			apiResult.Groups[id].Vouching = nil // no page shows it, and it would narrow down who answered
 		}
-		err = s.addRepliesToCautions(ctx, d, apiResult.Cautions)
+		err = errors.Join(s.addRepliesToCautions(ctx, d, apiResult.Cautions),
+			addFirstPageWords(ctx, d.Workspace, &firstPage, apiResult.FirstPage))
 	}
 
 	return departmentResult{apiResult: apiResult, votesAndProposals: periodData, roles: periodData.RolesByQuarter()}, err
@@ -222,6 +227,7 @@ func addVotesAndProposals(result *apiv1.Headline, data evidence.PeriodData) {
 			Decision: vote.Decision, Item: vote.Item, ClosedAt: timestamppb.New(vote.ClosedAt),
 			Role: string(vote.Role), Reason: string(vote.Reason), Origin: present.Origin(vote.HeldLive),
 			Effect: string(vote.Effect), Traits: vote.Traits.Codes(), DoneOn: present.Time(vote.DoneOn),
+			Matter: vote.Row(), MatterAssumed: vote.MatterAssumed, Questioned: vote.Questioned,
 		}
 		if vote.Power >= 0 { // negative if the voting power is undefined
 			row.Power = proto.Float64(vote.Power)

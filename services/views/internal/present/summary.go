@@ -11,9 +11,14 @@ import (
 // Summary returns a decision's wording and its status at the time now, as an API message. It first converts the stored
 // status, and then adds the decrypted wording and whether a deadline has passed.
 func Summary(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summary {
-	summary := CompleteSummary(StoredSummary(vote), vote.Question, vote.Summary().Amendment, now, decrypt)
+	summary := SummaryWithoutSteps(vote, now, decrypt)
 	SealedRequestTexts(vote).fill(summary, decrypt)
 	return summary
+}
+
+// SummaryWithoutSteps is like Summary, but its only text is the wording.
+func SummaryWithoutSteps(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summary {
+	return CompleteSummary(StoredSummary(vote), vote.Question, vote.Summary().Amendment, now, decrypt)
 }
 
 // WithTally adds the totals of a closed yes-or-no vote to summary, and returns summary. The gateway redacts the totals

@@ -13,9 +13,7 @@ import (
 	"tavolo/internal/personroles"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -25,10 +23,6 @@ import (
 )
 
 const maxYear = 9999
-
-var proposalStates = map[item.Phase]string{
-	item.Proposed: "proposed", item.Admitted: "admitted", item.Refused: "not_admitted", item.Withdrawn: "withdrawn",
-}
 
 func (q *Queries) getOwnYear(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetOwnYearRequest,
@@ -116,7 +110,7 @@ func ownProposals(
 	err = ws.Decrypter().ForGroupWithLimit(group).Build(ctx, func(decrypt present.Decrypt) {
 		proposals = nil // Build calls this function twice
 		for _, proposed := range items {
-			proposal := ownProposal(proposed, latestDecision(decisions, proposed.ID), ws.Now(), decrypt)
+			proposal := present.Proposal(proposed, decisions, ws.Now(), decrypt)
 			if inYear(proposed.Item.ProposedAt) || inYear(proposal.At.AsTime()) {
 				proposals = append(proposals, proposal)
 			}
@@ -125,56 +119,6 @@ func ownProposals(
 
 	slices.SortStableFunc(proposals, func(a, b *apiv1.OwnProposal) int { return newestFirst(a.At, b.At) })
 	return proposals, err
-}
-
-// latestDecision returns one member's request only if the item has nothing else, because it has no opening time.
-func latestDecision(decisions []*aggregate.Aggregate, itemID string) (latest *aggregate.Aggregate) {
-	phases := []decision.Phase{decision.Open, decision.Closed, decision.Asked}
-	for _, d := range decisions {
-		counts := d.Decision.Item == itemID && slices.Contains(phases, d.Decision.Phase)
-		if counts && (latest == nil || !d.Decision.OpenedAt.Before(latest.Decision.OpenedAt)) {
-			latest = d
-		}
-	}
-	return latest
-}
-
-func ownProposal(proposed, decided *aggregate.Aggregate, now time.Time, decrypt present.Decrypt) *apiv1.OwnProposal {
-	state := proposed.Item
-	proposal := &apiv1.OwnProposal{
-		Item: proposed.ID, Title: decrypt(state.Title), State: proposalStates[state.Phase],
-		At: present.Time(state.ProposedAt),
-	}
-
-	switch {
-	case decided != nil:
-		vote := decided.Decision
-		proposal.Decision, proposal.Summary = decided.ID, present.Summary(vote, now, decrypt)
-		proposal.State, proposal.Reason = proposal.Summary.State, decrypt(reasonOfRefusal(vote))
-		if vote.IsOutside() && proposal.State == string(decision.StatusAdopted) {
-			proposal.State = decision.WayElsewhere
-		}
-		proposal.At = cmp.Or(present.Time(vote.ClosedAt), present.Time(vote.OpenedAt))
-	case state.Phase == item.Refused:
-		proposal.At, proposal.Reason = present.Time(state.RefusedAt), decrypt(state.RefusedBecause)
-	}
-
-	return proposal
-}
-
-func reasonOfRefusal(vote *decision.State) (reason decider.Words) {
-	if !vote.IsAdopted() {
-		return reason
-	}
-
-	progress := vote.Progress()
-	for _, act := range vote.Acts {
-		if progress == decision.LabelRefused && act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT ||
-			progress == decision.LabelNotDone && act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED {
-			reason = act.Words
-		}
-	}
-	return reason
 }
 
 func newestFirst(a, b *timestamppb.Timestamp) int { return b.AsTime().Compare(a.AsTime()) }

@@ -1,0 +1,126 @@
+package evidence
+
+import (
+	"slices"
+	"time"
+
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/role"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file says which roles service users confirmed themselves (docs/rules/figures.md, "Who vouches for a role").
+
+// usersAnswer is what service users said about an agreement.
+type usersAnswer int
+
+const (
+	// noAnswer means that this is no agreement, that too few service users could answer, or that a member denied it.
+	noAnswer usersAnswer = iota
+	notCounted
+	unconfirmed
+	confirmed
+)
+
+func usersAnswerTo(vote *decision.State, users role.Party, definition int) usersAnswer {
+	counted := vote.AnswersCounted
+	if vote.TakesAnswers() {
+		return notCounted
+	}
+
+	mayAnswer := func(user string) bool { return vote.MayAnswer(user, vote.CanonicalID) }
+	if counted == nil || counted.Answers.GetAnyDenied() || !includesTwo(users, mayAnswer) {
+		return noAnswer
+	}
+
+	byTwo := perUserDefinition[bool]{counted.TwoStrictUsers, counted.TwoBroadUsers}[definition]
+	byHowMany := perUserDefinition[eventv1.UsersConfirmation]{counted.StrictUsers, counted.BroadUsers}[definition]
+	if byTwo || byHowMany == eventv1.UsersConfirmation_USERS_CONFIRMATION_MANY {
+		return confirmed
+	}
+	return unconfirmed
+}
+
+func includesTwo(users role.Party, matches func(user string) bool) bool {
+	count := 0
+	for _, user := range users.Members {
+		if matches(user) {
+			count++
+		}
+	}
+	return count >= decision.UsersToConfirm
+}
+
+// answerSet is some agreements whose secret answers count only together.
+type answerSet struct {
+	size       int
+	releasedAt time.Time
+}
+
+// collectAnswerSets takes all decisions of one group, so that no filter can cut a smaller set out of them.
+func collectAnswerSets(decisions []*decisionFacts, definition int) {
+	type total struct {
+		year   int
+		matter eventv1.Matter
+		role   role.Role
+	}
+
+	agreements := map[total][]*decisionFacts{}
+	for _, d := range decisions {
+		influence := &d.userInfluence[definition]
+		if influence.answer != noAnswer && !d.isConfirmedAtVisit && !influence.roleReason.Excludes() {
+			key := total{quarterStart(d.closedAt).Year(), d.matter, influence.role}
+			agreements[key] = append(agreements[key], d)
+		}
+	}
+
+	for _, list := range agreements {
+		slices.SortFunc(list, func(a, b *decisionFacts) int { return a.closedAt.Compare(b.closedAt) })
+		divideIntoSets(list, definition)
+	}
+}
+
+func divideIntoSets(agreements []*decisionFacts, definition int) {
+	first := 0
+	for i, d := range agreements {
+		if d.userInfluence[definition].answer == notCounted {
+			return
+		}
+
+		quarterEnd := quarterStart(d.closedAt).AddDate(0, monthsPerQuarter, 0)
+		endsQuarter := i+1 == len(agreements) || !agreements[i+1].closedAt.Before(quarterEnd)
+		collected := agreements[first : i+1]
+		if !endsQuarter || len(collected) < role.LeastIncluded {
+			continue
+		}
+
+		set := &answerSet{size: len(collected), releasedAt: quarterEnd}
+		for _, member := range collected {
+			member.userInfluence[definition].answerSet = set
+			if member.answersCountedAt.After(set.releasedAt) {
+				set.releasedAt = member.answersCountedAt
+			}
+		}
+		first = i + 1
+	}
+}
+
+// confirmByAnswers counts the answers of each set that has been released, and that is wholly among votes.
+func confirmByAnswers(votes []Vote, asOf time.Time) {
+	found := map[*answerSet]int{}
+	for i := range votes {
+		found[votes[i].answerSet]++
+	}
+
+	for i := range votes {
+		v := &votes[i]
+		if v.isConfirmed || v.usersAnswer == noAnswer {
+			continue
+		}
+
+		set := v.answerSet
+		counts := set != nil && found[set] == set.size && !asOf.Before(set.releasedAt)
+		v.isConfirmed = counts && v.usersAnswer == confirmed
+		v.isAnswerWithheld = !counts && v.usersAnswer != notCounted
+	}
+}

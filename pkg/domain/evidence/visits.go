@@ -1,0 +1,59 @@
+package evidence
+
+import (
+	"slices"
+	"time"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Visit is what service users told an evaluator about their group's decisions (docs/rules/figures.md, "An evaluator's
+// visit").
+type Visit struct {
+	Initiative string
+	Number     uint32
+	// Day is the first moment of the visit's day.
+	Day time.Time
+	// Seq is the log sequence of the commit that recorded the visit.
+	Seq   uint64
+	Asked uint32
+	// Confirmed and Denied are the matters for which they said that it was, or was not, as recorded.
+	Confirmed, Denied  []eventv1.Matter
+	DecidedWithoutThem bool
+}
+
+// Months returns the twelve months up to the end of the visit's day, about which the evaluator asks.
+func (v *Visit) Months() (from, to time.Time) { return v.Day.AddDate(-1, 0, 0), v.Day.AddDate(0, 0, 1) }
+
+func (v *Visit) covers(d *decisionFacts) bool {
+	from, to := v.Months()
+	return d.firstSeq < v.Seq && inPeriod(d.closedAt, from, to) && initiativeOf(d.id) == v.Initiative
+}
+
+func (v *Visit) isAdverse() bool { return len(v.Denied) > 0 || v.DecidedWithoutThem }
+
+func (d *decisionFacts) applyVisits(visits []Visit) {
+	for i := range visits {
+		if visit := &visits[i]; visit.covers(d) {
+			isUncorrected := d.closedSeq < visit.Seq
+			d.isConfirmedAtVisit = d.isConfirmedAtVisit || isUncorrected && slices.Contains(visit.Confirmed, d.matter)
+			d.isDeniedAtVisit = d.isDeniedAtVisit || slices.Contains(visit.Denied, d.matter)
+		}
+	}
+}
+
+// visitsAbout returns the visits that took place in a period or cover one of its decisions, the latest first.
+func (facts *Reading) visitsAbout(from, to time.Time) []Visit {
+	visits := filter(facts.visits, func(visit *Visit) bool {
+		for i := range facts.decisions {
+			if d := &facts.decisions[i]; inPeriod(d.closedAt, from, to) && visit.covers(d) {
+				return true
+			}
+		}
+		return inPeriod(visit.Day, from, to)
+	})
+
+	slices.Reverse(visits)
+	slices.SortStableFunc(visits, func(a, b Visit) int { return b.Day.Compare(a.Day) })
+	return visits
+}

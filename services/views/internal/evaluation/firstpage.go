@@ -1,0 +1,152 @@
+package evaluation
+
+import (
+	"context"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/italy"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/evidence"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+)
+
+// firstPageCounts returns what a first page says without ids, wordings and names.
+func firstPageCounts(page *evidence.FirstPage) *apiv1.FirstPage {
+	requests, proposals := page.Requests, page.Proposals
+	message := &apiv1.FirstPage{
+		MatterAssumed: uint32(page.MatterAssumed), MatterUnknown: uint32(page.MatterUnknown),
+		ToOtherBodies: uint32(page.ToOtherBodies), AnswersWithheld: page.AnswersWithheld,
+		Requests: &apiv1.RequestCounts{
+			Sent: uint32(requests.Sent()), Yes: uint32(requests.Yes), InPart: uint32(requests.InPart),
+			No: uint32(requests.No), QuestionsAnswered: uint32(requests.QuestionsAnswered),
+			Waiting: uint32(requests.Waiting), Unanswered: uint32(requests.Unanswered), Done: uint32(requests.Done),
+			Unsent: uint32(requests.Unsent),
+		},
+		Proposals: &apiv1.UsersProposals{
+			Raised: uint32(proposals.Raised), Passed: uint32(proposals.Passed), Failed: uint32(proposals.Failed),
+		},
+	}
+
+	for _, row := range page.Rows {
+		message.Rows = append(message.Rows, rowMessage(row))
+	}
+	for _, wait := range page.LongestWaits {
+		message.LongestWaits = append(message.LongestWaits, &apiv1.Quote{At: timestamppb.New(wait.At)})
+	}
+	for _, visit := range page.Visits {
+		message.Visits = append(message.Visits, &apiv1.VisitView{
+			Day: italy.Day(visit.Day), Asked: proto.Uint32(visit.Asked), Confirmed: visit.Confirmed, Denied: visit.Denied,
+			DecidedWithoutThem: visit.DecidedWithoutThem,
+		})
+	}
+	for _, step := range page.NextSteps {
+		message.NextSteps = append(message.NextSteps, &apiv1.NextStep{Code: string(step.Code)})
+	}
+	return message
+}
+
+func rowMessage(row evidence.MatterRow) *apiv1.MatterRow {
+	message := &apiv1.MatterRow{
+		Matter: row.Matter, Word: string(row.Word), Role: string(row.Roles.Median()), Decisions: uint32(row.Roles.Cases()),
+	}
+	for _, part := range row.Parts {
+		partMessage := &apiv1.RowPart{Kind: string(part.Kind), Decisions: uint32(part.Decisions)}
+		if part.CanBeConfirmed() {
+			partMessage.Confirmed = proto.Uint32(uint32(part.Confirmed))
+		}
+		message.Parts = append(message.Parts, partMessage)
+	}
+	return message
+}
+
+// addFirstPageWords completes the result of firstPageCounts for a request about one department.
+func addFirstPageWords(ctx context.Context, ws *store.Workspace, page *evidence.FirstPage, message *apiv1.FirstPage) error {
+	var quotes []*apiv1.Quote
+	quote := func(q evidence.Quote) *apiv1.Quote {
+		quotes = append(quotes, &apiv1.Quote{Decision: q.Decision, At: timestamppb.New(q.At)})
+		return quotes[len(quotes)-1]
+	}
+
+	for i, row := range page.Rows {
+		for j, part := range row.Parts {
+			for _, latest := range part.Latest {
+				message.Rows[i].Parts[j].Latest = append(message.Rows[i].Parts[j].Latest, quote(latest))
+			}
+		}
+	}
+	for i, wait := range page.LongestWaits {
+		message.LongestWaits[i] = quote(wait)
+	}
+	for i, visit := range page.Visits {
+		message.Visits[i].Initiative, message.Visits[i].Number = visit.Initiative, visit.Number
+	}
+	for i, step := range page.NextSteps {
+		message.NextSteps[i].Initiative = step.Initiative
+		if step.Quote.Decision != "" {
+			message.NextSteps[i].Decision = quote(step.Quote)
+		}
+	}
+
+	err := addWordings(ctx, ws, quotes)
+	if err == nil {
+		message.Proposals.Listed, err = listedProposals(ctx, ws, page.Proposals.Listed)
+	}
+	return err
+}
+
+func addWordings(ctx context.Context, ws *store.Workspace, quotes []*apiv1.Quote) error {
+	var ids []string
+	for _, quote := range quotes {
+		ids = append(ids, quote.Decision)
+	}
+	decisions, err := ws.FindAll(ctx, aggregate.Decision, ids...)
+	if err != nil {
+		return err
+	}
+
+	return ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+		wordings := map[string]string{}
+		for _, d := range decisions {
+			wordings[d.ID] = present.SummaryWithoutSteps(d.Decision, ws.Now(), decrypt).Wording
+		}
+		for _, quote := range quotes {
+			quote.Wording = wordings[quote.Decision]
+		}
+	})
+}
+
+func listedProposals(
+	ctx context.Context, ws *store.Workspace, proposals []evidence.Proposal,
+) (listed []*apiv1.OwnProposal, err error) {
+	for _, proposal := range proposals {
+		groupID, _, _ := strings.Cut(proposal.Item, ":")
+		group, err := ws.Get(ctx, aggregate.Initiative, groupID)
+		if err != nil {
+			return nil, err
+		}
+		item, err := ws.Get(ctx, aggregate.Item, proposal.Item)
+		if err != nil {
+			return nil, err
+		}
+		decisions, err := ws.DecisionsOn(ctx, proposal.Item)
+		if err != nil {
+			return nil, err
+		}
+
+		var message *apiv1.OwnProposal
+		err = ws.Decrypter().WithConsents(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+			message = present.ProposalWithoutReasons(item, decisions, ws.Now(), decrypt)
+		})
+		if err != nil {
+			return nil, err
+		}
+		message.Postponements = uint32(proposal.Postponements)
+		listed = append(listed, message)
+	}
+	return listed, nil
+}
