@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { foundCommittee, hasCopy, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { activeItem, finishVote, turnTo } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
-import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { becomes, holds, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const title = "Il Centro diurno";
 const asked = "Lo chiediamo / È il nostro parere";
@@ -282,9 +282,20 @@ test("When someone disagrees, the vote keeps the request", async (t) => {
   await press("Qualcuno non è d'accordo");
   await sheet.getByRole("button", { name: /^Metti ai voti/ }).click();
 
-  // The server is slow, so the sheet's delayed announcement falls due while the vote is being opened.
-  await page.clock.install();
-  await page.route(/OpenVoting/, (route) => page.clock.runFor(1000).then(() => route.continue()));
+  // The sheet announces a change after a pause (src/deciding/announcing.ts), which ends while the vote is being opened.
+  await page.evaluate(() => {
+    const set = window.setTimeout;
+    window.setTimeout = (run, ms, ...args) => {
+      if (ms !== 400) return set(run, ms, ...args);
+      window.endPause = run;
+      return 0;
+    };
+  });
+  await page.route(/OpenVoting/, async (route) => {
+    await holds(page, () => window.endPause !== undefined);
+    await page.evaluate(() => void window.endPause());
+    await route.continue();
+  });
   await finishVote(page, { kind: asked });
 
   const decision = (await meeting.view()).items[0].decisions[0].id;

@@ -9,10 +9,12 @@ import { gain, hundredOf, inHundred, width } from "../src/deciding/hundred";
 import { near } from "../src/deciding/near";
 import { objectionsOf } from "../src/deciding/objections";
 import { type Plan, type RuleChoice, charterOf, choices, electorsOf, firstPlan, lackOf, openingOf, planOf, ratifierOf, ruleOf, withRule } from "../src/deciding/plan";
+import { kindTerms, usualKind } from "../src/deciding/votekind";
 import type { ParticipantViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../src/gen/tavolo/event/v1/decision_pb";
 import { type Unsent } from "../src/outbox";
 import { isLate } from "../src/parts/task";
+import { inDays, usualTerms } from "../src/sheets/requestterms";
 import { type Texts, render, spoken } from "../src/words";
 // @ts-expect-error: a plain script of the build
 import { wordsOf } from "../words.mjs";
@@ -244,4 +246,10 @@ test("The guide writes a secret vote where the rule allows one, and reads it bac
   const plan = { ...firstPlan, secret: true }, charter = charterOf(plan, electorsOf(plan, voters));
   assert.deepEqual([charter.boxed, planOf({ charter }, voters).secret], [true, true]);
   assert.equal(charterOf({ ...plan, rule: "consent" }, electorsOf(plan, voters)).boxed, undefined);
+});
+
+test("A vote announces no wrong day for its answer", () => {
+  const days = (answerBy: string) =>
+    kindTerms({ ...usualKind({}), kind: "asked", terms: { ...usualTerms(), answerBy } }).charter.confirmWithinDays;
+  assert.deepEqual([inDays(14), inDays(-3), inDays(400), ""].map(days), [14, 0, 0, 0]);
 });

@@ -5,7 +5,7 @@ import type { TextJson } from "../gen/tavolo/command/v1/text_pb";
 import type { CharterJson } from "../gen/tavolo/event/v1/decision_pb";
 import type { Problems } from "../parts/form";
 import { type Kind, kindOf, lastWordOf } from "../sheets/kind";
-import { type RequestTerms, daysToAnswer, termsProblems, usualTerms } from "../sheets/requestterms";
+import { type RequestTerms, daysToAnswer, hasValidDay, termsProblems, usualTerms } from "../sheets/requestterms";
 
 export interface VoteKind {
   kind: Kind | undefined;
@@ -40,7 +40,8 @@ export function kindTerms({ kind, terms, confirmer, usualLastWord }: VoteKind): 
   if (kind !== "asked") return { charter: kind ? { ratification: "RATIFICATION_NONE" } : {} };
 
   const body = terms.body?.trim();
-  const confirmWithinDays = daysToAnswer(terms) || 0;
+  // The first step announces these terms too. A wrong day must not be refused there, where it cannot be corrected.
+  const confirmWithinDays = hasValidDay(terms) ? daysToAnswer(terms) : 0;
   const advice: CharterJson = { ratification: "RATIFICATION_NONE", onlyAdvises: true, openQuestion: terms.isQuestion };
   if (body) return { charter: { ...advice, toOtherBody: true, confirmWithinDays }, ratifier: { clear: body } };
 

@@ -24,10 +24,11 @@ export const daysToAnswer = ({ answerBy }: RequestTerms): number =>
 
 export const usualTerms = (): RequestTerms => ({ body: undefined, isQuestion: false, answerBy: inDays(usualDays) });
 
+export const hasValidDay = (terms: RequestTerms): boolean => daysToAnswer(terms) >= 1 && daysToAnswer(terms) <= maxDays;
+
 export function termsProblems(id: string, terms: RequestTerms): Problems {
-  const days = daysToAnswer(terms);
   return {
     ...(terms.body?.trim() === "" && { [`${id}-body`]: { key: "web/ask-lacks-body" } }),
-    ...(!(days >= 1 && days <= maxDays) && { [`${id}-day`]: { key: "web/ask-lacks-day" } }),
+    ...(!hasValidDay(terms) && { [`${id}-day`]: { key: "web/ask-lacks-day" } }),
   };
 }
