@@ -65,10 +65,11 @@ func Spread(users []*apiv1.PersonRoles, threshold uint32) *apiv1.Spread {
 	}
 
 	spread := &apiv1.Spread{SmallCells: threshold}
-	if !canSplit(all, threshold) {
+	if all < threshold {
 		return spread
 	}
 
+	threshold = min(threshold, (all+1)/2) // few people are only divided into halves
 	spread.Users, spread.MostlyDecisive = proto.Uint32(all), protect(mostly, all, threshold)
 	rest := all - spread.MostlyDecisive.AtLeast
 	if canSplit(rest, threshold) {

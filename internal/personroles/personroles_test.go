@@ -41,7 +41,9 @@ func TestSpreadTurnsSmallNumbersIntoLimits(t *testing.T) {
 		{12, 0, 0}: "8-12 of 12, never 0-4",
 		{0, 0, 12}: "0-4 of 12, never 8-12",
 		{6, 0, 5}:  "6-6 of 11, never 0-5",
-		{8, 0, 0}:  "withheld",
+		{8, 0, 0}:  "5-8 of 8, never 0-3",
+		{0, 0, 5}:  "0-2 of 5, never 3-5",
+		{4, 0, 0}:  "withheld",
 	} {
 		if got := describe(Spread(users(people[0], people[1], people[2]), 5)); got != want {
 			t.Errorf("spread of %v = %s, want %s", people, got, want)
@@ -60,7 +62,7 @@ func TestSpreadAddsUpAPersonsYears(t *testing.T) {
 	}
 }
 
-// A reader who knows the rule must not be able to work out a count below the threshold.
+// A reader who knows the rule must not be able to work out a count below the threshold, or below half of a few people.
 func TestNoSpreadRevealsASmallCount(t *testing.T) {
 	t.Parallel()
 
@@ -90,7 +92,8 @@ func TestNoSpreadRevealsASmallCount(t *testing.T) {
 			for _, counts := range possible {
 				values[counts[cell]] = true
 			}
-			if possible[0][cell] < threshold && len(values) < threshold {
+			people := possible[0][0] + possible[0][1] + possible[0][2]
+			if open := min(threshold, (people+1)/2); possible[0][cell] < open && len(values) < open {
 				t.Errorf("%q leaves only %v for count %d", shown, values, cell)
 			}
 		}

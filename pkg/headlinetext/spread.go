@@ -11,8 +11,11 @@ func (w Writer) DescribeSpread(spread *apiv1.Spread) string {
 		return w.translate("page/spread-too-few")
 	}
 
-	return w.translate("page/spread", "all", spread.GetUsers(),
-		"mostly", w.peopleCount(spread.MostlyDecisive), "never", w.peopleCount(spread.NeverDecisive))
+	all, mostly, never := spread.GetUsers(), spread.MostlyDecisive, spread.NeverDecisive
+	if excludesNothing := never.GetAtLeast() == 0 && never.GetAtMost()+mostly.GetAtLeast() >= all; excludesNothing {
+		return w.translate("page/spread-mostly", "all", all, "mostly", w.peopleCount(mostly))
+	}
+	return w.translate("page/spread", "all", all, "mostly", w.peopleCount(mostly), "never", w.peopleCount(never))
 }
 
 func (w Writer) peopleCount(count *apiv1.PeopleCount) string {

@@ -45,12 +45,12 @@ func (e *notedMeeting) holdUnevenMeeting() (people []string) {
 	for n, present := range [][]string{people[:6], people[:6], people[:11]} {
 		e.send(e.devices["Marta"], &commandv1.RecordAgreement{
 			Workspace: DSM, Decision: agreementID(n), Item: tripItem, Wording: ClearText("Si va al lago"),
-			LastWord: eventv1.LastWord_LAST_WORD_GROUP, Present: present,
+			LastWord: eventv1.LastWord_LAST_WORD_GROUP, Present: present, Matter: eventv1.Matter_MATTER_GROUP,
 		})
 	}
 	e.send(e.devices["Marta"], &commandv1.RecordOutsideDecision{
 		Workspace: DSM, Decision: agreementID(3), Item: tripItem, Wording: ClearText("Si va al mare"),
-		Hearing: commandv1.Hearing_HEARING_HEARD_FIRST,
+		Hearing: commandv1.Hearing_HEARING_HEARD_FIRST, Matter: eventv1.Matter_MATTER_PLANS,
 	}, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
 
 	return people
@@ -83,11 +83,26 @@ func TestEvaluatorsReadEachPersonsRolesAndTheSpread(t *testing.T) {
 		t.Errorf("people by their roles (-want +got):\n%s", d)
 	}
 
+	// The relative is missing, and so are those who refuse research.
+	got = map[string]int{}
+	for _, user := range list.Users {
+		own, plans := user.Matters[1], user.Matters[0]
+		got[fmt.Sprintf("at %d: %d of 3 on %s, heard %d on %s",
+			user.Meetings, own.Decisive, own.Matter, plans.Consultative, plans.Matter)]++
+	}
+	want = map[string]int{}
+	for _, decisive := range []int{3, 1, 0} {
+		want[fmt.Sprintf("at 1: %d of 3 on MATTER_GROUP, heard 1 on MATTER_PLANS", decisive)] = 5
+	}
+	if d := cmp.Diff(want, got); d != "" {
+		t.Errorf("service users by their roles (-want +got):\n%s", d)
+	}
+
 	const report = "/w/" + DSM + "/report?lang=en"
 	evaluator.ExpectPage(report, nil, http.StatusOK,
 		"Of 15 service users, 5 had a decisive role in most decisions; 5 never did.")
 
-	if list := MustCallAs[apiv1.ListPersonRolesResponse](e.devices["Ada"], request); list.People != nil || list.Spread != nil {
+	if list := MustCallAs[apiv1.ListPersonRolesResponse](e.devices["Ada"], request); list.People != nil || list.Users != nil || list.Spread != nil {
 		t.Errorf("a member reads %v, want no people and no spread", list)
 	}
 

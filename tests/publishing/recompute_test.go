@@ -50,7 +50,7 @@ func testFirstPages(t *testing.T, queries apiclient.Queries) {
 		"light-votes-008":   "In 18 of 18 votes, a service user's vote weighed less",
 		"abstaining-009":    "Service users abstained in 18 of 18 votes.",
 		"outvoted-010":      "Service users lost 18 of the 18 votes",
-		"director-011":      "In 5 of 18 decisions one person decided",
+		"director-011":      "In 5 of 18 decisions one person or someone outside the group decided",
 		"split-012":         "Counting each agenda item once, the role would be: none.",
 		"copied-013":        "7 of 12 meetings have the same time and votes as another one",
 		"no-rule-014":       "15 of 18 decisions are left out",

@@ -249,7 +249,7 @@ func TestChanceCausesNoCaution(t *testing.T) {
 	unasked, advised := alone(role.None, role.InformedOnly), alone(role.Consultative, role.AdviceAdopted)
 	vetoed := func(v *evidence.Vote) { v.Traits = evidence.WasVetoed }
 	notDone := func(v *evidence.Vote) { v.Effect = evidence.EffectNotDone }
-	weakPlanning := func(v *evidence.Vote) { v.Traits, v.Role = evidence.InPlanningGroup, role.Consultative }
+	weakPlanning := func(v *evidence.Vote) { v.Matter, v.Role = eventv1.Matter_MATTER_PLANS, role.Consultative }
 
 	proposals := func(users, others evidence.Share) evidence.PeriodData {
 		rows := flawlessRows(9, 0, nil)

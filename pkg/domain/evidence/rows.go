@@ -116,6 +116,8 @@ type Attendance struct {
 	Unnamed int
 	// Incomplete is true if the list Users may be missing some service users who attended.
 	Incomplete bool
+	// InPeriod is true if the meeting began in the period of its PeriodData.
+	InPeriod bool
 }
 
 // proceduralFlaws lists the irregularities in how a vote was held, which do not affect anyone's role in it.
@@ -159,8 +161,10 @@ func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Tim
 
 	for i := range facts.sessions {
 		s := &facts.sessions[i]
-		data.AttendanceBySession[s.id] = s.attendance.get(whoCountsAsUser)
-		if inPeriod(s.openedAt, from, to) {
+		attendance := s.attendance.get(whoCountsAsUser)
+		attendance.InPeriod = inPeriod(s.openedAt, from, to)
+		data.AttendanceBySession[s.id] = attendance
+		if attendance.InPeriod {
 			userShareOfTurns := Share{Part: s.userTurnCount.get(whoCountsAsUser), Whole: s.turnCount}
 			data.SpeakingTurnShare = data.SpeakingTurnShare.plus(userShareOfTurns)
 		}

@@ -6,7 +6,7 @@ import apiv1 "tavolo/proto/tavolo/api/v1"
 // read their own year, and a change in the spread would tell them whether a newcomer is a service user.
 func (r Reader) RedactPersonRoles(list *apiv1.ListPersonRolesResponse) {
 	if r.isPlainMember() {
-		list.People, list.Spread, list.DecisionsWithheld = nil, nil, 0
+		list.People, list.Users, list.Spread, list.DecisionsWithheld = nil, nil, nil, 0
 	}
 
 	if r.IsEvaluator {

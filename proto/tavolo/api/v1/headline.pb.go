@@ -665,7 +665,7 @@ func (x *Basis) GetVouching() *Vouching {
 // Vouching divides the decisions in which users had a decisive role by the best evidence for it.
 type Vouching struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Users voted while signed in as themselves, or confirmed an agreement that no member denied.
+	// Two users voted while signed in or confirmed an agreement that no member denied, or an evaluator's visit confirmed it.
 	ConfirmedByUsers uint32 `protobuf:"varint,1,opt,name=confirmed_by_users,json=confirmedByUsers,proto3" json:"confirmed_by_users,omitempty"`
 	// Of the others: the group approved the minutes.
 	InApprovedMinutes uint32 `protobuf:"varint,2,opt,name=in_approved_minutes,json=inApprovedMinutes,proto3" json:"in_approved_minutes,omitempty"`
@@ -1050,7 +1050,7 @@ type VoteRow struct {
 	DoneOn *timestamppb.Timestamp `protobuf:"bytes,165,opt,name=done_on,json=doneOn,proto3" json:"done_on,omitempty"`
 	// The matter in whose row it counts. Unset: it counts in none.
 	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
-	// The record does not state the matter.
+	// Its matter was assumed, because the record states none.
 	MatterAssumed bool `protobuf:"varint,851,opt,name=matter_assumed,json=matterAssumed,proto3" json:"matter_assumed,omitempty"`
 	// A member denied it or the agreement that it replaces, and that is not cleared.
 	Questioned    bool `protobuf:"varint,852,opt,name=questioned,proto3" json:"questioned,omitempty"`

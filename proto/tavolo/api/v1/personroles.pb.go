@@ -151,7 +151,7 @@ type ListPersonRolesResponse struct {
 	Spread *Spread `protobuf:"bytes,6,opt,name=spread,proto3" json:"spread,omitempty"`
 	// Number of decisions that are in no count, because the roles would show whose objection was set aside.
 	DecisionsWithheld uint32 `protobuf:"varint,7,opt,name=decisions_withheld,json=decisionsWithheld,proto3" json:"decisions_withheld,omitempty"`
-	// The service users alone, by initiative and number. Empty: they are too few, or the reader may not know.
+	// The service users alone, by initiative and number. Empty: there are none, or the reader may not know.
 	Users         []*UserRoles `protobuf:"bytes,850,rep,name=users,proto3" json:"users,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -375,7 +375,7 @@ type UserRoles struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the initiative.
 	Initiative string `protobuf:"bytes,1,opt,name=initiative,proto3" json:"initiative,omitempty"`
-	// The person's number in this list.
+	// The person's number in the initiative, as in PersonRoles.
 	Number uint32 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
 	// Number of meetings that the person attended.
 	Meetings uint32 `protobuf:"varint,3,opt,name=meetings,proto3" json:"meetings,omitempty"`
@@ -446,7 +446,7 @@ func (x *UserRoles) GetMatters() []*MatterRoles {
 // MatterRoles counts a person's roles in the decisions on one matter. The fields are those of PersonRoles.
 type MatterRoles struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The matter.
+	// The matter. Unset: decisions whose matter is unknown, and requests to other bodies.
 	Matter v1.Matter `protobuf:"varint,1,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	// Number of decisions with a decisive role.
 	Decisive uint32 `protobuf:"varint,2,opt,name=decisive,proto3" json:"decisive,omitempty"`

@@ -113,8 +113,8 @@ test("Whoever runs the department invites an evaluator, who reads roles and figu
   }
   await page.goto(tavolo.base + audit);
   await page.locator(".spread").waitFor();
-  await page.getByText("I ruoli di ogni persona").click();
-  await page.getByRole("rowheader", { name: "persona 1", exact: true }).first().waitFor();
+  await page.getByText("I ruoli di ogni persona che usa i servizi").click();
+  await page.getByRole("rowheader", { name: /^persona \d+$/ }).first().waitFor();
   await inspect(page, "it");
   await photograph(page, "evaluator people");
   await page.goto(`${tavolo.base}/w/${workspace}/s/${session}/minutes`);

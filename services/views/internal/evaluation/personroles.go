@@ -3,6 +3,9 @@ package evaluation
 import (
 	"cmp"
 	"context"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -11,7 +14,7 @@ import (
 	"tavolo/internal/personroles"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/roles"
@@ -50,12 +53,23 @@ func (q *Queries) listPersonRoles(
 		return nil, err
 	}
 
-	resp.DecisionsWithheld = counts.Withheld
-	if resp.Spread, err = s.spread(ctx, d, counts); err != nil || req.SpreadOnly {
-		return resp, err
+	facts, err := s.departmentFacts(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+	threshold, err := highestThreshold(ctx, d, counts)
+	if err != nil {
+		return nil, err
 	}
 
-	resp.People = counts.People
+	data := facts.PeriodData(s.stakeholders, s.from, s.to, s.asOf)
+	users := serviceUsers(&data, counts)
+	resp.DecisionsWithheld, resp.Spread = counts.Withheld, personroles.Spread(users, threshold)
+	if req.SpreadOnly {
+		return resp, nil
+	}
+
+	resp.People, resp.Users = counts.People, rolesByMatter(users, &data, counts)
 	return resp, d.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		for _, row := range resp.People {
 			row.Who = cmp.Or(decrypt(counts.Groups[row.Initiative].Members[row.Number-1].Ref), row.Participant)
@@ -63,38 +77,67 @@ func (q *Queries) listPersonRoles(
 	})
 }
 
-func (s *selection) spread(ctx context.Context, d department, counts roles.PersonCounts) (*apiv1.Spread, error) {
-	facts, err := s.departmentFacts(ctx, d)
-	if err != nil {
-		return nil, err
-	}
+func highestThreshold(ctx context.Context, d department, counts roles.PersonCounts) (uint32, error) {
 	settings, err := d.Current().Get(ctx, aggregate.Workspace, d.ID)
 	if err != nil {
-		return nil, err
+		return 0, err
 	}
 
 	threshold := settings.Workspace.ThresholdsSince(0).Current()
 	for _, group := range counts.Groups {
 		threshold = max(threshold, settings.Workspace.ThresholdsSince(group.BegunSeq).Current())
 	}
+	return uint32(threshold), nil
+}
 
-	data := facts.PeriodData(s.stakeholders, s.from, s.to, s.asOf)
-	isUser := map[[2]string]bool{}
+// person is a group's id and a pseudonym in that group.
+type person [2]string
+
+// usersAt returns the service users of a meeting once each, even if they joined twice.
+func usersAt(sessionID string, data *evidence.PeriodData, counts roles.PersonCounts) map[person]bool {
+	users := map[person]bool{}
+	groupID, _, _ := strings.Cut(sessionID, ":")
+	if group := counts.Groups[groupID]; group != nil {
+		for _, user := range data.AttendanceBySession[sessionID].Users {
+			users[person{groupID, group.CanonicalID(user)}] = true
+		}
+	}
+	return users
+}
+
+// serviceUsers returns the yearly rows of those who sat as service users at a meeting that decided something.
+func serviceUsers(data *evidence.PeriodData, counts roles.PersonCounts) []*apiv1.PersonRoles {
+	isUser := map[person]bool{}
 	for _, vote := range data.Votes {
-		groupID, _, _ := decision.Split(vote.Decision)
-		if group := counts.Groups[groupID]; group != nil {
-			for _, user := range data.AttendanceBySession[vote.Session].Users {
-				isUser[[2]string{groupID, group.CanonicalID(user)}] = true
+		maps.Copy(isUser, usersAt(vote.Session, data, counts))
+	}
+
+	return slices.DeleteFunc(slices.Clone(counts.People), func(row *apiv1.PersonRoles) bool {
+		return !isUser[person{row.Initiative, row.Participant}]
+	})
+}
+
+func rolesByMatter(users []*apiv1.PersonRoles, data *evidence.PeriodData, counts roles.PersonCounts) (rows []*apiv1.UserRoles) {
+	meetings := map[person]uint32{}
+	for id, attendance := range data.AttendanceBySession {
+		if attendance.InPeriod {
+			for user := range usersAt(id, data, counts) {
+				meetings[user]++
 			}
 		}
 	}
 
-	var users []*apiv1.PersonRoles
-	for _, row := range counts.People {
-		if isUser[[2]string{row.Initiative, row.Participant}] {
-			users = append(users, row)
-		}
+	votesByGroup := map[string][]*evidence.Vote{}
+	for i := range data.Votes {
+		vote := &data.Votes[i]
+		votesByGroup[vote.Initiative] = append(votesByGroup[vote.Initiative], vote)
 	}
 
-	return personroles.Spread(users, uint32(threshold)), nil
+	for _, user := range personroles.OnePerPerson(users) {
+		rows = append(rows, &apiv1.UserRoles{
+			Initiative: user.Initiative, Number: user.Number, Meetings: meetings[person{user.Initiative, user.Participant}],
+			Matters: personroles.ByMatter(user.Participant, votesByGroup[user.Initiative], counts.Roles),
+		})
+	}
+	return rows
 }

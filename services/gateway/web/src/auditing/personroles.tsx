@@ -1,16 +1,38 @@
-// How decisive roles are spread among service users, and each person's roles beside a number.
+// How decisive roles are spread among service users, and each one's roles by matter, beside a number.
 import { ask } from "../api";
-import type { ListPersonRolesRequestJson, PeopleCountJson } from "../gen/tavolo/api/v1/personroles_pb";
+import type {
+  ListPersonRolesRequestJson,
+  MatterRolesJson,
+  PeopleCountJson,
+  UserRolesJson,
+} from "../gen/tavolo/api/v1/personroles_pb";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { MatterJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Many } from "../parts/many";
 import { Empty, Loading, Problem } from "../parts/screen";
 import { Cell, Head, Row, Table } from "../parts/table";
-import { number, t } from "../words";
+import { type Key, number, t } from "../words";
 import { Details } from "./details";
 import { groupTitle } from "./sentences";
 import { useFigures } from "./usefigures";
 
 const firstRows = 50;
+
+const matters: [MatterJson | undefined, Key][] = [
+  ["MATTER_PLANS", "web/person-roles-plans"],
+  ["MATTER_SERVICE", "web/person-roles-service"],
+  ["MATTER_GROUP", "web/person-roles-group"],
+  [undefined, "web/person-roles-no-matter"],
+];
+
+const counts = [
+  ["decisive", "role/decisive"],
+  ["consultative", "role/consultative"],
+  ["none", "role/none"],
+  ["other", "role/other"],
+  ["questioned", "web/person-roles-questioned"],
+  ["missed", "web/person-roles-missed"],
+] as const;
 
 const usePersonRoles = (request: ListPersonRolesRequestJson) =>
   useFigures(`people ${JSON.stringify(request)}`, (signal) => ask("RoleService/ListPersonRoles", request, signal));
@@ -51,35 +73,30 @@ function PersonTable({ request, department }: Props) {
   if (asked.problem) return <Problem asked={asked} />;
   if (!asked.data) return <Loading />;
 
-  const { people = [], decisionsWithheld = 0 } = asked.data;
-  if (people.length === 0) return <Empty>{t("web/person-roles-nobody")}</Empty>;
+  const { users = [], decisionsWithheld = 0 } = asked.data;
+  if (users.length === 0) return <Empty>{t("web/person-roles-nobody")}</Empty>;
 
-  const [group, year] = [t("web/groups-group"), t("web/person-roles-year")];
-  const counts = [
-    ["decisive", t("role/decisive")],
-    ["consultative", t("role/consultative")],
-    ["none", t("role/none")],
-    ["other", t("role/other")],
-    ["missed", t("web/person-roles-missed")],
-  ] as const;
-  const columns = [t("web/person-roles-person"), group, year, ...counts.map(([, name]) => name)];
+  const rolesIn = (user: UserRolesJson, matter?: MatterJson) => user.matters?.find((roles) => roles.matter === matter);
+  const shown = matters.filter(([matter]) => users.some((user) => rolesIn(user, matter)));
+  const [group, meetings] = [t("web/groups-group"), t("web/person-roles-meetings")];
+  const columns = [t("web/person-roles-person"), group, meetings, ...shown.map(([, name]) => t(name))];
 
   return (
     <>
       <p>
         {t("web/person-roles-what")} {decisionsWithheld > 0 && t("web/person-roles-withheld", { n: decisionsWithheld })}
       </p>
-      <Many all={people} first={firstRows}>
+      <Many all={users} first={firstRows}>
         {(some) => (
           <Table titled caption={t("web/person-roles")} columns={columns}>
-            {some.map((person) => (
-              <Row key={`${person.participant} ${person.year}`}>
-                <Head>{t("web/person-roles-number", { n: String(person.number) })}</Head>
-                <Cell of={group}>{groupTitle(department, person.initiative)}</Cell>
-                <Cell of={year}>{person.year}</Cell>
-                {counts.map(([field, name]) => (
-                  <Cell key={field} of={name}>
-                    {number(person[field] ?? 0)}
+            {some.map((user) => (
+              <Row key={`${user.initiative} ${user.number}`}>
+                <Head>{t("web/person-roles-number", { n: String(user.number) })}</Head>
+                <Cell of={group}>{groupTitle(department, user.initiative)}</Cell>
+                <Cell of={meetings}>{number(user.meetings ?? 0)}</Cell>
+                {shown.map(([matter, name]) => (
+                  <Cell key={name} of={t(name)}>
+                    <Counts roles={rolesIn(user, matter)} />
                   </Cell>
                 ))}
               </Row>
@@ -88,5 +105,20 @@ function PersonTable({ request, department }: Props) {
         )}
       </Many>
     </>
+  );
+}
+
+function Counts({ roles }: { roles: MatterRolesJson | undefined }) {
+  if (!roles) return <>{t("web/person-roles-no-decision")}</>;
+  return (
+    <div>
+      {counts
+        .filter(([field]) => roles[field])
+        .map(([field, name]) => (
+          <span key={field} class="d-block">
+            {t(name)}: {number(roles[field] ?? 0)}
+          </span>
+        ))}
+    </div>
   );
 }

@@ -408,7 +408,7 @@ export declare type BasisJson = {
  */
 export declare type VouchingJson = {
   /**
-   * Users voted while signed in as themselves, or confirmed an agreement that no member denied.
+   * Two users voted while signed in or confirmed an agreement that no member denied, or an evaluator's visit confirmed it.
    *
    * @generated from field: uint32 confirmed_by_users = 1;
    */
@@ -687,7 +687,7 @@ export declare type VoteRowJson = {
   matter?: MatterJson;
 
   /**
-   * The record does not state the matter.
+   * Its matter was assumed, because the record states none.
    *
    * @generated from field: bool matter_assumed = 851;
    */

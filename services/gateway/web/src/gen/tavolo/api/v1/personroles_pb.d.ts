@@ -129,7 +129,7 @@ export declare type ListPersonRolesResponseJson = {
   decisionsWithheld?: number;
 
   /**
-   * The service users alone, by initiative and number. Empty: they are too few, or the reader may not know.
+   * The service users alone, by initiative and number. Empty: there are none, or the reader may not know.
    *
    * @generated from field: repeated tavolo.api.v1.UserRoles users = 850;
    */
@@ -227,7 +227,7 @@ export declare type UserRolesJson = {
   initiative?: string;
 
   /**
-   * The person's number in this list.
+   * The person's number in the initiative, as in PersonRoles.
    *
    * @generated from field: uint32 number = 2;
    */
@@ -255,7 +255,7 @@ export declare type UserRolesJson = {
  */
 export declare type MatterRolesJson = {
   /**
-   * The matter.
+   * The matter. Unset: decisions whose matter is unknown, and requests to other bodies.
    *
    * @generated from field: tavolo.event.v1.Matter matter = 1;
    */
