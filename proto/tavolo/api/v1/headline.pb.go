@@ -46,7 +46,10 @@ type ListHeadlinesRequest struct {
 	// Returns the rows from which the cautions follow. Only with a workspace.
 	WithRows bool `protobuf:"varint,8,opt,name=with_rows,json=withRows,proto3" json:"with_rows,omitempty"`
 	// Only decisions and items of public initiatives.
-	OnlyPublic    bool `protobuf:"varint,165,opt,name=only_public,json=onlyPublic,proto3" json:"only_public,omitempty"`
+	OnlyPublic bool `protobuf:"varint,165,opt,name=only_public,json=onlyPublic,proto3" json:"only_public,omitempty"`
+	// Reads only what happened since the period began, so that the cost does not grow with older years. Each headline
+	// then has only its first page, its basis and the caution users_absent. It may lack the waits from earlier on.
+	FirstPageOnly bool `protobuf:"varint,850,opt,name=first_page_only,json=firstPageOnly,proto3" json:"first_page_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -140,6 +143,13 @@ func (x *ListHeadlinesRequest) GetWithRows() bool {
 func (x *ListHeadlinesRequest) GetOnlyPublic() bool {
 	if x != nil {
 		return x.OnlyPublic
+	}
+	return false
+}
+
+func (x *ListHeadlinesRequest) GetFirstPageOnly() bool {
+	if x != nil {
+		return x.FirstPageOnly
 	}
 	return false
 }
@@ -1686,7 +1696,7 @@ var File_tavolo_api_v1_headline_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x83\x03\n" +
+	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xac\x03\n" +
 	"\x14ListHeadlinesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -1699,7 +1709,8 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x04kind\x18\a \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kind\x12\x1b\n" +
 	"\twith_rows\x18\b \x01(\bR\bwithRows\x12 \n" +
 	"\vonly_public\x18\xa5\x01 \x01(\bR\n" +
-	"onlyPublic\"\xd8\x03\n" +
+	"onlyPublic\x12'\n" +
+	"\x0ffirst_page_only\x18\xd2\x06 \x01(\bR\rfirstPageOnly\"\xd8\x03\n" +
 	"\x15ListHeadlinesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x125\n" +

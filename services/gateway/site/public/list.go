@@ -31,10 +31,10 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-//go:embed list.html
+//go:embed list.html firstpage.html figures.html
 var listFiles embed.FS
 
-var listTemplate = doc.NewTemplate(listFiles, "list.html")
+var listTemplate = doc.NewTemplate(listFiles, "list.html", "firstpage.html")
 
 // maxUpcomingMeetings limits the page; the calendar has all meetings.
 const maxUpcomingMeetings = 5
@@ -61,8 +61,8 @@ type listPage struct {
 	Decisions []decisionRow
 	Pager     *doc.Pager
 	Meetings  []doc.Row
-	// Headline is nil on the page of all departments, and without decisions.
-	Headline *headline
+	// FirstPage is nil where Parts must be empty, on the page of all departments, and without decisions.
+	FirstPage *firstPage
 }
 
 type option struct {
@@ -118,13 +118,6 @@ func loadListPage(r *site.Request) (doc.Page, error) {
 		page.EmailAddress = summaryFormAddress(filter)
 	}
 
-	// The headline reads the whole record, and a search does not change it.
-	if filter.Workspace != "" && !publiclist.SelectsDecisions(filter) {
-		if page.Headline, err = loadHeadline(r, filter, departments[0]); err != nil {
-			return nil, err
-		}
-	}
-
 	departments = publiclist.Departments(filter, departments)
 	pageNumber, _ := strconv.ParseUint(r.URL.Query().Get("page"), 10, 32)
 	decisions, err := r.Files.PublicDecisions(r.Request, departments, filter, &apiv1.ListPage{Number: uint32(pageNumber)})
@@ -135,6 +128,9 @@ func loadListPage(r *site.Request) (doc.Page, error) {
 	page.Pager = doc.NewPager(r.URL, decisions.Extent)
 	page.Decisions = decisionRows(r.Locale(), filter, departments, decisions.Decisions)
 	if filter.Workspace != "" && !publiclist.SelectsDecisions(filter) && pageNumber <= 1 {
+		if page.FirstPage, err = loadFirstPage(r, filter, decisions.Decisions); err != nil {
+			return nil, err
+		}
 		if page.Parts, err = loadParts(r, filter, departments); err != nil {
 			return nil, err
 		}

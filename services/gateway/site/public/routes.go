@@ -17,6 +17,7 @@ var Routes = []site.Route{
 	{Path: "/pages", Get: showIndex},
 	{Path: "/public", Get: showPublicDecisions},
 	{Path: "/public/{workspace}", Get: showPublicDecisions},
+	{Path: "/public/{workspace}/figures", Get: showFigures},
 	{Path: "/summaries", Get: showSummaryForm, Post: requestSummaries},
 	{Path: "/summaries/{token}", Get: visitSummaryLink, Post: visitSummaryLink},
 	{Path: "/feeds", Kind: site.NoAuthPageRoute, Get: showFeeds},

@@ -41,7 +41,10 @@ test("An administrator answers a caution, and the report has the answer", async 
 
   await tavolo.call("InitiativeService/SetPublication", { workspace: department, initiative: "piano", public: true });
   await becomes(async () => (await page.goto(`${tavolo.base}/public/${department}`)).status(), 200);
-  assert.match(await page.getByRole("region", { name: /^Il ruolo tipico/ }).innerText(), /Decisionale/);
+  assert.match(await page.locator(".matters").innerText(), /Lo dice solo chi scrive il verbale[\s\S]*Non confermato/);
+  await photograph(page, "first page public");
+  await page.getByRole("link", { name: /^Tutti gli anni/ }).click();
+  await page.getByRole("heading", { name: /^Chi decide in/ }).waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /Ne parliamo a marzo|non sono passate/);
   await photograph(page, "cautions public");
 });

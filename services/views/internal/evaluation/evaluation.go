@@ -120,6 +120,8 @@ type selection struct {
 	departments    []department
 	// onlyPublic limits departmentFacts to the public initiatives.
 	onlyPublic bool
+	// readsSince is zero unless the facts that have not changed since then are left out.
+	readsSince time.Time
 	// summaries are the departments whose signed files have version 1.
 	summaries    []*region.Department
 	rulesVersion string

@@ -3,6 +3,8 @@ package evaluation
 import (
 	"context"
 	"errors"
+	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -20,6 +22,9 @@ import (
 // maxIDsPerCaution limits each list of ids (decisions, agenda items) in a caution, which is a warning about a
 // department's result.
 const maxIDsPerCaution = 200
+
+// longestMeeting is how long before a period the meeting of one of its decisions may have last changed.
+const longestMeeting = 31 * 24 * time.Hour
 
 // departmentResult holds one department's main result, with the data behind it. The result says how much say service
 // users had in a typical decision: the median of their roles (none, consultative or decisive).
@@ -43,6 +48,9 @@ func (q *Queries) listHeadlines(
 	}
 
 	s.onlyPublic = req.OnlyPublic
+	if req.FirstPageOnly && !s.from.IsZero() {
+		s.readsSince = s.from.Add(-longestMeeting)
+	}
 	leftOut, err := s.addReceived(needs{year: true, decisions: req.OnlyPublic})
 	if err != nil {
 		return nil, err
@@ -59,7 +67,9 @@ func (q *Queries) listHeadlines(
 	}
 	var roles []evidence.QuarterRoles
 	for _, result := range departmentResults {
-		if req.WithRows {
+		if req.FirstPageOnly {
+			result.apiResult, result.roles = onlyFirstPage(result.apiResult), nil
+		} else if req.WithRows {
 			addVotesAndProposals(result.apiResult, result.votesAndProposals)
 		}
 		resp.Headlines = append(resp.Headlines, result.apiResult)
@@ -119,6 +129,15 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 	}
 
 	return departmentResult{apiResult: apiResult, votesAndProposals: periodData, roles: periodData.RolesByQuarter()}, err
+}
+
+func onlyFirstPage(headline *apiv1.Headline) *apiv1.Headline {
+	return &apiv1.Headline{
+		Workspace: headline.Workspace, FirstPage: headline.FirstPage, Basis: headline.Basis,
+		Cautions: slices.DeleteFunc(slices.Clone(headline.Cautions), func(caution *apiv1.Caution) bool {
+			return caution.Code != string(evidence.UsersAbsent)
+		}),
+	}
 }
 
 // addRepliesToCautions ignores s.asOf, because a reply is always written after the period that it is about.

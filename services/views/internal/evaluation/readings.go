@@ -34,6 +34,7 @@ const (
 type initiativeFactsKey struct {
 	workspaceID, initiativeID string
 	asOfMilli                 int64
+	readsSince                time.Time
 }
 
 // cachedInitiativeFacts is a cache entry with the facts from which an initiative's statistics are computed. It is valid
@@ -51,6 +52,7 @@ type departmentFactsKey struct {
 	area                      eventv1.Area
 	stage                     eventv1.Stage
 	onlyPublic                bool
+	readsSince                time.Time
 }
 
 // cachedDepartmentFacts is a cache entry with the facts from which a department's statistics are computed.
@@ -120,7 +122,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	}
 
 	cacheKey := departmentFactsKey{workspaceID: d.ID, initiativeID: s.Initiative,
-		scope: s.Scope, area: s.Area, stage: s.Stage, onlyPublic: s.onlyPublic}
+		scope: s.Scope, area: s.Area, stage: s.Stage, onlyPublic: s.onlyPublic, readsSince: s.readsSince}
 	cached, isCached := s.queries.departmentCache.Get(cacheKey)
 	if !isCached || !slices.Equal(cached.inputs, factsPerInitiative) { // a changed initiative has a new pointer
 		cached = cachedDepartmentFacts{inputs: factsPerInitiative, combined: evidence.Join(factsPerInitiative...)}
@@ -139,7 +141,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 func (s *selection) initiativeFacts(
 	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
 ) (*evidence.Reading, error) {
-	cacheKey := initiativeFactsKey{workspaceID: ws.ID, initiativeID: progress.initiativeID}
+	cacheKey := initiativeFactsKey{workspaceID: ws.ID, initiativeID: progress.initiativeID, readsSince: s.readsSince}
 	if progress.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
 		cacheKey.asOfMilli = s.asOf.UnixMilli()
 	}
@@ -147,7 +149,7 @@ func (s *selection) initiativeFacts(
 		return entry.facts, nil
 	}
 
-	factsPerAggregate, err := readFactsPerAggregate(ctx, ws, progress.initiativeID, s.asOf)
+	factsPerAggregate, err := readFactsPerAggregate(ctx, ws, progress.initiativeID, s.readsSince, s.asOf)
 	if err != nil {
 		return nil, err
 	}
@@ -165,14 +167,22 @@ func (s *selection) initiativeFacts(
 }
 
 // readFactsPerAggregate returns the input for an initiative's statistics as of a given time. Each evidence.Part holds
-// the facts of one aggregate, such as a decision. Stored facts that include events after asOf are recomputed.
+// the facts of one aggregate, such as a decision. Stored facts that include events after asOf are recomputed. If
+// changedSince is set, it omits what has not changed since then, except the initiative itself.
 func readFactsPerAggregate(
-	ctx context.Context, ws *store.Workspace, initiativeID string, asOf time.Time,
+	ctx context.Context, ws *store.Workspace, initiativeID string, changedSince, asOf time.Time,
 ) (allFacts []evidence.Part, err error) {
 	// since and last_at are the times of the aggregate's first and last event. The stored facts may also depend on
 	// other aggregates; beside_at is the time of the last such event.
-	query := sqlq.On(ctx, ws.DB).Query(`SELECT aggregate, session, max(last_at, beside_at) > ?1, body FROM part
-		WHERE initiative = ?2 AND since <= ?1`, asOf.UnixMilli(), initiativeID)
+	statement := `SELECT aggregate, session, max(last_at, beside_at) > ?1, body FROM part
+		WHERE initiative = ?2 AND since <= ?1`
+	arguments := []any{asOf.UnixMilli(), initiativeID}
+	if !changedSince.IsZero() {
+		statement += ` AND aggregate IN (SELECT aggregate FROM part WHERE initiative = ?2 AND last_at >= ?3
+			UNION SELECT id FROM aggregate WHERE kind = 'initiative' AND key = ?2)`
+		arguments = append(arguments, changedSince.UnixMilli())
+	}
+	query := sqlq.On(ctx, ws.DB).Query(statement, arguments...)
 
 	var outdatedIDs []int64
 	var outdatedSessions []string

@@ -160,6 +160,7 @@ CREATE TABLE IF NOT EXISTS part (
   body       BLOB NOT NULL,             -- empty: it adds nothing as things stand
   PRIMARY KEY (initiative, aggregate, session)
 ) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS part_by_change ON part (initiative, last_at);
 
 -- Who came onto the roll of an initiative, or changed for whom they sit, and when.
 CREATE TABLE IF NOT EXISTS enrolment (

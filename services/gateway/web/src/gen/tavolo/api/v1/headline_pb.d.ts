@@ -83,6 +83,14 @@ export declare type ListHeadlinesRequestJson = {
    * @generated from field: bool only_public = 165;
    */
   onlyPublic?: boolean;
+
+  /**
+   * Reads only what happened since the period began, so that the cost does not grow with older years. Each headline
+   * then has only its first page, its basis and the caution users_absent. It may lack the waits from earlier on.
+   *
+   * @generated from field: bool first_page_only = 850;
+   */
+  firstPageOnly?: boolean;
 };
 
 /**

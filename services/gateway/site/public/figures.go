@@ -1,0 +1,101 @@
+package public
+
+import (
+	"cmp"
+	"io"
+	"strings"
+
+	"tavolo/internal/paths"
+	"tavolo/internal/publiclist"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/headlinetext"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+)
+
+var figuresTemplate = doc.NewTemplate(listFiles, "figures.html", "firstpage.html")
+
+// figuresPage has the figures of all years about a department's public groups, as members may read them. It has none of
+// the department's answers to cautions, which were written for evaluators.
+type figuresPage struct {
+	Title, ListAddress string
+	// FirstPage is nil without decisions.
+	FirstPage *firstPage
+	Basis     string
+	Path      []string
+	Cautions  []string
+	Limits    string
+}
+
+func (p figuresPage) Render(w io.Writer, frame doc.Frame) error {
+	return frame.Write(w, figuresTemplate, doc.Head{Title: p.Title}, p)
+}
+
+func showFigures(r *site.Request) error {
+	return r.ShowPublic(func() (doc.Page, error) { return loadFigures(r) })
+}
+
+func loadFigures(r *site.Request) (doc.Page, error) {
+	filter, departments, err := loadList(r, r.Workspace())
+	if err != nil {
+		return nil, err
+	}
+
+	department := departments[0]
+	page := figuresPage{
+		Title:       r.Say("page/public-figures-title", "name", typed.Isolate(cmp.Or(department.Name, department.Id))),
+		ListAddress: publiclist.Address(filter, ""),
+	}
+	result, err := loadResult(r, filter, &apiv1.ListHeadlinesRequest{})
+	if result != nil {
+		page.describe(r.Locale(), result, department)
+	}
+	return page, err
+}
+
+func (p *figuresPage) describe(loc doc.Locale, result *result, department *apiv1.WorkspaceView) {
+	writer := headlinetext.Writer{Language: string(loc), Groups: map[string]string{}}
+	for _, group := range department.Initiatives {
+		writer.Groups[group.Id] = publiclist.GroupTitle(department, group.Id)
+	}
+
+	p.FirstPage = newFirstPage(loc, result)
+	p.FirstPage.Period = loc.Say("page/public-all-years")
+	p.Basis, p.Path = writer.DescribeSample(result.Basis), pathLines(loc, writer, result.Path.GetAll())
+	for _, entry := range headlinetext.Shown(result.Cautions) {
+		if !result.tooFewAttended || !revealsRole(entry[0]) {
+			p.Cautions = append(p.Cautions, writer.DescribeEntry(entry))
+		}
+	}
+
+	limits := append([]string{loc.Say("page/blind-spots") + ":"}, writer.DescribeBlindSpots(result.Headline)...)
+	if len(p.Cautions) == 0 {
+		limits = append([]string{writer.NoCautions(result.Headline)}, limits...)
+	}
+	p.Limits = strings.Join(limits, " ")
+}
+
+func pathLines(loc doc.Locale, writer headlinetext.Writer, steps []*apiv1.PathStep) (lines []string) {
+	if paths.Raised(steps) == 0 {
+		return nil
+	}
+
+	for _, step := range steps {
+		line := writer.StepName(step.Code) + ": " + doc.Itoa(step.Reached)
+		if step.Waiting > 0 {
+			line += " · " + loc.Say("page/path-waiting", "n", step.Waiting)
+		}
+		if step.Lost > 0 {
+			line += " · " + loc.Say("page/path-lost", "n", step.Lost)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func revealsRole(caution *apiv1.Caution) bool {
+	code := evidence.CautionCode(caution.Code)
+	return code == evidence.NoRole || code == evidence.NotInvited || code == evidence.Fragile
+}

@@ -1,0 +1,126 @@
+package public
+
+import (
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/firstpagetext"
+	"tavolo/internal/italy"
+	"tavolo/internal/notetext"
+	"tavolo/internal/publiclist"
+	"tavolo/pkg/domain/evidence"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+)
+
+// firstPage is the role of service users in each matter, in a department's public groups. It has no counts by role,
+// because the list withholds the role in a decision in which only one service user took part.
+type firstPage struct {
+	Period   string
+	Headline firstpagetext.Headline
+	Rows     []matterRow
+	Answers  firstpagetext.Answers
+	// Address is that of the figures of all years. It is empty on that page.
+	Address string
+}
+
+type matterRow struct {
+	firstpagetext.Row
+	// Latest is empty unless the row has a decision whose wording is public.
+	Latest doc.Line
+}
+
+// recentMonths keeps the year before in view until the secret answers of a new year have entered the totals.
+const recentMonths = 6
+
+// loadFirstPage returns nil without decisions. latest is the first page of their list.
+func loadFirstPage(r *site.Request, filter *feedv1.PublicFilter, latest []*apiv1.GroupDecision) (*firstPage, error) {
+	if len(latest) == 0 {
+		return nil, nil
+	}
+
+	year := latest[0].At.AsTime().In(italy.Zone).AddDate(0, -recentMonths, 0).Year()
+	from := timestamppb.New(time.Date(year, time.January, 1, 0, 0, 0, 0, italy.Zone))
+	result, err := loadResult(r, filter, &apiv1.ListHeadlinesRequest{
+		Period: &apiv1.EvidencePeriod{From: from}, FirstPageOnly: true,
+	})
+	if result == nil {
+		return nil, err
+	}
+
+	page := newFirstPage(r.Locale(), result)
+	page.Period, page.Address = r.Say("page/public-since", "day", r.Locale().Date(from)), publiclist.Address(filter, "/figures")
+	return page, nil
+}
+
+// result is a department's headline as the public may read it.
+type result struct {
+	*apiv1.Headline
+	// tooFewAttended is true if a role would describe one person, or say that none of those present is a service user.
+	tooFewAttended bool
+}
+
+// loadResult returns nil if no decision counts.
+func loadResult(r *site.Request, filter *feedv1.PublicFilter, request *apiv1.ListHeadlinesRequest) (*result, error) {
+	var public access.Reader
+	request.Workspace, request.Initiative, request.Area = filter.Workspace, filter.Initiative, filter.Area
+	request.OnlyPublic = true
+	access.RestrictHeadlines(&public, request)
+
+	list, err := rpc.ListHeadlines.Unredacted(public.HideSides(r.Context()), r.API, request)
+	if err != nil || len(list.Headlines) == 0 || list.Basis.GetDecisions() == 0 {
+		return nil, err
+	}
+
+	headline := list.Headlines[0]
+	tooFewAttended := headline.Basis.GetUsers() == 1 || slices.ContainsFunc(headline.Cautions, saysNoUserAttended)
+	public.RedactHeadlines(list)
+	return &result{headline, tooFewAttended}, nil
+}
+
+func saysNoUserAttended(caution *apiv1.Caution) bool {
+	return evidence.CautionCode(caution.Code) == evidence.UsersAbsent && caution.Share.GetN() == caution.Share.GetOf()
+}
+
+func newFirstPage(loc doc.Locale, result *result) *firstPage {
+	writer := firstpagetext.Writer{Language: string(loc), Now: time.Now()}
+	page := &firstPage{Answers: writer.Answers(result.FirstPage)}
+	for _, row := range result.FirstPage.GetRows() {
+		if result.tooFewAttended && row.Decisions > 0 {
+			row.Word = string(evidence.WordWithheld)
+		}
+
+		worded := matterRow{Row: writer.Row(row)}
+		if quote := latestQuote(row); quote != nil {
+			worded.Latest = doc.Line{{Text: writer.Quote(quote).Text, Href: doc.DecisionAddress(result.Workspace, quote.Decision)}}
+		}
+		page.Rows = append(page.Rows, worded)
+	}
+
+	page.Headline = writer.Headline(result.FirstPage)
+	return page
+}
+
+func latestQuote(row *apiv1.MatterRow) (latest *apiv1.Quote) {
+	for _, part := range row.Parts {
+		for _, quote := range part.Latest {
+			isPublic := quote.Wording != "" && quote.Wording != notetext.Ellipsis
+			// Ties go by id, because the order of the parts would tell the role.
+			if isPublic && (latest == nil || isLater(quote, latest)) {
+				latest = quote
+			}
+		}
+	}
+	return latest
+}
+
+func isLater(a, b *apiv1.Quote) bool {
+	order := a.At.AsTime().Compare(b.At.AsTime())
+	return order > 0 || order == 0 && a.Decision > b.Decision
+}
