@@ -20,6 +20,7 @@ import (
 //	RecordAgreement    does the same, and so does RecordOutsideDecision
 //	TakeBackOutcome    drops the outcome's open tasks
 //	TakeTask           gives the task's decision its due date and its result, like the other commands of tasks
+//	ForgetParticipant  does the same for the tasks that it drops
 //	RecordFollowUp     ends the members' approvals if its meeting has closed, and so does ReviewTask
 //	AnswerCircle       notes in the item of a round that the participant spoke on it
 //	CorrectAttendance  takes people who were not there out of the session's agreements and outside decisions
@@ -84,8 +85,8 @@ func SideEffects(
 	case *commandv1.Command_TakeBackOutcome:
 		return dropOpenTasks(target, load, ownEvents[0].OccurredAt)
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
-		*commandv1.Command_ReviewTask:
-		ofDecision, decisionErr := updateDecisionOfTask(target, cmd, ownEvents, load)
+		*commandv1.Command_ReviewTask, *commandv1.Command_ForgetParticipant:
+		ofDecision, decisionErr := updateDecisionsOfTasks(target, cmd, ownEvents, load)
 		ofMeeting, meetingErr := outdateApprovals(target.Key, cmd, load, at)
 		return append(ofDecision, ofMeeting...), cmp.Or(decisionErr, meetingErr)
 	case *commandv1.Command_RecordFollowUp:
@@ -194,7 +195,7 @@ func InvolvesOtherAggregates(cmd *commandv1.Command) bool {
 	case *commandv1.Command_RecordMemberRequest:
 		return !isImport(cmd)
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
-		*commandv1.Command_ReviewTask:
+		*commandv1.Command_ReviewTask, *commandv1.Command_ForgetParticipant:
 		return true
 	case *commandv1.Command_RecordFollowUp:
 		return reportingSession(cmd) != ""
@@ -241,13 +242,12 @@ func RelatedKeys(target Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 		groupKey, _ := target.InitiativeKey()
 		return []Key{groupKey}, nil
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
-		*commandv1.Command_ReviewTask:
+		*commandv1.Command_ReviewTask, *commandv1.Command_ForgetParticipant:
 		group, err := load(target)
 		if err != nil {
 			return nil, err
 		}
-		votes := keysWithin(target, Decision, []string{decisionOfTask(group.Initiative, cmd)})
-		return append(votes, keysWithin(target, Session, []string{reportingSession(cmd)})...), nil
+		return append(decisionsOfTasks(group, cmd), keysWithin(target, Session, []string{reportingSession(cmd)})...), nil
 	case *commandv1.Command_RecordFollowUp:
 		return keysWithin(target, Session, []string{reportingSession(cmd)}), nil
 	case *commandv1.Command_AnswerCircle:

@@ -147,6 +147,30 @@ func TestManagementCorrectsAnOpinionThatIsDone(t *testing.T) {
 	}
 }
 
+func TestSignedInHolderOfTheLinkAnswersInPerson(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupAdvises))
+	e.must(groupLink("secret"), report("", handedOver), byMember("d1", answer(true, nil, "secret")))
+
+	if given := e.decision(d1).Request().Answer; given.IsWrittenDown() || given.By != "d1" {
+		t.Errorf("answer = %v, want d1's own", given.ActRecorded)
+	}
+}
+
+func TestUndoKeepsEarlierLinesOfNews(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupAdvises))
+	e.must(report("", notYet))
+	first := e.decision(d1).Acts[0].Seq
+	undo := report("", notYet)
+	undo.Undo = true
+	e.must(report("", notYet), undo)
+
+	if acts := e.decision(d1).Acts; len(acts) != 1 || acts[0].Seq != first {
+		t.Errorf("acts = %v, want only the first", acts)
+	}
+}
+
 func TestNamedManagementGetsRequestsAtOnce(t *testing.T) {
 	t.Parallel()
 	e := eveningWith(t, &commandv1.NameManagement{Workspace: "dsm", Initiative: "csm", Participant: new("d1")})
@@ -180,6 +204,16 @@ func TestDecisionIsDoneWhenItsTasksAre(t *testing.T) {
 	review.Step = 0
 	e.must(review, &commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, Due: new("2020-01-01")})
 	e.wantLabel(decision.LabelOverdue)
+}
+
+func TestErasedMembersTaskNoLongerBindsItsDecision(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupDecides))
+	e.must(taskOfDecision("2020-01-01"))
+	e.wantLabel(decision.LabelOverdue)
+
+	e.must(&commandv1.ForgetParticipant{Workspace: "dsm", Initiative: "csm", Participant: "u1"})
+	e.wantLabel(decision.LabelDecided)
 }
 
 func TestTakingBackAnOutcomeDropsItsTasks(t *testing.T) {

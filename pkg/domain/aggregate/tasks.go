@@ -38,23 +38,33 @@ func checkTaskReferences(group *Aggregate, cmd *commandv1.Command, load Load) er
 	return err
 }
 
-func updateDecisionOfTask(
-	group *Aggregate, cmd *commandv1.Command, taskEvents []*eventv1.Event, load Load,
-) ([]SideEffect, error) {
-	id := decisionOfTask(group.Initiative, cmd)
-	if id == "" {
-		return nil, nil
+// decisionsOfTasks returns the decisions whose tasks a command can change. An erasure drops the person's open tasks.
+func decisionsOfTasks(group *Aggregate, cmd *commandv1.Command) []Key {
+	ids := []string{decisionOfTask(group.Initiative, cmd)}
+	if erasure := cmd.GetForgetParticipant(); erasure != nil {
+		for _, task := range group.Initiative.Tasks {
+			if task.Open() && task.Participant == erasure.Participant {
+				ids = append(ids, task.Decision)
+			}
+		}
 	}
-	vote, err := load(Key{Decision, id})
-	if err != nil {
-		return nil, err
-	}
+	return keysWithin(group.Key, Decision, ids)
+}
 
-	facts := vote.Decision.FollowTasks(group.after(taskEvents).Initiative.TaskProgress(id))
-	if len(facts) == 0 {
-		return nil, nil
+func updateDecisionsOfTasks(
+	group *Aggregate, cmd *commandv1.Command, taskEvents []*eventv1.Event, load Load,
+) (changes []SideEffect, err error) {
+	for _, key := range decisionsOfTasks(group, cmd) {
+		vote, err := load(key)
+		if err != nil {
+			return nil, err
+		}
+
+		if facts := vote.Decision.FollowTasks(group.after(taskEvents).Initiative.TaskProgress(key.ID)); len(facts) > 0 {
+			changes = append(changes, SideEffect{Key: key, Events: decider.Events(taskEvents[0].OccurredAt, facts...)})
+		}
 	}
-	return []SideEffect{{Key: vote.Key, Events: decider.Events(taskEvents[0].OccurredAt, facts...)}}, nil
+	return changes, nil
 }
 
 // keepTasks returns the events that give a replaced or corrected outcome the due date and the result of its tasks.

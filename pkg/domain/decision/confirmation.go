@@ -206,11 +206,9 @@ func answerConfirmation(
 
 	// A program that states no step was written when reasons stayed in the group.
 	acts[0].ReasonMayLeave = acts[0].ReasonMayLeave && c.Step != 0
-	switch {
-	case !isAddressee:
-		acts[0].By = request.Confirmer
-	case c.Link == "":
-		acts[0].By = actor.Participant
+	acts[0].By = request.Confirmer
+	if isAddressee { // the sender is empty if they hold the link and are not signed in
+		acts[0].By = actor.GetParticipant()
 	}
 
 	for _, act := range acts {

@@ -148,7 +148,7 @@ func (s *State) isReplacedBy(a Act, c *commandv1.RecordFollowUp) bool {
 		return false
 	case c.Undo:
 		undoesItsAnswer := IsAnswer(c.Step) && step == stepDone
-		return a.InSession == c.InSession && (step == c.Step || undoesItsAnswer)
+		return a.InSession == c.InSession && (step == c.Step && !s.isRepeatedLater(a) || undoesItsAnswer)
 	case IsAnswer(c.Step) && IsAnswer(step):
 		return true
 	case c.InSession == "" || a.InSession != c.InSession || step == stepSent:
@@ -157,6 +157,13 @@ func (s *State) isReplacedBy(a Act, c *commandv1.RecordFollowUp) bool {
 		return step == stepNotYet
 	}
 	return step != stepDone || c.Step != stepYes && c.Step != stepInPart
+}
+
+// isRepeatedLater is true of an earlier line of news, which stays if the latest one is undone.
+func (s *State) isRepeatedLater(a Act) bool {
+	return slices.ContainsFunc(s.Acts[a.Number+1:], func(later Act) bool {
+		return later.Kind == a.Kind && later.InSession == a.InSession && later.IsWrittenDown()
+	})
 }
 
 // checkStep reports whether a step adds something, or refuses it.
