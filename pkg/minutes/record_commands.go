@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/notetext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/workspace"
@@ -74,6 +75,8 @@ type Recorded struct {
 	// OnlyMentioned lists the short ids of the participants of Session who are not on the attendance list, such as the
 	// director who answered later.
 	OnlyMentioned []string
+	// MarkedNames holds the names within the recorded texts. Their owners may have taken another name since.
+	MarkedNames []notetext.Person
 	// AsApproved is the baseline at the time when the minutes were approved, which is what an export has. It is nil for
 	// a draft.
 	AsApproved *Recorded

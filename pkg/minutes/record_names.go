@@ -13,8 +13,25 @@ import (
 func NameFinder(
 	f *File, recorded *Recorded, pseudonyms map[string]string,
 ) func(text string) ([]*peoplev1.NameInText, error) {
-	names := sync.OnceValue((&importPlan{file: f, baseline: recorded, pseudonyms: pseudonyms}).names)
-	return func(text string) ([]*peoplev1.NameInText, error) { return names().Find(text, f.Initiative.ID), nil }
+	names := sync.OnceValue(func() *notetext.Names {
+		people := (&importPlan{file: f, baseline: recorded, pseudonyms: pseudonyms}).people()
+
+		// A correction encrypts its texts anew, and must not lose the mark of a name that its owner no longer has.
+		const behindAllMembers = 2
+		for _, marked := range recorded.MarkedNames {
+			marked.Distance = behindAllMembers
+			people = append(people, marked)
+		}
+		return notetext.NewNames(people)
+	})
+
+	return func(text string) ([]*peoplev1.NameInText, error) {
+		found := names().Find(text, f.Initiative.ID)
+		for _, name := range found {
+			name.Participants = slices.DeleteFunc(slices.Clone(name.Participants), func(id string) bool { return id == "" })
+		}
+		return found, nil
+	}
 }
 
 // keepRecordedNames gives the titles and questions of f their recorded text if the two differ only by hidden names,

@@ -121,8 +121,9 @@ func paragraphID(itemID string, number int) string {
 	return hex.EncodeToString(hash[:6]) + "-" + strconv.Itoa(number)
 }
 
-func (p *importPlan) names() *notetext.Names {
-	var people []notetext.Person
+func (p *importPlan) names() *notetext.Names { return notetext.NewNames(p.people()) }
+
+func (p *importPlan) people() (people []notetext.Person) {
 	for _, id := range slices.Sorted(maps.Keys(p.baseline.Members)) {
 		if member := p.baseline.Members[id]; member.Body == "" {
 			people = append(people, notetext.Person{ID: member.Participant, Name: member.Name, Distance: 1})
@@ -134,5 +135,5 @@ func (p *importPlan) names() *notetext.Names {
 			people = append(people, notetext.Person{ID: p.pseudonyms[participant.ID], Name: name})
 		}
 	}
-	return notetext.NewNames(people)
+	return people
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"tavolo/internal/notetext"
 	"tavolo/pkg/domain/workspace"
 )
 
@@ -31,6 +32,7 @@ type loggedStateJSON struct {
 	Notes         map[string][]RecordedParagraph `json:",omitempty"`
 	Acts          map[string]ActOrigins          `json:",omitempty"`
 	OnlyMentioned []string                       `json:",omitempty"`
+	MarkedNames   []notetext.Person              `json:",omitempty"`
 	AsApproved    *Recorded                      `json:",omitempty"`
 }
 
@@ -41,7 +43,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		Department: r.Department, Initiative: r.Initiative, Members: r.Members, Items: r.Items, Frozen: r.Frozen,
 		Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided,
 		FixedSources: r.FixedSources, HeldHere: r.HeldHere, Places: r.regionHistory, Notes: r.Notes,
-		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, AsApproved: r.AsApproved,
+		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, MarkedNames: r.MarkedNames, AsApproved: r.AsApproved,
 	}
 
 	if r.Session != nil {
@@ -68,7 +70,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		Frozen: state.Frozen, Unfinished: state.Unfinished, Unsaid: state.Unsaid, Mended: state.Mended,
 		StandingRules: state.StandingRules, Decided: state.Decided, FixedSources: state.FixedSources,
 		HeldHere: state.HeldHere, regionHistory: state.Places, Notes: state.Notes, AsApproved: state.AsApproved,
-		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned,
+		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned, MarkedNames: state.MarkedNames,
 	}
 
 	if len(state.Session) == 0 {

@@ -86,6 +86,25 @@ func TestCorrectedMemberRequestKeepsItsLaterAnswer(t *testing.T) {
 	marta.ExpectPage(notedFile+"json", nil, http.StatusOK, "asked_by", "Il Comune", "Solo una panchina")
 }
 
+func TestCorrectionKeepsAFormerNameInTheGroup(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta := e.devices["Marta"]
+	e.send(e.operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	e.agreeOn("Al lago con Ada")
+	e.send(marta, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+	MustCallAs[apiv1.MeView](e.devices["Ada"], &apiv1.RenameRequest{Name: "Fiordaliso"})
+	Until(t, "Ada has her new name", func() bool { return FindParticipant(marta.Initiative(), e.ids["Ada"]).Name == "Fiordaliso" })
+
+	file := strings.Replace(e.minutes()["JSON"], "Al lago con Ada", "Al mare con Ada", 1)
+	receipt := MustCallAs[commandv1.Receipt](marta, &apiv1.ImportMinutesRequest{Name: "verbale.json", File: []byte(file)})
+	MustCallAs[apiv1.DecisionView](marta, &apiv1.GetDecisionRequest{
+		Workspace: DSM, Decision: notedAgreement, AtLeastSequence: receipt.Sequence,
+	})
+	e.server.Browser().ExpectPage("/public/"+DSM, nil, http.StatusOK, "Al mare con […]")
+}
+
 func TestImport_SaysThatACorrectionNeedsAReason(t *testing.T) {
 	t.Parallel()
 

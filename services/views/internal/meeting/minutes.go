@@ -92,7 +92,8 @@ func getRecorded(
 		return nil, err
 	}
 
-	err = ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) {
+	decrypter := ws.Decrypter().Unrestricted()
+	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		existing = aggregates.Recorded(decrypt)
 		if approved != nil {
 			existing.AsApproved = approved.Recorded(decrypt)
@@ -102,6 +103,7 @@ func getRecorded(
 		return nil, err
 	}
 
+	existing.MarkedNames = decrypter.MarkedNames()
 	encoded, err := json.Marshal(existing)
 	return &apiv1.RecordedResponse{Recorded: encoded, Sequence: ws.Sequence()}, err
 }

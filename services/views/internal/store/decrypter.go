@@ -43,6 +43,7 @@ type Decrypter struct {
 	encrypted      []*peoplev1.SealedWords
 	decrypted      []string // the plain texts so far; decrypted[i] belongs to encrypted[i]
 	decryptedBytes int
+	markedNames    []notetext.Person
 }
 
 // textKey identifies a sealed text. It includes the commit and the field, because a text can be decrypted only at the
@@ -161,6 +162,7 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 			if words, err = filter.show(ctx, req.Words[i], words); err != nil {
 				return err
 			}
+			d.noteMarkedNames(words)
 			text, err := d.withAllowedNames(ctx, words)
 			if err != nil {
 				return err

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"slices"
 
 	"tavolo/internal/notetext"
 	"tavolo/pkg/domain/aggregate"
@@ -12,6 +13,28 @@ import (
 func (d *Decrypter) NamesAsInMinutes() *Decrypter {
 	d.namesAsInMinutes = true
 	return d
+}
+
+// MarkedNames returns the names within the texts of an unrestricted decrypter, as they were typed. The ID is empty if the
+// mark does not say whose name it is. Outsiders get none.
+func (d *Decrypter) MarkedNames() []notetext.Person { return d.markedNames }
+
+func (d *Decrypter) noteMarkedNames(opened *peoplev1.OpenedWords) {
+	if !d.unrestricted {
+		return
+	}
+
+	for _, name := range opened.Names {
+		owners := name.Participants
+		if len(owners) == 0 {
+			owners = []string{""}
+		}
+		for _, owner := range owners {
+			if person := (notetext.Person{ID: owner, Name: opened.Text[name.Start:name.End]}); !slices.Contains(d.markedNames, person) {
+				d.markedNames = append(d.markedNames, person)
+			}
+		}
+	}
 }
 
 // withAllowedNames returns a text without the names that their owners do not allow (docs/rules/notes.md).
