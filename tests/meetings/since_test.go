@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -80,6 +82,34 @@ func TestStandInsReportsAreLinesOfTheMinutes(t *testing.T) {
 		"Ada and Piero.", "!in part", "!The group decided", "!Not decided")
 }
 
+func TestApprovedMinutesKeepTheLinesOfStruckOutcomes(t *testing.T) {
+	t.Parallel()
+
+	const thirdSession = Orari + ":terzo"
+	e := openNotedMeeting(t)
+	e.askAndMeetAgain()
+	marta := e.devices["Marta"]
+	e.send(marta, answerInPart("Una al mese"),
+		&commandv1.RecordFollowUp{Workspace: DSM, Decision: lockerRequest, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: nextSession},
+		&commandv1.CloseSession{Workspace: DSM, Session: nextSession},
+		&commandv1.PrepareSession{Workspace: DSM, Session: thirdSession},
+		&commandv1.OpenSession{Workspace: DSM, Session: thirdSession},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: nextSession, InSession: thirdSession})
+	read := func() string {
+		file, _, _ := marta.Page("/v1/workspaces/"+DSM+"/sessions/"+nextSession+"/minutes.md", nil)
+		return file
+	}
+
+	approved := read()
+	ExpectTexts(t, "the approved minutes", approved, "Approved on", "Una navetta", "Una al mese", "Un armadietto")
+	e.send(marta, &commandv1.StrikeDecision{Workspace: DSM, Decision: shuttleRequest, Reason: ClearText("Un errore")},
+		&commandv1.StrikeDecision{Workspace: DSM, Decision: lockerRequest, Reason: ClearText("Un errore")})
+	if d := cmp.Diff(approved, read()); d != "" {
+		t.Errorf("the minutes have changed (-approved +now):\n%s", d)
+	}
+}
+
 func TestReasonLeavesTheGroupAtItsMeetingsClose(t *testing.T) {
 	t.Parallel()
 
@@ -98,6 +128,21 @@ func TestReasonLeavesTheGroupAtItsMeetingsClose(t *testing.T) {
 	ExpectTexts(t, "the public page during the meeting", published("Una navetta"), "!Una al mese")
 	e.send(e.devices["Marta"], &commandv1.CloseSession{Workspace: DSM, Session: nextSession})
 	published("Una al mese, dice […]")
+}
+
+func TestManagementsMemberIsOfferedAnEarlierRequest(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.askAndMeetAgain()
+	e.send(e.devices["Marta"],
+		&commandv1.RecordFollowUp{Workspace: DSM, Decision: shuttleRequest, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT},
+		&commandv1.NameManagement{Workspace: DSM, Initiative: Orari, Participant: new(e.ids["Piero"])})
+
+	page := func(id string) string { return "/w/" + DSM + "/d/" + id + "/page" }
+	e.devices["Piero"].ExpectPage(page(shuttleRequest), nil, http.StatusOK, "Answer for management")
+	e.devices["Piero"].ExpectPage(page(lockerRequest), nil, http.StatusOK, "!Answer for management") // it is unsent
+	e.devices["Ada"].ExpectPage(page(shuttleRequest), nil, http.StatusOK, "!Answer for management")
 }
 
 func TestSharedTaskKeepsItsWordsAfterAnErasure(t *testing.T) {

@@ -73,20 +73,22 @@ func selectOutcomes(ctx context.Context, ws *store.Workspace, groupID string, ye
 		from, to := ws.Now().AddDate(0, 0, -daysAfterWait), ws.Now().AddDate(1, 0, 0)
 		outcomes := store.Union(linked(tables.WaitingRequestToGroup, time.Time{}, to),
 			linked(tables.AnsweredRequestToGroup, from, to), linked(tables.AbandonedRequestToGroup, from, to))
-		return outcomes, firstErr
+		return slices.DeleteFunc(outcomes, isNoRequest), firstErr
 	}
 
 	start, end := tables.NewYear(year), tables.NewYear(year+1).Add(-time.Millisecond)
 	earlier := slices.Concat(linked(tables.WaitingRequestToGroup, time.Time{}, start),
 		linked(tables.CarriedOverRequestToGroup, start, start))
 	earlier = slices.DeleteFunc(earlier, func(outcome *aggregate.Aggregate) bool {
-		request := outcome.Decision.Request() // nil if it was struck a moment ago
-		return request == nil || request.SentAt.After(end)
+		return isNoRequest(outcome) || outcome.Decision.Request().SentAt.After(end)
 	})
 
 	outcomes := store.Union(earlier, linked(tables.AdoptedOutcomeToGroup, start, end))
 	return outcomes, firstErr
 }
+
+// isNoRequest is true of a request that was struck after its link had been read.
+func isNoRequest(outcome *aggregate.Aggregate) bool { return outcome.Decision.Request() == nil }
 
 // releasedOutcomes leaves out what stays in the group until a meeting has closed: its outcomes, and the reasons that it
 // wrote down. An addressee gets a request at once if someone sent it, but not if it only reached the member who

@@ -71,7 +71,10 @@ func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Works
 func (r *sessionRecord) earlierMeetings(ctx context.Context, ws *store.Workspace) ([]*aggregate.Aggregate, error) {
 	meeting := r.meeting.Session
 	start, isClosed := cmp.Or(meeting.OpenedAt, r.now), meeting.Phase == session.Closed
-	approved, err := ws.Linked(ctx, tables.SessionToLaterSession, r.meeting.ID)
+	linked, linkedErr := ws.Linked(ctx, tables.SessionToLaterSession, r.meeting.ID)
+	changed, changedErr := ws.ChangedSinceApproval(ctx, aggregate.Session, r.group.ID)
+	isApprovedElsewhere := func(other *aggregate.Aggregate) bool { return other.Session.Adoption.BySession != r.meeting.ID }
+	approved, err := store.Union(linked, slices.DeleteFunc(changed, isApprovedElsewhere)), cmp.Or(linkedErr, changedErr)
 
 	var last, drafts []*aggregate.Aggregate
 	if err == nil && meeting.ReviewsPreviousMinutes() && (!isClosed || len(approved) == 0) {

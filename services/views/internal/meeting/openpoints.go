@@ -53,11 +53,14 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 		return err
 	}
 
-	hasTaskRow, tasks := map[string]bool{}, r.group.Initiative.Tasks
+	hasTask, tasks := map[string]bool{}, r.group.Initiative.Tasks
 	for i := range tasks {
 		task := &tasks[i]
-		isOpen := task.Open() && meeting.Phase != session.Closed && task.Session != r.meeting.ID
-		if !isOpen && task.ReviewIn(r.meeting.ID).Step == 0 {
+		isOpen, isReviewed := task.Open() && meeting.Phase != session.Closed, task.ReviewIn(r.meeting.ID).Step != 0
+		if isOpen || isReviewed {
+			hasTask[task.Decision] = true
+		}
+		if !isReviewed && (!isOpen || task.Session == r.meeting.ID) {
 			continue
 		}
 
@@ -65,13 +68,13 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 		if point.outcome, err = r.outcomeOfTask(ctx, ws, task); err != nil {
 			return err
 		}
-		r.openPoints, hasTaskRow[task.Decision] = append(r.openPoints, point), true
+		r.openPoints = append(r.openPoints, point)
 	}
 
 	for _, outcome := range outcomes {
 		vote := outcome.Decision
-		isReported := slices.ContainsFunc(vote.Acts, func(a decision.Act) bool { return a.InSession == r.meeting.ID })
-		isDoneByTasks := hasTaskRow[outcome.ID] && vote.Kind() == decision.KindDecision && !isReported
+		isReported := slices.ContainsFunc(vote.Acts, r.hasWrittenDown)
+		isDoneByTasks := hasTask[outcome.ID] && vote.Kind() == decision.KindDecision && !isReported
 		if !strings.HasPrefix(outcome.ID, r.meeting.ID+":") && !isDoneByTasks {
 			r.openPoints = append(r.openPoints, r.outcomePoint(outcome))
 		}
@@ -90,24 +93,38 @@ func (r *sessionRecord) earlierOutcomes(ctx context.Context, ws *store.Workspace
 	meeting := r.meeting.Session
 	start := cmp.Or(meeting.OpenedAt, r.now)
 
-	var reported, unfinished, answered []*aggregate.Aggregate
-	var errs [3]error
+	var reported, changed, unfinished, answered []*aggregate.Aggregate
+	var errs [4]error
 	reported, errs[0] = ws.Linked(ctx, tables.OutcomeToReportingSession, r.meeting.ID)
+	changed, errs[3] = ws.ChangedSinceApproval(ctx, aggregate.Decision, r.group.ID)
+	for _, outcome := range changed {
+		if slices.ContainsFunc(slices.Concat(outcome.Decision.Acts, outcome.Decision.CorrectedActs), r.hasWrittenDown) {
+			reported = append(reported, outcome)
+		}
+	}
+
 	if meeting.Phase != session.Closed {
 		from := start.AddDate(-yearsOfSilence, 0, 0)
 		unfinished, errs[1] = ws.LinkedDuring(ctx, tables.UnfinishedOutcomeToGroup, r.group.ID, from, endOfTime)
 	}
 	if meeting.Phase != session.Closed || meeting.HeldLive() {
-		answered, errs[2] = r.answeredSinceLastMeeting(ctx, ws)
+		answered, errs[2] = r.answeredSinceLastMeeting(ctx, ws, changed)
 	}
 
 	// A meeting that was left open does not ask about later ones.
 	isLater := func(outcome *aggregate.Aggregate) bool { return outcome.Decision.ClosedAt.After(start) }
-	return store.Union(reported, slices.DeleteFunc(slices.Concat(answered, unfinished), isLater)), cmp.Or(errs[:]...)
+	outcomes := store.Union(reported, slices.DeleteFunc(slices.Concat(answered, unfinished), isLater))
+	slices.SortStableFunc(outcomes, func(a, b *aggregate.Aggregate) int {
+		return cmp.Compare(a.Decision.FirstSeq, b.Decision.FirstSeq)
+	})
+	return outcomes, cmp.Or(errs[:]...)
 }
 
+func (r *sessionRecord) hasWrittenDown(act decision.Act) bool { return act.InSession == r.meeting.ID }
+
+// answeredSinceLastMeeting also considers the outcomes in changed, which may have lost their link.
 func (r *sessionRecord) answeredSinceLastMeeting(
-	ctx context.Context, ws *store.Workspace,
+	ctx context.Context, ws *store.Workspace, changed []*aggregate.Aggregate,
 ) ([]*aggregate.Aggregate, error) {
 	start := cmp.Or(r.meeting.Session.OpenedAt, r.now)
 	earlier, err := ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, start)
@@ -129,7 +146,7 @@ func (r *sessionRecord) answeredSinceLastMeeting(
 	}
 	answered, err := ws.LinkedDuring(ctx, tables.AnsweredRequestToGroup, r.group.ID, from, until)
 
-	return slices.DeleteFunc(answered, func(outcome *aggregate.Aggregate) bool {
+	return slices.DeleteFunc(store.Union(answered, changed), func(outcome *aggregate.Aggregate) bool {
 		request := r.knownState(outcome).Request()
 		if request == nil || request.Answer == nil {
 			return true

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"strings"
 
 	"tavolo/pkg/domain/aggregate"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -17,12 +18,26 @@ func (w *Workspace) AsApproved(ctx context.Context, sessionID string) (*Workspac
 	}
 
 	approved := *w
-	approved.approval = meeting.Session.Adoption
+	approved.approval, approved.approvedSessionID = meeting.Session.Adoption, sessionID
 	return &approved, nil
 }
 
 // ApprovalSeq returns the log sequence at which a workspace from AsApproved stands, or 0 if it is the current one.
 func (w *Workspace) ApprovalSeq() uint64 { return w.approval.Seq }
+
+// ChangedSinceApproval returns a group's aggregates of a kind that existed at the approval and have changed since, so
+// that they may have lost links. It returns none for the current workspace.
+func (w *Workspace) ChangedSinceApproval(
+	ctx context.Context, kind aggregate.Kind, groupID string,
+) ([]*aggregate.Aggregate, error) {
+	if w.approval.Seq == 0 {
+		return nil, nil
+	}
+
+	const condition = `kind = ?1 AND key > ?2 || ':' AND key < ?2 || ';' AND ` + lastSeqSQL + ` > ?3
+		AND EXISTS (SELECT 1 FROM record WHERE record.aggregate = aggregate.id AND seq <= ?3)`
+	return w.listWhere(ctx, condition, string(kind), groupID, int64(w.approval.Seq))
+}
 
 // foldAsApproved returns an aggregate without commits if it was created after the approval.
 func (w *Workspace) foldAsApproved(ctx context.Context, rowID int64, key aggregate.Key) (*aggregate.Aggregate, error) {
@@ -31,8 +46,14 @@ func (w *Workspace) foldAsApproved(ctx context.Context, rowID int64, key aggrega
 		return agg, err
 	}
 
+	// Correcting or striking the outcome of another meeting does not end this approval, so it must change nothing here.
+	belongs := aggregate.AsApproved(w.approval.Seq)
+	if key.Kind == aggregate.Decision && !strings.HasPrefix(key.ID, w.approvedSessionID+":") {
+		belongs = func(seq uint64, _ *eventv1.Event) bool { return seq <= w.approval.Seq }
+	}
+
 	// The meeting that approves the minutes may have tapped a wrong answer just before, and undo it just after.
-	approvedSeq, atApproval, belongs := agg.Seq, agg.Decision, aggregate.AsApproved(w.approval.Seq)
+	approvedSeq, atApproval := agg.Seq, agg.Decision
 	err := tables.Fold(ctx, w.DB, rowID, agg, tables.NoSeqLimit, func(seq uint64, event *eventv1.Event) bool {
 		return belongs(seq, event) || atApproval != nil && atApproval.TakesBackSlip(event)
 	})

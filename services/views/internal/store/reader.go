@@ -127,9 +127,12 @@ type Workspace struct {
 	DB sqlq.Querier
 
 	database    *database
-	cutoff      uint64           // for the tables of an earlier time: the sequence of their last commit
-	snapshotSeq uint64           // the sequence of the last commit that the transaction of Begin sees; 0 outside a transaction
-	approval    session.Adoption // set by AsApproved
+	cutoff      uint64 // for the tables of an earlier time: the sequence of their last commit
+	snapshotSeq uint64 // the sequence of the last commit that the transaction of Begin sees; 0 outside a transaction
+
+	// These are set by AsApproved.
+	approval          session.Adoption
+	approvedSessionID string
 }
 
 func (r *Reader) workspace(id string, d *database) *Workspace {
