@@ -88,6 +88,14 @@ func Step(lang string, step eventv1.FollowUpStep, due string) string {
 	return join(o.say(stepKeys[step]), o.say("page/outcome-due", "day", daywords.Deadline(lang, due)))
 }
 
+// Answer words a code of RequestSummary.answer. It returns "" for none.
+func Answer(lang, code string) string {
+	if code == "" {
+		return ""
+	}
+	return Step(lang, eventv1.FollowUpStep(eventv1.FollowUpStep_value["FOLLOW_UP_STEP_"+strings.ToUpper(code)]), "")
+}
+
 var stepKeys = map[eventv1.FollowUpStep]string{
 	eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT:            "page/outcome-step-sent",
 	eventv1.FollowUpStep_FOLLOW_UP_STEP_YES:             "page/outcome-step-yes",

@@ -2,13 +2,11 @@ package outcometext
 
 import (
 	"strconv"
-	"strings"
 	"time"
 
 	"tavolo/internal/notetext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -26,9 +24,7 @@ func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
 	switch label := decision.Label(summary.GetLabel()); label {
 	case decision.LabelAccepted, decision.LabelAcceptedInPart, decision.LabelAnswered, decision.LabelRefused:
 	default:
-		if code := summary.GetRequest().GetAnswer(); code != "" {
-			answer = Step(lang, eventv1.FollowUpStep(eventv1.FollowUpStep_value["FOLLOW_UP_STEP_"+strings.ToUpper(code)]), "")
-		}
+		answer = Answer(lang, summary.GetRequest().GetAnswer())
 	}
 
 	return join(Waited(lang, summary, now), answer, words.Sentences())

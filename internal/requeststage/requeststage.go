@@ -65,3 +65,11 @@ func IsAddressedTo(participant string, outcome *apiv1.ListedOutcome, management 
 	isUsual := management.GetParticipant() == participant && IsWithManagement(outcome.Summary)
 	return participant != "" && (isUsual || outcome.Request.GetConfirmer() == participant)
 }
+
+// Writer returns the member who wrote down the answer or, while there is none, that the request was handed over.
+func Writer(request *apiv1.ConfirmationView) string {
+	if request.GetAnsweredAt() != nil {
+		return request.AnswerRecordedBy
+	}
+	return request.GetSendingRecordedBy()
+}

@@ -6,7 +6,6 @@ import (
 
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -30,9 +29,9 @@ func outcomeColumns() []Column {
 		words := inBothLanguages(func(lang string) string { return outcometext.Label(lang, label) })
 		labels = append(labels, Value{string(label), words})
 	}
-	for _, answer := range answerSteps {
-		words := inBothLanguages(func(lang string) string { return outcometext.Step(lang, answer.step, "") })
-		answers = append(answers, Value{answer.code, words})
+	for _, code := range []string{"yes", "in_part", "no", "answered"} {
+		words := inBothLanguages(func(lang string) string { return outcometext.Answer(lang, code) })
+		answers = append(answers, Value{code, words})
 	}
 
 	// One member's request gives no role, so it has no row.
@@ -44,14 +43,6 @@ func outcomeColumns() []Column {
 		codeColumns(labelledValues("answer_source/", "addressee", "written_down"), "answer_source"),
 		codeColumns(labelledValues("followed/", "yes", "in_part", "no"), "followed"),
 	)
-}
-
-var answerSteps = []struct {
-	code string
-	step eventv1.FollowUpStep
-}{
-	{"yes", eventv1.FollowUpStep_FOLLOW_UP_STEP_YES}, {"in_part", eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART},
-	{"no", eventv1.FollowUpStep_FOLLOW_UP_STEP_NO}, {"answered", eventv1.FollowUpStep_FOLLOW_UP_STEP_ANSWERED},
 }
 
 // outcomeCells has no reason and no name of a body, because the tables hold no free text.

@@ -85,11 +85,11 @@ func (l translator) roleOfUsers(entry *feedv1.Entry) string {
 		}
 
 		// The reasons of this role speak of the past, which can contradict a request's wait.
-		reason := l.text("reason/" + role.Reason)
+		sentence := l.text("feed/role", "role", l.text("role/"+role.Role))
 		if role.Role == "consultative" && decision.Kind(Summary(entry).Kind) == decision.KindRequest {
-			reason = " " // an empty argument would read as an ellipsis
+			return sentence
 		}
-		return strings.TrimSpace(l.text("feed/role", "role", l.text("role/"+role.Role), "reason", reason))
+		return sentence + " " + l.text("reason/"+role.Reason)
 	}
 
 	return ""

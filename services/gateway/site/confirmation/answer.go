@@ -5,6 +5,7 @@ import (
 	"embed"
 	"io"
 	"slices"
+	"strings"
 
 	"tavolo/internal/outcometext"
 	"tavolo/internal/requeststage"
@@ -28,7 +29,7 @@ type answerPage struct {
 	StillWaiting []string
 	Again        string
 
-	// Written are the steps that the group wrote down, which the management can correct.
+	// Written are the requests whose wait the group has ended, with an answer or without. The management can correct it.
 	Waiting, Written []requestFields
 	// Command is the form's id, from which each command's id is derived.
 	Command, Effect, Button string
@@ -39,9 +40,10 @@ type requestFields struct {
 	entry
 	Key, Wording, About, Href, Problem string
 	Status                             *doc.Status
-	// Choices is empty if the fields ask only when the request arrived.
-	Choices  []forms.Option
-	TakesDay bool
+	Choices                            []forms.Option
+	TakesDay                           bool
+	// AsksArrival is true if the group wrote down that it handed the request over. ArrivedOnlyNow contradicts that.
+	AsksArrival, ArrivedOnlyNow bool
 	// Fold is the title under which the choices are folded away, or "".
 	Fold string
 }
@@ -111,8 +113,10 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 
 	summary, words := request.Summary, box.words(loc, request)
 	fields := requestFields{
-		entry: answer, Key: fieldKey(request.Id), Wording: wording(loc, summary), Problem: answer.problem,
+		entry: answer, Key: fieldKey(request.Id), Wording: wording(loc, summary),
+		Problem: cmp.Or(answer.problem, arrival.problem),
 		Choices: answerChoices(loc, summary, answer.Choice), TakesDay: !isLegalityCheck(summary),
+		AsksArrival: requeststage.HasWrittenSending(summary) && !arrival.recorded, ArrivedOnlyNow: arrival.Choice != "",
 	}
 	if summary.Kind == string(decision.KindRequest) && !summary.Request.GetOpenQuestion() {
 		words.Whose = "" // the usual case needs no word
@@ -134,12 +138,6 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 		fields.Status, fields.Fold = loc.Outcome(summary), loc.Say("page/confirm-correct")
 		p.Written = append(p.Written, fields)
 	}
-
-	if requeststage.HasWrittenSending(summary) && !arrival.recorded {
-		p.Written = append(p.Written, requestFields{
-			entry: arrival, Key: fields.Key, Wording: wording(loc, summary), About: words.Course, Problem: arrival.problem,
-		})
-	}
 }
 
 // addOutcomeOfEntry takes nil for a request that has left the page.
@@ -153,10 +151,12 @@ func (p *answerPage) addOutcomeOfEntry(loc doc.Locale, request *apiv1.ListedOutc
 		return
 	}
 
-	problem := doc.Link{Text: title + ": " + answer.problem}
-	hasProblem := func(f requestFields) bool { return f.Decision == answer.Decision && f.Choice == answer.Choice }
-	if answer.Choice != choiceArrived && slices.ContainsFunc(slices.Concat(p.Waiting, p.Written), hasProblem) {
-		problem.Href = "#r-" + fieldKey(answer.Decision)
+	if strings.TrimRight(title, ".?!…:;") == title {
+		title += ":"
+	}
+	problem, key := doc.Link{Text: title + " " + answer.problem}, fieldKey(answer.Decision)
+	if slices.ContainsFunc(slices.Concat(p.Waiting, p.Written), func(f requestFields) bool { return f.Key == key }) {
+		problem.Href = "#r-" + key
 	}
 	p.Problems = append(p.Problems, problem)
 }
@@ -228,12 +228,18 @@ func buildUnsentPage(loc doc.Locale, formID string, entries []*entry) answerPage
 	}
 
 	for _, answer := range entries {
-		fields := requestFields{entry: *answer, Key: fieldKey(answer.Decision), Wording: wording(loc, nil), TakesDay: true}
-		if answer.Choice != choiceArrived {
-			summary := &feedv1.Summary{Request: &feedv1.RequestSummary{OpenQuestion: answer.Choice == choiceAnswered}}
-			fields.Choices = answerChoices(loc, summary, answer.Choice)
+		key := fieldKey(answer.Decision)
+		if last := len(page.Waiting) - 1; last < 0 || page.Waiting[last].Key != key {
+			page.Waiting = append(page.Waiting, requestFields{Key: key, Wording: wording(loc, nil), TakesDay: true})
 		}
-		page.Waiting = append(page.Waiting, fields)
+
+		fields := &page.Waiting[len(page.Waiting)-1]
+		if answer.Choice == choiceArrived {
+			fields.AsksArrival, fields.ArrivedOnlyNow = true, true
+			continue
+		}
+		summary := &feedv1.Summary{Request: &feedv1.RequestSummary{OpenQuestion: answer.Choice == choiceAnswered}}
+		fields.entry, fields.Choices = *answer, answerChoices(loc, summary, answer.Choice)
 	}
 	return page
 }

@@ -35,11 +35,13 @@ func startWithRequests(t *testing.T) *Server {
 	}
 	requests := []*apiv1.ListedOutcome{
 		outcome("bus", "waiting", &feedv1.RequestSummary{SentAt: now}),
-		outcome("garden", "waiting", &feedv1.RequestSummary{SentAt: now}),
+		outcome("garden", "waiting", &feedv1.RequestSummary{SentAt: now, HandedOver: true}),
 		outcome("town", "waiting", &feedv1.RequestSummary{SentAt: now, ToOtherBody: true}),
 		outcome("unsent", "unanswered", &feedv1.RequestSummary{StoppedAt: now}),
 		outcome("sunday", "refused", &feedv1.RequestSummary{Answer: "no", AnsweredAt: now, WrittenDown: true}),
 	}
+
+	requests[0].Summary.Wording += "."
 
 	server := StartVoting(t)
 	Return(server, query.ListOutcomes, &apiv1.ListOutcomesResponse{
@@ -81,12 +83,25 @@ func TestLinkShowsOnlyWhatReachedTheManagement(t *testing.T) {
 	}
 }
 
+func TestHandedOverRequestIsListedOnce(t *testing.T) {
+	server := startWithRequests(t)
+
+	form := twoAnswers()
+	form.Set("arrived/orari.s.garden", "yes")
+	form.Del("due/orari.s.bus")
+	page := server.Submit(linkPage, form).WantBody(`name="arrived/orari.s.garden" value="yes" checked`).
+		WantBodyWithout("arrived/orari.s.bus")
+	if got := strings.Count(page.Body, "About garden"); got != 1 {
+		t.Errorf("the page has the request %d times, want once", got)
+	}
+}
+
 func TestIncompleteAnswerSendsNothingAndKeepsAll(t *testing.T) {
 	server := startWithRequests(t)
 
 	for missing, problem := range map[string]string{
 		"reason/orari.s.garden": "About garden: This answer needs a reason",
-		"due/orari.s.bus":       "About bus: Choose a day",
+		"due/orari.s.bus":       "About bus. Choose a day",
 		"answer/orari.s.garden": "About garden: Choose an answer",
 	} {
 		form := twoAnswers()

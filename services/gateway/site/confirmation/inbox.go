@@ -185,13 +185,7 @@ func (b inbox) words(loc doc.Locale, outcome *apiv1.ListedOutcome) outcometext.W
 		return people.Name(id)
 	}
 
-	request := outcome.Request
-	writer := request.GetSendingRecordedBy()
-	if request.GetAnsweredAt() != nil {
-		writer = request.AnswerRecordedBy
-	}
-
-	names := outcometext.Names{AskedBy: name(b.decision.GetAskedBy()), RecordedBy: name(writer)}
+	names := outcometext.Names{AskedBy: name(b.decision.GetAskedBy()), RecordedBy: name(requeststage.Writer(outcome.Request))}
 	words := loc.OutcomeWords(outcome.Summary, names)
 	// The summary lacks a reason that stays in the group. A link's holder can still read their own.
 	if b.link == "" || b.decision.GetRequest().GetOrigin() == apiv1.AnswerOrigin_ANSWER_ORIGIN_LINK {

@@ -34,6 +34,8 @@ type Input struct {
 	Public bool
 	// MayTakePart is true if the reader may take part in the group. Leads is true if the reader leads the meeting.
 	MayTakePart, Leads bool
+	// IsAddressee is true if the decision is a request that waits for the reader's answer.
+	IsAddressee bool
 	// GroupHasEnded is true if the group is read-only.
 	GroupHasEnded bool
 	// ReplacementID is the id of the open vote that replaces this one if it was cancelled. It is empty unless the
@@ -281,7 +283,7 @@ func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	case acceptsBallots && isParticipant:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-ballot"), Href: basePath + "/live"}
 		p.NoScriptHref = basePath + "/ballot"
-	case awaitsAnswer(view) && isParticipant && view.Request.GetConfirmer() == input.Me:
+	case input.IsAddressee:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-confirm"), Href: basePath + "/confirm"}
 	case label == decision.LabelUnsent && input.Leads:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-request"), Href: basePath + "/request"}

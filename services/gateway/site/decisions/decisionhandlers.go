@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -92,6 +93,10 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	input.MayTakePart = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART
 	input.GroupHasEnded = group.Group.GetInitiative().GetEndedAt() != nil
 
+	if input.IsAddressee, err = isAddressee(r, input); err != nil {
+		return input, err
+	}
+
 	if reader.Me == "" || input.Decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		return input, nil
 	}
@@ -106,6 +111,19 @@ func loadForMember(r *site.Request) (input Input, err error) {
 
 	input.ReplacementID, err = findReplacementVote(r, input.Decision, ownBallots.Ballots)
 	return input, err
+}
+
+func isAddressee(r *site.Request, input Input) (bool, error) {
+	view := input.Decision
+	if input.Me == "" || !awaitsAnswer(view) {
+		return false, nil
+	}
+
+	// Only who answers for the management is read from this list.
+	list, err := rpc.ListOutcomes.Unredacted(r.Context(), r.API,
+		&apiv1.ListOutcomesRequest{Workspace: input.Workspace, Initiative: r.InitiativeOf(view.Id).Initiative})
+	request := &apiv1.ListedOutcome{Summary: view.Summary, Request: view.Request}
+	return requeststage.IsAddressedTo(input.Me, request, list.GetManagement()), err
 }
 
 // loadForPublic loads the data for a decision's public page, without checking the caller's permissions. It returns a

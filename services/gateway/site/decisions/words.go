@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"tavolo/internal/outcometext"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -14,13 +15,9 @@ import (
 
 // Words words the outcome, with the names that the reader may know.
 func (b Builder) Words() outcometext.Words {
-	request := b.Decision.Request
-	recordedBy := request.GetSendingRecordedBy()
-	if request.GetAnsweredAt() != nil {
-		recordedBy = request.AnswerRecordedBy
+	names := outcometext.Names{
+		AskedBy: b.knownName(b.Decision.AskedBy), RecordedBy: b.knownName(requeststage.Writer(b.Decision.Request)),
 	}
-
-	names := outcometext.Names{AskedBy: b.knownName(b.Decision.AskedBy), RecordedBy: b.knownName(recordedBy)}
 	return b.OutcomeWords(b.Decision.Summary, names)
 }
 
@@ -33,11 +30,9 @@ func (b Builder) knownName(participant string) string {
 
 func (b Builder) label() decision.Label { return outcometext.LabelOf(b.Decision.Summary) }
 
-// awaitsAnswer is also true of a request that a member questions.
+// awaitsAnswer is also true before the request is sent.
 func awaitsAnswer(view *apiv1.DecisionView) bool {
-	label := outcometext.LabelOf(view.Summary)
-	return label == decision.LabelUnsent || label == decision.LabelWaiting ||
-		view.Summary.GetWaitsFor() == decision.NextStepConfirmation
+	return requeststage.IsOpen(view.Summary) && view.Summary.Request.StoppedAt == nil
 }
 
 // isStep is false for a final act that answers no request.

@@ -159,7 +159,7 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 		}
 	}
 
-	// Without a day or a sending, no meeting asks whether it was done, so the record does not know.
+	// Without a day or a sending, it may be that no meeting has asked whether it was done.
 	switch outcometext.LabelOf(summary) {
 	case decision.LabelDone:
 		row.ResultNote = s.ShortDate(summary.DoneAt)
@@ -170,6 +170,8 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 		}
 		if summary.Due != "" || request.GetSentAt() != nil {
 			row.Result = s.Say("page/board-not-done-yet")
+		} else if request != nil {
+			row.Result = s.Say("page/board-result-unknown")
 		}
 	case decision.LabelRefused:
 		row.Result = outcometext.Label(string(s.Locale), decision.LabelNotDone)

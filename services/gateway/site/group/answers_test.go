@@ -48,6 +48,13 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 	doctest.WantNoTexts(t, "page", html, "The bus ends")
 }
 
+func TestAnswersPage_SaysThatAResultIsUnknown(t *testing.T) {
+	t.Parallel()
+
+	row := inDecember.answersRow(listed("A shuttle", "request", "accepted_in_part", &feedv1.RequestSummary{Answer: "in_part"}).Summary)
+	doctest.Want(t, "result without a day or a sending", row.Result, "No news")
+}
+
 func TestAnswersPage_LongYearCountsItsOwnDecisions(t *testing.T) {
 	t.Parallel()
 

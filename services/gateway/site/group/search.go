@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -166,10 +167,14 @@ var resultKindKeys = map[string]string{
 }
 
 func (r searchResult) row() doc.Row {
-	group := r.group
+	group, kindKey := r.group, resultKindKeys[r.Kind]
+	if kind := decision.Kind(r.Summary.GetKind()); kind == decision.KindRequest || kind == decision.KindMemberRequest {
+		kindKey = "page/search-request"
+	}
+
 	row := doc.Row{
 		Title: group.displayTitle(r.Title), Href: r.address(), Status: group.Outcome(r.Summary),
-		Note: group.Say(resultKindKeys[r.Kind]) + " · " + group.ShortDate(r.At),
+		Note: group.Say(kindKey) + " · " + group.ShortDate(r.At),
 	}
 	if r.Excerpt != "" {
 		row.Lines = append(row.Lines, typed.Isolate(r.Excerpt))

@@ -9,6 +9,7 @@ import (
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -48,7 +49,12 @@ func showYear(r *site.Request) error {
 		return err
 	}
 
-	page := buildYearPage(r.Locale(), target.Workspace, target.Initiative, year)
+	summaries, err := loadSummaries(r, target.Workspace, target.Initiative, year)
+	if err != nil {
+		return err
+	}
+
+	page := buildYearPage(r.Locale(), target.Workspace, target.Initiative, year, summaries)
 	if participant != r.Caller().ParticipantIn(target) {
 		people, err := loadRoster(r)
 		if err != nil {
@@ -60,7 +66,30 @@ func showYear(r *site.Request) error {
 	return r.Show(http.StatusOK, page)
 }
 
-func buildYearPage(loc doc.Locale, workspace, initiative string, year *apiv1.OwnYear) yearPage {
+// loadSummaries returns what came of the year's outcomes, by their id.
+func loadSummaries(r *site.Request, workspace, initiative string, year *apiv1.OwnYear) (map[string]*feedv1.Summary, error) {
+	const largestPage = 200
+
+	summaries := map[string]*feedv1.Summary{}
+	for number, hasMore := uint32(1), len(year.Decisions) > 0; hasMore; number++ {
+		list, err := rpc.ListGroupDecisions.Call(r.Context(), r.API, &apiv1.ListGroupDecisionsRequest{
+			Workspace: workspace, Initiative: initiative, Page: &apiv1.ListPage{Number: number, Size: largestPage, Year: year.Year},
+		})
+		if err != nil {
+			return nil, err
+		}
+
+		for _, row := range list.Decisions {
+			summaries[row.Decision.GetId()] = row.Decision.GetSummary()
+		}
+		hasMore = number < list.Extent.GetPages()
+	}
+	return summaries, nil
+}
+
+func buildYearPage(
+	loc doc.Locale, workspace, initiative string, year *apiv1.OwnYear, summaries map[string]*feedv1.Summary,
+) yearPage {
 	title := func(text string) string { return cmp.Or(typed.Isolate(text), loc.Say("page/year-no-title")) }
 	page := yearPage{
 		Title: loc.Say("page/year-own", "year", year.Year), Summary: loc.Say("page/year-nothing"),
@@ -74,7 +103,10 @@ func buildYearPage(loc doc.Locale, workspace, initiative string, year *apiv1.Own
 		var rows []doc.Row
 		for _, d := range year.Decisions {
 			if d.Role == heading.role {
-				rows = append(rows, doc.Row{Title: title(d.Wording), Href: doc.DecisionAddress(workspace, d.Id), Note: loc.Date(d.At)})
+				rows = append(rows, doc.Row{
+					Title: title(d.Wording), Href: doc.DecisionAddress(workspace, d.Id), Note: loc.Date(d.At),
+					Status: loc.Outcome(summaries[d.Id]),
+				})
 			}
 		}
 		if len(rows) > 0 {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"tavolo/internal/outcometext"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -64,7 +65,7 @@ func (b builder) atClose(view *apiv1.DecisionView) (summary *feedv1.Summary, rec
 		return outcome.Summary, recordedBy
 	}
 
-	return view.Summary, cmp.Or(view.Request.GetAnswerRecordedBy(), view.Request.GetSendingRecordedBy())
+	return view.Summary, requeststage.Writer(view.Request)
 }
 
 func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {
@@ -230,7 +231,8 @@ func (b builder) staysOpen() []doc.Block {
 			summary, _ := b.atClose(view)
 			label := outcometext.LabelOf(summary)
 			if label == decision.LabelWaiting || label == decision.LabelUnsent && !summary.Request.GetDormant() {
-				blocks = append(blocks, doc.Paragraph(doc.Plain(b.outcomeWords(view).Label+": ").Add("", doc.UserText(feedv1.Wording(view))...)))
+				line := doc.Plain(b.outcomeWords(view).Label+":").Add(" ", doc.UserText(feedv1.Wording(view))...)
+				blocks = append(blocks, doc.Paragraph(line))
 			}
 		}
 	}

@@ -2,11 +2,9 @@ package minutes
 
 import (
 	"slices"
-	"strings"
 
 	"tavolo/internal/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
@@ -39,9 +37,8 @@ func (b builder) sinceLastTime() []doc.Block {
 }
 
 func (b builder) answerLine(summary *feedv1.Summary) doc.Line {
-	answer := eventv1.FollowUpStep(eventv1.FollowUpStep_value["FOLLOW_UP_STEP_"+strings.ToUpper(summary.Request.Answer)])
 	words := b.OutcomeWords(summary, outcometext.Names{})
-	return reportLine(outcometext.Step(string(b.Locale), answer, ""), summary.Wording,
+	return reportLine(outcometext.Answer(string(b.Locale), summary.Request.Answer), summary.Wording,
 		words.Whose, words.Course, quoted(words.Reason), words.Result)
 }
 

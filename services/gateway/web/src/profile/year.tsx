@@ -43,7 +43,7 @@ export function OwnYear({ seat, groupTitle }: { seat: Seat; groupTitle: string |
           <>
             <RoleBar decisions={decisions} />
             <a class="link" href={yearPage}>
-              {t("web/year-see", { n: decisions.length })}
+              {t("web/year-see")}
             </a>
           </>
         )}
