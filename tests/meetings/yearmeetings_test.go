@@ -46,6 +46,7 @@ func (y *drawnYear) approveMinutes() bool {
 	}
 
 	y.send(y.noteTaker, &commandv1.AdoptMinutes{Session: y.meetings[earlier].id, InSession: y.current.id})
+	y.meetings[earlier].approved = y.earlierOutcomes(y.meetings[earlier])
 	return true
 }
 

@@ -58,6 +58,8 @@ type modelMeeting struct {
 	id                 string
 	openedAt, closedAt time.Time
 	agenda             []string
+	// approved has copies of the other meetings' outcomes from when these minutes were approved. It is nil for a draft.
+	approved []*modelOutcome
 }
 
 // outcomeTerms is what the sheet of an outcome asks.
@@ -86,10 +88,10 @@ type modelOutcome struct {
 	tasks      []*modelTask
 
 	// These are set by observe.
-	progressAtClose, published, earliestDue string
-	doneAt, newsAt                          time.Time
-	description                             string
-	hasChanged                              bool
+	labelAtClose, published, earliestDue string
+	doneAt, newsAt                       time.Time
+	description, firstPublishedMark      string
+	hasChanged                           bool
 }
 
 type followUp struct {
@@ -111,6 +113,9 @@ type modelTask struct {
 	outcome       *modelOutcome
 	done, dropped bool
 	reviews       map[*modelMeeting]eventv1.FollowUpStep
+	// owner was the first of people when the text was written. The mark is empty once the text has been erased.
+	owner     *modelPerson
+	wasShared bool
 }
 
 func (p *modelPerson) name() string { return p.names[len(p.names)-1] }
@@ -178,6 +183,31 @@ func (o *modelOutcome) reachedManagement() bool {
 // was handed over has left the group.
 func (o *modelOutcome) isOnTheLink() bool {
 	return o.reachedManagement() && (o.meeting.isClosed() || o.step(stepSent) != nil)
+}
+
+// mayHaveLeftThePage reports whether the wait ended so long ago that the management's page need not have the request.
+func (m *yearModel) mayHaveLeftThePage(o *modelOutcome) bool {
+	end := cmp.Or(o.answer(), o.step(stepStopped))
+	return end != nil && m.now.Sub(end.at) >= longWait-oneDay
+}
+
+func (o *modelOutcome) hasTaskOfOpenMeeting() bool {
+	return o.kind == groupDecision && slices.ContainsFunc(o.tasks, func(t *modelTask) bool { return !t.meeting.isClosed() })
+}
+
+// earlierOutcomes returns the other meetings' outcomes as a meeting's minutes know them.
+func (m *yearModel) earlierOutcomes(meeting *modelMeeting) []*modelOutcome {
+	if meeting.approved != nil {
+		return meeting.approved
+	}
+
+	copies := []*modelOutcome{}
+	for _, o := range matching(m.outcomes, func(o *modelOutcome) bool { return !o.removed && o.meeting != meeting }) {
+		copied := *o
+		copied.steps = slices.Clone(o.steps)
+		copies = append(copies, &copied)
+	}
+	return copies
 }
 
 // work returns the last day for carrying the outcome out, and whether it is done.
@@ -282,7 +312,11 @@ func (m *yearModel) observe() {
 		if !o.meeting.isClosed() {
 			continue
 		}
-		o.progressAtClose = cmp.Or(o.progressAtClose, o.progress())
+		o.labelAtClose = cmp.Or(o.labelAtClose, m.label(o))
+		if o.labelAtClose == "overdue" && o.kind == groupDecision && due == "" && o.meeting.approved == nil {
+			o.labelAtClose = "decided" // a draft loses a dropped task, and with it its day
+		}
+		o.firstPublishedMark = cmp.Or(o.firstPublishedMark, o.mark)
 
 		// Handing over is no news.
 		if told := strings.Replace(o.asReleased().progress(), "unsent", "waiting", 1); told != o.published {
@@ -296,7 +330,7 @@ func (o *modelOutcome) hasWaitedForAClose() bool {
 	closedLate := func(m *modelMeeting) bool { return m != nil && m.closedAt.Sub(m.openedAt) > oneDay }
 	return closedLate(o.meeting) || o.last(func(f followUp) bool { return closedLate(f.in) }) != nil ||
 		slices.ContainsFunc(o.tasks, func(t *modelTask) bool {
-			return slices.ContainsFunc(slices.Collect(maps.Keys(t.reviews)), closedLate)
+			return closedLate(t.meeting) || slices.ContainsFunc(slices.Collect(maps.Keys(t.reviews)), closedLate)
 		})
 }
 
@@ -309,7 +343,9 @@ func (o *modelOutcome) asReleased() *modelOutcome {
 		for meeting, step := range task.reviews {
 			earlier.done = earlier.done && (step != stepDone || meeting.isClosed())
 		}
-		released.tasks = append(released.tasks, &earlier)
+		if task.meeting.isClosed() {
+			released.tasks = append(released.tasks, &earlier)
+		}
 	}
 	return &released
 }
@@ -373,6 +409,23 @@ func (o *modelOutcome) openPoint(meeting *modelMeeting) string {
 	return map[string]string{
 		"unsent": "UNSENT", "waiting": "WAITING", "accepted": "TO_DO", "accepted_in_part": "TO_DO",
 	}[o.before(meeting).progress()]
+}
+
+// forget takes a person off their open tasks. A text goes with its owner, unless others still have the shared task.
+func (m *yearModel) forget(person *modelPerson) {
+	person.erased = true
+	for _, task := range m.tasks {
+		others := matching(task.people, func(p *modelPerson) bool { return !p.erased })
+		hadTask := slices.Contains(task.people, person)
+		if task.isOpen() && hadTask {
+			task.people, task.dropped = others, len(others) == 0
+		}
+
+		isNeeded := task.wasShared && !task.dropped && len(others) > 0
+		if !isNeeded && (task.owner == person || hadTask && task.owner != nil && task.owner.erased) {
+			task.mark = ""
+		}
+	}
 }
 
 func (m *yearModel) members() []*modelPerson {

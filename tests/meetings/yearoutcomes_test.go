@@ -167,7 +167,7 @@ func (y *drawnYear) strikeOutcome() bool {
 	o, found := drawOne(y, y.outcomes, (*modelOutcome).stands)
 	if found {
 		y.send(y.noteTaker, &commandv1.StrikeDecision{Decision: o.id, Reason: ClearText("Un errore")})
-		o.removed = true
+		o.removed, o.meeting.approved = true, nil
 	}
 	return found
 }
@@ -186,6 +186,6 @@ func (y *drawnYear) correctWording() bool {
 	y.await(MustCallAs[commandv1.Receipt](y.noteTaker, &apiv1.ImportMinutesRequest{
 		Name: "minutes.json", File: bytes.ReplaceAll(file, []byte(o.mark), []byte(mark)), Because: "Un refuso",
 	}))
-	o.mark = mark
+	o.mark, o.meeting.approved = mark, nil
 	return true
 }

@@ -42,7 +42,9 @@ var (
 		return pattern
 	}()
 	claimsDecision = regexp.MustCompile(`Approved|[Tt]he group decided|Service users decided|[Dd]ecided by (the group|Girasole)`)
-	claimsRequest  = regexp.MustCompile(`(opinion|Question) of the group|[Tt]he group asked`)
+	// afterApproval matches what stands beside approved minutes, with its day.
+	afterApproval = regexp.MustCompile(`^\d+ \w+ \d{4} \.`)
+	claimsRequest = regexp.MustCompile(`(opinion|Question) of the group|[Tt]he group asked`)
 )
 
 func wordsOfLabel(o *modelOutcome, label string) string {
@@ -181,9 +183,12 @@ func (r *yearReading) minutes() {
 	for _, meeting := range r.meetingsToRead() {
 		page := r.fetch(r.devices[r.reader], "/w/"+DSM+"/s/"+meeting.id+"/minutes")
 		facts, lines := passages{}.addElements(page, "dl>div"), passages{}.addElements(page, "li")
+		for mark := range lines {
+			lines[mark] = slices.DeleteFunc(lines[mark], afterApproval.MatchString)
+		}
 
 		r.each(facts, r.outcomesOf(meeting), func(o *modelOutcome, passage string) {
-			label := cmp.Or(o.progressAtClose, r.label(o))
+			label := cmp.Or(o.labelAtClose, r.label(o))
 			switch {
 			case len(facts[o.mark]) > 1:
 				r.errorf("%s: got %q, want it once", o.mark, facts[o.mark])
@@ -196,12 +201,12 @@ func (r *yearReading) minutes() {
 			}
 		})
 
-		for _, o := range matching(r.recorded(), func(o *modelOutcome) bool { return o.meeting != meeting }) {
+		for _, o := range r.earlierOutcomes(meeting) {
 			for _, f := range matching(o.steps, func(f followUp) bool { return f.in == meeting }) {
 				r.expect(o, strings.Join(lines[o.mark], " "), stepWords[f.step], f.reason, r.people[0].name())
 			}
 		}
-		for _, task := range r.tasks {
+		for _, task := range matching(r.tasks, func(t *modelTask) bool { return t.mark != "" }) {
 			line := strings.Join(lines[task.mark], " ")
 			if step := task.reviews[meeting]; (line != "") != (step != 0) || !strings.Contains(line, stepWords[step]) {
 				r.errorf("%s in %s: got the line %q, want the step %v", task.mark, meeting.id, line, step)
@@ -271,6 +276,12 @@ func (r *yearReading) register() {
 	})
 }
 
+func (r *yearReading) ownYearPage() {
+	page := r.fetch(r.devices[r.reader], fmt.Sprint(groupAddress, "/people/", r.reader.id, "/year?year=", drawnYearNumber))
+	withRole := matching(r.recorded(), func(o *modelOutcome) bool { return o.usersRole() != "" })
+	r.each(passages{}.addElements(page, "li"), withRole, func(o *modelOutcome, row string) { r.expectLabel(o, row, r.label(o)) })
+}
+
 // outcomePages reads the members' page and the public page of each outcome that has changed.
 func (r *yearReading) outcomePages() {
 	for _, o := range matching(r.recorded(), func(o *modelOutcome) bool { return o.hasChanged }) {
@@ -338,12 +349,13 @@ func (r *yearReading) managementPage() {
 	forms := passages{}.addElements(r.fetch(r.linkHolder, managementAddress), "fieldset")
 	asked := matching(r.outcomes, func(o *modelOutcome) bool {
 		answer := o.answer()
-		isOptional := o.progress() == "unanswered" || answer != nil && r.now.Sub(answer.at) >= longWait-oneDay
-		return o.isOnTheLink() && (answer == nil || !answer.own) && (!isOptional || forms[o.mark] != nil)
+		return o.isOnTheLink() && (answer == nil || !answer.own) && (!r.mayHaveLeftThePage(o) || forms[o.mark] != nil)
 	})
 
 	r.each(forms, asked, func(o *modelOutcome, form string) {
-		if o.answer() != nil {
+		if len(forms[o.mark]) > 1 {
+			r.errorf("%s: got %q, want it once", o.mark, forms[o.mark])
+		} else if o.answer() != nil {
 			r.expect(o, form, "wrote down the answer")
 		} else {
 			r.expect(o, form)
@@ -438,6 +450,9 @@ func (r *yearReading) feeds() {
 		if want.Answer == "" { // a line of news causes no entry
 			want.Reason = got.Reason
 		}
+		if o.hasTaskOfOpenMeeting() { // whatever follows from its tasks waits for that close
+			want.Label, want.Due = got.Label, got.Due
+		}
 		r.compare("the latest entry", want, got)
 
 		if isDue := r.hasWaitedLong(o); longWaits[o.id] > 1 || isDue && longWaits[o.id] == 0 {
@@ -471,15 +486,17 @@ func (r *yearReading) summary() {
 	for paragraph := range strings.SplitSeq(strings.ReplaceAll(message, "\r", ""), "\n\n") {
 		items.add(paragraph)
 	}
-	for _, o := range matching(r.outcomes, func(o *modelOutcome) bool { return o.removed && items[o.mark] != nil }) {
-		r.expect(o, strings.Join(items[o.mark], " "), "Removed from the minutes")
-		delete(items, o.mark)
+	for _, o := range matching(r.outcomes, func(o *modelOutcome) bool { return o.removed && items[o.firstPublishedMark] != nil }) {
+		r.expect(o, strings.Join(items[o.firstPublishedMark], " "), "Removed from the minutes")
+		delete(items, o.firstPublishedMark)
 	}
 
 	told := matching(r.public(), func(o *modelOutcome) bool { return isRecent(o) || items[o.mark] != nil })
 	r.each(items, told, func(o *modelOutcome, item string) {
 		released := o.asReleased()
 		switch progress := released.progress(); {
+		case o.hasTaskOfOpenMeeting():
+			r.expect(o, item)
 		case progress == "refused", progress == "done", progress == "unanswered", progress == "decided_by_others":
 			r.expect(o, item, labelWords[progress])
 		case isRecent(o):

@@ -36,7 +36,7 @@ func (y *drawnYear) erase() bool {
 	MustCallAs[apiv1.ForgetPersonResponse](y.operator, &apiv1.ForgetPersonRequest{
 		Workspace: DSM, Initiative: Orari, Participant: person.id, Reason: "Chiesto per iscritto", AtOnce: true,
 	})
-	person.erased = true
+	y.forget(person)
 	y.awaitName(person, "")
 	return true
 }

@@ -36,6 +36,7 @@ var yearReaders = []yearReader{
 
 	{name: "the minutes", read: (*yearReading).minutes},
 	{name: "the register", read: (*yearReading).register},
+	{name: "the page of a member's year", read: (*yearReading).ownYearPage},
 	{name: "the page of an outcome", read: (*yearReading).outcomePages},
 	{name: "the year's page", read: (*yearReading).yearPage},
 	{name: "the management's page", read: (*yearReading).managementPage},
@@ -224,7 +225,10 @@ func (r *yearReading) notebook() {
 			steps = append(steps, step.Step)
 		}
 
-		mark := anyMark.FindString(point.Task.GetText() + point.Summary.GetWording())
+		mark := anyMark.FindString(point.Summary.GetWording())
+		if point.Task != nil {
+			mark = anyMark.FindString(point.Task.Text)
+		}
 		kind := strings.TrimPrefix(point.Kind.String(), "OPEN_POINT_KIND_")
 		if kind != "ANSWERED" || r.isAnswerNew(mark) || !r.isAnswered(mark) {
 			rows = append(rows, fmt.Sprint(mark, " ", kind, " ", steps))

@@ -117,10 +117,14 @@ func (y *drawnYear) nameManager() bool {
 	return true
 }
 
+func (y *drawnYear) canAnswerByLink(o *modelOutcome) bool {
+	return o.isOnTheLink() && !y.mayHaveLeftThePage(o)
+}
+
 func (y *drawnYear) answerAsManagement(corrects bool) bool {
 	o, found := drawOne(y, y.outcomes, func(o *modelOutcome) bool {
 		answer := o.answer()
-		return o.reachedManagement() && (y.hasManager || o.isOnTheLink()) && (answer != nil) == corrects && (answer == nil || !answer.own)
+		return o.reachedManagement() && (y.hasManager || y.canAnswerByLink(o)) && (answer != nil) == corrects && (answer == nil || !answer.own)
 	})
 	return found && y.stepAsManagement(o, y.drawAnswer(o))
 }
@@ -135,7 +139,7 @@ func (y *drawnYear) stepAsManagement(o *modelOutcome, step eventv1.FollowUpStep)
 	f, reason := y.explain(step)
 	f.own = true
 
-	if y.hasManager && (y.oneIn(2) || !o.isOnTheLink()) {
+	if y.hasManager && (y.oneIn(2) || !y.canAnswerByLink(o)) {
 		y.send(y.devices[y.manager], &commandv1.AnswerConfirmation{Decision: o.id, Step: step, Reason: reason, Due: f.due})
 	} else {
 		y.answerByLink(o, f, reason.GetClear())

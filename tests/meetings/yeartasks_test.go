@@ -34,7 +34,7 @@ func (y *drawnYear) takeTask(o *modelOutcome, due string) *modelTask {
 	people, ids := y.drawPeople()
 	task := &modelTask{
 		number: uint32(len(y.tasks) + 1), mark: mark, due: due, people: people, meeting: y.current, outcome: o,
-		reviews: map[*modelMeeting]eventv1.FollowUpStep{},
+		reviews: map[*modelMeeting]eventv1.FollowUpStep{}, owner: people[0], wasShared: len(people) > 1,
 	}
 	y.tasks = append(y.tasks, task)
 
@@ -103,9 +103,13 @@ func (y *drawnYear) changeTask() bool {
 	switch y.random.IntN(3) {
 	case 0:
 		task.mark, command.Text = y.write("Impegno")
+		if task.owner = nil; len(task.people) > 0 {
+			task.owner = task.people[0]
+		}
 	case 1:
 		command.People = &commandv1.TaskPeople{}
 		task.people, command.People.Participants = y.drawPeople()
+		task.wasShared = task.wasShared || len(task.people) > 1
 	default:
 		task.due = y.drawDay()
 		command.Due = proto.String(task.due)
