@@ -2,7 +2,8 @@
 // in the department's decisions. It comes with its basis (how much data there is), its direction over time, checks (the
 // median computed in other ways), and cautions (warnings that it may mislead).
 //
-// The report, the command line and exported files all use this package, and the client uses the same texts.
+// The report's annexes and exported files use this package, and the client uses the same texts. No first page shows
+// this median.
 package headlinetext
 
 import (
@@ -41,31 +42,35 @@ func (w Writer) groupTitle(id string) string {
 // DescribeSample describes the data behind a department's participation statistics: the numbers of decisions, meetings
 // and service users, how the decisions were recorded, and how many were left out.
 func (w Writer) DescribeSample(sample *apiv1.Basis) string {
-	// A service user who belongs to several groups is counted once in each, and the sentence must say so.
-	isCountedPerGroup := sample.Groups > 1 && sample.GetUsers() > 1
-	userCountText := w.translate("page/basis-users", "n", sample.GetUsers())
-	switch {
-	case sample.Users == nil:
-		userCountText = w.translate("page/basis-users-withheld")
-	case sample.UsersIncomplete && sample.GetUsers() == 0:
-		userCountText = w.translate("page/basis-users-unknown")
-	case isCountedPerGroup && sample.UsersIncomplete:
-		userCountText = w.translate("page/basis-users-by-group-at-least", "n", sample.GetUsers())
-	case isCountedPerGroup:
-		userCountText = w.translate("page/basis-users-by-group", "n", sample.GetUsers())
-	case sample.UsersIncomplete:
-		userCountText = w.translate("page/basis-users-at-least", "n", sample.GetUsers())
-	}
-
 	decisionCountText := w.translate("page/basis-decisions", "n", sample.Decisions)
 	meetingCountText := w.translate("page/basis-meetings", "n", sample.Meetings)
 	return strings.TrimSpace(strings.Join([]string{
 		w.translate("page/basis", "decisions", decisionCountText, "meetings", meetingCountText),
-		userCountText,
+		w.DescribeUsers(sample),
 		w.translate("page/basis-origin", "here", sample.HeldHere, "later", sample.WrittenLater),
 		w.translate("page/basis-left-out", "n", sample.LeftOut),
 		w.DescribeVouching(sample.Vouching),
 	}, " "))
+}
+
+// DescribeUsers says how many service users attended.
+func (w Writer) DescribeUsers(sample *apiv1.Basis) string {
+	// A service user who belongs to several groups is counted once in each, and the sentence must say so.
+	isCountedPerGroup := sample.Groups > 1 && sample.GetUsers() > 1
+	switch {
+	case sample.Users == nil:
+		return w.translate("page/basis-users-withheld")
+	case sample.UsersIncomplete && sample.GetUsers() == 0:
+		return w.translate("page/basis-users-unknown")
+	case isCountedPerGroup && sample.UsersIncomplete:
+		return w.translate("page/basis-users-by-group-at-least", "n", sample.GetUsers())
+	case isCountedPerGroup:
+		return w.translate("page/basis-users-by-group", "n", sample.GetUsers())
+	case sample.UsersIncomplete:
+		return w.translate("page/basis-users-at-least", "n", sample.GetUsers())
+	}
+
+	return w.translate("page/basis-users", "n", sample.GetUsers())
 }
 
 // DescribeVouching says who vouches for the decisive roles. It returns "" if there are none, or if that is withheld.
@@ -75,7 +80,7 @@ func (w Writer) DescribeVouching(vouching *apiv1.Vouching) string {
 	}
 
 	sentence := w.translate("page/basis-vouching", "users", vouching.ConfirmedByUsers,
-		"minutes", vouching.InApprovedMinutes, "word", vouching.OnNoteTakersWord)
+		"word", vouching.InApprovedMinutes+vouching.OnNoteTakersWord) // staff can approve minutes alone
 	if vouching.AnswersWithheld {
 		sentence += " " + w.translate("page/basis-vouching-withheld")
 	}

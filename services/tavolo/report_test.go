@@ -59,13 +59,19 @@ func TestReport_IsAFirstPageOrOneJSONDocument(t *testing.T) {
 	for _, test := range []struct{ option, value, sentence, address string }{
 		{"--to", "2025-12-31", "3 departments that count, service users have", " /report?to=2025-12-31 "},
 		{"--region", "Piemonte", "In the only department that counts, service users have", " /report?place=region%2F01 "},
-		{"--workspace", "dsm-001", "of the decisions", " /w/dsm-001/report "},
 	} {
 		page := RunProgram(t, "report", "--data", data, test.option, test.value)
 		for _, want := range []string{test.sentence, "Compared with the survey", " to act on\n  1. ", test.address} {
 			if !strings.Contains(page, want) || strings.Count(page, "\n") > linesOnAPage {
 				t.Errorf("%s: %q is missing, or the page is too long:\n%s", test.option, want, page)
 			}
+		}
+	}
+
+	page := RunProgram(t, "report", "--data", data, "--workspace", "dsm-001")
+	for _, want := range []string{"\nThe department's plans: ", "\nThe services: ", " /w/dsm-001/report "} {
+		if !strings.Contains(page, want) || strings.Count(page, "\n") > linesOnAPage {
+			t.Errorf("--workspace: %q is missing, or the page is too long:\n%s", want, page)
 		}
 	}
 }

@@ -79,27 +79,7 @@ func (p SummaryPagePrinter) departmentPage(
 	ctx context.Context, workspace string, input report.Input,
 ) (page doc.Document, err error) {
 	period := p.Period
-	findings, err := p.Queries.ListFindings(ctx, &apiv1.ListFindingsRequest{Workspace: workspace, Period: period})
-	if err != nil {
-		return page, err
-	}
-
 	input.MainResults, err = p.Queries.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
-	if err != nil {
-		return page, err
-	}
-
-	roles, err := p.Queries.ListRoles(ctx, &apiv1.ListRolesRequest{
-		Workspace: workspace, Who: period.Who, From: period.From, To: period.To, AsOf: period.AsOf, KnownAt: period.KnownAt,
-		Origin: period.Origin,
-	})
-	if err != nil {
-		return page, err
-	}
-
-	// Regional means that the selection is not the whole country.
-	surveyComparison, err := p.Queries.GetTable3(ctx,
-		&apiv1.GetTable3Request{Workspace: workspace, Period: period, Regional: true})
 	if err != nil {
 		return page, err
 	}
@@ -119,7 +99,6 @@ func (p SummaryPagePrinter) departmentPage(
 		input.Spread = personRoles.Spread
 	}
 
-	input.Findings, input.Decisions = findings.Findings, roles.Decisions
 	input.Workspace = &apiv1.WorkspaceView{Id: workspace, Name: workspace}
 	for _, view := range list.Workspaces {
 		if view.Id == workspace {
@@ -127,7 +106,7 @@ func (p SummaryPagePrinter) departmentPage(
 		}
 	}
 
-	return report.FirstPage(doc.Locale(terminal.Language()), input, surveyComparison), nil
+	return report.DepartmentFirstPage(doc.Locale(terminal.Language()), input), nil
 }
 
 func (p SummaryPagePrinter) territoryInput(ctx context.Context) (input report.TerritoryInput, err error) {

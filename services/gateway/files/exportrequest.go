@@ -158,3 +158,14 @@ func WithoutParameters(r *http.Request, names ...string) *http.Request {
 	stripped.URL.RawQuery = values.Encode()
 	return stripped
 }
+
+// WithOnlyFilters returns a copy of a request without the query parameters that are empty, or that select no figures.
+func WithOnlyFilters(r *http.Request) *http.Request {
+	others := []string{"lang"}
+	for name, values := range r.URL.Query() {
+		if values[0] == "" || name != "known_at" && !slices.Contains(exportParameters, name) {
+			others = append(others, name)
+		}
+	}
+	return WithoutParameters(r, others...)
+}

@@ -139,6 +139,8 @@ type Document struct {
 	Renews bool
 	// Feed is the address of a feed on the same subject, which feed readers detect; "" if there is none.
 	Feed string
+	// OpeningPoints is the size of the type in which the blocks before the first Fold fill one printed page. 0: any.
+	OpeningPoints int
 }
 
 // Add appends blocks.

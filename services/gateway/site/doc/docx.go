@@ -26,7 +26,7 @@ type docx struct {
 	Pictures [][]byte
 	// NumberedLists contains the Word numbering id of each numbered list. The ids follow bulletNumberingID.
 	NumberedLists []int
-	// fontSizeXML is added to every text run while a table with a reduced font size is being written.
+	// fontSizeXML is added to every text run while a table or a first page with a reduced font size is being written.
 	fontSizeXML string
 }
 
@@ -37,6 +37,10 @@ const bulletNumberingID = 1
 func DOCX(w io.Writer, loc Locale, document Document) error {
 	file := &docx{officeDocument: newOfficeDocument(loc, document)}
 	file.paragraph("Title", document.Title, "")
+	// Word sets lines further apart than the web page does, so its type is one point smaller.
+	if size := 2 * (document.OpeningPoints - 1); size > 0 && size < bodyFontSize {
+		file.fontSizeXML = `<w:sz w:val="` + strconv.Itoa(size) + `"/>`
+	}
 	file.paragraph("Subtitle", Plain(document.Kind), "")
 	file.blocks(document.Blocks)
 	return docxFormat.write(w, file, file.Pictures)
@@ -99,6 +103,7 @@ func (f *docx) blocks(blocks []Block) {
 		case block.Matters != nil:
 			f.blocks(block.Matters.asText())
 		case block.Fold != nil:
+			f.fontSizeXML = ""
 			f.paragraph("Subtitle", Plain(block.Fold.Title), `<w:pageBreakBefore/>`)
 			f.blocks(block.Fold.Blocks)
 		case block.Para != nil && block.Para.Class == "notice":

@@ -182,10 +182,10 @@ func MatterSummary(row firstpagetext.Row) Line {
 
 func signClass(sign firstpagetext.Sign) string {
 	if sign.Hollow {
-		return "sign " + sign.Kind + " hollow"
+		return "role-sign " + sign.Kind + " hollow"
 	}
 	if sign.Kind == "" {
 		return ""
 	}
-	return "sign " + sign.Kind
+	return "role-sign " + sign.Kind
 }

@@ -44,7 +44,7 @@ func TestMattersAreDrawnAndWrittenAlike(t *testing.T) {
 	}
 	for _, want := range []string{
 		`aria-label="The minutes say they decided 3 times; 1 confirmed by them"`, "«Buy &lt;coffee&gt;»",
-		`<svg class="sign decisive" width="12.50%"></svg><svg class="sign decisive hollow"`,
+		`<svg class="role-sign decisive" width="12.50%"></svg><svg class="role-sign decisive hollow"`,
 	} {
 		if !strings.Contains(html.String(), want) {
 			t.Errorf("page lacks %q:\n%s", want, &html)

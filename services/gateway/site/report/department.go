@@ -17,9 +17,9 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file builds a department's report for a period: the role of service users in decisions, its trend and strength,
-// the audit findings, and the list of decisions. The views compute the figures; this file only lays them out. The
-// report contains no names of people.
+// This file builds a department's report for a period: its first page (firstpage.go), and the annexes with the lists,
+// the cautions, the trend and the method. The views compute the figures; this file only lays them out. The report
+// names no member.
 
 // Input is the data for a report. All of it is read from the event log as of the same instant.
 type Input struct {
@@ -66,29 +66,15 @@ type Input struct {
 	questionsByID map[string]string
 }
 
-func departmentReport(loc doc.Locale, input Input) doc.Document {
+func departmentReport(loc doc.Locale, input Input) printedReport {
 	input.indexQuestions()
 	builder := report{loc, input}
-	document := doc.Document{
-		Kind: builder.subtitle("page/report"), Title: doc.UserText(export.DepartmentName(input.Workspace)),
-		Crumb: builder.Say("page/report"),
-	}
-	document.Add(builder.dateLines()...)
-	document.Add(builder.replacementNotices()...)
-
-	findingAddress := func(code string) string { return builder.sectionAddress("finding-" + code) }
-	const onFirstPage = true
-	document.Add(
-		builder.Section("role", "page/report-role", builder.roleSummary()...),
-		builder.warningsSection(),
-		builder.pathSection(),
-		builder.Section("checks", "page/checks", builder.robustnessChecks(onFirstPage)),
-		builder.actionsSection(countByKind(input.Findings), builder.sectionAddress("cautions"), findingAddress,
-			builder.Empty("page/report-no-findings")),
-		doc.Block{Fold: &doc.Collapsible{
-			Title: builder.Say("page/territory-annexes"), Open: true, Blocks: builder.annexes(),
-		}},
-	)
+	first, points := builder.fittedFirstPage()
+	annexes := doc.Block{Fold: &doc.Collapsible{
+		Title: builder.Say("page/territory-annexes"), Open: true, Blocks: builder.annexes(),
+	}}
+	document := builder.document(append(first.blocks(), annexes))
+	document.OpeningPoints = points
 
 	exportPath := "/v1/workspaces/" + input.Workspace.GetId() + "/export/"
 	docxQuery := input.Query
@@ -100,24 +86,46 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 		builder.Link("page/report-as-xlsx", exportPath+"tavolo.xlsx"+input.Query),
 		builder.Link("page/report-as-zip", exportPath+"tavolo-data.zip"+input.Query),
 	}
-	doc.SetLevels(document.Blocks, 2)
 
-	return document
+	return printedReport{Document: document, First: first, Annexes: []doc.Block{annexes}}
+}
+
+func (r report) document(blocks []doc.Block) doc.Document {
+	doc.SetLevels(blocks, 2)
+	return doc.Document{
+		Kind: r.subtitle("page/report"), Title: doc.UserText(export.DepartmentName(r.input.Workspace)),
+		Crumb: r.Say("page/report"), Blocks: blocks,
+	}
 }
 
 func (r report) annexes() []doc.Block {
-	blocks := []doc.Block{
-		r.Section("trend", "page/report-trend", r.trendByQuarter()...),
-		r.Section("more-checks", "page/checks-more", r.robustnessChecks(false)),
-		r.Section("strength", "page/report-strength", r.influenceIndicators()...),
+	blocks := []doc.Block{r.Section("decisions", "page/report-decisions", r.decisions()...)}
+	if requests := requestsAmong(r.input.Decisions); len(requests) > 0 {
+		shownCount, truncationNote := r.limitEntries(len(requests), maxListedDecisions, "requests")
+		table := doc.Block{Table: r.requestsTable(requests[len(requests)-shownCount:])}
+		blocks = append(blocks, r.Section("requests", "page/first-answers", append(truncationNote, table)...))
 	}
+
+	var visits []doc.Line
+	for _, visit := range r.headline().GetFirstPage().GetVisits() {
+		visits = append(visits, doc.Emphasized(r.firstPageWriter().Visit(visit)))
+	}
+	blocks = append(blocks, r.OptionalList("visits", "page/first-visits", visits)...)
+
+	blocks = append(blocks,
+		r.warningsSection(),
+		r.pathSection(),
+		r.Section("role", "page/first-all-together", r.roleSummary()...),
+		r.Section("checks", "page/checks", r.robustnessChecks()),
+		r.Section("trend", "page/report-trend", r.trendByQuarter()...),
+		r.Section("strength", "page/report-strength", r.influenceIndicators()...),
+	)
 	if details := r.warningDetails(); len(details) > 0 {
 		blocks = append(blocks, r.Section("behind", "page/cautions-behind", details...))
 	}
 
 	return append(blocks,
 		r.Section("findings", "page/report-findings", r.findings()...),
-		r.Section("decisions", "page/report-decisions", r.decisions()...),
 		r.Section("method", "page/report-method", r.methodologyAnnex()...),
 	)
 }
@@ -125,7 +133,11 @@ func (r report) annexes() []doc.Block {
 // subtitle returns the text above the report's title: the kind of report, the period, the definition of service users
 // and the filter. The figures would be misleading without them.
 func (r report) subtitle(kindKey string) string {
-	parts := []string{r.Say(kindKey), r.period(), r.Users(r.input.Who), r.filterText()}
+	return r.Say(kindKey) + " · " + r.selection()
+}
+
+func (r report) selection() string {
+	parts := []string{r.period(), r.Users(r.input.Who), r.filterText()}
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " · ")
 }
 
@@ -173,13 +185,7 @@ func (r report) filterText() string {
 
 	var parts []string
 	if filter.Initiative != "" {
-		groupName := filter.Initiative
-		for _, group := range r.input.Workspace.GetInitiatives() {
-			if group.Id == filter.Initiative && group.Title != "" {
-				groupName = group.Title
-			}
-		}
-		parts = append(parts, groupName)
+		parts = append(parts, r.groupTitle(filter.Initiative))
 	}
 
 	for _, criterion := range []protoreflect.Enum{filter.Scope, filter.Area, filter.Stage, filter.Kind} {
@@ -230,7 +236,7 @@ func (r report) roleSummary() []doc.Block {
 		openingBlock = doc.Paragraph(doc.Strong(sentence))
 	}
 
-	blocks := []doc.Block{openingBlock}
+	blocks := []doc.Block{r.Note("page/first-all-together-what"), openingBlock}
 	if summary.GetIncluded() > 0 {
 		countChart := r.chart(doc.NewBar("", r.roleChartParts(summary)...))
 		legend := r.roleChartParts(summary)
@@ -245,10 +251,6 @@ func (r report) roleSummary() []doc.Block {
 	if summary.GetMissing() > 0 && summary.GetLowest() != "" {
 		lowest, highest := r.Say("role/"+summary.Lowest), r.Say("role/"+summary.Highest)
 		blocks = append(blocks, r.Notice("page/report-missing", "n", summary.Missing, "lowest", lowest, "highest", highest))
-	}
-
-	if spread := r.textWriter(nil).DescribeSpread(r.input.Spread); spread != "" && summary.GetIncluded() > 0 {
-		blocks = append(blocks, doc.Paragraph(doc.Plain(spread)))
 	}
 
 	return append(blocks, r.sampleSizeAndTrend()...)
@@ -431,9 +433,7 @@ func (r report) findingLine(finding *apiv1.FindingView) doc.Line {
 	}
 
 	if len(finding.Decisions) == 0 {
-		titlesByGroupID := r.textWriter(r.input.Workspace).Groups
-		title := cmp.Or(titlesByGroupID[finding.Initiative], finding.Initiative)
-		line = line.Add(" – " + r.Say("page/report-in-initiative", "initiative", title))
+		line = line.Add(" – " + r.Say("page/report-in-initiative", "initiative", r.groupTitle(finding.Initiative)))
 	}
 	if finding.ScopeBefore != finding.ScopeAfter {
 		before, after := cmp.Or(r.Label(finding.ScopeBefore), "–"), cmp.Or(r.Label(finding.ScopeAfter), "–")
@@ -448,15 +448,22 @@ func (r report) decisions() []doc.Block {
 		return []doc.Block{r.Empty("page/report-no-decisions")}
 	}
 
+	decisions := r.input.Decisions
+	shownCount, truncationNote := r.limitEntries(len(decisions), maxListedDecisions, "decisions")
+	return append(truncationNote, doc.Block{Table: r.decisionsTable(decisions[len(decisions)-shownCount:], true)})
+}
+
+func (r report) decisionsTable(decisions []*apiv1.DecisionRoles, withMatters bool) *doc.Table {
 	table := r.Table(
 		"page/report-decisions-caption", "page/decision", "page/report-closed", "page/outcome", "page/role", "page/why",
 	)
-	decisions := r.input.Decisions
-	shownCount, truncationNote := r.limitEntries(len(decisions), maxListedDecisions, "decisions")
-	for _, decision := range decisions[len(decisions)-shownCount:] {
-		id := doc.FullID(decision)
-		link := doc.Line{{Text: r.question(id), Href: r.decisionAddress(id)}}
-		row := []doc.Line{link, doc.Plain(r.Date(decision.ClosedAt)), r.ListedOutcome(decision)}
+	for _, decision := range decisions {
+		about := r.groupTitle(decision.Initiative)
+		if withMatters && decision.Matter != eventv1.Matter_MATTER_UNSPECIFIED {
+			about += " · " + r.firstPageWriter().Title(decision.Matter)
+		}
+		subject := r.decisionLink(decision).Add(" ", doc.Piece{Text: "(" + about + ")", Quiet: true})
+		row := []doc.Line{subject, doc.Plain(r.ShortDate(decision.ClosedAt)), r.ListedOutcome(decision)}
 
 		var usersRole *apiv1.Judgement
 		for _, candidate := range decision.Roles {
@@ -474,11 +481,12 @@ func (r report) decisions() []doc.Block {
 		table.Rows = append(table.Rows, row)
 	}
 
-	return append(truncationNote, doc.Block{Table: table})
+	return table
 }
 
 func (r report) methodologyAnnex() []doc.Block {
-	return append(r.roleDetails(), r.methodologyNotes()...)
+	rows := r.Lines("page/first-method-rows", "page/first-method-confirmed", "page/first-method-unknowable")
+	return slices.Concat([]doc.Block{doc.Bullets(rows)}, r.methodologyNotes(), r.roleDetails())
 }
 
 func (r report) methodologyNotes() []doc.Block {

@@ -152,12 +152,12 @@ func TestReportHeadlineStatesMedianAndMostFrequentRole(t *testing.T) {
 	)
 }
 
-func TestReportBeginsWithSentenceBarAndCounts(t *testing.T) {
+func TestAnnexesHaveTheMedianOfAllDecisions(t *testing.T) {
 	t.Parallel()
 	html := reportIn(t, "it", sampleReport())
 	position := strings.Index(html, "<main")
-	for _, next := range []string{`"page">Rapporto del dipartimento</li>`, "Dal 1 gennaio 2026", "DSM &lt;di prova&gt;",
-		"Almeno consultivo in metà delle decisioni o più.",
+	for _, next := range []string{`"page">Rapporto del dipartimento</li>`, "DSM &lt;di prova&gt;", "Dal 1 gennaio 2026",
+		"Tutte le decisioni insieme", "Almeno consultivo in metà delle decisioni o più.",
 		`class="role-decisive" x=`, "Decisionale: 1", "Consultivo: 2", "<table", "Come si arriva a queste cifre",
 		"Umbria", "roles/1"} {
 		found := strings.Index(html[position:], next)

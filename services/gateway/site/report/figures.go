@@ -78,10 +78,12 @@ func (r report) influenceIndicators() []doc.Block {
 		votingPowerText, speakingRatioText, giniText, medianDaysToAnswer, daysLateText = text, text, text, text, text
 	}
 
-	addRow("page/strength-power", "page/strength-power-means", votingPowerText)
-	addRow("page/strength-pivotal", "page/strength-pivotal-means", couldTipVoteText)
-	addRow("page/strength-margin", "page/strength-margin-means", marginText)
-	addRow("page/strength-conditional", "page/strength-conditional-means", r.winsAgainstProfessionals())
+	if hasVotes(indicators) {
+		addRow("page/strength-power", "page/strength-power-means", votingPowerText)
+		addRow("page/strength-pivotal", "page/strength-pivotal-means", couldTipVoteText)
+		addRow("page/strength-margin", "page/strength-margin-means", marginText)
+		addRow("page/strength-conditional", "page/strength-conditional-means", r.winsAgainstProfessionals())
+	}
 	addRow("page/strength-agenda", "page/strength-agenda-means", r.shareText(indicators.GetAgenda()))
 	addRow("page/strength-refused", "page/strength-refused-means", r.shareText(indicators.GetRefused()))
 	addRow("page/strength-voice", "page/strength-voice-means", speakingRatioText)
@@ -94,6 +96,11 @@ func (r report) influenceIndicators() []doc.Block {
 	addRow("page/strength-sides", "page/strength-sides-means", r.shareText(indicators.GetSidesEntered()))
 
 	return []doc.Block{r.Paragraph("page/strength-intro"), {Table: table}}
+}
+
+// hasVotes reports whether a figure rests on ballots, or may do so where they are withheld.
+func hasVotes(f *apiv1.GetFiguresResponse) bool {
+	return f.GetWithPower()+f.GetPivotal().GetOf()+f.GetSuccess().GetOf() > 0
 }
 
 func (r report) winsAgainstProfessionals() string {

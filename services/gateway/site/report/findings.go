@@ -79,16 +79,3 @@ func (r report) actionsSection(
 
 	return doc.NewSection("act", title, doc.Numbered(lines[:min(maxActions, len(lines))]))
 }
-
-func countByKind(findings []*apiv1.FindingView) (counts []*apiv1.FindingCount) {
-	for _, finding := range findings {
-		i := slices.IndexFunc(counts, func(c *apiv1.FindingCount) bool { return c.Code == finding.Code })
-		if i < 0 {
-			i = len(counts)
-			counts = append(counts, &apiv1.FindingCount{Workspace: finding.Workspace, Code: finding.Code})
-		}
-		counts[i].N++
-	}
-
-	return counts
-}

@@ -11,9 +11,9 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// A report's headline is its main result: the median role of service users. This file renders what qualifies the
-// headline: the data that it is based on, its trend, the cautions (warnings about reading too much into it), and the
-// checks (the same result recomputed on subsets of the decisions).
+// This file renders what qualifies the median role of service users in all decisions: the data that it is based on, its
+// trend, the cautions (warnings about reading too much into it), and the checks (the same result recomputed on subsets
+// of the decisions).
 
 func (r report) headline() *apiv1.Headline {
 	if headlines := r.input.MainResults.GetHeadlines(); len(headlines) == 1 {
@@ -84,7 +84,7 @@ func (r report) warningsSection() doc.Block {
 		blocks = append(blocks, doc.Paragraph(line))
 	}
 
-	return r.Section("cautions", "page/cautions", blocks...)
+	return r.Section("cautions", "page/cautions", append(r.replacementNotices(), blocks...)...)
 }
 
 func hasCases(caution *apiv1.Caution) bool { return len(caution.Decisions)+len(caution.Items) > 0 }
@@ -103,21 +103,12 @@ func (r report) sectionAddress(anchor string) string {
 	return "/w/" + r.input.Workspace.GetId() + "/report" + r.input.Query + "#" + anchor
 }
 
-// firstPageChecks lists the robustness checks on the report's first page; the rest are in an annex. They recompute the
-// main result with each meeting counted once, with only the votes held live, with only the items that a service
-// user marked as important, and with only the decisive roles that service users confirmed.
-var firstPageChecks = []evidence.CheckCode{
-	evidence.PerMeeting, evidence.OnlyHeldLive, evidence.OnlyMarked, evidence.OnlyConfirmed,
-}
-
-func (r report) robustnessChecks(onFirstPage bool) doc.Block {
+func (r report) robustnessChecks() doc.Block {
 	mainResult, writer := r.headline(), r.textWriter(r.input.Workspace)
 	var lines []doc.Line
 	for _, check := range mainResult.GetChecks() {
-		if slices.Contains(firstPageChecks, evidence.CheckCode(check.Code)) == onFirstPage {
-			checkLabel := writer.CheckName(check.Code, check.Initiative)
-			lines = append(lines, doc.Plain(checkLabel+": "+writer.CheckResult(check, mainResult.SidesWithheld)))
-		}
+		checkLabel := writer.CheckName(check.Code, check.Initiative)
+		lines = append(lines, doc.Plain(checkLabel+": "+writer.CheckResult(check, mainResult.SidesWithheld)))
 	}
 
 	return r.BulletsOr(lines, "page/report-no-decisions")
@@ -142,7 +133,7 @@ func (r report) warningDetails() (blocks []doc.Block) {
 			shownCount, truncationNote := r.limitEntries(len(links), maxListedCases, anchor)
 			content = append(append(content, truncationNote...), doc.Bullets(links[:shownCount]))
 		}
-		// The first page has only one caution of each step, so the others appear here even without cases.
+		// The list of cautions has only one of each step, so the others appear here even without cases.
 		if len(links) > 0 || caution.Step != "" {
 			blocks = append(blocks, doc.NewSection(anchor, title, content...))
 		}

@@ -40,7 +40,7 @@ func TestAWardIsNotToldThatUsersStayAway(t *testing.T) {
 	doctest.WantNoTexts(t, "report", html, "come back", "Read this with")
 }
 
-func TestFirstPageHasOneCautionForEachStep(t *testing.T) {
+func TestReportListsOneCautionForEachStep(t *testing.T) {
 	t.Parallel()
 
 	steps := []*apiv1.PathStep{{Code: "raised", Reached: 22}, {Code: "adopted", Reached: 3, Waiting: 1, Lost: 18}}
@@ -52,9 +52,9 @@ func TestFirstPageHasOneCautionForEachStep(t *testing.T) {
 		},
 	}))
 
-	firstPage, annexes, _ := strings.Cut(html, `<details class="rest"`)
-	doctest.WantTexts(t, "first page", firstPage, "Read this with the caution.", "stopped 9 of 22", "The law changed.",
+	list, details, _ := strings.Cut(html, `id="behind"`)
+	doctest.WantTexts(t, "list", list, "Read this with the caution.", "stopped 9 of 22", "The law changed.",
 		"All items", "18 stopped before", "from January 2026 to February 2026: 1 of 2")
-	doctest.WantNoTexts(t, "first page", firstPage, "9 of 12", "Raised by service users")
-	doctest.WantTexts(t, "annexes", annexes, "9 of 12")
+	doctest.WantNoTexts(t, "list", list, "9 of 12", "Raised by service users")
+	doctest.WantTexts(t, "details", details, "9 of 12")
 }

@@ -1,6 +1,6 @@
 // Package report serves the reports on the participation of service users in a department or a territory, as a
-// printable page and as a DOCX file. The views compute the figures; this package lays them out. Reports contain no
-// names of people.
+// printable page and as a DOCX file, and a department's first page with its lists. The views compute the figures; this
+// package lays them out. Reports name no member.
 package report
 
 import (
@@ -23,8 +23,10 @@ import (
 
 // Routes lists the HTTP routes of the department and territory reports.
 var Routes = []site.Route{
-	{Path: "/w/{workspace}/report", Get: show(loadDepartment)},
-	{Path: "/v1/workspaces/{workspace}/report.docx", Kind: site.FileRoute, Get: download(loadDepartment)},
+	{Path: "/w/{workspace}/audit", Get: keepingQuery(showScreen)},
+	{Path: "/w/{workspace}/audit/list", Get: keepingQuery(showList)},
+	{Path: "/w/{workspace}/report", Get: showDepartment},
+	{Path: "/v1/workspaces/{workspace}/report.docx", Kind: site.FileRoute, Get: download(loadDepartmentFile)},
 	{Path: "/report", Get: show(loadTerritory)},
 	{Path: "/v1/report.docx", Kind: site.FileRoute, Get: download(loadTerritory)},
 }
@@ -63,21 +65,49 @@ func loadRoleCounts(
 }
 
 func loadHeadlines(r *site.Request, filter *apiv1.ListRoleLedgerRequest) (*apiv1.ListHeadlinesResponse, error) {
-	return rpc.ListHeadlines.Call(r.Context(), r.API, &apiv1.ListHeadlinesRequest{
-		Workspace: r.Workspace(), Period: proto.CloneOf(filter.Period), Initiative: filter.Initiative,
-		Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
-	})
+	return rpc.ListHeadlines.Call(r.Context(), r.API, headlinesRequest(r, filter))
 }
 
-func loadItemTitles(r *site.Request, list *apiv1.ListHeadlinesResponse) (map[string]string, error) {
-	groupIDs := map[string]bool{}
+func headlinesRequest(r *site.Request, filter *apiv1.ListRoleLedgerRequest) *apiv1.ListHeadlinesRequest {
+	return &apiv1.ListHeadlinesRequest{
+		Workspace: r.Workspace(), Period: proto.CloneOf(filter.Period), Initiative: filter.Initiative,
+		Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+	}
+}
+
+func rolesRequest(workspace string, filter *apiv1.ListRoleLedgerRequest) *apiv1.ListRolesRequest {
+	period := filter.Period
+	return &apiv1.ListRolesRequest{
+		Workspace: workspace, Who: period.Who, From: period.From, To: period.To, AsOf: period.AsOf, KnownAt: period.KnownAt,
+		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+		Origin: period.Origin, LatestLabels: period.LatestLabels, EarlierRoles: period.EarlierRoles,
+	}
+}
+
+func (in *Input) loadSpread(r *site.Request) error {
+	filter := in.Filter
+	personRoles, err := rpc.ListPersonRoles.Call(r.Context(), r.API, &apiv1.ListPersonRolesRequest{
+		Workspace: r.Workspace(), Period: filter.Period, SpreadOnly: true,
+		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+	})
+	in.Spread = personRoles.GetSpread()
+	return err
+}
+
+func itemsOfCautions(list *apiv1.ListHeadlinesResponse) (items []string) {
 	for _, mainResult := range list.Headlines {
 		for _, warning := range mainResult.Cautions {
-			for _, id := range warning.Items {
-				groupID, _, _ := strings.Cut(id, ":") // an item's id starts with its group's id
-				groupIDs[groupID] = true
-			}
+			items = append(items, warning.Items...)
 		}
+	}
+	return items
+}
+
+func loadItemTitles(r *site.Request, items []string) (map[string]string, error) {
+	groupIDs := map[string]bool{}
+	for _, id := range items {
+		groupID, _, _ := strings.Cut(id, ":") // an item's id starts with its group's id
+		groupIDs[groupID] = true
 	}
 
 	titlesByItemID := map[string]string{}
@@ -110,10 +140,23 @@ func (in *Input) setOverallSummary(roleCounts *apiv1.ListRoleLedgerResponse) {
 	in.Filter.Period.CaughtUp = false // CaughtUp would make each query wait for the newest events
 }
 
-func loadDepartment(r *site.Request) (doc.Document, string, error) {
+func showDepartment(r *site.Request) error {
+	page, err := loadDepartment(r)
+	if err != nil {
+		return err
+	}
+	return r.Show(http.StatusOK, page)
+}
+
+func loadDepartmentFile(r *site.Request) (doc.Document, string, error) {
+	page, err := loadDepartment(r)
+	return page.Document, r.Workspace(), err
+}
+
+func loadDepartment(r *site.Request) (printedReport, error) {
 	filter, err := files.ParseExportRequest(files.WithoutParameters(r.Request, annexesParameter))
 	if err != nil {
-		return doc.Document{}, "", err
+		return printedReport{}, err
 	}
 
 	query := r.URL.Query()
@@ -129,9 +172,9 @@ func loadDepartment(r *site.Request) (doc.Document, string, error) {
 	}
 
 	if err := input.loadEvidence(r); err != nil {
-		return doc.Document{}, "", err
+		return printedReport{}, err
 	}
-	return departmentReport(r.Locale(), input), r.Workspace(), nil
+	return departmentReport(r.Locale(), input), nil
 }
 
 func (in *Input) loadEvidence(r *site.Request) error {
@@ -153,18 +196,13 @@ func (in *Input) loadEvidence(r *site.Request) error {
 	if in.MainResults, err = loadHeadlines(r, filter); err != nil {
 		return err
 	}
-	if in.ItemTitles, err = loadItemTitles(r, in.MainResults); err != nil {
+	if in.ItemTitles, err = loadItemTitles(r, itemsOfCautions(in.MainResults)); err != nil {
 		return err
 	}
 
-	personRoles, err := rpc.ListPersonRoles.Call(ctx, r.API, &apiv1.ListPersonRolesRequest{
-		Workspace: workspace, Period: period, SpreadOnly: true,
-		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
-	})
-	if err != nil {
+	if err := in.loadSpread(r); err != nil {
 		return err
 	}
-	in.Spread = personRoles.Spread
 
 	in.Indicators, err = rpc.GetFigures.Call(ctx, r.API, &apiv1.GetFiguresRequest{
 		Workspace: workspace, Period: period,
@@ -183,11 +221,7 @@ func (in *Input) loadEvidence(r *site.Request) error {
 	}
 	in.Findings = findings.Findings
 
-	roles, err := rpc.ListRoles.Call(ctx, r.API, &apiv1.ListRolesRequest{
-		Workspace: workspace, Who: period.Who, From: period.From, To: period.To, AsOf: period.AsOf, KnownAt: period.KnownAt,
-		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
-		Origin: period.Origin, LatestLabels: period.LatestLabels, EarlierRoles: period.EarlierRoles,
-	})
+	roles, err := rpc.ListRoles.Call(ctx, r.API, rolesRequest(workspace, filter))
 	if err != nil {
 		return err
 	}

@@ -376,21 +376,6 @@ func (r territoryReport) methodologyAnnex() []doc.Block {
 	return append(blocks, r.methodologyNotes()...)
 }
 
-// FirstPage returns the first page of a department's report, which is everything before the annexes. It adds a section
-// that compares the department with the published national survey.
-func FirstPage(loc doc.Locale, input Input, comparison *apiv1.GetTable3Response) doc.Document {
-	document := departmentReport(loc, input)
-	// The section with the id "act" lists the recommended actions, and is the last one before the annexes.
-	isActionsSection := func(b doc.Block) bool { return b.Section != nil && b.Section.ID == "act" }
-	actionsIndex := slices.IndexFunc(document.Blocks, isActionsSection)
-	builder := territoryReport{
-		report: report{loc, input}, input: TerritoryInput{Input: input, SurveyComparison: comparison},
-	}
-	withoutAnnexes := document.Blocks[:actionsIndex+1]
-	document.Blocks = slices.Insert(withoutAnnexes, actionsIndex, builder.surveySection())
-	return document
-}
-
 // TerritoryFirstPage returns the report of a territory without its annexes.
 func TerritoryFirstPage(loc doc.Locale, input TerritoryInput) doc.Document {
 	document := Territory(loc, input)

@@ -183,7 +183,7 @@ func TestEveryCautionAndCheckHasItsTexts(t *testing.T) {
 
 		for _, lang := range doctest.Locales() {
 			var text strings.Builder
-			if err := doc.Text(&text, departmentReport(lang, input)); err != nil {
+			if err := doc.Text(&text, departmentReport(lang, input).Document); err != nil {
 				t.Fatal(err)
 			}
 			doctest.WantNoTexts(t, string(lang)+" "+string(code), text.String(), "page/", "…")

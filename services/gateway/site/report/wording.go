@@ -29,3 +29,17 @@ func (in *Input) indexQuestions() {
 }
 
 func (r report) question(id string) string { return cmp.Or(r.input.questionsByID[id], id) }
+
+func (r report) decisionLink(decision *apiv1.DecisionRoles) doc.Line {
+	id := doc.FullID(decision)
+	return doc.Line{{Text: cmp.Or(feedv1.Wording(decision), id), Href: r.decisionAddress(id)}}
+}
+
+func (r report) groupTitle(id string) string {
+	for _, group := range r.input.Workspace.GetInitiatives() {
+		if group.Id == id {
+			return cmp.Or(group.Title, id)
+		}
+	}
+	return id
+}

@@ -7,14 +7,14 @@ import { session } from "./room.mjs";
 import { everyCheck, inspect, inspectInItalian, listen, photograph, settled, turn } from "./screens.mjs";
 import { becomes, initiative, open, signIn, startBrowser, until, workspace } from "./tavolo.mjs";
 
-const audit = `/w/${workspace}/audit`;
+const audit = `/w/${workspace}/audit`, details = `${audit}/details`;
 let tavolo, browser, evaluator, tab;
 
 before(async () => {
   [tavolo, browser] = await Promise.all([startEvaluated(), startBrowser()]);
   await closeMeeting(tavolo);
   evaluator = await evaluatorIn(browser, tavolo);
-  tab = await open(evaluator, tavolo.base, audit, "it");
+  tab = await open(evaluator, tavolo.base, details, "it");
 });
 after(async () => {
   await browser?.close();
@@ -66,7 +66,7 @@ test("Somebody at the table reports a decision that is missing, and it is counte
 });
 
 test("Findings begin with a table that leads to each kind, and show five of a kind", async (t) => {
-  const page = await show(audit), times = (code, n) => Array.from({ length: n }, () => ({ code, initiative }));
+  const page = await show(details), times = (code, n) => Array.from({ length: n }, () => ({ code, initiative }));
   t.after(() => page.unrouteAll({ behavior: "wait" }));
   await page.route("**/tavolo.api.v1.EvidenceService/ListFindings", async (route) => {
     const answer = await route.fetch();
@@ -86,7 +86,7 @@ test("Findings begin with a table that leads to each kind, and show five of a ki
 test("Whoever runs the department invites an evaluator, who reads roles and figures and nobody's name, words or vote", async (t) => {
   const runs = await browser.newContext({ viewport: { width: 360, height: 740 }, reducedMotion: "reduce" });
   await signIn(runs, tavolo, { name: "Lia", grant: "GRANT_ADMINISTER", whole: true });
-  const desk = await open(runs, tavolo.base, audit, "it");
+  const desk = await open(runs, tavolo.base, details, "it");
   await desk.getByText("Chi valuta questo dipartimento").click();
   await desk.getByRole("button", { name: "Invita chi valuta" }).click();
   await desk.getByRole("button", { name: "Crea l'invito" }).click();
@@ -112,8 +112,8 @@ test("Whoever runs the department invites an evaluator, who reads roles and figu
     await photograph(page, `evaluator ${name}`);
   }
   await page.goto(tavolo.base + audit);
+  await page.getByRole("link", { name: "L'anno di ogni persona" }).click();
   await page.locator(".spread").waitFor();
-  await page.getByText("I ruoli di ogni persona che usa i servizi").click();
   await page.getByRole("rowheader", { name: /^persona \d+$/ }).first().waitFor();
   await inspect(page, "it");
   await photograph(page, "evaluator people");
@@ -123,7 +123,7 @@ test("Whoever runs the department invites an evaluator, who reads roles and figu
 });
 
 test("By keyboard alone an evaluator gets from the figure to the events that prove it, in three steps", async () => {
-  const page = await show(audit);
+  const page = await show(details);
   await tabTo(page, /^Decisione per decisione$/);
   await page.keyboard.press("Enter"); // one
   await page.getByRole("heading", { level: 2, name: "Decisioni" }).waitFor();
@@ -194,7 +194,7 @@ test("Every number of a department and of a territory leads to as many decisions
 });
 
 test("The scope is chosen by keyboard, stands in the address and holds on every page", async () => {
-  const page = await show(audit);
+  const page = await show(details);
   await tabTo(page, /^Filtri$/);
   await page.keyboard.press("Enter");
   await tabTo(page, /^Che cosa si decide$/);
@@ -298,6 +298,7 @@ test("From the nation down to the proof, one link after the other, and Table 3 o
   await settled(page);
   await down("each", "DSM Esempio");
   await at("DSM Esempio");
+  await page.getByRole("link", { name: /^Avvertenze/ }).click();
   await page.getByRole("rowheader").getByRole("link", { name: "Orari" }).click();
   await page.waitForURL(/initiative=/);
   await settled(page);

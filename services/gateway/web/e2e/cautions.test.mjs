@@ -20,7 +20,7 @@ test("An administrator answers a caution, and the report has the answer", async 
   const context = await browser.newContext({ viewport: { width: 360, height: 740 } });
   await enterAs(context, tavolo.base, secret, "Lia");
 
-  const page = await open(context, tavolo.base, `/w/${department}/audit`, "it");
+  const page = await open(context, tavolo.base, `/w/${department}/audit/details`, "it");
   const caution = page.locator(".cautions details").first();
   await caution.locator("summary").click();
   await caution.getByRole("link").first().waitFor();

@@ -5,7 +5,7 @@ import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { photograph, turn } from "./screens.mjs";
 import { becomes, open, startBrowser, workspace } from "./tavolo.mjs";
 
-const audit = `/w/${workspace}/audit`;
+const audit = `/w/${workspace}/audit/details`;
 
 let tavolo;
 let browser;

@@ -6,7 +6,7 @@ import { inspectInItalian, photograph, turn } from "./screens.mjs";
 import { enterAs, holds, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const viewport = { width: 360, height: 740 },
-  inviting = `/w/${workspace}/audit`;
+  inviting = `/w/${workspace}/audit/details`;
 let tavolo, browser, base;
 
 before(async () => {

@@ -30,7 +30,7 @@ export function read(path: string, query = ""): Route {
   if (path === "/following") return { screen: "following" };
   const territory = /^\/territory(?:\/((?:region\/(?:\d\d|unknown))|(?:(?!region\/)[a-z][a-z0-9_-]*\/[a-z][a-z0-9_-]*)))?(?:\/(ledger|departments|shares|strength|findings))?$/.exec(path);
   if (territory) return { screen: "territory", place: territory[1] ?? "", part: territory[2] ?? "", query };
-  const audit = /^\/w\/([^/]+)\/audit(?:\/(ledger|strength|findings|compare|data))?$/.exec(path);
+  const audit = /^\/w\/([^/]+)\/audit\/(details|ledger|strength|findings|compare|data)$/.exec(path);
   const [, workspace = "", letter = "", id = "", below = "", part] = /^\/w\/([^/]+)\/([isd])\/([^/]+)(\/settings(?=\/)|.*)\/?(\w+)?$/.exec(path) ?? [];
   const screen = screensOfGroup[letter + below as keyof typeof screensOfGroup];
   try {
@@ -57,7 +57,7 @@ export const address = {
   past: (workspace: string, id: string): string => `/w/${part(workspace)}/i/${part(id)}/past`,
   session: (workspace: string, id: string): string => `/w/${part(workspace)}/s/${part(id)}`,
   projector: (workspace: string, id: string): string => `/w/${part(workspace)}/s/${part(id)}/projector`,
-  // page: "" (the department), ledger, strength, findings or compare.
+  // page: "" (the first page, which the server renders), details, ledger, strength, findings or compare.
   audit: (workspace: string, page = ""): string => `/w/${part(workspace)}/audit${page && `/${page}`}`,
   table3: "/table3",
   // place: "" (the nation), an area or a region; page: "" (the role), departments, shares, ledger, strength or findings.

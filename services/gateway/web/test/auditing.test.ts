@@ -90,7 +90,7 @@ test("A subscription is about what was chosen, and a whole department makes its 
 });
 
 test("The pages of evaluators have addresses", () => {
-  for (const page of ["", "ledger", "strength", "findings"]) assert.deepEqual(route(address.audit("dsm umbria", page), "?who=users:broad"), { screen: "audit", workspace: "dsm umbria", part: page, query: "?who=users:broad" });
+  for (const page of ["details", "ledger", "strength", "findings"]) assert.deepEqual(route(address.audit("dsm umbria", page), "?who=users:broad"), { screen: "audit", workspace: "dsm umbria", part: page, query: "?who=users:broad" });
   assert.deepEqual(route("/table3", "?ws=a"), { screen: "table3", query: "?ws=a" });
   assert.equal(route("/w/dsm/audit/salaries").screen, "nowhere");
   for (const place of ["", "macro5/centre", "macro3/south_islands", "region/03", "region/unknown"]) for (const part of ["", "departments", "ledger", "strength", "findings"]) {

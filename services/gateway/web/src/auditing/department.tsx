@@ -1,4 +1,4 @@
-// The first page of a department: the role of service users with its cautions, its direction, and the groups.
+// A department's cautions and details: the median role in all its decisions, its direction, and the groups.
 import type { ComponentChildren } from "preact";
 import { may, membership } from "../me";
 import { Loaded } from "../parts/loaded";

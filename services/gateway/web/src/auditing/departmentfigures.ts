@@ -1,4 +1,4 @@
-// Loads the role counts that a department's first page and its page of tables both show.
+// Loads the role counts that a department's page of details and its page of tables both show.
 import { ask } from "../api";
 import type { LedgerLevelJson, LedgerRowJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { SessionSummaryJson } from "../gen/tavolo/api/v1/record_pb";

@@ -51,7 +51,7 @@ export function FilterForm({ page, query, decisions, children }: Props) {
     {chosen && <p class="notice know">{inWords(now, decisions)} <A href={page + write({ who: now.who, ws: now.ws, place: now.place, answer: now.answer, against: now.against })}>{t("web/filters-none")}</A></p>}
     {now.known_at && now.figures === "1" && <p class="notice">{t("web/latest-labels")}</p>}
     {now.known_at && now.figures === "2" && <p class="notice">{t("web/earlier-roles")}</p>}
-    <details class="fold">
+    <details class="fold" open={location.hash === "#filters" || undefined}>
       <summary>{t("web/filters")}</summary>
       {children}
       <Form action={t("web/filters-set")} label={t("web/filters")} check={() => f.from && f.to && f.from > f.to ? { "filter-to": { key: "web/filters-turned" } } : {}}

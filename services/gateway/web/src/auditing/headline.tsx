@@ -113,6 +113,7 @@ function RolePanel({ headline, isBroad, children }: RolePanelProps) {
     <section class="panel stack close" aria-labelledby="headline">
       <div class="stack tight">
         <h2 id="headline">{t(isBroad ? "web/headline-broad" : "web/headline")}</h2>
+        <p class="small">{t("web/headline-all-together")}</p>
         <p class="number">{role ? <RoleName role={role} /> : t("web/too-few")}</p>
         <p>
           {role &&
@@ -233,7 +234,7 @@ function Groups({ rows, headline, department, filters }: GroupsProps) {
         return (
           <Row key={row.key}>
             <Head>
-              <A href={address.audit(department.id ?? "") + write({ ...shared(filters), initiative })}>
+              <A href={address.audit(department.id ?? "", "details") + write({ ...shared(filters), initiative })}>
                 {groupTitle(department, initiative)}
               </A>
             </Head>

@@ -36,7 +36,7 @@ export const originSentence = (basis: BasisJson): string =>
 export function vouchingSentence({ vouching }: BasisJson): string {
   if (!vouching) return "";
   const { confirmedByUsers: users = 0, inApprovedMinutes: minutes = 0, onNoteTakersWord: word = 0 } = vouching;
-  const sentence = t("web/basis-vouching", { users, minutes, word });
+  const sentence = t("web/basis-vouching", { users, word: minutes + word });
   return vouching.answersWithheld ? `${sentence} ${t("web/basis-vouching-withheld")}` : sentence;
 }
 

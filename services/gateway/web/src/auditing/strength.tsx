@@ -87,6 +87,9 @@ const medians: Key[] = [
   "web/strength-power", "web/strength-zero", "web/strength-admission", "web/strength-voice", "web/strength-gini", "web/strength-days", "web/strength-delay",
 ];
 
+const aboutVotes: Key[] = ["web/strength-power", "web/strength-zero", "web/strength-pivotal", "web/strength-margin", "web/strength-conditional"];
+const hasVotes = (f: GetFiguresResponseJson): boolean => Boolean(f.withPower || f.pivotal?.of || f.success?.of);
+
 function measures(f: GetFiguresResponseJson): Measure[] {
   return [
     { name: "web/strength-power", means: "web/strength-power-means", from: ["penrose", "banzhaf"], value: over(Number(f.medianPower ?? 0) * 100, f.withPower, 0) },
@@ -119,7 +122,7 @@ function Figures({ workspace, f, named, refused }: { workspace: string; f: GetFi
   const columns = [t("web/strength-measure"), t("web/strength-value"), t("web/strength-what")];
   return (
     <Table caption={t("web/strength-caption")} columns={columns}>
-      {measures(f).map((m) => (
+      {measures(f).filter((m) => hasVotes(f) || !aboutVotes.includes(m.name)).map((m) => (
         <Row key={m.name}>
           <Head>{t(m.name)}</Head>
           <Cell of={columns[1]!}>

@@ -1,4 +1,4 @@
-// What evaluators read of a department: the figure, the ledger behind it, how strong the role was, and what to look at.
+// The pages behind a department's first page: the cautions, the ledger, how strong the role was, and what to look at.
 import { useRef } from "preact/hooks";
 import { ask, useAsked } from "../api";
 import { Department } from "../auditing/department";
@@ -17,7 +17,7 @@ const data = () => withWords(import("../auditing/data"), "comparing");
 const findings = () => withWords(import("../auditing/findings"), "findings");
 const strength = () => import("../auditing/strength"), ledger = () => import("../auditing/ledger");
 
-const titles: Record<string, Key> = { "": "web/audit", ledger: "web/audit-ledger", strength: "web/audit-strength", findings: "web/audit-findings", compare: "web/compare", data: "web/audit-data" };
+const titles: Record<string, Key> = { "": "web/audit", details: "web/audit-details", ledger: "web/audit-ledger", strength: "web/audit-strength", findings: "web/audit-findings", compare: "web/compare", data: "web/audit-data" };
 
 export function Audit({ workspace, part, query }: { workspace: string; part: string; query: string }) {
   const asked = useAsked(workspace, async (signal) => {
@@ -31,7 +31,7 @@ export function Audit({ workspace, part, query }: { workspace: string; part: str
   return (
     <Screen kind={t(titles[part] ?? "web/audit")} title={asked.data ? asked.data.name || workspace : undefined} asked={asked} back={<Back of={asked.data} query={query} />}>
       {could.current && !reads ? <p role="alert" class="notice">{t("web/readers-ended")}</p> : <>
-      {part in titles && part !== "" && tabs}
+      {part !== "details" && tabs}
       {read(query).known_at && <Loaded file={known}>{(m) => <m.Known workspace={workspace} page={props.page} query={query} />}</Loaded>}
       {part === "ledger" ? <Loaded file={ledger}>{(m) => <m.Ledger {...props} />}</Loaded> : part === "strength" ? <Loaded file={strength}>{(m) => <m.Strength {...props} />}</Loaded> : part === "findings" ? <Loaded file={findings}>{(m) => <m.Findings {...props} />}</Loaded> : part === "compare" ? <Loaded file={compare}>{(m) => <m.Compare {...props} />}</Loaded> : part === "data" ? <Loaded file={data}>{(m) => <m.Data {...props} />}</Loaded> : <Department {...props} tabs={tabs} />}
       </>}
