@@ -28,6 +28,7 @@ func (c *checker) checkDecision(d *Decision, n *node) {
 	c.checkActs(d.Acts, n.get("acts"))
 	if d.Charter != nil {
 		c.checkRatifier(d.Charter, n.get("charter"))
+		c.checkMatter(d.Charter, n.get("charter"))
 	}
 	for i, amendment := range d.Amendments {
 		c.checkParticipant(amendment.Objector, n.get("amendments").entry(i).get("objector"))

@@ -94,6 +94,7 @@ var charterCodec = objectCodec[Charter]{
 		boolField("to_other_body", false, func(c *Charter) *bool { return &c.ToOtherBody }),
 		boolField("open_question", false, func(c *Charter) *bool { return &c.OpenQuestion }),
 		followedField(),
+		enumField("matter", matters, "", func(c *Charter) *Matter { return &c.Matter }),
 	},
 }
 

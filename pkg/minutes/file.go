@@ -337,6 +337,8 @@ type Charter struct {
 	OpenQuestion bool `json:"open_question,omitempty"`
 	// Followed says whether an outside decision followed the group that was heard. It is empty if that is not known.
 	Followed Followed `json:"followed,omitempty"`
+	// Matter is empty if the minutes do not state it, so that figures assume it.
+	Matter Matter `json:"matter,omitempty"`
 }
 
 // Rule determines when a proposal is adopted. Parse fills in the default values for the voting method, so a rule that

@@ -176,6 +176,7 @@ func exportCharter(c *eventv1.Charter, shortIDs map[string]string) *Charter {
 		Confirmer: shortIDs[c.Confirmer], ConfirmWithinDays: int64(c.ConfirmWithinDays),
 		ConfirmFromSending: c.ConfirmFromSending, OnlyAdvises: c.OnlyAdvises,
 		ToOtherBody: c.ToOtherBody, OpenQuestion: c.OpenQuestion, Followed: fromProto[Followed](c.Followed),
+		Matter: fromProto[Matter](c.Matter),
 	}
 }
 

@@ -19,7 +19,7 @@ func (p *importPlan) charterMessage(charter *Charter) *eventv1.Charter {
 		Confirmer: p.pseudonyms[charter.Confirmer], ConfirmWithinDays: uint32(charter.ConfirmWithinDays),
 		ConfirmFromSending: charter.ConfirmFromSending, OnlyAdvises: charter.OnlyAdvises,
 		ToOtherBody: charter.ToOtherBody, OpenQuestion: charter.OpenQuestion,
-		Followed: toProto[eventv1.Followed](charter.Followed),
+		Followed: toProto[eventv1.Followed](charter.Followed), Matter: toProto[eventv1.Matter](charter.Matter),
 	}
 	if charter.Electorate != "" {
 		message.Electorate = &eventv1.Electorate{Rule: toProto[eventv1.ElectorateRule](charter.Electorate)}

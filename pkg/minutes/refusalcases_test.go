@@ -345,6 +345,10 @@ var refusals = []refusal{
 		"followed-without-hearing", "items[5].decisions[2].charter.followed", "followed",
 	},
 	{
+		"a matter for another body", "open_question: true}", "open_question: true, matter: plans}",
+		"matter-of-other-body", "items[5].decisions[0].charter.matter", "matter: plans",
+	},
+	{
 		"a member's name on the group's question", "member_request: true", "member_request: false",
 		"asked-by-without-request", "items[5].decisions[3].asked_by", "asked_by",
 	},

@@ -92,7 +92,9 @@ func TestKindsOfOutcomeSurviveImportAndExport(t *testing.T) {
 	t.Parallel()
 
 	for keys, kind := range map[string]decision.Kind{
-		"member_request: true": decision.KindMemberRequest,
+		"member_request: true":                                                                                     decision.KindMemberRequest,
+		"charter: {rule: {method: agreement}, matter: plans}":                                                      decision.KindDecision,
+		"charter: {matter: group}, stated_outcome: adopted":                                                        decision.KindDecision,
 		"asked_by: u1, charter: {to_other_body: true, ratifier: Town}, acts: [{kind: sent}]":                       decision.KindMemberRequest,
 		"asked_by: u1, corrected_because: [A slip]":                                                                decision.KindMemberRequest,
 		"charter: {rule: {method: agreement}, only_advises: true, to_other_body: true, ratifier: Town}":            decision.KindRequest,

@@ -43,11 +43,21 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 		}
 	}
 	want := map[string]int{
-		"decision done": 4, "decision rejected": 1, "decision questioned": 1, "amended": 1,
+		"decision done": 4, "decision decided": 1, "decision rejected": 1, "decision questioned": 1, "amended": 1,
 		"request done": 3, "request accepted": 2, "request accepted_in_part": 1, "request refused": 2, "request waiting": 2,
-		"member_request done": 1, "outside decided_by_others": 2,
+		"member_request done": 1, "outside decided_by_others": 3,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("outcomes by kind and label (-want +got):\n%s", diff)
+	}
+
+	request := &apiv1.ListHeadlinesRequest{Workspace: demo.Workspace, Period: &apiv1.EvidencePeriod{CaughtUp: true}}
+	page := MustCallAs[apiv1.ListHeadlinesResponse](server.Operator(), request).Headlines[0].FirstPage
+	var words []string
+	for _, row := range page.GetRows() {
+		words = append(words, row.Word)
+	}
+	if diff := cmp.Diff([]string{"consultative", "consultative", "decisive"}, words); diff != "" || page.MatterAssumed > 0 {
+		t.Errorf("first page %v, want no assumed matter; words of its rows (-want +got):\n%s", page, diff)
 	}
 }

@@ -64,6 +64,8 @@ type agendaItem struct {
 	// it is postponed.
 	Agreed, Asked, Heard, Told, Question string
 	AskedAlone                           string `yaml:"askedAlone"`
+	// Matter is an eventv1.Matter in lower case, without its prefix. A request to another body has none.
+	Matter string
 	// To is the body that is asked, if it is not the management.
 	To string
 	// Steps say what became of a request.

@@ -3,6 +3,7 @@ package demo
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -30,17 +31,21 @@ func (b *commandBuilder) takeNotes(session, itemID string, item agendaItem) {
 	}
 }
 
+func (item agendaItem) matter() eventv1.Matter {
+	return eventv1.Matter(eventv1.Matter_value["MATTER_"+strings.ToUpper(item.Matter)])
+}
+
 // recordOutcome reports whether the item has an outcome.
 func (b *commandBuilder) recordOutcome(session, decisionID, itemID string, item agendaItem) bool {
 	switch {
 	case item.Agreed != "":
 		b.addAsNoteTaker(&commandv1.RecordAgreement{
-			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.Agreed),
+			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.Agreed), Matter: item.matter(),
 		})
 	case item.Asked != "":
 		b.addAsNoteTaker(&commandv1.RecordAgreement{
 			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.Asked),
-			LastWord: eventv1.LastWord_LAST_WORD_ADVICE, OtherBody: optionalText(item.To),
+			LastWord: eventv1.LastWord_LAST_WORD_ADVICE, OtherBody: optionalText(item.To), Matter: item.matter(),
 		})
 	case item.AskedAlone != "":
 		b.addAsNoteTaker(&commandv1.RecordMemberRequest{
@@ -51,11 +56,12 @@ func (b *commandBuilder) recordOutcome(session, decisionID, itemID string, item 
 		b.addAsNoteTaker(&commandv1.RecordOutsideDecision{
 			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.Heard), ByManagement: true,
 			Hearing: commandv1.Hearing_HEARING_HEARD_FIRST, Followed: eventv1.Followed_FOLLOWED_IN_PART,
+			Matter: item.matter(),
 		})
 	case item.Told != "":
 		b.addAsNoteTaker(&commandv1.RecordOutsideDecision{
 			Workspace: Workspace, Decision: decisionID, Item: itemID, Wording: text(item.Told),
-			ByManagement: true, Hearing: commandv1.Hearing_HEARING_ONLY_TOLD,
+			ByManagement: true, Hearing: commandv1.Hearing_HEARING_ONLY_TOLD, Matter: item.matter(),
 		})
 	default:
 		b.addAsNoteTaker(&commandv1.PostponeItem{Workspace: Workspace, Session: session, Item: itemID})

@@ -270,7 +270,7 @@ func (b *commandBuilder) vote(decision, itemID string, item agendaItem, voters [
 
 	charter := &commandv1.WriteCharter{Workspace: Workspace, Decision: decision, Charter: &eventv1.Charter{
 		Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Ratification: eventv1.Ratification_RATIFICATION_NONE,
-		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}, Matter: item.matter(),
 	}}
 	if item.Amended != "" {
 		charter.Charter.Rule.Method = eventv1.Method_METHOD_CONSENT

@@ -19,6 +19,7 @@ meetings:
           - Servono poche regole, che valgano per tutti.
           - Per molti conta soprattutto che quello che si racconta qui resti qui.
         agreed: Adottiamo le regole della casa.
+        matter: group
         confirmed: [Anna, Davide, Elisa, Karim, Marta, Franca]
         adoptsHouseRules: true
         tasks:
@@ -28,6 +29,7 @@ meetings:
         notes:
           - Si aspetta anche un'ora, e le sedie sono quattro.
         asked: Chiediamo più sedie e l'acqua nella sala d'attesa.
+        matter: service
         confirmed: [Elisa, Karim]
         steps:
           - {weeksAgo: 46, step: "yes", byDirector: true, dueInWeeks: -40}
@@ -41,6 +43,7 @@ meetings:
           - Il cortile è vuoto, e c'è chi sa coltivare i pomodori.
           - Serve qualcuno che annaffi d'estate. Faremo dei turni.
         agreed: Facciamo un orto nel cortile.
+        matter: group
         confirmed: [Davide, Marta]
         tasks:
           - {text: Preparare la terra, by: [Davide, Sergio], dueInWeeks: -39, doneWeeksAgo: 39}
@@ -49,6 +52,7 @@ meetings:
         notes:
           - Il sabato l'autobus non passa, e chi non guida resta a casa.
         asked: Chiediamo una navetta il sabato mattina.
+        matter: plans
         steps:
           - weeksAgo: 41
             step: "no"
@@ -60,6 +64,7 @@ meetings:
         by: Marta
         words: {Marta: Vorrei andare al mare. È a un'ora di treno., Luca: Per una gita servono due operatori.}
         question: Fare una gita al mare?
+        matter: group
         against: [Luca, Giulio, Paolo]
         tasks:
           - {text: Comprare i biglietti del treno, by: [Marta, Luca], dueInWeeks: -35, doneWeeksAgo: 34}
@@ -70,6 +75,7 @@ meetings:
         by: Paolo
         words: {Paolo: D'inverno fuori fa freddo., Elisa: Il fumo arriva fino in cucina.}
         question: Permettere di fumare nella veranda?
+        matter: group
         against: [Anna, Elisa, Marta, Sergio, Chiara, Irene, Silvia, Luca]
       - title: La fermata dell'autobus
         by: Karim
@@ -88,6 +94,7 @@ meetings:
         by: Silvia
         words: {Silvia: Il lunedì mattina la cucina è libera., Karim: La mattina con le medicine faccio fatica ad alzarmi.}
         question: Tenere il laboratorio di cucina il lunedì alle 9?
+        matter: group
         objection: {by: Karim, text: Alle 9 metà di noi non riesce a venire.}
         amended: Tenere il laboratorio di cucina il giovedì alle 15?
         tasks:
@@ -97,6 +104,7 @@ meetings:
         notes:
           - Quando la casa chiude, le famiglie restano sole.
         asked: Chiediamo che la casa resti aperta ogni giorno anche durante le ferie.
+        matter: service
         steps:
           - weeksAgo: 27
             step: in_part
@@ -113,6 +121,7 @@ meetings:
           - Il primo giorno aiuta parlare con chi c'è già passato.
           - Chi accoglie fa prima un breve corso.
         asked: Chiediamo un corso per chi affianca le persone nuove.
+        matter: service
         confirmed: [Anna, Karim, Sergio]
         steps:
           - {weeksAgo: 20, step: "yes", dueInWeeks: -12}
@@ -122,6 +131,7 @@ meetings:
         notes:
           - La direzione ha chiesto il nostro parere. Avevamo proposto due pomeriggi lunghi.
         heard: Il centro resta aperto fino alle 19 il martedì.
+        matter: service
   - weeksAgo: 20
     items:
       - title: L'attesa per lo psicologo
@@ -129,6 +139,7 @@ meetings:
         notes:
           - Per un primo colloquio si aspettano quattro mesi.
         asked: Chiediamo un primo colloquio con lo psicologo entro un mese.
+        matter: service
         confirmed: [Davide, Elisa, Marta]
         steps:
           - {weeksAgo: 16, step: not_yet}
@@ -140,6 +151,7 @@ meetings:
         notes:
           - Nella bozza non si parla di lavoro né di casa.
         asked: Proponiamo che il piano annuale preveda tirocini e appartamenti.
+        matter: plans
         steps:
           - weeksAgo: 13
             step: in_part
@@ -163,11 +175,24 @@ meetings:
           - Per cercare lavoro serve un computer con la stampante.
           - La biblioteca ne regala due, ma serve il permesso della direzione.
         asked: Chiediamo di mettere due computer nella sala comune.
+        matter: service
         confirmed: [Karim, Marta, Paolo]
         tasks:
           - {text: Chiedere i due computer alla biblioteca, by: [Irene], dueInWeeks: 1}
         steps:
           - {weeksAgo: 8, step: "yes", byDirector: true, dueInWeeks: 5}
+      - title: Il bilancio del prossimo anno
+        by: Sergio
+        notes:
+          - La direzione ha chiesto il nostro parere. Avevamo proposto più fondi per il lavoro e per i trasporti.
+        heard: Il bilancio del dipartimento aumenta i fondi per il lavoro.
+        matter: plans
+      - title: La cassa comune
+        by: Anna
+        words: {Anna: Con la cassa comune possiamo comprare un calcetto., Franca: Io terrei i soldi per la prossima gita.}
+        question: Comprare un calcetto con la cassa comune?
+        matter: group
+        against: [Franca, Sergio, Elisa]
   - weeksAgo: 6
     items:
       - title: La festa di quartiere
@@ -176,6 +201,7 @@ meetings:
           - Se apriamo le porte, i vicini ci conoscono.
           - Tanta gente può mettere ansia. Serve una stanza tranquilla.
         agreed: Partecipiamo alla festa di quartiere, con una stanza tranquilla.
+        matter: group
         confirmed: [Anna, Elisa, Marta, Franca, Irene]
         denied: [Paolo]
         tasks:
@@ -185,6 +211,7 @@ meetings:
         notes:
           - La domenica molti mangiano da soli.
         asked: Chiediamo il pranzo alla casa anche la domenica.
+        matter: service
         steps:
           - {weeksAgo: 2, step: "no", reason: La domenica la mensa dell'ospedale non consegna.}
   - weeksAgo: 2
@@ -195,12 +222,14 @@ meetings:
           - Chi lavora non può mai venire.
           - Per un turno in più serve il sì della direzione.
         asked: Chiediamo di aprire il mercoledì fino alle 21.
+        matter: service
         confirmed: [Marta]
       - title: I lavori al tetto
         by: Luca
         notes:
           - La direzione ha già fissato le date con l'impresa.
         told: La casa resta chiusa per una settimana, durante i lavori al tetto.
+        matter: service
       - title: Un cane in cortile
         by: Paolo
         notes:

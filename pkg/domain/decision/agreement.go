@@ -83,6 +83,7 @@ func recordAgreement(
 	}
 	setLastWord(charter, lastWord)
 	CompleteLastWord(charter)
+	dropMatterOfOtherBody(charter)
 	room.addressToManagement(charter)
 
 	isStandIn := room.StandIn != "" && room.StandIn == actor.GetParticipant()

@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -38,6 +39,23 @@ func LastAnswers(texts []string, canonicalID func(string) string) (confirms map[
 		}
 	}
 	return confirms
+}
+
+// ValidAnswers is LastAnswers without the confirmations that were given about another kind or matter.
+func (s *State) ValidAnswers(texts []string, canonicalID func(string) string) (confirms map[string]bool) {
+	outdated := min(s.outdatedAnswers, len(texts))
+	confirms = LastAnswers(texts[:outdated], canonicalID)
+	maps.DeleteFunc(confirms, func(_ string, confirmed bool) bool { return confirmed })
+	maps.Copy(confirms, LastAnswers(texts[outdated:], canonicalID))
+	return confirms
+}
+
+// voidConfirmations keeps denials, so that no correction can remove one.
+func (s *State) voidConfirmations() {
+	s.outdatedAnswers = len(s.Answers)
+	if s.AnswersCounted != nil && !s.AnswersCounted.Answers.GetAnyDenied() {
+		s.AnswersCounted = &eventv1.AgreementAnswersCounted{Answers: &eventv1.AgreementAnswers{}}
+	}
 }
 
 // TakesAnswers reports whether this is an agreement held in Tavolo whose answers are not counted yet.
@@ -88,7 +106,7 @@ func countAnswers(s *State, c *commandv1.CountAgreementAnswers, room Room) (prot
 	}
 
 	var confirmed, denied, strictUsers, broadUsers uint32
-	for participant, confirms := range LastAnswers(c.Answers, room.canonicalID) {
+	for participant, confirms := range s.ValidAnswers(c.Answers, room.canonicalID) {
 		// A denial counts even if a correction has since removed its author from those present.
 		if !confirms {
 			denied++

@@ -81,6 +81,7 @@ func normalizedCharter(submitted *eventv1.Charter) *eventv1.Charter {
 	if voteTerms != nil {
 		voteTerms.StandingRule = false                         // set later, if the group's default rule is applied
 		voteTerms.Secret = voteTerms.Secret || voteTerms.Boxed // a vote with a ballot box is always secret
+		dropMatterOfOtherBody(voteTerms)
 	}
 	if voteTerms.GetRule() != nil {
 		voteTerms.Rule.Options = 0

@@ -118,7 +118,7 @@ func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 		confirmationEdits: old.confirmationEdits, missedDeadline: old.missedDeadline, waitedLong: old.waitedLong,
 		CorrectedActs: old.CorrectedActs, actsBeforeCorrection: old.Acts,
 		RecordedBy: old.RecordedBy, Answers: old.Answers, AnswersCounted: old.AnswersCounted,
-		AnswersCountedAt: old.AnswersCountedAt,
+		AnswersCountedAt: old.AnswersCountedAt, outdatedAnswers: old.outdatedAnswers,
 	}
 
 	if e.Reason != nil {

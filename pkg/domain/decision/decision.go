@@ -162,6 +162,8 @@ type State struct {
 	// AnswersCounted is nil until then. Both survive a correction, so that it cannot remove a denial.
 	AnswersCounted   *eventv1.AgreementAnswersCounted
 	AnswersCountedAt time.Time
+	// outdatedAnswers is how many of Answers were given before a correction changed the kind or the matter.
+	outdatedAnswers int
 	// Outcome, OutcomeReason and Tally are the result at the close. A later deferral does not change them; see
 	// State.Final.
 	Outcome       eventv1.Outcome

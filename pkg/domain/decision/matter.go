@@ -35,3 +35,9 @@ func (s *State) MatterClaim() MatterClaim {
 	}
 	return Unstated
 }
+
+func dropMatterOfOtherBody(c *eventv1.Charter) {
+	if c.ToOtherBody {
+		c.Matter = eventv1.Matter_MATTER_UNSPECIFIED
+	}
+}

@@ -51,6 +51,10 @@ func (s *State) finishCorrection() {
 		return
 	}
 
+	if was := correction.Was; was.Kind() != s.Kind() || was.MatterClaim() != s.MatterClaim() {
+		s.voidConfirmations()
+	}
+
 	s.Corrected = append(slices.Clip(s.Corrected), *correction)
 	if ruleChanged, votesChanged := correction.Changed(s); ruleChanged || votesChanged {
 		s.Rewrites = append(slices.Clip(s.Rewrites), *correction)

@@ -49,3 +49,16 @@ func TestSecondCallDecidesWithLowerQuorum(t *testing.T) {
 	given(t, charter(first), open(assembly...)).Given(votes...).When(closeVoting).Then(closedWith(undecided, noQuorum, 3, 1))
 	given(t, charter(second), open(assembly...)).Given(votes...).When(closeVoting).Then(closedWith(adopted, 0, 3, 1))
 }
+
+func TestSecondCallKeepsTheMatter(t *testing.T) {
+	t.Parallel()
+
+	first := &decision.State{Phase: decision.Closed, OutcomeReason: noQuorum, Charter: &eventv1.Charter{
+		Rule:   &eventv1.Rule{Method: majority, Quorum: halfOfAll, SecondCall: &eventv1.SecondCall{}},
+		Matter: eventv1.Matter_MATTER_GROUP,
+	}}
+	second, err := first.SecondCharter(&eventv1.Charter{Matter: eventv1.Matter_MATTER_PLANS}, first.OpenedAt)
+	if err != nil || second.Matter != eventv1.Matter_MATTER_GROUP {
+		t.Errorf("terms of the second call = %v (%v), want the group as their matter", second, err)
+	}
+}

@@ -209,7 +209,7 @@ items:
         electorate: [{participant: u1, standing: consulted}]
       - id: d22
         question: Si sposta in cucina
-        charter: {rule: {method: elsewhere}, followed: in_part}
+        charter: {rule: {method: elsewhere}, followed: in_part, matter: service}
         electorate: [{participant: u2, standing: consulted}]
         acts: [{kind: implemented, from_tasks: true}]
       - {id: d23, question: Un bollitore, member_request: true, asked_by: u3, acts: [{kind: not_yet, reason: Si vedrà}]}

@@ -271,6 +271,8 @@ type PreviousAgreement struct {
 	ItemTitle string `protobuf:"bytes,801,opt,name=item_title,json=itemTitle,proto3" json:"item_title,omitempty"`
 	// At least one of those who could deny it is known to have signed in. Otherwise silence says nothing.
 	CouldBeDenied bool `protobuf:"varint,802,opt,name=could_be_denied,json=couldBeDenied,proto3" json:"could_be_denied,omitempty"`
+	// Only if a member denied it: its kind and its matter, with which the group is asked again.
+	Summary       *v1.Summary `protobuf:"bytes,850,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -345,6 +347,13 @@ func (x *PreviousAgreement) GetCouldBeDenied() bool {
 		return x.CouldBeDenied
 	}
 	return false
+}
+
+func (x *PreviousAgreement) GetSummary() *v1.Summary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
 }
 
 // DueAnswerCountsRequest asks which agreements are to be counted because a session opened or its minutes were
@@ -485,7 +494,7 @@ const file_tavolo_api_v1_agreement_proto_rawDesc = "" +
 	"\tconfirmed\x18\a \x01(\bH\x00R\tconfirmed\x88\x01\x01\x122\n" +
 	"\asummary\x18\xd2\x06 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummaryB\f\n" +
 	"\n" +
-	"_confirmed\"\xe4\x01\n" +
+	"_confirmed\"\x98\x02\n" +
 	"\x11PreviousAgreement\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x18\n" +
 	"\awording\x18\x02 \x01(\tR\awording\x12;\n" +
@@ -493,7 +502,8 @@ const file_tavolo_api_v1_agreement_proto_rawDesc = "" +
 	"\x04item\x18\xa0\x06 \x01(\tR\x04item\x12\x1e\n" +
 	"\n" +
 	"item_title\x18\xa1\x06 \x01(\tR\titemTitle\x12'\n" +
-	"\x0fcould_be_denied\x18\xa2\x06 \x01(\bR\rcouldBeDenied\"|\n" +
+	"\x0fcould_be_denied\x18\xa2\x06 \x01(\bR\rcouldBeDenied\x122\n" +
+	"\asummary\x18\xd2\x06 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"|\n" +
 	"\x16DueAnswerCountsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
@@ -531,12 +541,13 @@ var file_tavolo_api_v1_agreement_proto_depIdxs = []int32{
 	6, // 1: tavolo.api.v1.OwnAgreement.decided_at:type_name -> google.protobuf.Timestamp
 	7, // 2: tavolo.api.v1.OwnAgreement.summary:type_name -> tavolo.feed.v1.Summary
 	8, // 3: tavolo.api.v1.PreviousAgreement.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	9, // 4: tavolo.api.v1.DueAnswerCountsResponse.counts:type_name -> tavolo.command.v1.CountAgreementAnswers
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	7, // 4: tavolo.api.v1.PreviousAgreement.summary:type_name -> tavolo.feed.v1.Summary
+	9, // 5: tavolo.api.v1.DueAnswerCountsResponse.counts:type_name -> tavolo.command.v1.CountAgreementAnswers
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_agreement_proto_init() }

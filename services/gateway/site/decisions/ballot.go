@@ -124,7 +124,8 @@ func ballotPage(loc doc.Locale, input BallotInput) BallotPage {
 	page := BallotPage{
 		Question: feedv1.Wording(decision), Proposal: decision.Proposal,
 		DecisionAddress: doc.DecisionAddress(input.Workspace, decision.Id), Problem: input.Problem,
-		RuleSummary: builder.RuleAndFinalDecider(), RemovedMembersWarning: builder.RemovedMembersWarning(),
+		RuleSummary:           strings.TrimSpace(builder.RuleAndFinalDecider() + " " + builder.About(eventv1.Matter_MATTER_UNSPECIFIED)),
+		RemovedMembersWarning: builder.RemovedMembersWarning(),
 	}
 	if page.Proposal == page.Question {
 		page.Proposal = ""

@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site/doc"
@@ -28,6 +29,8 @@ type Input struct {
 	// Roles lists the role that each person and stakeholder group had in the decision.
 	Roles            []*apiv1.Judgement
 	RoleRulesVersion string
+	// Matter is the one under which figures count the decision, whether stated or assumed.
+	Matter eventv1.Matter
 	// Me is the reader's participant id, or "" if the reader is not a participant.
 	Me string
 	// Public is true if anyone may read the page. It then contains no names of people.
@@ -79,8 +82,9 @@ func (p Page) Render(w io.Writer, frame doc.Frame) error {
 func Decision(loc doc.Locale, input Input) Page {
 	b := newBuilder(loc, input)
 	page := Page{
-		Status: loc.StatusOf(b.Decision), Title: b.title(), StateSummary: b.stateSummary(),
-		Notices: b.topNotices(), Steps: b.timeline(input.Origin), Roles: b.sidePanelRoles(input.Me),
+		Status: loc.StatusOf(b.Decision), Title: b.title(),
+		StateSummary: strings.TrimSpace(b.stateSummary() + " " + b.About(input.Matter)),
+		Notices:      b.topNotices(), Steps: b.timeline(input.Origin), Roles: b.sidePanelRoles(input.Me),
 		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input),
 	}
 	if !input.Public {

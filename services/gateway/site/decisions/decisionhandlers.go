@@ -88,7 +88,8 @@ func loadForMember(r *site.Request) (input Input, err error) {
 
 	groupRef := r.InitiativeOf(queries.getGroup.Initiative)
 	input.Workspace, input.Initiative, input.Origin = r.Workspace(), group.Group, origin
-	input.Roles, input.RoleRulesVersion = rolesOfFirstDecision(roles), roles.Rules
+	input.Roles, input.RoleRulesVersion = firstDecision(roles).GetRoles(), roles.Rules
+	input.Matter = firstDecision(roles).GetMatter()
 	input.Me, input.Leads = r.Caller().ParticipantIn(groupRef), reader.Leads
 	input.MayTakePart = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART
 	input.GroupHasEnded = group.Group.GetInitiative().GetEndedAt() != nil
@@ -143,7 +144,7 @@ func loadForPublic(r *site.Request) (Input, error) {
 	asMember := access.Reader{}.HideSides(ctx)
 	roles, rolesErr := rpc.ListRoles.Unredacted(asMember, r.API, queries.listRoles)
 	origin, originErr := rpc.GetDecisionOrigin.Unredacted(ctx, r.API, queries.getOrigin)
-	if !access.HasRolesOfSides(rolesOfFirstDecision(roles)) {
+	if !access.HasRolesOfSides(firstDecision(roles).GetRoles()) {
 		ctx = asMember
 	}
 	decision, decisionErr := rpc.GetDecision.Unredacted(ctx, r.API, queries.getDecision)
@@ -153,15 +154,15 @@ func loadForPublic(r *site.Request) (Input, error) {
 
 	return Input{
 		Workspace: r.Workspace(), Public: true, Initiative: group.Group, Decision: decision, Origin: origin,
-		Roles: rolesOfFirstDecision(roles), RoleRulesVersion: roles.GetRules(),
+		Roles: firstDecision(roles).GetRoles(), RoleRulesVersion: roles.GetRules(), Matter: firstDecision(roles).GetMatter(),
 	}, cmp.Or(decisionErr, originErr, rolesErr)
 }
 
-func rolesOfFirstDecision(list *apiv1.ListRolesResponse) []*apiv1.Judgement {
+func firstDecision(list *apiv1.ListRolesResponse) *apiv1.DecisionRoles {
 	if len(list.GetDecisions()) == 0 {
 		return nil
 	}
-	return list.Decisions[0].Roles
+	return list.Decisions[0]
 }
 
 func findReplacementVote(r *site.Request, decision *apiv1.DecisionView, ownBallots []*apiv1.OwnBallot) (string, error) {

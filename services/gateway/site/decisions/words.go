@@ -8,6 +8,7 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -19,6 +20,11 @@ func (b Builder) Words() outcometext.Words {
 		AskedBy: b.knownName(b.Decision.AskedBy), RecordedBy: b.knownName(requeststage.Writer(b.Decision.Request)),
 	}
 	return b.OutcomeWords(b.Decision.Summary, names)
+}
+
+// About says what the decision is about. The assumed matter applies if the decision states none.
+func (b Builder) About(assumed eventv1.Matter) string {
+	return outcometext.About(string(b.Locale), b.Decision.Charter.GetMatter(), assumed)
 }
 
 func (b Builder) knownName(participant string) string {

@@ -6,6 +6,7 @@ import (
 
 	rules "tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
@@ -98,7 +99,7 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 		return doc.NewSection(sectionID, title, doc.Facts(b.Fact("page/state", state)), followUp)
 	}
 
-	state := joinSentences(renderer.State(), whose, b.LaterState(decision))
+	state := joinSentences(renderer.State(), whose, b.LaterState(decision), renderer.About(b.assumedMatter(decision)))
 	blocks := slices.Concat(
 		[]doc.Block{doc.Facts(b.Fact("page/state", state))},
 		renderer.ConfirmationStatus(), renderer.DisputeWarnings(), b.prematureVoteNote(decision),
@@ -131,6 +132,16 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	)
 
 	return doc.NewSection(sectionID, title, blocks...)
+}
+
+// assumedMatter gives none in approved minutes that state no matter at all. They may come from an earlier version, and
+// must keep their words.
+func (b builder) assumedMatter(decision *apiv1.DecisionView) eventv1.Matter {
+	isStated := func(d *apiv1.DecisionRoles) bool { return d.Summary.GetMatter() != eventv1.Matter_MATTER_UNSPECIFIED }
+	if b.input.Session.GetSession().GetApproval().GetApprovedAt() != nil && !slices.ContainsFunc(b.input.Roles, isStated) {
+		return eventv1.Matter_MATTER_UNSPECIFIED
+	}
+	return b.judged(decision).GetMatter()
 }
 
 func (b builder) roleTable(renderer decisions.Builder) doc.Block {

@@ -89,3 +89,21 @@ func TestMinutes_SayHowTheyDecidedWithoutAVote(t *testing.T) {
 		doctest.WantNoTexts(t, "minutes", text, "Voted")
 	}
 }
+
+func TestAnnex_AssumesNoMatterInEarlierApprovedMinutes(t *testing.T) {
+	t.Parallel()
+
+	const assumed = "It is about a service. No one wrote that down"
+	input := demoInput(t)
+	for _, roles := range input.Roles {
+		roles.Matter = eventv1.Matter_MATTER_SERVICE
+	}
+	input.Session.Session.Approval = nil
+	doctest.WantTexts(t, "draft", doctest.Markdown(t, buildAnnex("en", input)), assumed)
+
+	input.Session.Session.Approval = &apiv1.MinutesView{ApprovedAt: timestamppb.Now()}
+	doctest.WantNoTexts(t, "earlier minutes", doctest.Markdown(t, buildAnnex("en", input)), "It is about")
+
+	input.Roles = append(input.Roles, &apiv1.DecisionRoles{Summary: &feedv1.Summary{Matter: eventv1.Matter_MATTER_GROUP}})
+	doctest.WantTexts(t, "minutes that state a matter", doctest.Markdown(t, buildAnnex("en", input)), assumed)
+}

@@ -22,9 +22,13 @@ func (b builder) path(page string) string {
 }
 
 func (b builder) roles(decision *apiv1.DecisionView) []*apiv1.Judgement {
+	return b.judged(decision).GetRoles()
+}
+
+func (b builder) judged(decision *apiv1.DecisionView) *apiv1.DecisionRoles {
 	for _, decisionRoles := range b.input.Roles {
 		if doc.FullID(decisionRoles) == decision.Id {
-			return decisionRoles.Roles
+			return decisionRoles
 		}
 	}
 	return nil

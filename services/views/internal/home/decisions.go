@@ -122,7 +122,7 @@ func (p *groupPage) addAgreement(agg *aggregate.Aggregate) {
 
 	entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_AGREEMENT, agg.ID, titleOf(agg.Decision), noDeadline)
 	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
-		entry.Agreement = present.OwnAgreement(agg, p.group.Initiative, p.participant, decrypt)
+		entry.Agreement = present.OwnAgreement(agg, p.group.Initiative, p.participant, p.now, decrypt)
 	})
 }
 

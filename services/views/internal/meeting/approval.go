@@ -123,6 +123,9 @@ func (r *sessionRecord) previousAgreementViews(decrypt present.Decrypt) (views [
 		if agendaItem := findByID(r.deniedItems, vote.Item); agendaItem != nil {
 			view.ItemTitle = decrypt(agendaItem.Item.Title)
 		}
+		if view.Answers.GetAnyDenied() {
+			view.Summary = present.Summary(vote, r.now, decrypt)
+		}
 		views = append(views, view)
 	}
 	return views

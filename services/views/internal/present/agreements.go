@@ -1,6 +1,8 @@
 package present
 
 import (
+	"time"
+
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -14,12 +16,13 @@ func AwaitsAnswerOf(agreement *decision.State, group *initiative.State, particip
 
 // OwnAgreement returns an agreement with the answer of one participant, and nothing about the others' answers.
 func OwnAgreement(
-	agreement *aggregate.Aggregate, group *initiative.State, participant string, decrypt Decrypt,
+	agreement *aggregate.Aggregate, group *initiative.State, participant string, now time.Time, decrypt Decrypt,
 ) *apiv1.OwnAgreement {
 	state := agreement.Decision
 	view := &apiv1.OwnAgreement{
 		Decision: agreement.ID, Wording: decrypt(state.Question), DecidedAt: Time(state.ClosedAt),
 		Version: state.PosedSeq, RecordedBy: group.CanonicalID(state.RecordedBy),
+		Summary: Summary(state, now, decrypt),
 	}
 	for _, member := range group.Members {
 		if member.Participant == view.RecordedBy && !group.SaysNo(member.Participant, initiative.NameInMinutes) {
@@ -27,7 +30,7 @@ func OwnAgreement(
 		}
 	}
 
-	answers := decision.LastAnswers(AnswerTexts(state, decrypt), group.CanonicalID)
+	answers := state.ValidAnswers(AnswerTexts(state, decrypt), group.CanonicalID)
 	if confirmed, answered := answers[group.CanonicalID(participant)]; answered {
 		view.Confirmed = &confirmed
 	}

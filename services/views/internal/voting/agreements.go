@@ -30,7 +30,8 @@ func listOwnAgreements(
 		resp.Agreements = nil
 		for _, agg := range decisions {
 			if present.AwaitsAnswerOf(agg.Decision, group.Initiative, req.Participant) {
-				resp.Agreements = append(resp.Agreements, present.OwnAgreement(agg, group.Initiative, req.Participant, decrypt))
+				own := present.OwnAgreement(agg, group.Initiative, req.Participant, ws.Now(), decrypt)
+				resp.Agreements = append(resp.Agreements, own)
 			}
 		}
 	})

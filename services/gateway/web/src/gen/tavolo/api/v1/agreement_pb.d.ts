@@ -169,6 +169,13 @@ export declare type PreviousAgreementJson = {
    * @generated from field: bool could_be_denied = 802;
    */
   couldBeDenied?: boolean;
+
+  /**
+   * Only if a member denied it: its kind and its matter, with which the group is asked again.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 850;
+   */
+  summary?: SummaryJson;
 };
 
 /**
