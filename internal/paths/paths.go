@@ -64,10 +64,15 @@ func WithholdSides(path *apiv1.Path) {
 // WithholdSmall prepares one department's path for readers outside it. If a side raised some items, but fewer than the
 // threshold for small cells, the path could tell one person's story, and both sides are withheld.
 func WithholdSmall(path *apiv1.Path, threshold int) {
-	isSmall := func(steps []*apiv1.PathStep) bool { return Raised(steps) > 0 && int(Raised(steps)) < threshold }
-	if isSmall(path.GetUsers()) || isSmall(path.GetOthers()) {
+	if HasSmallSide(path, threshold) {
 		WithholdSides(path)
 	}
+}
+
+// HasSmallSide reports whether service users or the others raised some items, but fewer than the threshold.
+func HasSmallSide(path *apiv1.Path, threshold int) bool {
+	isSmall := func(steps []*apiv1.PathStep) bool { return Raised(steps) > 0 && int(Raised(steps)) < threshold }
+	return isSmall(path.GetUsers()) || isSmall(path.GetOthers())
 }
 
 // Raised returns the number of items with which the steps begin.

@@ -17,6 +17,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/alphabet"
 	"tavolo/internal/atomicfile"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/figurefiles"
@@ -133,7 +134,7 @@ func (in *Inbox) List() (list []*apiv1.ReceivedFile, err error) {
 	}
 
 	slices.SortStableFunc(list, func(a, b *apiv1.ReceivedFile) int {
-		return cmp.Compare(a.Departments[0].Name, b.Departments[0].Name)
+		return alphabet.Compare(a.Departments[0].Name, b.Departments[0].Name)
 	})
 	return list, err
 }

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -30,14 +31,16 @@ var (
 	errInvalidDetail = errors.New("figurefiles: invalid figures of a department")
 )
 
-// codeFields are the only texts below a year or a quarter that a file carries, so a new id or answer in the API stays
-// out of it by default.
-var codeFields = []protoreflect.Name{"who", "code", "subject", "role", "reason", "measure", "band", "month", "key", "step"}
+// codeFields are the only texts below a year or a quarter that a file carries besides PublicPlans, so a new id, name or
+// answer in the API stays out of it by default.
+var codeFields = []protoreflect.Name{
+	"who", "code", "subject", "role", "reason", "measure", "band", "month", "key", "step", "word", "kind", "day",
+}
 
 // Detail holds what version 2 adds about a department.
 type Detail struct{ *apiv1.SignedFigures }
 
-// MarshalJSON writes the figures without any id or text.
+// MarshalJSON writes the figures without any id, and with no text but PublicPlans.
 func (d *Detail) MarshalJSON() ([]byte, error) {
 	figures := proto.CloneOf(d.SignedFigures)
 	walk(figures.ProtoReflect(), dropTexts)
@@ -69,7 +72,7 @@ func walk(message protoreflect.Message, visit func(protoreflect.Message)) {
 	visit(message)
 	for field, value := range message.Range {
 		switch {
-		case field.Message() == nil || field.IsMap():
+		case field.Message() == nil || field.IsMap() || field.Name() == "public_plans":
 		case field.IsList():
 			for i := range value.List().Len() {
 				walk(value.List().Get(i).Message(), visit)
@@ -85,11 +88,14 @@ func dropTexts(message protoreflect.Message) {
 	case *apiv1.SignedFigures, *apiv1.SignedQuarter:
 		return
 	case *apiv1.Headline:
-		m.Groups, m.Votes, m.Proposals, m.Direction = nil, nil, nil, nil
+		m.Groups, m.Votes, m.Proposals, m.Direction, m.Spread = nil, nil, nil, nil, nil
+		m.PublicPlans = PublicPlans(m.PublicPlans)
+	case *apiv1.FirstPage:
+		DropSingleCases(m)
 	case *apiv1.Caution:
 		m.AnsweredAt = nil
 	case *apiv1.GetFiguresResponse:
-		m.AsOf, m.KnownAt, m.ConditionalInterval = nil, nil, nil
+		m.AsOf, m.KnownAt, m.ConditionalInterval, m.SidesEnteredLeftOut = nil, nil, nil, 0
 	case *apiv1.TrendPoint:
 		m.Included, m.Excluded, m.Shares = 0, nil, nil
 	case *apiv1.TrendShare:
@@ -135,7 +141,13 @@ func isConsistent(message proto.Message) bool {
 	case *apiv1.SignedQuarter:
 		return minYear <= m.Year && m.Year <= maxYear && 1 <= m.Quarter && m.Quarter <= 4 && len(m.Region) <= maxNameLength
 	case *apiv1.SignedTally:
-		return isRole(m.Role) && m.Reason != ""
+		return isRole(m.Role) && m.Reason != "" && (m.Matter == 0 || slices.Contains(decision.Matters(), m.Matter))
+	case *apiv1.FirstPage:
+		return isValidFirstPage(m)
+	case *apiv1.VisitView:
+		return isValidVisit(m)
+	case *apiv1.Spread:
+		return isValidSpread(m)
 	case *apiv1.SignedYear:
 		return m.Headline.GetRoles() != nil && m.Headline.GetBasis() != nil && m.Headline.Path != nil && m.Strength != nil
 	case *apiv1.Path:

@@ -82,6 +82,12 @@ func TestOpen_RefusesFiguresThatNoRecordGives(t *testing.T) {
 		"a text as a subject": func(v *apiv1.SignedView) {
 			v.Years[0].Headline.Cautions = []*apiv1.Caution{{Code: "fragile", Subject: "Call me"}}
 		},
+		"an unknown matter": func(v *apiv1.SignedView) {
+			v.Quarters[0].Tallies = []*apiv1.SignedTally{{Role: "none", Reason: "x", Matter: 9}}
+		},
+		"more users than all": func(v *apiv1.SignedView) {
+			v.Years[0].Spread = &apiv1.Spread{Users: new(uint32(9)), NeverDecisive: &apiv1.PeopleCount{AtMost: 10}}
+		},
 		"a distant trend": func(v *apiv1.SignedView) { v.Trend[0].Key = "9999-Q1" },
 	} {
 		file, view := openVersion2(t)

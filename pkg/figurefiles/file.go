@@ -1,8 +1,9 @@
 // Package figurefiles transfers the statistics of departments from one installation to another in a signed file.
 //
 // In version 1, a file has each department's median role of service users and its answers to Table 3 of the national
-// survey. Version 2 adds figures by quarter and year (apiv1.SignedFigures). Neither names a person, group, session or
-// decision. Version 2 only adds members to the JSON, so a region can still read it before it updates its Tavolo.
+// survey. Version 2 adds figures by quarter and year (apiv1.SignedFigures). Neither names a person, group or session,
+// and version 2 quotes only decisions that are public. It only adds members to the JSON, and readers skip those that
+// they do not know, so a region can still read a file before it updates its Tavolo.
 //
 //	tavolo-figures/1                      the oldest version that can read the file
 //	tavolo+3c98ef1d+Ac0f…                 public key of the sender

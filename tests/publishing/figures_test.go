@@ -3,6 +3,7 @@ package publishing
 import (
 	"encoding/json"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -61,7 +62,7 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 }
 
 // checkNoPersonalData searches a file for everything that the record of the example says about persons, groups and
-// decisions.
+// decisions, apart from the public wordings on plans.
 func checkNoPersonalData(t *testing.T, r *ServerProcess, file string) {
 	t.Helper()
 
@@ -96,6 +97,7 @@ func checkNoPersonalData(t *testing.T, r *ServerProcess, file string) {
 
 	content, _, _ := strings.Cut(string(text), "\n\n— ") // a signature can contain any letters
 	_, content, _ = strings.Cut(content, "{")
+	content = regexp.MustCompile(`"publicPlans":\[\{.*?\}\]`).ReplaceAllString(content, "")
 	for _, word := range private {
 		if strings.Contains(content, word) {
 			t.Errorf("the file contains %q", word)

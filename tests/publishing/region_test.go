@@ -273,11 +273,11 @@ var notReleased = cmp.Options{
 	protocmp.IgnoreFields(&apiv1.GetTable3Response{}, "received"),
 	protocmp.IgnoreFields(&apiv1.LedgerRow{}, "best_decision", "worst_decision"),
 	protocmp.IgnoreFields(&apiv1.RoleCheck{}, "initiative"), protocmp.IgnoreFields(&apiv1.Caution{}, "initiative"),
-	protocmp.IgnoreFields(&apiv1.Basis{}, "users", "users_incomplete"),
+	protocmp.IgnoreFields(&apiv1.Headline{}, "spread"), protocmp.IgnoreFields(&apiv1.Basis{}, "users", "users_incomplete"),
 	protocmp.IgnoreFields(&apiv1.TrendPoint{}, "days_to_admission", "admitted"),
-	protocmp.IgnoreFields(&apiv1.GetFiguresResponse{}, "without_medians", "sides_entered", "voice", "gini", "median_days",
-		"median_delay", "with_date", "median_power", "with_power", "without_power", "days_to_admission", "admitted",
-		"days_to_admission_others", "admitted_others"),
+	protocmp.IgnoreFields(&apiv1.GetFiguresResponse{}, "without_medians", "sides_entered", "sides_entered_left_out",
+		"voice", "gini", "median_days", "median_delay", "with_date", "median_power", "with_power", "without_power",
+		"days_to_admission", "admitted", "days_to_admission_others", "admitted_others"),
 }
 
 func compareResponses(t *testing.T, one, three regionServer, period *apiv1.EvidencePeriod, exchanges []exchange) {

@@ -50,7 +50,7 @@ func (r Reader) RedactHeadlines(list *apiv1.ListHeadlinesResponse) {
 
 // redactHeadlineForMember redacts one key figure of a report, so that members cannot infer who is a service user.
 func redactHeadlineForMember(keyFigure *apiv1.Headline) {
-	keyFigure.NewUsers, keyFigure.SidesWithheld = nil, true
+	keyFigure.NewUsers, keyFigure.Spread, keyFigure.SidesWithheld = nil, nil, true
 	keyFigure.Ballots, keyFigure.BallotsWithheld = nil, true
 
 	// One variant of the figure counts only the agenda items that a service user marked as important. Hide that variant

@@ -93,7 +93,12 @@ func (r report) influenceIndicators() []doc.Block {
 	addRow("page/strength-changed", "page/strength-changed-means", r.shareText(indicators.GetChanged()))
 	addRow("page/strength-implemented", "page/strength-implemented-means", r.shareText(indicators.GetImplemented()))
 	addRow("page/strength-delay", "page/strength-delay-means", daysLateText)
-	addRow("page/strength-sides", "page/strength-sides-means", r.shareText(indicators.GetSidesEntered()))
+
+	sidesText := r.shareText(indicators.GetSidesEntered())
+	if n := indicators.GetSidesEnteredLeftOut(); n > 0 {
+		sidesText += ". " + r.Say("page/strength-sides-left-out", "n", n)
+	}
+	addRow("page/strength-sides", "page/strength-sides-means", sidesText)
 
 	return []doc.Block{r.Paragraph("page/strength-intro"), {Table: table}}
 }

@@ -123,7 +123,9 @@ type selection struct {
 	// readsSince is zero unless the facts that have not changed since then are left out.
 	readsSince time.Time
 	// summaries are the departments whose signed files have version 1.
-	summaries    []*region.Department
+	summaries []*region.Department
+	// leftOut are the departments whose signed files do not answer the request.
+	leftOut      []*region.Department
 	rulesVersion string
 }
 

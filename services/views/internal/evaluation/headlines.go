@@ -63,7 +63,7 @@ func (q *Queries) listHeadlines(
 
 	resp := &apiv1.ListHeadlinesResponse{
 		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
-		ReceivedLeftOut: leftOut,
+		ReceivedLeftOut: leftOut, LeftOut: s.leftOutMessages(),
 	}
 	var roles []evidence.QuarterRoles
 	for _, result := range departmentResults {
@@ -126,6 +126,8 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 		}
 		err = errors.Join(s.addRepliesToCautions(ctx, d, apiResult.Cautions),
 			addFirstPageWords(ctx, d.Workspace, &firstPage, apiResult.FirstPage))
+	} else {
+		err = presentAmongOthers(ctx, d.Workspace, apiResult, periodData.Votes)
 	}
 
 	return departmentResult{apiResult: apiResult, votesAndProposals: periodData, roles: periodData.RolesByQuarter()}, err

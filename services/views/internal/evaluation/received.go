@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/alphabet"
 	"tavolo/internal/region"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/territory"
@@ -55,7 +56,7 @@ func (s *selection) addReceived(need needs) (leftOut uint32, err error) {
 		case hasExcerpt && len(excerpt.Quarters) == 0:
 			continue
 		case !isAnswerable, !isAboutNow && d.SignedAt.After(s.asOf):
-			leftOut++
+			s.leftOut = append(s.leftOut, d)
 			continue
 		case hasExcerpt && (excerpt.Year != nil || !need.year):
 			s.departments = append(s.departments, department{
@@ -64,14 +65,14 @@ func (s *selection) addReceived(need needs) (leftOut uint32, err error) {
 		case d.SummaryOnly() && hasSummary && need.acceptsSummary && s.from.IsZero() && s.to.IsZero():
 			s.summaries = append(s.summaries, d)
 		default:
-			leftOut++
+			s.leftOut = append(s.leftOut, d)
 			continue
 		}
 		s.rulesVersion = max(s.rulesVersion, d.Rules)
 	}
 
 	slices.SortFunc(s.departments, func(a, b department) int { return cmp.Compare(a.ID, b.ID) })
-	return leftOut, nil
+	return uint32(len(s.leftOut)), nil
 }
 
 func medianRole(d *signedDepartment) role.Role {
@@ -94,34 +95,49 @@ func (s *selection) summaryPlanningRole(d *region.Department) role.Role {
 
 func (s *selection) receivedMessages(summaryRole func(*region.Department) role.Role) []*apiv1.ReceivedDepartment {
 	var messages []*apiv1.ReceivedDepartment
-	countByName := map[string]int{}
-	add := func(d *region.Department, regionName string, r role.Role) *apiv1.ReceivedDepartment {
-		if found, ok := territory.Find(regionName); ok {
-			regionName = found.It
-		}
-		countByName[cmp.Or(d.Name, d.ID)]++
-		messages = append(messages, &apiv1.ReceivedDepartment{
-			Id: d.ID, Name: cmp.Or(d.Name, d.ID), Region: regionName, AsOf: timestamppb.New(d.SignedAt), Rules: d.Rules,
-			Role: string(r), SummaryOnly: d.SummaryOnly(),
-		})
-		return messages[len(messages)-1]
-	}
-
 	for _, d := range s.summaries {
-		add(d, d.Region, summaryRole(d))
+		messages = append(messages, receivedMessage(d, d.Region, summaryRole(d)))
 	}
 	for _, d := range s.departments {
 		if d.signed != nil {
-			add(d.signed.file, d.region, medianRole(d.signed)).Checkpoint = d.signed.file.Detail.Checkpoint
+			message := receivedMessage(d.signed.file, d.region, medianRole(d.signed))
+			message.Checkpoint = d.signed.file.Detail.Checkpoint
+			messages = append(messages, message)
 		}
 	}
+	return withDistinctNames(messages)
+}
 
+func (s *selection) leftOutMessages() (messages []*apiv1.ReceivedDepartment) {
+	for _, d := range s.leftOut {
+		messages = append(messages, receivedMessage(d, d.RegionAt(s.periodEnd()), ""))
+	}
+	return withDistinctNames(messages)
+}
+
+func receivedMessage(d *region.Department, regionName string, r role.Role) *apiv1.ReceivedDepartment {
+	if found, ok := territory.Find(regionName); ok {
+		regionName = found.It
+	}
+	return &apiv1.ReceivedDepartment{
+		Id: d.ID, Name: cmp.Or(d.Name, d.ID), Region: regionName, AsOf: timestamppb.New(d.SignedAt), Rules: d.Rules,
+		Role: string(r), SummaryOnly: d.SummaryOnly(),
+	}
+}
+
+// withDistinctNames adds the id to each name that occurs twice, and sorts by name.
+func withDistinctNames(messages []*apiv1.ReceivedDepartment) []*apiv1.ReceivedDepartment {
+	countByName := map[string]int{}
+	for _, message := range messages {
+		countByName[message.Name]++
+	}
 	for _, message := range messages {
 		if countByName[message.Name] > 1 {
 			message.Name += " " + message.Id
 		}
 	}
-	slices.SortFunc(messages, func(a, b *apiv1.ReceivedDepartment) int { return cmp.Compare(a.Name, b.Name) })
+
+	slices.SortFunc(messages, func(a, b *apiv1.ReceivedDepartment) int { return alphabet.Compare(a.Name, b.Name) })
 	return messages
 }
 

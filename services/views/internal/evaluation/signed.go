@@ -87,6 +87,7 @@ func (d *signedDepartment) result() departmentResult {
 
 	headline := proto.CloneOf(d.Year.Headline)
 	headline.Workspace, headline.Direction = d.file.ID, trendMessage(evidence.DirectionOver(roles))
+	headline.Name, headline.Spread = d.file.Name, proto.CloneOf(d.Year.Spread)
 	return departmentResult{apiResult: headline, roles: roles}
 }
 
@@ -102,8 +103,14 @@ func (d *signedDepartment) findingCounts(code string) (counts []*apiv1.FindingCo
 // addSignedStrength adds one department's signed figures to sum. Unless that department is alone, the result has no
 // medians.
 func addSignedStrength(sum, signed *apiv1.GetFiguresResponse, isAlone bool) *apiv1.GetFiguresResponse {
+	sidesLeftOut := sum.SidesEnteredLeftOut
+	if signed.SidesEntered == nil {
+		sidesLeftOut++
+	}
 	if isAlone {
-		return proto.CloneOf(signed)
+		alone := proto.CloneOf(signed)
+		alone.SidesEnteredLeftOut = sidesLeftOut
+		return alone
 	}
 
 	plus := func(a, b *apiv1.TableShare) *apiv1.TableShare {
@@ -120,7 +127,7 @@ func addSignedStrength(sum, signed *apiv1.GetFiguresResponse, isAlone bool) *api
 		Agenda: plus(sum.Agenda, signed.Agenda), Refused: plus(sum.Refused, signed.Refused),
 		RefusedOthers: plus(sum.RefusedOthers, signed.RefusedOthers), Answered: plus(sum.Answered, signed.Answered),
 		Implemented: plus(sum.Implemented, signed.Implemented), Changed: plus(sum.Changed, signed.Changed),
-		SidesEntered: plus(sum.SidesEntered, signed.SidesEntered),
+		SidesEntered: plus(sum.SidesEntered, signed.SidesEntered), SidesEnteredLeftOut: sidesLeftOut,
 
 		Pending: sum.Pending + signed.Pending, Adopted: sum.Adopted + signed.Adopted, Partly: sum.Partly + signed.Partly,
 		AdviceRefused: sum.AdviceRefused + signed.AdviceRefused, DueLater: sum.DueLater + signed.DueLater,

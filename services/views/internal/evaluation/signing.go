@@ -102,10 +102,15 @@ func (g signer) view(ctx context.Context, who string, foundedAt time.Time) (*api
 		firstYear = min(firstYear, first.In(italy.Zone).Year())
 	}
 
+	matters := map[string]eventv1.Matter{}
+	for _, vote := range facts.PeriodData(who, time.Time{}, time.Time{}, g.asOf).Votes {
+		matters[vote.Decision] = vote.Row()
+	}
+
 	view := &apiv1.SignedView{Who: who}
 	earliestYear := lastYear - maxSignedYears
 	for year := min(max(firstYear, earliestYear), lastYear); year <= lastYear; year++ {
-		if err := g.addYear(ctx, view, year, year == earliestYear); err != nil {
+		if err := g.addYear(ctx, view, year, year == earliestYear, matters); err != nil {
 			return nil, err
 		}
 	}
@@ -125,7 +130,10 @@ func (g signer) view(ctx context.Context, who string, foundedAt time.Time) (*api
 	return view, nil
 }
 
-func (g signer) addYear(ctx context.Context, view *apiv1.SignedView, year int, includesEarlier bool) error {
+// matters has the matter in whose row each decision counts, by full id.
+func (g signer) addYear(
+	ctx context.Context, view *apiv1.SignedView, year int, includesEarlier bool, matters map[string]eventv1.Matter,
+) error {
 	quartersBefore := len(view.Quarters)
 	for number := range uint32(4) {
 		quarter := &apiv1.SignedQuarter{Year: uint32(year), Quarter: number + 1}
@@ -138,7 +146,7 @@ func (g signer) addYear(ctx context.Context, view *apiv1.SignedView, year int, i
 		if includesEarlier && number == 0 {
 			s.from = time.Time{}
 		}
-		existed, err := s.fillQuarter(ctx, quarter)
+		existed, err := s.fillQuarter(ctx, quarter, matters)
 		if err != nil {
 			return err
 		}
@@ -156,7 +164,9 @@ func (g signer) addYear(ctx context.Context, view *apiv1.SignedView, year int, i
 	return err
 }
 
-func (s *selection) fillQuarter(ctx context.Context, quarter *apiv1.SignedQuarter) (existed bool, err error) {
+func (s *selection) fillQuarter(
+	ctx context.Context, quarter *apiv1.SignedQuarter, matters map[string]eventv1.Matter,
+) (existed bool, err error) {
 	d := s.departments[0]
 	if quarter.Region, existed, err = s.regionInPeriod(ctx, d.Workspace); err != nil {
 		return false, err
@@ -168,32 +178,35 @@ func (s *selection) fillQuarter(ctx context.Context, quarter *apiv1.SignedQuarte
 		return false, err
 	}
 
-	quarter.Tallies = signedTallies(lines, evidence.Quarter(region.QuarterStart(quarter)))
+	quarter.Tallies = signedTallies(lines, matters, evidence.Quarter(region.QuarterStart(quarter)))
 	quarter.Met, quarter.Tools, quarter.Engages, quarter.Unsaid = survey.Met, survey.Tools, survey.Engages, survey.Unsaid
 	quarter.Areas = survey.Areas
 	return existed || len(lines) > 0, nil
 }
 
 // signedTallies sorts its result, because the order of the decisions would say more than their counts.
-func signedTallies(lines []evidence.Line, utcQuarterBefore string) (tallies []*apiv1.SignedTally) {
+func signedTallies(
+	lines []evidence.Line, matters map[string]eventv1.Matter, utcQuarterBefore string,
+) (tallies []*apiv1.SignedTally) {
 	type kind struct {
 		utcQuarter string
 		scope      eventv1.Scope
 		area       eventv1.Area
 		role       role.Role
 		reason     role.Reason
+		matter     eventv1.Matter
 	}
 	counts := map[kind]uint32{}
 	for _, line := range lines {
-		counts[kind{evidence.Quarter(line.ClosedAt), line.Scope, line.Area, line.Role, line.Reason}]++
+		counts[kind{evidence.Quarter(line.ClosedAt), line.Scope, line.Area, line.Role, line.Reason, matters[line.Decision]}]++
 	}
 
 	for _, k := range slices.SortedFunc(maps.Keys(counts), func(a, b kind) int {
 		return cmp.Or(cmp.Compare(a.utcQuarter, b.utcQuarter), cmp.Compare(a.scope, b.scope), cmp.Compare(a.area, b.area),
-			cmp.Compare(a.role, b.role), cmp.Compare(a.reason, b.reason))
+			cmp.Compare(a.role, b.role), cmp.Compare(a.reason, b.reason), cmp.Compare(a.matter, b.matter))
 	}) {
 		tallies = append(tallies, &apiv1.SignedTally{
-			Scope: k.scope, Area: k.area, Role: string(k.role), Reason: string(k.reason), N: counts[k],
+			Scope: k.scope, Area: k.area, Role: string(k.role), Reason: string(k.reason), N: counts[k], Matter: k.matter,
 			BeforeUtcQuarter: k.utcQuarter == utcQuarterBefore,
 		})
 	}
@@ -205,12 +218,14 @@ func (g signer) year(ctx context.Context, s *selection, year int) (*apiv1.Signed
 	result, resultErr := s.mainResult(ctx, d)
 	facts, factsErr := s.departmentFacts(ctx, d)
 	strength, strengthErr := s.strength(ctx)
-	if err := cmp.Or(resultErr, factsErr, strengthErr); err != nil {
+	people, peopleErr := g.queries.listPersonRoles(ctx, g.reader,
+		&apiv1.ListPersonRolesRequest{Workspace: d.ID, Period: s.Period, SpreadOnly: true})
+	if err := cmp.Or(resultErr, factsErr, strengthErr, peopleErr); err != nil {
 		return nil, err
 	}
 
 	figures := &apiv1.SignedYear{
-		Year: uint32(year), Headline: result.apiResult, Strength: strength,
+		Year: uint32(year), Headline: result.apiResult, Strength: strength, Spread: people.Spread,
 		Findings: countFindings("", facts.Findings(s.from, s.to, s.asOf)),
 	}
 	withholdSmall(figures, g.threshold)

@@ -31,13 +31,16 @@ const numbers: Record<string, (row: LedgerRowJson) => number> = {
   ...Object.fromEntries(roles.map((r) => [r, (row: LedgerRowJson) => Number(row.distribution?.[r] ?? 0)])), left_out: left,
 };
 
+const alphabet = new Intl.Collator("it", { numeric: true });
+
 // main is the reason that most decisions had.
 const main = (row: LedgerRowJson): string | undefined => Object.entries(row.reasons ?? {}).sort(([a, m], [b, n]) => Number(n) - Number(m) || (a < b ? -1 : 1))[0]?.[0];
 
 // of says what is counted: decisions, or departments above the workspace. explained: each line says its most frequent reason, and the reader chooses the order.
 export function Below({ caption, first, of, lines: all, explained = false }: { caption: Key; first: Key; of: Key; lines: Line[]; explained?: boolean }) {
   const [by, sort] = useState("name"), number_ = numbers[by];
-  const lines = number_ ? [...all].sort((a, b) => number_(b.row) - number_(a.row)) : all;
+  const named = explained ? [...all].sort((a, b) => alphabet.compare(a.name, b.name)) : all;
+  const lines = number_ ? [...named].sort((a, b) => number_(b.row) - number_(a.row)) : named;
   if (lines.length === 0) return <Empty>{t("web/audit-nothing")}</Empty>;
   const columns = [t(first), t(of), t("web/median-short"), ...roles.map((r) => t(`role/${r}`)), t("web/left-out")];
   return (

@@ -114,7 +114,10 @@ function measures(f: GetFiguresResponseJson): Measure[] {
     { name: "web/strength-changed", means: "web/strength-changed-means", from: [], value: share(f.changed), decisions: f.changedDecisions },
     { name: "web/strength-implemented", means: "web/strength-implemented-means", from: [], value: share(f.implemented), decisions: [...f.overdue ?? [], ...f.implementationRefused ?? []] },
     { name: "web/strength-delay", means: "web/strength-delay-means", from: [], value: middle(f.medianDelay, f.withDate) },
-    { name: "web/strength-sides", means: "web/strength-sides-means", from: [], value: share(f.sidesEntered) },
+    {
+      name: "web/strength-sides", means: "web/strength-sides-means", from: [],
+      value: share(f.sidesEntered) + (f.sidesEnteredLeftOut ? `. ${t("web/strength-sides-left-out", { n: f.sidesEnteredLeftOut })}` : ""),
+    },
   ];
 }
 

@@ -1,0 +1,35 @@
+// Package alphabet orders names as an Italian index does.
+package alphabet
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// numberWidth is the number of digits up to which numbers in names are ordered by their value.
+const numberWidth = 9
+
+var numberPattern = regexp.MustCompile(`[0-9]+`)
+
+// Compare orders two names without regard to case and accents, and "ASL 2" before "ASL 10". Only equal names compare
+// as equal.
+func Compare(a, b string) int {
+	return cmp.Or(cmp.Compare(sortKey(a), sortKey(b)), cmp.Compare(a, b))
+}
+
+func sortKey(name string) string {
+	letters := strings.Map(func(r rune) rune {
+		if unicode.Is(unicode.Mn, r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFD.String(strings.ReplaceAll(name, "’", "'")))
+
+	return numberPattern.ReplaceAllStringFunc(letters, func(number string) string {
+		return strings.Repeat("0", max(0, numberWidth-len(number))) + number
+	})
+}

@@ -1,0 +1,114 @@
+package figurefiles
+
+import (
+	"slices"
+	"time"
+
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+const (
+	// MaxPublicPlans is the number of wordings on plans that a file carries for each year.
+	MaxPublicPlans = 3
+	// maxWordingLength, in code points, is more than any page quotes.
+	maxWordingLength = 500
+)
+
+var (
+	rowWords = []evidence.RowWord{
+		evidence.WordDecisive, evidence.WordConsultative, evidence.WordNone, evidence.WordOther,
+		evidence.WordNotConfirmed, evidence.WordQuestioned, evidence.WordTooFew, evidence.WordNothing,
+	}
+	nextStepCodes = []evidence.NextStepCode{
+		evidence.NextAnswer, evidence.NextHear, evidence.NextTalkAgain, evidence.NextTalkAfterVisit, evidence.NextVisit,
+	}
+)
+
+// PublicPlans returns quotes as a file carries them: the first few, without ids, each as one line of limited length.
+// They are the only words of a group in a file.
+func PublicPlans(quotes []*apiv1.Quote) (carried []*apiv1.Quote) {
+	for _, quote := range quotes {
+		wording := typed.Line(quote.Wording)
+		if runes := []rune(wording); len(runes) > maxWordingLength {
+			wording = string(runes[:maxWordingLength-1]) + "…"
+		}
+		if wording != "" && quote.At != nil && len(carried) < MaxPublicPlans {
+			carried = append(carried, &apiv1.Quote{Wording: wording, At: quote.At})
+		}
+	}
+	return carried
+}
+
+// DropSingleCases removes from a first page what points to one decision, proposal, group or person. Of the waiting
+// requests, it keeps since when the oldest has waited.
+func DropSingleCases(page *apiv1.FirstPage) {
+	for _, row := range page.Rows {
+		for _, part := range row.Parts {
+			part.Latest = nil
+		}
+	}
+	for _, step := range page.NextSteps {
+		step.Initiative, step.Decision = "", nil
+	}
+	for _, visit := range page.Visits {
+		visit.Initiative, visit.Number, visit.Evaluator, visit.Organisation, visit.RightGivenBy = "", 0, "", "", ""
+	}
+
+	if len(page.LongestWaits) > 0 {
+		page.LongestWaits = []*apiv1.Quote{{At: page.LongestWaits[0].At}}
+	}
+	if page.Proposals != nil {
+		page.Proposals.Listed = nil
+	}
+}
+
+func isValidFirstPage(page *apiv1.FirstPage) bool {
+	isRowOf := func(row *apiv1.MatterRow, matter eventv1.Matter) bool { return row.Matter == matter && isValidRow(row) }
+	isUnknownStep := func(step *apiv1.NextStep) bool {
+		return !slices.Contains(nextStepCodes, evidence.NextStepCode(step.Code))
+	}
+
+	hasWaitWithoutDay := len(page.LongestWaits) > 0 && page.LongestWaits[0].At == nil
+	proposals := page.Proposals
+	return slices.EqualFunc(page.Rows, decision.Matters(), isRowOf) && isValidRequests(page.Requests) &&
+		!slices.ContainsFunc(page.NextSteps, isUnknownStep) && !hasWaitWithoutDay &&
+		proposals.GetPassed()+proposals.GetFailed() <= proposals.GetRaised()
+}
+
+func isValidRow(row *apiv1.MatterRow) bool {
+	var decisions uint32
+	laterKinds := evidence.PartKinds()
+	for _, part := range row.Parts {
+		i := slices.Index(laterKinds, evidence.RowWord(part.Kind))
+		if i < 0 || part.Decisions == 0 || part.GetConfirmed() > part.Decisions {
+			return false
+		}
+		laterKinds, decisions = laterKinds[i+1:], decisions+part.Decisions
+	}
+
+	word := evidence.RowWord(row.Word)
+	return decisions == row.Decisions && slices.Contains(rowWords, word) && (word == evidence.WordNothing) == (decisions == 0) &&
+		(row.Role == "" || isRole(row.Role))
+}
+
+func isValidRequests(r *apiv1.RequestCounts) bool {
+	granted := r.GetYes() + r.GetInPart()
+	return r.GetSent() == granted+r.GetNo()+r.GetQuestionsAnswered()+r.GetWaiting()+r.GetUnanswered() && r.GetDone() <= granted
+}
+
+func isValidVisit(visit *apiv1.VisitView) bool {
+	isUnknown := func(matter eventv1.Matter) bool { return !slices.Contains(decision.Matters(), matter) }
+	_, err := time.Parse(time.DateOnly, visit.Day)
+	return err == nil && !slices.ContainsFunc(slices.Concat(visit.Confirmed, visit.Denied), isUnknown)
+}
+
+func isValidSpread(spread *apiv1.Spread) bool {
+	fits := func(count *apiv1.PeopleCount) bool {
+		return count != nil && count.AtLeast <= count.AtMost && count.AtMost <= spread.GetUsers()
+	}
+	return spread.Users == nil || fits(spread.MostlyDecisive) && fits(spread.NeverDecisive)
+}

@@ -1,0 +1,100 @@
+package evaluation
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/audience"
+	"tavolo/internal/region"
+	"tavolo/internal/sqlq"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/figurefiles"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+)
+
+// presentAmongOthers turns a department's headline into its row of a territory: it gains the name and the public
+// wordings on plans, and keeps of its first page what a signed file would hold.
+func presentAmongOthers(ctx context.Context, ws *store.Workspace, headline *apiv1.Headline, votes []evidence.Vote) error {
+	today := ws.Current() // a group that has stopped publishing is not quoted for earlier years either
+	settings, err := today.Get(ctx, aggregate.Workspace, ws.ID)
+	if err != nil {
+		return err
+	}
+	region.LimitFirstPage(headline, settings.Workspace.Threshold())
+
+	plans, err := latestPublicPlans(ctx, today, votes)
+	if err != nil {
+		return err
+	}
+
+	now := today.Now()
+	return today.Decrypter().Build(audience.ForOutsiders(ctx), func(decrypt present.Decrypt) {
+		var quotes []*apiv1.Quote
+		for _, plan := range plans {
+			wording := present.SummaryWithoutSteps(plan.Decision, now, decrypt).Wording
+			quotes = append(quotes, &apiv1.Quote{Wording: wording, At: plan.at})
+		}
+		headline.Name, headline.PublicPlans = decrypt(settings.Workspace.Name), figurefiles.PublicPlans(quotes)
+	})
+}
+
+type publicPlan struct {
+	*aggregate.Aggregate
+	at *timestamppb.Timestamp
+}
+
+// latestPublicPlans returns the latest decisions on plans that the public list shows and no member has questioned.
+func latestPublicPlans(ctx context.Context, ws *store.Workspace, votes []evidence.Vote) (plans []publicPlan, err error) {
+	groups, err := ws.ListAll(ctx, aggregate.Initiative)
+	if err != nil {
+		return nil, err
+	}
+	isPublic := map[string]bool{}
+	for _, group := range groups {
+		isPublic[group.ID] = group.Initiative.Public
+	}
+
+	var candidates []*evidence.Vote
+	for i := range votes {
+		if v := &votes[i]; isPublic[v.Initiative] && v.Row() == eventv1.Matter_MATTER_PLANS && !v.Questioned {
+			candidates = append(candidates, v)
+		}
+	}
+	slices.SortFunc(candidates, func(a, b *evidence.Vote) int {
+		return cmp.Or(b.ClosedAt.Compare(a.ClosedAt), cmp.Compare(b.Decision, a.Decision))
+	})
+
+	for _, vote := range candidates {
+		isListed, err := isOnPublicList(ctx, ws, vote.Decision)
+		if err != nil {
+			return nil, err
+		}
+		if !isListed {
+			continue
+		}
+
+		state, err := ws.Get(ctx, aggregate.Decision, vote.Decision)
+		if err != nil {
+			return nil, err
+		}
+		if plans = append(plans, publicPlan{state, timestamppb.New(vote.ClosedAt)}); len(plans) == figurefiles.MaxPublicPlans {
+			break
+		}
+	}
+	return plans, nil
+}
+
+// isOnPublicList reports whether a closed decision of a public group has left its meeting, and has not been struck.
+func isOnPublicList(ctx context.Context, ws *store.Workspace, id string) (isListed bool, err error) {
+	err = sqlq.On(ctx, ws.DB).Query(`SELECT EXISTS (SELECT 1 FROM aggregate a JOIN listed l ON l.aggregate = a.id
+		WHERE a.kind = 'decision' AND a.key = ? AND l.state <> 'struck'
+		AND NOT EXISTS (SELECT 1 FROM entry WHERE waits = 1 AND decision = a.id))`, id).Scan(&isListed)
+	return isListed, err
+}
