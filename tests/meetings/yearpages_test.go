@@ -333,7 +333,7 @@ func (r *yearReading) yearPage() {
 		case "done", "overdue", "unanswered":
 			phrases = append(phrases, labelWords[label])
 		case "waiting":
-			phrases = append(phrases, "No answer for")
+			phrases = append(phrases, "since "+o.sentAt().Format("2 Jan 2006")+": ")
 		}
 		r.expect(o, row, phrases...)
 	})

@@ -3,7 +3,12 @@ package group
 import (
 	"cmp"
 	"io"
+	"slices"
 	"strings"
+	"time"
+	"unicode/utf8"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/audience"
 	"tavolo/internal/outcometext"
@@ -17,19 +22,25 @@ import (
 
 // This file builds "We asked. Here are the answers.", a group's year for the notice board (docs/rules/requests.md).
 
-// linesPerSheet is how many lines of outcomes fit on one A4 page. A request with its answer takes two.
-const linesPerSheet = 22
+// The room on one A4 page, as pages.css prints it: the lines of outcomes, and the characters in a line of each column.
+const (
+	linesPerSheet                                       = 32
+	askedWidth, answerWidth, waitingWidth, decidedWidth = 42, 36, 62, 72
+)
 
 type answersPage struct {
 	Group, Year, Summary, NextMeeting, Updated string
 	Answered, Waiting, Unsent, Decided         []answersRow
 	// DecidedCount stands in for Decided in a long year.
 	DecidedCount string
-	Years        []link
+	// HasHandedOver is set if a request has the mark of the footnote.
+	HasHandedOver bool
+	Years         []link
 }
 
 type answersRow struct {
-	Wording, Origin string
+	Wording, Origin, Day string
+	IsHandedOver         bool
 	// Icon is the name of the answer's icon in frame.css.
 	Icon, Answer, Reason, AnswerNote string
 	Result, ResultNote               string
@@ -100,7 +111,8 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 		case label == decision.LabelUnsent:
 			page.Unsent = append(page.Unsent, row)
 		case label == decision.LabelWaiting:
-			row.Result = outcometext.Waited(string(s.Locale), summary, s.now)
+			row.Day = ""
+			row.ResultNote, row.Result = s.waitedSince(request.GetSentAt())
 			page.Waiting = append(page.Waiting, row)
 			answerCounts[""]++
 		default:
@@ -109,12 +121,47 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 		}
 	}
 
+	page.HasHandedOver = slices.ContainsFunc(slices.Concat(page.Answered, page.Waiting),
+		func(row answersRow) bool { return row.IsHandedOver })
 	page.Summary = s.answersSummary(len(page.Answered)+len(page.Waiting), answerCounts)
-	requestLines := 2 * (len(page.Answered) + len(page.Waiting) + len(page.Unsent))
-	if len(page.Decided) > 1 && requestLines+len(page.Decided) > linesPerSheet {
+	if len(page.Decided) > 1 && page.printedLines() > linesPerSheet {
 		page.DecidedCount, page.Decided = s.Say("page/board-decided-n", "n", len(page.Decided), "done", done), nil
 	}
 	return page
+}
+
+// waitedSince returns no length on the first day, and nothing if the day of the sending is unknown.
+func (s pageState) waitedSince(sentAt *timestamppb.Timestamp) (since, length string) {
+	if sentAt == nil {
+		return "", ""
+	}
+
+	switch n, inMonths := outcometext.WaitLength(sentAt.AsTime(), s.now); {
+	case inMonths:
+		length = s.Say("page/board-months", "n", n)
+	case n > 0:
+		length = s.Say("page/board-days", "n", n)
+	}
+	return s.Say("page/board-since", "day", s.ShortDate(sentAt)), length
+}
+
+// printedLines estimates how many lines the outcomes take on paper.
+func (p answersPage) printedLines() (total int) {
+	lines := func(width int, texts ...string) int {
+		return 1 + utf8.RuneCountInString(strings.Join(texts, " "))/width
+	}
+
+	for _, row := range p.Answered {
+		total += max(2, lines(askedWidth, row.Wording, row.Origin, row.Day),
+			lines(answerWidth, row.Answer, row.Reason, row.AnswerNote))
+	}
+	for _, row := range slices.Concat(p.Waiting, p.Unsent) {
+		total += lines(waitingWidth, row.Wording, row.Origin, row.Reason)
+	}
+	for _, row := range p.Decided {
+		total += lines(decidedWidth, row.Wording)
+	}
+	return total
 }
 
 func (s pageState) answersSummary(total int, answerCounts map[string]int) string {
@@ -138,7 +185,7 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 		originKey = "page/board-origin-member"
 	}
 	row := answersRow{
-		Wording: s.displayTitle(summary.Wording), Origin: s.Say(originKey, "to", words.To, "day", s.ShortDate(summary.DecidedAt)),
+		Wording: s.displayTitle(summary.Wording), Origin: s.Say(originKey, "to", words.To), Day: s.ShortDate(summary.DecidedAt),
 		Answer: words.Label, Result: words.Label, ResultNote: words.Result,
 	}
 
@@ -150,9 +197,8 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 	}
 	if request.GetWrittenDown() {
 		row.AnswerNote = s.Say("page/board-written-down")
-	} else if request.GetHandedOver() && request.Answer == "" {
-		row.AnswerNote = s.Say("page/board-handed-over", "day", s.Date(request.SentAt))
 	}
+	row.IsHandedOver = request.GetHandedOver() && request.Answer == ""
 	for _, style := range answerStyles {
 		if style.code == request.GetAnswer() {
 			row.Icon = style.icon
@@ -165,8 +211,8 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 		row.ResultNote = s.ShortDate(summary.DoneAt)
 	case decision.LabelAccepted, decision.LabelAcceptedInPart, decision.LabelDecided:
 		row.Result, row.ResultNote = "", ""
-		if summary.Due != "" {
-			row.ResultNote = s.Say("page/act-due", "day", s.FormatDay(summary.Due))
+		if due, err := time.ParseInLocation(time.DateOnly, summary.Due, doc.Rome); err == nil {
+			row.ResultNote = s.Say("page/board-due", "day", s.ShortDate(timestamppb.New(due)))
 		}
 		if summary.Due != "" || request.GetSentAt() != nil {
 			row.Result = s.Say("page/board-not-done-yet")

@@ -44,7 +44,7 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 
 	html := doctest.HTML(t, "en", page)
 	doctest.WantTexts(t, "page", html, "one member asked the management", "One &lt;driver&gt;", "Written down by the group",
-		"for the town", "No answer for 9 months", "Never answered", "Not done yet")
+		"for the town", "since 4 Mar 2027: <b>9 months", "Never answered", "Not done yet")
 	doctest.WantNoTexts(t, "page", html, "The bus ends")
 }
 
@@ -59,10 +59,10 @@ func TestAnswersPage_LongYearCountsItsOwnDecisions(t *testing.T) {
 	t.Parallel()
 
 	page := inDecember.newAnswersPage(2027, slices.Concat(
-		slices.Repeat([]*apiv1.ListedOutcome{listed("Lockers", "request", "refused", &feedv1.RequestSummary{Answer: "no"})}, 11),
+		slices.Repeat([]*apiv1.ListedOutcome{listed("Lockers", "request", "refused", &feedv1.RequestSummary{Answer: "no"})}, 16),
 		[]*apiv1.ListedOutcome{listed("The lake", "decision", "done", nil), listed("A garden", "decision", "decided", nil)},
 	))
 
-	doctest.Want(t, "rows of requests and of decisions", []int{len(page.Answered), len(page.Decided)}, []int{11, 0})
+	doctest.Want(t, "rows of requests and of decisions", []int{len(page.Answered), len(page.Decided)}, []int{16, 0})
 	doctest.Want(t, "count", page.DecidedCount, "We took 2 decisions. Recorded as done: 1.")
 }

@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
-import { open, startBrowser, startTavolo } from "./tavolo.mjs";
+import { languages } from "./screens.mjs";
+import { enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
 const readme = readFileSync(new URL("../../../../README.md", import.meta.url), "utf8");
 const tour = /^## A tour\n(.*?)^## /ms
@@ -62,5 +63,19 @@ test("The tour of the README leads from the first link to an agreement, a vote a
     await follow(page, groups).catch(async (cause) => {
       throw new Error(`cannot follow ${words}; the screen says:\n${await page.locator("body").innerText()}`, { cause });
     });
+  }
+});
+
+test("The demo's year of requests and answers prints on one page", async () => {
+  const group = { workspace: "dsm-valle", initiative: "casa" };
+  const { secret } = await tavolo.call("AccountService/Invite", { ...group, grant: "GRANT_TAKE_PART" });
+  const page = await (await browser.newContext()).newPage();
+  await enterAs(page.context(), tavolo.base, secret, "Lia");
+
+  for (const language of languages) {
+    await page.goto(`${tavolo.base}/w/${group.workspace}/i/${group.initiative}/answers?lang=${language}`);
+    assert.ok((await page.locator(".board :is(tbody tr, li)").count()) > 0, "the page lists no request");
+    const pdf = (await page.pdf({ preferCSSPageSize: true })).toString("latin1");
+    assert.equal(pdf.match(/\/Type\s*\/Page\b/g).length, 1, `pages in ${language}`);
   }
 });
