@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/domain/decision"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -50,6 +51,13 @@ func (c *combinedEntry) isTakenBackBy(e *feedv1.Entry) bool {
 	})
 }
 
+// isOutdatedBy reports whether a correction takes back what c tells, and leaves the decision itself as it was.
+// A correction of the minutes poses the decision anew, so its proof begins with another commit.
+func (c *combinedEntry) isOutdatedBy(e *feedv1.Entry) bool {
+	posed := func(e *feedv1.Entry) []uint64 { return e.Proof[:min(1, len(e.Proof))] }
+	return c.isTakenBackBy(e) && slices.Equal(posed(c.Entry), posed(e))
+}
+
 // canMerge returns false if c's decision was struck from the record.
 func (c *combinedEntry) canMerge(e *feedv1.Entry) bool {
 	isFollowUp := e.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP || e.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED
@@ -73,9 +81,49 @@ func (c *combinedEntry) merge(followUp *feedv1.Entry) {
 	c.updated = followUp.RecordedAt.AsTime()
 }
 
+// replace makes c tell the follow-ups of a correction, as if it had never told others.
+func (c *combinedEntry) replace(correction *feedv1.Entry) {
+	c.merge(correction)
+
+	switch {
+	case correction.Summary.GetLabel() == string(decision.LabelRefused):
+		c.Entry.Kind = feedv1.EntryKind_ENTRY_KIND_REVERSED
+	case c.Entry.Kind != feedv1.EntryKind_ENTRY_KIND_REVERSED:
+	case c.Entry.Id == c.Entry.About:
+		c.Entry.Kind = feedv1.EntryKind_ENTRY_KIND_RECORDED
+	default:
+		c.Entry.Kind = feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
+	}
+}
+
+// withCorrectedFollowUp tells a corrected follow-up, such as an answer, once. An immediate correction updates the entry
+// that it outdates. A later one is news, and takes the place of that entry unless it is the decision's first.
+func withCorrectedFollowUp(combined []combinedEntry, numbered *feedv1.NumberedEntry) []combinedEntry {
+	correction, recordedAt := numbered.Entry, numbered.Entry.RecordedAt.AsTime()
+
+	var kept []combinedEntry
+	isNews := false
+	for _, c := range combined {
+		if c.isOutdatedBy(correction) {
+			isImmediate := recordedAt.Sub(c.updated) <= combineWithin
+			isNews = isNews || !isImmediate
+			if !isImmediate && c.Entry.Id != c.Entry.About {
+				continue
+			}
+			c.replace(correction)
+		}
+		kept = append(kept, c)
+	}
+
+	if isNews {
+		kept = append(kept, combinedEntry{NumberedEntry: numbered, published: recordedAt, updated: recordedAt})
+	}
+	return kept
+}
+
 // combineFollowUps shortens a feed for human readers. A follow-up (such as an implementation) that was recorded right
-// after its decision is merged into the decision's entry. A correction stays a separate entry, but also updates the
-// decision's entry and the follow-ups that it takes back. The input and the result are sorted newest first.
+// after its decision is merged into the decision's entry. A correction of the minutes stays a separate entry, but also
+// updates the decision's entry and the follow-ups that it takes back. The input and the result are sorted newest first.
 func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry) {
 	for _, numbered := range slices.Backward(entries) {
 		entry := numbered.Entry
@@ -83,6 +131,11 @@ func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry
 		firstEntryIndex := slices.IndexFunc(combined, func(c combinedEntry) bool { return c.Entry.Id == entry.About })
 		if firstEntryIndex >= 0 && combined[firstEntryIndex].canMerge(entry) {
 			combined[firstEntryIndex].merge(entry)
+			continue
+		}
+
+		if slices.ContainsFunc(combined, func(c combinedEntry) bool { return c.isOutdatedBy(entry) }) {
+			combined = withCorrectedFollowUp(combined, numbered)
 			continue
 		}
 

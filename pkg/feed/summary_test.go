@@ -1,6 +1,9 @@
 package feed_test
 
 import (
+	"encoding/json"
+	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -47,24 +50,51 @@ func TestEarlierEntriesAreWordedByTheirRule(t *testing.T) {
 	}
 }
 
-func TestCorrectionReplacesTheAnswerThatItTakesBack(t *testing.T) {
+func TestCorrectedAnswerIsOneEntry(t *testing.T) {
 	t.Parallel()
 
+	const day, soon = 24 * time.Hour, 20 * time.Second
 	start := time.Date(2027, time.March, 4, 12, 0, 0, 0, time.UTC)
-	page := &feedv1.PullResponse{}
-	add := func(id string, kind feedv1.EntryKind, label string, became ...*feedv1.Became) {
-		n := len(page.Entries)
-		page.Entries = append([]*feedv1.NumberedEntry{{N: uint64(n), Entry: &feedv1.Entry{
-			Id: id, About: "d:1", Kind: kind, Question: "Bus", Became: became, RecordedAt: timestamppb.New(start.AddDate(0, n, 0)),
-			Summary: &feedv1.Summary{Kind: "request", Label: label, Request: &feedv1.RequestSummary{}},
-		}}}, page.Entries...)
-	}
-	add("d:1", feedv1.EntryKind_ENTRY_KIND_RECORDED, "waiting")
-	add("d:2", feedv1.EntryKind_ENTRY_KIND_REVERSED, "refused", &feedv1.Became{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT})
-	add("d:3", feedv1.EntryKind_ENTRY_KIND_CORRECTED, "waiting")
+	for name, test := range map[string]struct {
+		answered, corrected time.Duration
+		posedAnew           bool
+		want                []string
+	}{
+		"later":             {day, 2 * day, false, []string{"d:3 Correction (Accepted)", "d:1 Waiting for management"}},
+		"at once":           {day, day + soon, false, []string{"d:2 Accepted", "d:1 Waiting for management"}},
+		"all at once":       {soon, 2 * soon, false, []string{"d:1 Accepted"}},
+		"on the spot":       {soon, day, false, []string{"d:3 Correction (Accepted)", "d:1 Accepted"}},
+		"with the decision": {soon, day, true, []string{"d:3 Correction (Accepted)", "d:1 Correction (Accepted)"}},
+	} {
+		page := &feedv1.PullResponse{}
+		add := func(id string, kind feedv1.EntryKind, label string, after time.Duration, became ...*feedv1.Became) {
+			page.Entries = slices.Insert(page.Entries, 0, &feedv1.NumberedEntry{Entry: &feedv1.Entry{
+				Id: id, About: "d:1", Kind: kind, Question: "Bus", Became: became, Proof: []uint64{1},
+				RecordedAt: timestamppb.New(start.Add(after)),
+				Summary:    &feedv1.Summary{Kind: "request", Label: label, Request: &feedv1.RequestSummary{}},
+			}})
+		}
+		const answer = eventv1.ActKind_ACT_KIND_FINAL_ACT
+		add("d:1", feedv1.EntryKind_ENTRY_KIND_RECORDED, "waiting", 0)
+		add("d:2", feedv1.EntryKind_ENTRY_KIND_REVERSED, "refused", test.answered, &feedv1.Became{Kind: answer})
+		add("d:3", feedv1.EntryKind_ENTRY_KIND_CORRECTED, "accepted", test.corrected,
+			&feedv1.Became{Kind: answer, SameAsOutcome: true})
+		if test.posedAnew {
+			page.Entries[0].Entry.Proof = []uint64{3}
+		}
 
-	atom, err := feed.Atom(feed.Site{}, "en", page, 0, 0)
-	if text := string(atom); err != nil || strings.Contains(text, "Refused") || !strings.Contains(text, "Correction (Waiting") {
-		t.Errorf("Atom = %s, %v; want a correction, and no refusal", atom, err)
+		data, err := feed.JSONFeed(feed.Site{}, "en", page, 0, 0)
+		var list struct{ Items []struct{ ID, Title string } }
+		if err := errors.Join(err, json.Unmarshal(data, &list)); err != nil {
+			t.Fatal(err)
+		}
+
+		var got []string
+		for _, item := range list.Items {
+			got = append(got, item.ID+" "+strings.TrimSuffix(item.Title, ": Bus"))
+		}
+		if !slices.Equal(got, test.want) {
+			t.Errorf("%s: entries = %q, want %q", name, got, test.want)
+		}
 	}
 }
