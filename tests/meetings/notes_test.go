@@ -198,21 +198,48 @@ func TestNoteTakerWritesButReadsNoConsents(t *testing.T) {
 	live.Until("patch", `"paragraphs":[]`)
 }
 
+// sendLate sends a command that has waited for a connection, and returns the code of its refusal.
+func (e *notedMeeting) sendLate(sender *Browser, ago time.Duration, command proto.Message) string {
+	e.t.Helper()
+	receipt := &commandv1.Receipt{}
+	code, err := TryCall(sender.Client, e.server.URL, command, receipt,
+		"Tavolo-Written-In", notedSession, "Tavolo-Written-Ago", strconv.FormatInt(ago.Milliseconds(), 10))
+	if err != nil {
+		e.t.Fatal(err)
+	}
+	e.sequence = max(e.sequence, receipt.Sequence)
+	return code
+}
+
+func TestOnlyTheLastStandInDeliversAfterTheClose(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta, ada, mino := e.devices["Marta"], e.devices["Ada"], e.devices["Mino"]
+	e.send(marta,
+		&commandv1.HandOverLead{Workspace: DSM, Session: notedSession, Participant: e.ids["Ada"]},
+		&commandv1.HandOverLead{Workspace: DSM, Session: notedSession, Participant: e.ids["Mino"]},
+		&commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+
+	const refused = "gateway/not-permitted"
+	ExpectCode(t, "the last stand-in's notes", e.sendLate(mino, time.Second, takeNotes("Uno")), "")
+	ExpectCode(t, "an earlier stand-in's notes", e.sendLate(ada, time.Second, takeNotes("Due")), refused)
+	ExpectCode(t, "an agreement", e.sendLate(mino, time.Second, &commandv1.RecordAgreement{
+		Workspace: DSM, Decision: notedSession + ":d", Item: tripItem, Wording: ClearText("Al lago"),
+	}), refused)
+	ExpectCode(t, "a step of another meeting", e.sendLate(mino, time.Second, &commandv1.RecordFollowUp{
+		Workspace: DSM, Decision: notedSession + ":d", InSession: Orari + ":altra",
+	}), refused)
+
+	code, _ := TryCall(mino.Client, e.server.URL, takeNotes("Tre"), &commandv1.Receipt{})
+	ExpectCode(t, "notes that did not wait", code, refused)
+}
+
 func TestOfflineEntriesKeepTheirTrueTime(t *testing.T) {
 	t.Parallel()
 
 	e := openNotedMeeting(t)
 	marta := e.devices["Marta"]
-	sendLate := func(sender *Browser, ago time.Duration, command proto.Message) string {
-		receipt := &commandv1.Receipt{}
-		code, err := TryCall(sender.Client, e.server.URL, command, receipt,
-			"Tavolo-Written-In", notedSession, "Tavolo-Written-Ago", strconv.FormatInt(ago.Milliseconds(), 10))
-		if err != nil {
-			t.Fatal(err)
-		}
-		e.sequence = max(e.sequence, receipt.Sequence)
-		return code
-	}
 	task := &commandv1.TakeTask{Workspace: DSM, Initiative: Orari, Session: notedSession, Text: ClearText("Prezzi")}
 	session := func() *apiv1.SessionView {
 		return MustCallAs[apiv1.SessionView](marta,
@@ -222,9 +249,9 @@ func TestOfflineEntriesKeepTheirTrueTime(t *testing.T) {
 	opened, written := session().Session.OpenedAt.AsTime(), time.Now()
 	e.send(marta, takeNotes("Uno"), takeNotes("Due"), takeNotes("Tre"))
 	sent := time.Now()
-	ExpectCode(t, "a task", sendLate(marta, sent.Sub(written), task), "")
+	ExpectCode(t, "a task", e.sendLate(marta, sent.Sub(written), task), "")
 	took := time.Since(sent)
-	ExpectCode(t, "a task from before the meeting", sendLate(marta, 24*time.Hour, task), "")
+	ExpectCode(t, "a task from before the meeting", e.sendLate(marta, 24*time.Hour, task), "")
 
 	tasks := session().Tasks
 	if got := tasks[0].TakenAt.AsTime(); got.Before(written) || got.After(written.Add(took+time.Millisecond)) {
@@ -235,9 +262,9 @@ func TestOfflineEntriesKeepTheirTrueTime(t *testing.T) {
 	}
 
 	leaving := &commandv1.UnseatParticipant{Workspace: DSM, Session: notedSession, Participant: e.ids["Ada"]}
-	ExpectCode(t, "a member's own entry", sendLate(e.devices["Ada"], time.Second, leaving), "gateway/needs-connection")
-	ExpectCode(t, "a vote", sendLate(marta, time.Second,
+	ExpectCode(t, "a member's own entry", e.sendLate(e.devices["Ada"], time.Second, leaving), "gateway/needs-connection")
+	ExpectCode(t, "a vote", e.sendLate(marta, time.Second,
 		&commandv1.OpenVoting{Workspace: DSM, Decision: notedSession + ":d"}), "gateway/needs-connection")
-	ExpectCode(t, "an old entry", sendLate(marta, 8*24*time.Hour, task), "gateway/written-too-long-ago")
-	ExpectCode(t, "a negative age", sendLate(marta, -time.Second, task), "gateway/written-malformed")
+	ExpectCode(t, "an old entry", e.sendLate(marta, 8*24*time.Hour, task), "gateway/written-too-long-ago")
+	ExpectCode(t, "a negative age", e.sendLate(marta, -time.Second, task), "gateway/written-malformed")
 }

@@ -65,7 +65,35 @@ func (g *Guard) leadsSession(ctx context.Context, req *Request) bool {
 	}
 
 	requestedSessions := referencedSessions(req.Message.ProtoReflect())
-	return len(ledByCaller.Sessions) > 0 && containsAll(ledByCaller.Sessions, requestedSessions)
+	if len(ledByCaller.Sessions) > 0 && containsAll(ledByCaller.Sessions, requestedSessions) {
+		return true
+	}
+
+	req.isLateFromLeader = req.Method.OutlastsLead && req.WrittenIn != "" &&
+		slices.Equal(requestedSessions, []string{req.WrittenIn}) && g.ledUntilClose(ctx, req, ledByCaller.Sequence)
+	return req.isLateFromLeader
+}
+
+// MaxOfflineDays is how long an entry can wait on a device: until a weekly group meets again.
+const MaxOfflineDays = 7
+
+// ledUntilClose reports whether the caller led req.WrittenIn when it closed, and its minutes still take late entries.
+// The limit counts from the close, because the caller states the age of an entry.
+func (g *Guard) ledUntilClose(ctx context.Context, req *Request, atLeastSequence uint64) bool {
+	view, err := bus.Call(ctx, g.Conn, query.GetSession, &apiv1.GetSessionRequest{
+		Workspace: req.Target().Workspace, Session: req.WrittenIn, SeatOf: req.Participant(),
+		AtLeastSequence: atLeastSequence,
+	})
+	changes, meeting := view.GetLead().GetChanges(), view.GetSession()
+	if err != nil || len(changes) == 0 || meeting.GetPhase() != apiv1.SessionPhase_SESSION_PHASE_CLOSED {
+		return false
+	}
+
+	stayed := slices.ContainsFunc(view.Seats, func(seat *apiv1.ParticipantView) bool {
+		return seat.Participant == req.Participant() && seat.Present
+	})
+	return stayed && changes[len(changes)-1].Participant == req.Participant() &&
+		meeting.GetApproval().GetApprovedAt() == nil && time.Since(meeting.ClosedAt.AsTime()) <= MaxOfflineDays*24*time.Hour
 }
 
 func (c Caller) asFacilitator(target InitiativeRef) Caller {

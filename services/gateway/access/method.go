@@ -41,6 +41,9 @@ type Rules struct {
 	// AllowsTempLeader reports whether a participant who temporarily leads a meeting may send this message with a
 	// facilitator's rights. A nil function means never.
 	AllowsTempLeader func(message proto.Message) bool
+	// OutlastsLead marks a command that a meeting's last temporary leader can still deliver after the close, if it
+	// waited on her device for a connection.
+	OutlastsLead bool
 	// LimitsMembers marks a command that members may send, but of which the ledger allows them less than a
 	// facilitator. A temporary leader then gets a facilitator's rights although her own pass this check.
 	LimitsMembers bool

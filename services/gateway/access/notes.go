@@ -27,7 +27,7 @@ func (r *Request) StandIn() string {
 // Leads reports whether the caller facilitates the request's group, or leads this session in place of a facilitator.
 func (g *Guard) Leads(ctx context.Context, req *Request, session string) bool {
 	target := req.Target()
-	if req.sender.Facilitates(target) {
+	if req.sender.Facilitates(target) || req.isLateFromLeader && session == req.WrittenIn {
 		return true
 	}
 

@@ -22,9 +22,13 @@ type Request struct {
 	Message proto.Message
 	// Targets lists the initiatives or workspaces that Message refers to.
 	Targets []InitiativeRef
+	// WrittenIn is the session in which a command was written that then waited for a connection, or empty.
+	WrittenIn string
 
 	// sender is the original Caller, before Authorize raised any rights.
 	sender Caller
+	// isLateFromLeader is set if Authorize accepted the command from the last leader of the closed session WrittenIn.
+	isLateFromLeader bool
 }
 
 // NewRequest returns a Request whose Targets are extracted from the message.

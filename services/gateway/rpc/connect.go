@@ -74,6 +74,7 @@ func (api *API) serveConnect(
 
 	reqCtx := access.FromContext(ctx)
 	req := access.NewRequest(reqCtx.Caller, method.Method, r.Msg.Message)
+	req.WrittenIn = r.Header().Get(headerWrittenIn)
 	result, err := api.run(ctx, method, req, cmdID)
 	if err != nil {
 		return nil, toConnectError(err)

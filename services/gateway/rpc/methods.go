@@ -181,7 +181,7 @@ var (
 		allowTempLeaderIf(isMeetingTask)
 	_ = command[*commandv1.EndTask](allowParticipants, writtenOffline) // the ledger checks who owns the task
 	_ = command[*commandv1.ChangeTask](allowParticipants, limitsMembers, writtenOffline).allowTempLeaderIf(isInSession)
-	_ = command[*commandv1.ReviewTask](writtenOffline).allowTempLeaderIf(isInSession)
+	_ = command[*commandv1.ReviewTask](writtenOffline, outlastsLead).allowTempLeaderIf(isInSession)
 )
 
 // Commands of sessions.
@@ -195,7 +195,7 @@ var (
 	_ = command[*commandv1.CorrectAttendance](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.SetAgenda](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.SetCurrentItem](allowTempLeader, writtenOffline)
-	_ = command[*commandv1.TakeNotes](allowTempLeader, writtenOffline).preparedBy((*API).cutNames)
+	_ = command[*commandv1.TakeNotes](allowTempLeader, writtenOffline, outlastsLead).preparedBy((*API).cutNames)
 	_ = command[*commandv1.PostponeItem](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.ChooseWorkingGroup](onBehalfOf("participant"))
 	_ = command[*commandv1.PauseSession](allowAnonymousAttendees, allowTempLeader)
@@ -214,7 +214,7 @@ var (
 	_ = command[*commandv1.AgreeToLead](onBehalfOf("participant"), selfOnly)
 	_ = command[*commandv1.HandOverLead](allowTempLeader)
 	_ = command[*commandv1.ApproveMinutes](onBehalfOf("participant"))
-	_ = command[*commandv1.AdoptMinutes](allowTempLeader, writtenOffline)
+	_ = command[*commandv1.AdoptMinutes](allowTempLeader, writtenOffline, outlastsLead)
 	// The ledger checks who owns the document.
 	_ = command[*commandv1.WithdrawDocument](allowParticipants, afterCommit((*API).removeFiles))
 	_ = command[*commandv1.ForgetDocument](afterCommit((*API).removeFiles))
@@ -261,7 +261,7 @@ var (
 	_ = command[*commandv1.RecordAgreement](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.RecordOutsideDecision](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.RecordMemberRequest](allowTempLeader, writtenOffline)
-	_ = command[*commandv1.RecordFollowUp](writtenOffline).allowTempLeaderIf(isInSession)
+	_ = command[*commandv1.RecordFollowUp](writtenOffline, outlastsLead).allowTempLeaderIf(isInSession)
 	_ = command[*commandv1.TakeBackOutcome](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.AnswerAgreement](onBehalfOf("participant"), selfOnly, withoutAuthor).
 		preparedBy((*API).prepareAnswer)

@@ -20,12 +20,13 @@ const (
 	headerWrittenAgo = "Tavolo-Written-Ago"
 )
 
-// maxOfflineDays is how long an entry can wait on a device: until a weekly group meets again.
-const maxOfflineDays = 7
-
 const millisecondsPerDay = 24 * 60 * 60 * 1000
 
 func writtenOffline(c *methodConfig) { c.acceptsOffline = true }
+
+// outlastsLead is not for attendance and outcomes. After the close a stand-in reads the roles of sides, and could try
+// out whose side is which.
+func outlastsLead(c *methodConfig) { c.OutlastsLead = true }
 
 type offlineEntry struct {
 	session   string
@@ -46,9 +47,9 @@ func withOfflineEntry(ctx context.Context, method *Method, header http.Header) (
 		return ctx, decider.Refuse("gateway/needs-connection")
 	case err != nil || session == "":
 		return ctx, decider.Refuse("gateway/written-malformed")
-	case milliseconds > maxOfflineDays*millisecondsPerDay:
+	case milliseconds > access.MaxOfflineDays*millisecondsPerDay:
 		return ctx, decider.Refuse("gateway/written-too-long-ago",
-			"count", strconv.FormatUint(milliseconds/millisecondsPerDay, 10), "most", strconv.Itoa(maxOfflineDays))
+			"count", strconv.FormatUint(milliseconds/millisecondsPerDay, 10), "most", strconv.Itoa(access.MaxOfflineDays))
 	}
 
 	writtenAt := time.Now().Add(-time.Duration(milliseconds) * time.Millisecond)

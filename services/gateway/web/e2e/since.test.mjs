@@ -204,3 +204,41 @@ test("A stand-in without a connection takes slips back, and loses nothing in a r
   await photograph(wall, "since-wall");
   await wall.context().close();
 });
+
+test("A stand-in's answers arrive after the close, and a refused one says what it was", async () => {
+  const committee = await firstEvening("late");
+  const olga = await committee.join("Olga");
+  const meeting = await committee.hold(["Varie"]);
+  const { session } = meeting;
+  const handOver = (participant) => committee.call("SessionService/HandOverLead", { session, participant });
+  await handOver(olga.participant);
+  const page = await meeting.show(olga, phone);
+  const press = (text, name) => button(row(page, text), name).click();
+  const answerOffline = async () => {
+    await row(page, shuttle).getByRole("button").first().waitFor();
+    await page.context().setOffline(true);
+    for (const name of ["No", "In parte"]) await press(shuttle, name);
+    await row(page, shuttle).getByRole("textbox").fill(reason);
+    await press(prices, "Fatto");
+  };
+
+  await until("the copy of the page", () => hasCopy(page, shuttle));
+  await answerOffline();
+  await handOver("");
+  await page.context().setOffline(false);
+  const cards = page.locator(".refused-entry");
+  await cards.filter({ hasText: prices }).getByText("Non guidi più questo incontro").waitFor();
+  assert.deepEqual(await cards.locator(".text").allInnerTexts(), [
+    `${shuttle}\nHai scelto: In parte. «${reason}»`,
+    `${prices}\nHai scelto: Fatto.`,
+  ]);
+  await photograph(page, "since-refused");
+  for (const text of [shuttle, prices]) await button(cards.filter({ hasText: text }), "Togli").click();
+
+  await handOver(olga.participant);
+  await answerOffline();
+  await committee.call("SessionService/CloseSession", { session });
+  await page.context().setOffline(false);
+  await expectWritten(meeting, { [shuttle]: `IN_PART ${reason}`, [prices]: "DONE" });
+  await page.context().close();
+});

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SessionViewJson } from "../src/gen/tavolo/api/v1/record_pb";
-import { withReports } from "../src/since/pending";
+import { replacedEntries, withReports } from "../src/since/pending";
 import * as rows from "../src/since/rows";
 
 test("A denied request has one row, and older drafts come last", () => {
@@ -41,4 +41,17 @@ test("An unsent step replaces those that it contradicts", () => {
       want,
     );
   }
+});
+
+test("A step replaces only the waiting entries that nothing depends on", () => {
+  const entry = (step: rows.Step, decision = "a") => ({
+    name: "DecisionService/RecordFollowUp" as const,
+    request: { decision, step },
+  });
+  const replaced = (step: rows.Step, undo: boolean, ...waiting: ReturnType<typeof entry>[]) =>
+    replacedEntries(waiting, { decision: "a", step, undo }).map(({ request }) => request.step);
+
+  assert.deepEqual(replaced(rows.yes, false, entry(rows.sent), entry(rows.no), entry(rows.yes, "b")), [rows.no]);
+  assert.deepEqual(replaced(rows.inPart, false, entry(rows.yes), entry(rows.done)), []);
+  assert.deepEqual(replaced(rows.no, true, entry(rows.no)), []);
 });

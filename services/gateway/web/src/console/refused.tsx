@@ -3,7 +3,7 @@ import { Trouble } from "../meeting/doing";
 import type { Here } from "../meeting/here";
 import { type Unsent, outbox } from "../outbox";
 import { Button } from "../parts/form";
-import { t } from "../words";
+import { type Message, t } from "../words";
 import { unsentEntries } from "./entries";
 import { type OutcomeName, opens } from "./tool";
 
@@ -13,6 +13,9 @@ const sheets: Partial<Record<Unsent["name"], OutcomeName>> = {
   "DecisionService/RecordOutsideDecision": "elsewhere",
   "DecisionService/RecordMemberRequest": "agreement",
 };
+
+// The gateway refuses for lack of a right, and the ledger for what an entry says.
+const lacksRight = (refusal: Message | undefined): boolean => /^gateway\//.test(refusal?.key ?? "");
 
 export const refusedEntries = (session: string): Unsent[] => unsentEntries(session).filter((entry) => entry.refused);
 
@@ -32,6 +35,9 @@ export function RefusedEntries({ here }: { here: Here }) {
   const hasOutcomeRefused = (entry: Unsent) =>
     !sheets[entry.name] && refused.some((other) => sheets[other.name] && decisionOf(other) === decisionOf(entry));
 
+  const reasonOf = ({ refused }: Unsent): Message | undefined =>
+    !here.facilitates && lacksRight(refused) ? { key: "web/room-lead-ended" } : refused;
+
   const drop = ({ id }: Unsent) => {
     for (const entry of refusedWith(session, id)) outbox().drop(entry.id);
   };
@@ -50,7 +56,7 @@ export function RefusedEntries({ here }: { here: Here }) {
           <div key={entry.id} class="refused-entry">
             <b>{t("web/room-refused")}</b>
             {entry.text && <p class="text">{entry.text}</p>}
-            <Trouble of={{ problem: entry.refused }} all={here.all} />
+            <Trouble of={{ problem: reasonOf(entry) }} all={here.all} />
             <div class="acts">
               <Button look="small" onClick={() => retry(entry)}>
                 {t("web/retry")}

@@ -4,18 +4,19 @@ import { useEffect, useState } from "preact/hooks";
 import type { PreviousAgreementJson } from "../gen/tavolo/api/v1/agreement_pb";
 import type { OpenPointJson, SessionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
+import { outbox } from "../outbox";
 import { Field } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
 import { address } from "../route";
 import { grants } from "../sheets/answer";
 import { Chip } from "../sheets/chips";
 import { SinceLastTime, stepNames, titleId } from "../since/block";
-import { withReports } from "../since/pending";
+import { replacedEntries, withReports } from "../since/pending";
 import * as rows from "../since/rows";
-import { over } from "../typed";
-import { t } from "../words";
+import { over, own } from "../typed";
+import { day, t } from "../words";
 import type { Book } from "./book";
-import { entriesAfter, write } from "./entries";
+import { entriesAfter, unsentEntries, write } from "./entries";
 import { decisionsOf, hasOutcome } from "./phase";
 import { opens, tool } from "./tool";
 
@@ -45,6 +46,15 @@ function Controls({ book, row }: Of) {
   );
 }
 
+const stepName = (step: rows.Step): string =>
+  t(step === rows.askedAgain ? "web/since-replace" : (stepNames[step] ?? "web/since-done"));
+
+// describe words an entry for the case that it is refused, when its row may be gone.
+function describe(title: string | undefined, choice: string, undo: boolean, reason = ""): string {
+  const step = t(undo ? "web/since-entry-undone" : "web/since-entry", { choice });
+  return `${own(title || t("web/text-gone"))}\n${step}${reason && ` «${own(reason)}»`}`;
+}
+
 function Chips({ row, children }: { row: rows.Row; children: ComponentChildren }) {
   return (
     // biome-ignore lint/a11y/useSemanticElements: a fieldset would need a legend, and the row has its title already.
@@ -59,20 +69,21 @@ function Choices({ row, point, press }: { row: rows.Row; point: OpenPointJson; p
     <Chips row={row}>
       {rows.choicesOf(point).map((step) => (
         <Chip key={step} on={rows.hasStep(point, step)} press={() => press(step)}>
-          {t(stepNames[step] ?? "web/since-done")}
+          {stepName(step)}
         </Chip>
       ))}
     </Chips>
   );
 }
 
-function Approval({ book, row, minutes: { id = "", approval } }: Of & { minutes: SessionSummaryJson }) {
+function Approval({ book, row, minutes: { id = "", openedAt = "", approval } }: Of & { minutes: SessionSummaryJson }) {
   const { workspace, initiative, session } = book;
   if (approval?.state === "MINUTES_STATE_CONTESTED") return null;
 
   const undo = approval?.approvedIn === session;
+  const text = describe(t("web/since-minutes", { day: day(openedAt) }), t("web/since-approve"), undo);
   const press = () =>
-    write(session, "SessionService/AdoptMinutes", { workspace, session: id, inSession: session, undo });
+    write(session, "SessionService/AdoptMinutes", { workspace, session: id, inSession: session, undo }, text);
   return (
     <Chips row={row}>
       {!undo && runs(workspace, initiative) && (
@@ -87,19 +98,26 @@ function Approval({ book, row, minutes: { id = "", approval } }: Of & { minutes:
 
 function TaskReview({ book: { workspace, initiative, session }, row, point }: Of & { point: OpenPointJson }) {
   const review = { workspace, initiative, number: point.task?.number ?? 0, inSession: session };
-  const press = (step: rows.Step) =>
-    write(session, "InitiativeService/ReviewTask", rows.hasStep(point, step) ? review : { ...review, step });
+  const press = (step: rows.Step) => {
+    const undo = rows.hasStep(point, step);
+    const text = describe(point.task?.text, stepName(step), undo);
+    write(session, "InitiativeService/ReviewTask", undo ? review : { ...review, step }, text);
+  };
   return <Choices row={row} point={point} press={press} />;
 }
 
 function report({ book: { workspace, session }, row }: Of, step: rows.Step, { undo = false, reason = "" }): void {
   const followUp = { workspace, decision: row.id, inSession: session, step, undo };
+  const waiting = unsentEntries(session).filter((entry) => entry.failed && !entry.refused);
+  const replaced = replacedEntries(waiting, followUp);
+
   write(
     session,
     "DecisionService/RecordFollowUp",
     reason ? { ...followUp, reason: { clear: reason } } : followUp,
-    reason,
+    describe(row.denied?.wording ?? row.point?.summary?.wording, stepName(step), undo, reason),
   );
+  for (const { id } of replaced) outbox().drop(id);
 }
 
 const takesWords = (step: rows.Step | undefined): boolean => step !== rows.sent && step !== rows.done;

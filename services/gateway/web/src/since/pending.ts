@@ -18,6 +18,19 @@ function isReplacedBy(old: Step | undefined, { step, undo }: FollowUp): boolean 
   return old !== done || !grants(step);
 }
 
+// replacedEntries returns the waiting entries that a new step makes needless, so that a closed meeting does not publish
+// one after the other. It stops at a step that stays, because that may depend on an earlier one.
+export function replacedEntries<E extends Pick<Unsent, "name" | "request">>(waiting: E[], followUp: FollowUp): E[] {
+  const replaced: E[] = [];
+  for (const entry of followUp.undo ? [] : [...waiting].reverse()) {
+    const old = entry.request as FollowUp;
+    if (old.decision !== followUp.decision) continue;
+    if (entry.name !== "DecisionService/RecordFollowUp" || !isReplacedBy(old.step, followUp)) break;
+    replaced.push(entry);
+  }
+  return replaced;
+}
+
 function withFollowUp(points: OpenPointJson[], followUp: FollowUp): OpenPointJson[] {
   const { decision = "", step, reason, undo } = followUp;
   const isAbout = (point: OpenPointJson) => point.decision === decision && !point.task;
