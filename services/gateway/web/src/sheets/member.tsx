@@ -33,6 +33,7 @@ export function MemberRequestSheet(props: SheetProps<MemberRequest> & { people: 
           set={(wording) => change({ wording })}
           max={props.maxWording}
         />
+        <p class="hint">{t("web/member-what-hint")}</p>
         <fieldset class="ask">
           <legend>{t("web/member-who")}</legend>
           <p class="hint">{t("web/member-who-hint")}</p>
