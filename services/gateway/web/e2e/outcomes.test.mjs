@@ -313,3 +313,14 @@ test("When someone disagrees, the vote keeps the request", async (t) => {
   const { outcomes, tasks } = await recorded();
   assert.deepEqual([outcomes[0].summary.label, tasks[0].decision], ["refused", decision]);
 });
+
+test("A vote that only takes note leads to the outside decision", async (t) => {
+  const { page, sheet, press } = await holdMeeting(t, "noted");
+  const noted = "Prendiamo atto della chiusura?";
+
+  await press("Metti ai voti", activeItem(page));
+  await page.getByLabel("Su che cosa si vota?").fill(noted);
+  await photograph(page, "vote-noted");
+  await press("Sì, ha deciso qualcun altro", page);
+  assert.equal(await sheet.getByLabel("Che cosa è stato deciso?").inputValue(), noted);
+});

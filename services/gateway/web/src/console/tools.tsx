@@ -25,7 +25,7 @@ import { openVoteOf } from "./phase";
 import { OpenQuestionnaires } from "./sources";
 import { AnswerSheet, SendSheet } from "./stepsheets";
 import { ItemTaskSheet } from "./tasksheet";
-import { type OutcomeName, type Tool, type ToolName, closeTool, posing } from "./tool";
+import { type OutcomeName, type Tool, type ToolName, closeTool, opens, posing } from "./tool";
 
 const itemForms = () => withWords(import("../preparing/item"), "preparing");
 const invite = () => withWords(import("../preparing/invite"), "preparing", "entering");
@@ -150,6 +150,7 @@ function ItemTool({ book, item, tool: { name, wording, chosen } }: { book: Book;
             item={wording ? { ...item, title: wording } : item}
             chosen={chosen}
             among={name === "options"}
+            toElsewhere={(words) => opens("elsewhere", { item: item.id, wording: words })()}
             posing={(decision) => {
               posing.value = decision;
             }}

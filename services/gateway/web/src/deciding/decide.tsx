@@ -11,6 +11,7 @@ import { announce } from "../parts/announce";
 import { Button, Choice, Field, Form, type Problems } from "../parts/form";
 import { Loading, Problem } from "../parts/screen";
 import { OutsidersRead } from "../sheets/outsiders";
+import { TakesNote } from "../sheets/takesnote";
 import { own } from "../typed";
 import { t } from "../words";
 import { type Announcement, type Announcer, useAnnouncer, useAnnouncing } from "./announcing";
@@ -30,6 +31,8 @@ interface Props {
   more: (begun: Begun) => void;
   // posing names the decision that this sheet is writing.
   posing: (decision: string) => void;
+  // Changes to the sheet of an outside decision, which only the notebook has.
+  toElsewhere?: ((wording: string) => void) | undefined;
   close: () => void;
 }
 
@@ -140,7 +143,7 @@ function announcementOf(item: ItemViewJson, rule: VoteRuleJson | undefined, draf
 }
 
 function Question({ rules, ...step }: StepProps & { rules: VoteRuleJson[] }) {
-  const { workspace, view, item, draft, announcer, isAnnounced, change, turn, more, close } = step;
+  const { workspace, view, item, draft, announcer, isAnnounced, change, turn, more, toElsewhere, close } = step;
   const chosen = rules.find((r) => r.code === draft.code);
   const obstacle = chosen ? obstacleOf(chosen) : "web/decide-rule";
   const text = proposalOf(item)?.text;
@@ -172,6 +175,7 @@ function Question({ rules, ...step }: StepProps & { rules: VoteRuleJson[] }) {
         max={maxQuestion}
       />
       <OutsidersRead wording={draft.question} />
+      {toElsewhere && <TakesNote wording={draft.question} toElsewhere={(words) => leave(() => toElsewhere(words))} />}
       {text && text !== draft.question && <p class="text clipped">{text}</p>}
       <Choice
         id="decide-rule"

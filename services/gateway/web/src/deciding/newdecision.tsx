@@ -23,10 +23,11 @@ interface Props {
   chosen?: ChosenKind | undefined;
   // posing names the decision that is being written, which the caller must not show as well.
   posing?: (decision: string | undefined) => void;
+  toElsewhere?: (wording: string) => void;
   close: () => void;
 }
 
-export function NewDecision({ workspace, view, item, among, chosen, posing = () => {}, close }: Props) {
+export function NewDecision({ workspace, view, item, among, chosen, posing = () => {}, toElsewhere, close }: Props) {
   const [begun, setBegun] = useState<Begun>();
   const { seats = [], sides = [] } = view;
   const of = { workspace, session: view.session?.id ?? "", item: item.id ?? "", close };
@@ -49,6 +50,7 @@ export function NewDecision({ workspace, view, item, among, chosen, posing = () 
       item={item}
       firstKind={firstKind}
       more={setBegun}
+      toElsewhere={toElsewhere}
       posing={posing}
       close={close}
     />

@@ -253,6 +253,7 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
         tally: d.tally,
         ballots: d.ballots,
       }}
+      toElsewhere={(words) => change({ how: "elsewhere", words })}
       voters={votersOf(m, d).map(({ id, name }) => ({ id, name: own(name) }))}
       save={({ wording, known, tally, ballots, kind }) => save({ words: wording, how: known, tally, ballots, kind })}
     />

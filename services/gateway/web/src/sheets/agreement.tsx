@@ -1,11 +1,12 @@
 // "We agree": the wording is read out, and those present are asked for objections.
 import { useState } from "preact/hooks";
-import { Button, Form, Notice, type Problems } from "../parts/form";
+import { Button, Form, type Problems } from "../parts/form";
 import { type Key, t } from "../words";
 import { Dialog } from "./dialog";
 import type { Kind } from "./kind";
 import { KindField } from "./kindfield";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
+import { TakesNote } from "./takesnote";
 
 export interface Agreement {
   wording: string;
@@ -28,9 +29,6 @@ interface Props extends SheetProps<Agreement> {
   // Changes to the sheet of an outside decision.
   toElsewhere: (wording: string) => void;
 }
-
-// Only a question depends on these words, never the kind.
-const takesNote = /\b(prend\w+|pres[oa]) (d.)?atto\b|\b(tak\w+|took) note\b/i;
 
 export function AgreementSheet(props: Props) {
   const { id, first, present, alternatives = [], isPast, save, children } = props;
@@ -72,14 +70,7 @@ export function AgreementSheet(props: Props) {
           set={(wording) => change({ wording })}
           max={props.maxWording}
         />
-        {takesNote.test(wording) && (
-          <Notice>
-            <p>{t("web/agree-takes-note")}</p>
-            <Button look="small" onClick={() => props.toElsewhere(wording)}>
-              {t("web/agree-takes-note-yes")}
-            </Button>
-          </Notice>
-        )}
+        <TakesNote wording={wording} toElsewhere={props.toElsewhere} />
         <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />
         {props.more}
         {!isPast && (

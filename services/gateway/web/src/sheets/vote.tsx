@@ -7,6 +7,7 @@ import { Hand } from "./hand";
 import type { Kind } from "./kind";
 import { KindField } from "./kindfield";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
+import { TakesNote } from "./takesnote";
 
 export type Ballot = "for" | "against" | "abstain";
 
@@ -26,7 +27,7 @@ interface Voter {
 
 const choices = ["for", "against", "abstain"] as const;
 
-export function VoteSheet(props: SheetProps<Vote> & { voters: Voter[] }) {
+export function VoteSheet(props: SheetProps<Vote> & { voters: Voter[]; toElsewhere: (wording: string) => void }) {
   const { id, first, voters, save, children } = props;
   const { answers: vote, change, close } = useAnswers(props);
   const wording = vote.wording.trim();
@@ -47,6 +48,7 @@ export function VoteSheet(props: SheetProps<Vote> & { voters: Voter[] }) {
           set={(wording) => change({ wording })}
           max={props.maxWording}
         />
+        <TakesNote wording={wording} toElsewhere={props.toElsewhere} />
         <div class="side-by-side">
           <Choice
             id={`${id}-known`}
