@@ -28,9 +28,12 @@ type Source struct {
 }
 
 // IsVerbatim reports whether the texts of a field are the same for every reader. They are the server's random secrets
-// and codes, and the signature with which a questionnaire goes to those whom it asks.
+// and codes, the signature with which a questionnaire goes to those whom it asks, and that of an evaluator's visit. Gaps
+// in the latter would let an evaluator try out who is a member.
 func IsVerbatim(field string) bool {
-	return slices.Contains([]string{"link", "lot", "key", "answer", "sender", "reply_to"}, field)
+	return slices.Contains([]string{
+		"link", "lot", "key", "answer", "sender", "reply_to", "evaluator", "organisation", "right_given_by",
+	}, field)
 }
 
 // WordingWaits reports whether the texts of a decision stay in the group for now. Imported decisions do not wait,

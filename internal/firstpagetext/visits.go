@@ -34,8 +34,13 @@ func (w Writer) Visit(visit *apiv1.VisitView) Text {
 	if visit.DecidedWithoutThem {
 		add(w.say("page/first-visit-without-them"), true)
 	}
-	if visit.RightGivenBy != "" {
+	switch {
+	case visit.RightGivenBy != "":
 		add(w.say("page/first-visit-right", "name", w.shortened(visit.RightGivenBy)), false)
+	case visit.RightGivenByOperator:
+		add(w.say("page/first-visit-right-operator"), false)
+	case visit.Evaluator != "": // otherwise the reader gets no names
+		add(w.say("page/first-visit-right-unknown"), false)
 	}
 	return text
 }

@@ -56,6 +56,7 @@ func DropSingleCases(page *apiv1.FirstPage) {
 	}
 	for _, visit := range page.Visits {
 		visit.Initiative, visit.Number, visit.Evaluator, visit.Organisation, visit.RightGivenBy = "", 0, "", "", ""
+		visit.RightGivenByOperator = false
 	}
 
 	if len(page.LongestWaits) > 0 {

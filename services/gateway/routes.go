@@ -20,6 +20,7 @@ import (
 	"tavolo/services/gateway/site/public"
 	"tavolo/services/gateway/site/questionnaires"
 	"tavolo/services/gateway/site/report"
+	"tavolo/services/gateway/site/visit"
 )
 
 // PageRoutes returns the routes of all pages. storesDocuments reports whether the server has a store for documents.
@@ -28,7 +29,7 @@ func PageRoutes(storesDocuments bool) []site.Route {
 		confirmation.Routes, membership.Routes,
 		admin.Routes, coding.Routes, decisions.Routes, influence.Routes, jointdocument.Routes, meeting.Routes,
 		minutes.Routes, public.Routes, questionnaires.Routes, report.Routes,
-		about.Routes, group.Routes,
+		about.Routes, group.Routes, visit.Routes,
 	)
 	if storesDocuments {
 		routes = append(routes, meeting.DocumentRoutes...)

@@ -207,6 +207,8 @@ func (s *Service) startJobs(interval time.Duration) {
 	startJob("delete abandoned drafts", nil, drafts.Store{DB: s.db}.Expire)
 	startJob("revoke expired permissions", nil,
 		func(ctx context.Context) error { return rights.RevokeExpiredGrants(ctx, s.db) })
+	startJob("forget who led a group long ago", nil,
+		func(ctx context.Context) error { return s.db.Write(ctx, accountdb.Conn.ForgetFormerLeads) })
 	jobs.Go(func() { s.db.PublishAnnouncementCount(ctx) })
 }
 

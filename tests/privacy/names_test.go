@@ -21,10 +21,11 @@ import (
 
 // The test of docs/rules/names.md. namesrecord_test.go holds the meeting, and exchangeread_test.go reads everything.
 
-// fieldsWithoutProse hold a person's own name, a secret, or a text of the department and not of a group.
+// fieldsWithoutProse hold a person's own name, a secret, or a text of the department or an evaluator and not of a group.
 var fieldsWithoutProse = strings.Fields(`Enrolment.ref Enrolment.name NameParticipant.name NameInParagraph.name
 	AnswerDates.name WriteCharter.lot AskDates.link OpenQuestionnaire.link AnswerAgreement.answer
-	FoundWorkspace.name DescribeWorkspace.name StateRetention.basis AnswerCaution.text PublishContact.contact`)
+	FoundWorkspace.name DescribeWorkspace.name StateRetention.basis AnswerCaution.text PublishContact.contact
+	RecordVisit.organisation`)
 
 // fieldsLeftOut belong to commands that the meeting does not send: they found or end a group, rewrite or erase what the
 // test reads, or need an upload, a minutes file or a survey of organisations.

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/italy"
 	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -256,7 +257,10 @@ func (r *namingRecord) decide() {
 		&commandv1.StrikeDecision{Decision: exchangeSession + ":tolto"},
 	)
 
-	r.send("evaluator", &commandv1.MakeInquiry{Decision: vote})
+	r.send("evaluator", &commandv1.MakeInquiry{Decision: vote}, &commandv1.RecordVisit{
+		Initiative: exchangeGroup, Day: italy.Day(r.Options.Clock()), Asked: 3, DecidedWithoutThem: new(true),
+		Organisation: ClearText("Ateneo"),
+	})
 	r.send("facilitator", &commandv1.AnswerInquiry{Decision: vote, Number: 1})
 	r.send("member", &commandv1.ContestMinutes{Decision: vote, By: ada})
 	r.send("facilitator", &commandv1.SettleDispute{Decision: vote, By: r.idOf["Gino"], ContestedBy: ada})

@@ -84,6 +84,8 @@ var (
 	IdentifyToken  = declare[*peoplev1.IdentifyTokenRequest, *apiv1.TokenView]("identify_token", forGateway)
 	ListTokens     = declare[*apiv1.ListTokensRequest, *apiv1.ListTokensResponse]("tokens", forGateway)
 	WithdrawToken  = declare[*apiv1.WithdrawTokenRequest, *apiv1.ListTokensResponse]("withdraw_token", forGateway)
+	// Visitor returns the names under an evaluator's visit, and her ties to the group.
+	Visitor = declare[*peoplev1.VisitorRequest, *peoplev1.VisitorResponse]("visitor", forGateway, repeatable)
 )
 
 // The methods for recovering an account on a new device. A person either enters their recovery words (Recover), or asks

@@ -80,6 +80,9 @@ var ListGroupDocuments = declareRPC[*v1.ListGroupDocumentsRequest, *v1.ListGroup
 // ListUnloggedDecisions returns a page of reports of decisions that are not in the record, the latest first.
 var ListUnloggedDecisions = declareRPC[*v1.ListUnloggedDecisionsRequest, *v1.ListUnloggedDecisionsResponse]("ListUnloggedDecisions")
 
+// ListOwnVisits returns the visits that the caller made to the group as an evaluator.
+var ListOwnVisits = declareRPC[*v1.ListOwnVisitsRequest, *v1.ListOwnVisitsResponse]("ListOwnVisits")
+
 // SearchGroup finds decisions, agenda items, minutes, tasks and joint documents by their words, the latest first.
 var SearchGroup = declareRPC[*v1.SearchGroupRequest, *v1.SearchGroupResponse]("SearchGroup")
 

@@ -22,11 +22,13 @@ func checkNotEnded(group *Aggregate, cmd *commandv1.Command) error {
 }
 
 // outlastsGroup reports whether an ended group accepts the command. People keep their rights over their own data and
-// their access, and a group can stop publishing.
+// their access, a group can stop publishing, and it cannot escape an evaluator's visit by ending.
 func outlastsGroup(cmd *commandv1.Command) bool {
 	switch cmd.Of.(type) {
 	case *commandv1.Command_EndInitiative, *commandv1.Command_ReopenInitiative,
 		*commandv1.Command_SetPublication, *commandv1.Command_PublishPlaces:
+		return true
+	case *commandv1.Command_RecordVisit, *commandv1.Command_WithdrawVisit:
 		return true
 	case *commandv1.Command_StateConsents, *commandv1.Command_NameParticipant, *commandv1.Command_ChooseTutor,
 		*commandv1.Command_WithdrawContribution, *commandv1.Command_HideContribution,

@@ -85,7 +85,7 @@ func (ownership textOwnership) ownerID(
 	event *eventv1.Event, parent protoreflect.Message, actor *eventv1.Actor, speakers map[contributionKey]string,
 ) string {
 	switch ownership {
-	case ownedByGroup, ownedByProposer:
+	case ownedByGroup, ownedByAccount, ownedByProposer:
 		return ""
 	case ownedByActor:
 		return actor.GetParticipant()

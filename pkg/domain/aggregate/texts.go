@@ -17,6 +17,11 @@ var sealedTexts = map[protoreflect.FullName]textRule{
 	"QuestionnaireCreated.sender":   {ownedByActor, goesWithOwner},
 	"QuestionnaireCreated.reply_to": {ownedByActor, goesWithOwner},
 
+	// The signature of an evaluator's visit.
+	"VisitRecorded.evaluator":      {ownedByAccount, staysAsSignature},
+	"VisitRecorded.organisation":   {ownedByAccount, staysAsSignature},
+	"VisitRecorded.right_given_by": {ownedByAccount, staysAsSignature},
+
 	// What people said, answered and added.
 	"ContributionRecorded.text": {ownerInFieldBy, forgottenAsWords},
 	"ContributionWorded.text":   {ownedBySpeaker, forgottenAsWords},
@@ -131,9 +136,10 @@ var (
 	forgottenAsNotes    = retention{class: eventv1.PersonalData_PERSONAL_DATA_NOTES, hasOwnCommand: true}
 	goesWithOwner       = retention{class: eventv1.PersonalData_PERSONAL_DATA_PEOPLE, hasOwnCommand: true}
 
-	staysAsRecord  = retention{staysBecause: "without it, what the group asked and decided could not be understood"}
-	staysAsAccount = retention{staysBecause: "it accounts for an erasure"}
-	staysAsSecret  = retention{staysBecause: "it is random, and says nothing about a person"}
+	staysAsRecord    = retention{staysBecause: "without it, what the group asked and decided could not be understood"}
+	staysAsAccount   = retention{staysBecause: "it accounts for an erasure"}
+	staysAsSignature = retention{staysBecause: "a reader must know who vouches for a visit"}
+	staysAsSecret    = retention{staysBecause: "it is random, and says nothing about a person"}
 )
 
 // textOwnership says who owns an encrypted text in an event, for example its speaker. Erasing the owner erases the
@@ -143,6 +149,8 @@ type textOwnership string
 const (
 	// ownedByGroup marks texts that belong to the group, such as questions and titles. Erasing a person keeps them.
 	ownedByGroup textOwnership = "group"
+	// ownedByAccount marks texts that belong to an account without a seat. The people service erases them with it.
+	ownedByAccount textOwnership = "account"
 	// ownedByActor marks texts that belong to the person who sent the command, such as the reason for a cancellation.
 	ownedByActor textOwnership = "actor"
 	// ownedBySpeaker marks texts that belong to the speaker of a contribution. The speaker is named by the earlier

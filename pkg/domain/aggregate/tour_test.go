@@ -12,6 +12,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
+var evaluator = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_EVALUATOR}
+
 // tour is a sequence that contains every command, and in which
 // each one is accepted. A test run starts at any point of it.
 var tour = []proto.Message{
@@ -40,6 +42,11 @@ var tour = []proto.Message{
 	&commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Participant: "u1", Text: reason, Due: "2026-04-01"},
 	&commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, Due: new("2026-05-01")},
 	&commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DONE},
+	decidertest.Asked(evaluator, &commandv1.RecordVisit{
+		Workspace: "dsm", Initiative: "csm", Day: "2026-03-01", Asked: 3, DecidedWithoutThem: new(false), By: "e1",
+		Evaluator: reason, Organisation: reason,
+	}),
+	decidertest.Asked(evaluator, &commandv1.WithdrawVisit{Workspace: "dsm", Initiative: "csm", Number: 1, By: "e1"}),
 	groupLink("secret"),
 	&commandv1.DescribeSession{Workspace: "dsm", Session: "csm:s1", Minutes: 90},
 	&commandv1.AddDocument{Workspace: "dsm", Session: "csm:s1", By: "u1", Title: reason, Kind: eventv1.DocumentKind_DOCUMENT_KIND_JPEG, Bytes: 1, File: "f", Key: reason},

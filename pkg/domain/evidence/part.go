@@ -222,6 +222,7 @@ func OfInitiative(a *aggregate.Aggregate) Part {
 	for _, m := range a.Initiative.Members {
 		groupFacts.members = append(groupFacts.members, classifyMember(m.Participant, m.Capacity()))
 	}
+	groupFacts.visits = visitsOf(a)
 	return Part{initiative: groupFacts}
 }
 

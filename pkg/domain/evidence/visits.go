@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/italy"
+	"tavolo/pkg/domain/aggregate"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -22,8 +24,23 @@ type Visit struct {
 	DecidedWithoutThem bool
 }
 
+func visitsOf(group *aggregate.Aggregate) (visits []Visit) {
+	for _, v := range group.Initiative.Visits {
+		if !v.Withdrawn {
+			visits = append(visits, Visit{
+				Initiative: group.ID, Number: v.Number, Day: v.Day, Seq: v.Seq, Asked: v.Asked,
+				Confirmed: v.Confirmed, Denied: v.Denied, DecidedWithoutThem: v.DecidedWithoutThem,
+			})
+		}
+	}
+	return visits
+}
+
 // Months returns the twelve months up to the end of the visit's day, about which the evaluator asks.
-func (v *Visit) Months() (from, to time.Time) { return v.Day.AddDate(-1, 0, 0), v.Day.AddDate(0, 0, 1) }
+func (v *Visit) Months() (from, to time.Time) {
+	day := v.Day.In(italy.Zone) // a decoded instant is in UTC
+	return day.AddDate(-1, 0, 0), day.AddDate(0, 0, 1)
+}
 
 func (v *Visit) covers(d *decisionFacts) bool {
 	from, to := v.Months()

@@ -66,6 +66,8 @@ type State struct {
 	// Tasks lists the tasks that members took on. Task number n is at index n-1.
 	Tasks      []Task
 	Management Management
+	// Visits lists the evaluators' visits, also withdrawn ones. Visit number n is at index n-1.
+	Visits []Visit
 	// tutors maps each member to the tutor (support person) whom they chose. It is kept outside Members, so that a list
 	// of members cannot reveal it.
 	tutors map[string]string
@@ -93,7 +95,7 @@ func (s *State) Clone() *State {
 		clone.Members[i].Consents = slices.Clone(clone.Members[i].Consents)
 	}
 
-	clone.Tasks = slices.Clone(s.Tasks)
+	clone.Tasks, clone.Visits = slices.Clone(s.Tasks), slices.Clone(s.Visits)
 	clone.Delegations = maps.Clone(s.Delegations)
 	clone.indexByID, clone.Unlogged = maps.Clone(s.indexByID), slices.Clone(s.Unlogged)
 	clone.tutors = maps.Clone(s.tutors)
@@ -165,6 +167,11 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		return decider.Events(at, facts...), err
 	case *commandv1.Command_NameManagement:
 		return emit(s.nameManagement(c.NameManagement))
+
+	case *commandv1.Command_RecordVisit:
+		return emit(s.recordVisit(c.RecordVisit, cmd.Actor, at.AsTime()))
+	case *commandv1.Command_WithdrawVisit:
+		return emit(s.withdrawVisit(c.WithdrawVisit, cmd.Actor))
 	}
 
 	return nil, decider.Refuse("initiative/not-its-command")
@@ -243,6 +250,10 @@ func Evolve(s *State, f decider.Fact) {
 		s.evolveTaskReviewed(e.TaskReviewed, f.Actor)
 	case *eventv1.Event_ManagementNamed:
 		s.evolveManagementNamed(e.ManagementNamed)
+	case *eventv1.Event_VisitRecorded:
+		s.evolveVisitRecorded(e.VisitRecorded, f)
+	case *eventv1.Event_VisitWithdrawn:
+		s.evolveVisitWithdrawn(e.VisitWithdrawn)
 	case *eventv1.Event_SeatsMerged:
 		s.evolveMerged(e.SeatsMerged)
 	case *eventv1.Event_SeatsSplit:

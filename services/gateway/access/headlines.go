@@ -117,7 +117,7 @@ func withholdQuotes(page *apiv1.FirstPage) {
 		step.Decision = nil
 	}
 	for _, visit := range page.Visits {
-		visit.Evaluator, visit.Organisation, visit.RightGivenBy = "", "", ""
+		visit.Evaluator, visit.Organisation, visit.RightGivenBy, visit.RightGivenByOperator = "", "", "", false
 	}
 	if page.Proposals != nil {
 		page.Proposals.Listed = nil

@@ -33,6 +33,8 @@ type methodPipeline struct {
 	fileMiB int
 	// acceptsOffline marks a command that may carry the time at which it was written (offline.go).
 	acceptsOffline bool
+	// byEvaluator marks a command whose prepare hook checks that an evaluator sends it.
+	byEvaluator bool
 	// accessLogTiming says when the call is written to the access log.
 	accessLogTiming logTiming
 
@@ -225,6 +227,8 @@ func selfOnly(c *methodConfig) { c.OnBehalf.SelfOnly = true }
 
 // withoutAuthor keeps the sender out of the commit.
 func withoutAuthor(c *methodConfig) { c.OnBehalf.OmitsAuthor = true }
+
+func asEvaluator(c *methodConfig) { c.byEvaluator = true }
 
 func denyFacilitator(c *methodConfig) { c.OnBehalf.ExcludesFacilitators = true }
 

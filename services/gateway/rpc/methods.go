@@ -112,6 +112,8 @@ var (
 
 	// ListUnloggedDecisions returns members' reports of decisions that were taken without being recorded in Tavolo.
 	ListUnloggedDecisions = apiQuery(query.ListUnloggedDecisions, noRedaction, logOutsiders(access.ReadOfGroup))
+	// ListOwnVisits returns what the caller recorded as an evaluator. logEvaluator("") keeps it out of the access log.
+	ListOwnVisits = apiQuery(query.ListOwnVisits, ownDataOnly, logEvaluator("")).preparedBy((*API).restrictToOwnVisits)
 )
 
 // Queries of the start page, and for preparing and leading a meeting.
@@ -182,6 +184,8 @@ var (
 	_ = command[*commandv1.EndTask](allowParticipants, writtenOffline) // the ledger checks who owns the task
 	_ = command[*commandv1.ChangeTask](allowParticipants, limitsMembers, writtenOffline).allowTempLeaderIf(isInSession)
 	_ = command[*commandv1.ReviewTask](writtenOffline, outlastsLead).allowTempLeaderIf(isInSession)
+	_ = command[*commandv1.RecordVisit](asEvaluator).preparedBy((*API).signVisit)
+	_ = command[*commandv1.WithdrawVisit](asEvaluator).preparedBy((*API).signWithdrawal)
 )
 
 // Commands of sessions.

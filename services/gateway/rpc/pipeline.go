@@ -70,6 +70,9 @@ func (api *API) sendCommand(
 	if method.OnBehalf != nil && method.OnBehalf.OmitsAuthor {
 		cmd.Actor = participantActor("")
 	}
+	if method.byEvaluator {
+		cmd.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_EVALUATOR}
+	}
 	cmd.ProtoReflect().Set(method.commandField, protoreflect.ValueOfMessage(req.Message.ProtoReflect()))
 
 	workspace, _, err := aggregate.TargetOf(cmd) // also rejects ids that are unsafe in a NATS subject

@@ -29,7 +29,7 @@ func (api *API) setGrant(
 	}
 
 	list, err := CallPeople(ctx, api, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
-		Change: req,
+		Change: req, Account: reqCtx.Account,
 		// The caller's own grants limit what they may give or remove.
 		Own:            reqCtx.GrantIn(access.Target(req)),
 		OwnInWorkspace: reqCtx.GrantIn(access.InitiativeRef{Workspace: req.Workspace}),

@@ -53,7 +53,7 @@ func (r *Request) headerUser() doc.User {
 var tabByPathSegment = map[string]doc.Tab{
 	"meetings": doc.MeetingsTab, "items": doc.MeetingsTab,
 	"decisions": doc.DecisionsTab, "unlogged": doc.DecisionsTab, "requests": doc.DecisionsTab,
-	"answers":   doc.DecisionsTab,
+	"answers": doc.DecisionsTab, "visit": doc.DecisionsTab,
 	"documents": doc.DocumentsTab, "texts": doc.DocumentsTab, "questions": doc.DocumentsTab,
 	"people": doc.PeopleTab, "organisations": doc.PeopleTab, "membership": doc.PeopleTab,
 }

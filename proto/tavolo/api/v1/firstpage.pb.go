@@ -581,14 +581,16 @@ type VisitView struct {
 	Denied []v1.Matter `protobuf:"varint,6,rep,packed,name=denied,proto3,enum=tavolo.event.v1.Matter" json:"denied,omitempty"`
 	// They said that something important was decided without them.
 	DecidedWithoutThem bool `protobuf:"varint,7,opt,name=decided_without_them,json=decidedWithoutThem,proto3" json:"decided_without_them,omitempty"`
-	// Name of the evaluator.
+	// Name of the evaluator. Empty, like her organisation: withheld, or her account was erased.
 	Evaluator string `protobuf:"bytes,8,opt,name=evaluator,proto3" json:"evaluator,omitempty"`
 	// The evaluator's organisation.
 	Organisation string `protobuf:"bytes,9,opt,name=organisation,proto3" json:"organisation,omitempty"`
 	// Who gave the evaluator the right to read the department. Empty: not known.
-	RightGivenBy  string `protobuf:"bytes,10,opt,name=right_given_by,json=rightGivenBy,proto3" json:"right_given_by,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	RightGivenBy string `protobuf:"bytes,10,opt,name=right_given_by,json=rightGivenBy,proto3" json:"right_given_by,omitempty"`
+	// The server's operator gave the right, so `right_given_by` is empty.
+	RightGivenByOperator bool `protobuf:"varint,11,opt,name=right_given_by_operator,json=rightGivenByOperator,proto3" json:"right_given_by_operator,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *VisitView) Reset() {
@@ -689,6 +691,13 @@ func (x *VisitView) GetRightGivenBy() string {
 		return x.RightGivenBy
 	}
 	return ""
+}
+
+func (x *VisitView) GetRightGivenByOperator() bool {
+	if x != nil {
+		return x.RightGivenByOperator
+	}
+	return false
 }
 
 // NextStep is one thing to do.
@@ -807,7 +816,7 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"\x06raised\x18\x01 \x01(\rR\x06raised\x12\x16\n" +
 	"\x06passed\x18\x02 \x01(\rR\x06passed\x12\x16\n" +
 	"\x06failed\x18\x03 \x01(\rR\x06failed\x122\n" +
-	"\x06listed\x18\x04 \x03(\v2\x1a.tavolo.api.v1.OwnProposalR\x06listed\"\xfc\x02\n" +
+	"\x06listed\x18\x04 \x03(\v2\x1a.tavolo.api.v1.OwnProposalR\x06listed\"\xb3\x03\n" +
 	"\tVisitView\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x01 \x01(\tR\n" +
@@ -821,7 +830,8 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"\tevaluator\x18\b \x01(\tR\tevaluator\x12\"\n" +
 	"\forganisation\x18\t \x01(\tR\forganisation\x12$\n" +
 	"\x0eright_given_by\x18\n" +
-	" \x01(\tR\frightGivenByB\b\n" +
+	" \x01(\tR\frightGivenBy\x125\n" +
+	"\x17right_given_by_operator\x18\v \x01(\bR\x14rightGivenByOperatorB\b\n" +
 	"\x06_asked\"p\n" +
 	"\bNextStep\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x1e\n" +

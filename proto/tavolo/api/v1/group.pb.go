@@ -2041,7 +2041,7 @@ var File_tavolo_api_v1_group_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/api/v1/group.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1ctavolo/feed/v1/summary.proto\"J\n" +
+	"\x19tavolo/api/v1/group.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x19tavolo/api/v1/visit.proto\x1a\x1ctavolo/feed/v1/summary.proto\"J\n" +
 	"\bListPage\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\rR\x04size\x12\x12\n" +
@@ -2210,7 +2210,7 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\x1dMEETING_SELECTION_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17MEETING_SELECTION_AHEAD\x10\x01\x12\x1a\n" +
 	"\x16MEETING_SELECTION_HELD\x10\x02\x12 \n" +
-	"\x1cMEETING_SELECTION_WITH_FILES\x10\x032\xaf\b\n" +
+	"\x1cMEETING_SELECTION_WITH_FILES\x10\x032\x96\t\n" +
 	"\fGroupService\x12S\n" +
 	"\tGetTitles\x12\x1f.tavolo.api.v1.GetTitlesRequest\x1a\x1a.tavolo.api.v1.GroupTitles\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12O\n" +
 	"\bGetGroup\x12\x1e.tavolo.api.v1.GetGroupRequest\x1a\x18.tavolo.api.v1.GroupView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12t\n" +
@@ -2220,7 +2220,8 @@ const file_tavolo_api_v1_group_proto_rawDesc = "" +
 	"\x0eListGroupItems\x12$.tavolo.api.v1.ListGroupItemsRequest\x1a%.tavolo.api.v1.ListGroupItemsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12h\n" +
 	"\x0eListGroupTasks\x12$.tavolo.api.v1.ListGroupTasksRequest\x1a%.tavolo.api.v1.ListGroupTasksResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12t\n" +
 	"\x12ListGroupDocuments\x12(.tavolo.api.v1.ListGroupDocumentsRequest\x1a).tavolo.api.v1.ListGroupDocumentsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12}\n" +
-	"\x15ListUnloggedDecisions\x12+.tavolo.api.v1.ListUnloggedDecisionsRequest\x1a,.tavolo.api.v1.ListUnloggedDecisionsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12_\n" +
+	"\x15ListUnloggedDecisions\x12+.tavolo.api.v1.ListUnloggedDecisionsRequest\x1a,.tavolo.api.v1.ListUnloggedDecisionsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12e\n" +
+	"\rListOwnVisits\x12#.tavolo.api.v1.ListOwnVisitsRequest\x1a$.tavolo.api.v1.ListOwnVisitsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12_\n" +
 	"\vSearchGroup\x12!.tavolo.api.v1.SearchGroupRequest\x1a\".tavolo.api.v1.SearchGroupResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
@@ -2275,6 +2276,8 @@ var file_tavolo_api_v1_group_proto_goTypes = []any{
 	(*ItemView)(nil),                      // 34: tavolo.api.v1.ItemView
 	(*TaskView)(nil),                      // 35: tavolo.api.v1.TaskView
 	(*UnloggedView)(nil),                  // 36: tavolo.api.v1.UnloggedView
+	(*ListOwnVisitsRequest)(nil),          // 37: tavolo.api.v1.ListOwnVisitsRequest
+	(*ListOwnVisitsResponse)(nil),         // 38: tavolo.api.v1.ListOwnVisitsResponse
 }
 var file_tavolo_api_v1_group_proto_depIdxs = []int32{
 	29, // 0: tavolo.api.v1.GroupTitles.summary:type_name -> tavolo.feed.v1.Summary
@@ -2319,19 +2322,21 @@ var file_tavolo_api_v1_group_proto_depIdxs = []int32{
 	18, // 39: tavolo.api.v1.GroupService.ListGroupTasks:input_type -> tavolo.api.v1.ListGroupTasksRequest
 	20, // 40: tavolo.api.v1.GroupService.ListGroupDocuments:input_type -> tavolo.api.v1.ListGroupDocumentsRequest
 	23, // 41: tavolo.api.v1.GroupService.ListUnloggedDecisions:input_type -> tavolo.api.v1.ListUnloggedDecisionsRequest
-	25, // 42: tavolo.api.v1.GroupService.SearchGroup:input_type -> tavolo.api.v1.SearchGroupRequest
-	4,  // 43: tavolo.api.v1.GroupService.GetTitles:output_type -> tavolo.api.v1.GroupTitles
-	6,  // 44: tavolo.api.v1.GroupService.GetGroup:output_type -> tavolo.api.v1.GroupView
-	8,  // 45: tavolo.api.v1.GroupService.ListGroupDecisions:output_type -> tavolo.api.v1.ListGroupDecisionsResponse
-	11, // 46: tavolo.api.v1.GroupService.GetDecisionOrigin:output_type -> tavolo.api.v1.DecisionOrigin
-	13, // 47: tavolo.api.v1.GroupService.ListGroupMeetings:output_type -> tavolo.api.v1.ListGroupMeetingsResponse
-	16, // 48: tavolo.api.v1.GroupService.ListGroupItems:output_type -> tavolo.api.v1.ListGroupItemsResponse
-	19, // 49: tavolo.api.v1.GroupService.ListGroupTasks:output_type -> tavolo.api.v1.ListGroupTasksResponse
-	21, // 50: tavolo.api.v1.GroupService.ListGroupDocuments:output_type -> tavolo.api.v1.ListGroupDocumentsResponse
-	24, // 51: tavolo.api.v1.GroupService.ListUnloggedDecisions:output_type -> tavolo.api.v1.ListUnloggedDecisionsResponse
-	26, // 52: tavolo.api.v1.GroupService.SearchGroup:output_type -> tavolo.api.v1.SearchGroupResponse
-	43, // [43:53] is the sub-list for method output_type
-	33, // [33:43] is the sub-list for method input_type
+	37, // 42: tavolo.api.v1.GroupService.ListOwnVisits:input_type -> tavolo.api.v1.ListOwnVisitsRequest
+	25, // 43: tavolo.api.v1.GroupService.SearchGroup:input_type -> tavolo.api.v1.SearchGroupRequest
+	4,  // 44: tavolo.api.v1.GroupService.GetTitles:output_type -> tavolo.api.v1.GroupTitles
+	6,  // 45: tavolo.api.v1.GroupService.GetGroup:output_type -> tavolo.api.v1.GroupView
+	8,  // 46: tavolo.api.v1.GroupService.ListGroupDecisions:output_type -> tavolo.api.v1.ListGroupDecisionsResponse
+	11, // 47: tavolo.api.v1.GroupService.GetDecisionOrigin:output_type -> tavolo.api.v1.DecisionOrigin
+	13, // 48: tavolo.api.v1.GroupService.ListGroupMeetings:output_type -> tavolo.api.v1.ListGroupMeetingsResponse
+	16, // 49: tavolo.api.v1.GroupService.ListGroupItems:output_type -> tavolo.api.v1.ListGroupItemsResponse
+	19, // 50: tavolo.api.v1.GroupService.ListGroupTasks:output_type -> tavolo.api.v1.ListGroupTasksResponse
+	21, // 51: tavolo.api.v1.GroupService.ListGroupDocuments:output_type -> tavolo.api.v1.ListGroupDocumentsResponse
+	24, // 52: tavolo.api.v1.GroupService.ListUnloggedDecisions:output_type -> tavolo.api.v1.ListUnloggedDecisionsResponse
+	38, // 53: tavolo.api.v1.GroupService.ListOwnVisits:output_type -> tavolo.api.v1.ListOwnVisitsResponse
+	26, // 54: tavolo.api.v1.GroupService.SearchGroup:output_type -> tavolo.api.v1.SearchGroupResponse
+	44, // [44:55] is the sub-list for method output_type
+	33, // [33:44] is the sub-list for method input_type
 	33, // [33:33] is the sub-list for extension type_name
 	33, // [33:33] is the sub-list for extension extendee
 	0,  // [0:33] is the sub-list for field type_name
@@ -2344,6 +2349,7 @@ func file_tavolo_api_v1_group_proto_init() {
 	}
 	file_tavolo_api_v1_access_proto_init()
 	file_tavolo_api_v1_record_proto_init()
+	file_tavolo_api_v1_visit_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

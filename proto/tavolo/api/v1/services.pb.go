@@ -213,7 +213,7 @@ var File_tavolo_api_v1_services_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1btavolo/api/v1/console.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x18tavolo/api/v1/home.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1btavolo/api/v1/ownyear.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x1btavolo/api/v1/preview.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a\x1ftavolo/command/v1/command.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\"~\n" +
+	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1btavolo/api/v1/console.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x18tavolo/api/v1/home.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1btavolo/api/v1/ownyear.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x1btavolo/api/v1/preview.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a\x1ftavolo/command/v1/command.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1dtavolo/command/v1/visit.proto\"~\n" +
 	"\x18ListWorkingGroupsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
@@ -235,7 +235,7 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\fGetRetention\x12\".tavolo.api.v1.GetRetentionRequest\x1a\x1c.tavolo.api.v1.RetentionView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12h\n" +
 	"\x0eListWorkspaces\x12$.tavolo.api.v1.ListWorkspacesRequest\x1a%.tavolo.api.v1.ListWorkspacesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12L\n" +
 	"\aGetHome\x12\x1d.tavolo.api.v1.GetHomeRequest\x1a\x17.tavolo.api.v1.HomeView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12Z\n" +
-	"\rGetHomeChange\x12#.tavolo.api.v1.GetHomeChangeRequest\x1a\x19.tavolo.api.v1.HomeChange\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\xe6\x10\n" +
+	"\rGetHomeChange\x12#.tavolo.api.v1.GetHomeChangeRequest\x1a\x19.tavolo.api.v1.HomeChange\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\x90\x12\n" +
 	"\x11InitiativeService\x12W\n" +
 	"\x0eOpenInitiative\x12!.tavolo.command.v1.OpenInitiative\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12_\n" +
 	"\x12DescribeInitiative\x12%.tavolo.command.v1.DescribeInitiative\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
@@ -263,7 +263,9 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\n" +
 	"GetOwnYear\x12 .tavolo.api.v1.GetOwnYearRequest\x1a\x16.tavolo.api.v1.OwnYear\"\t\xea\xf9\x18\x02\b\x02\x90\x02\x01\x12_\n" +
 	"\vGetTutoring\x12!.tavolo.api.v1.GetTutoringRequest\x1a\".tavolo.api.v1.GetTutoringResponse\"\t\xea\xf9\x18\x02\b\x02\x90\x02\x01\x12^\n" +
-	"\rGetInitiative\x12#.tavolo.api.v1.GetInitiativeRequest\x1a\x1d.tavolo.api.v1.InitiativeView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\xfd \n" +
+	"\rGetInitiative\x12#.tavolo.api.v1.GetInitiativeRequest\x1a\x1d.tavolo.api.v1.InitiativeView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12Q\n" +
+	"\vRecordVisit\x12\x1e.tavolo.command.v1.RecordVisit\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x01\x12U\n" +
+	"\rWithdrawVisit\x12 .tavolo.command.v1.WithdrawVisit\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x012\xfd \n" +
 	"\x0eSessionService\x12W\n" +
 	"\x0ePrepareSession\x12!.tavolo.command.v1.PrepareSession\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Q\n" +
 	"\vOpenSession\x12\x1e.tavolo.command.v1.OpenSession\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12[\n" +
@@ -447,147 +449,149 @@ var file_tavolo_api_v1_services_proto_goTypes = []any{
 	(*GetOwnYearRequest)(nil),         // 35: tavolo.api.v1.GetOwnYearRequest
 	(*GetTutoringRequest)(nil),        // 36: tavolo.api.v1.GetTutoringRequest
 	(*GetInitiativeRequest)(nil),      // 37: tavolo.api.v1.GetInitiativeRequest
-	(*v1.PrepareSession)(nil),         // 38: tavolo.command.v1.PrepareSession
-	(*v1.OpenSession)(nil),            // 39: tavolo.command.v1.OpenSession
-	(*v1.SeatParticipants)(nil),       // 40: tavolo.command.v1.SeatParticipants
-	(*v1.CorrectAttendance)(nil),      // 41: tavolo.command.v1.CorrectAttendance
-	(*v1.UnseatParticipant)(nil),      // 42: tavolo.command.v1.UnseatParticipant
-	(*v1.TakeNotes)(nil),              // 43: tavolo.command.v1.TakeNotes
-	(*v1.ForgetNotes)(nil),            // 44: tavolo.command.v1.ForgetNotes
-	(*v1.PostponeItem)(nil),           // 45: tavolo.command.v1.PostponeItem
-	(*GetNotebookRequest)(nil),        // 46: tavolo.api.v1.GetNotebookRequest
-	(*GetNotesRequest)(nil),           // 47: tavolo.api.v1.GetNotesRequest
-	(*v1.SetAgenda)(nil),              // 48: tavolo.command.v1.SetAgenda
-	(*v1.AssignWorkingGroups)(nil),    // 49: tavolo.command.v1.AssignWorkingGroups
-	(*v1.ChooseWorkingGroup)(nil),     // 50: tavolo.command.v1.ChooseWorkingGroup
-	(*v1.CloseSession)(nil),           // 51: tavolo.command.v1.CloseSession
-	(*v1.CallOffSession)(nil),         // 52: tavolo.command.v1.CallOffSession
-	(*v1.ReopenSession)(nil),          // 53: tavolo.command.v1.ReopenSession
-	(*v1.TakeBackOpening)(nil),        // 54: tavolo.command.v1.TakeBackOpening
-	(*v1.CorrectSession)(nil),         // 55: tavolo.command.v1.CorrectSession
-	(*v1.DescribeSession)(nil),        // 56: tavolo.command.v1.DescribeSession
-	(*v1.SetCurrentItem)(nil),         // 57: tavolo.command.v1.SetCurrentItem
-	(*v1.PauseSession)(nil),           // 58: tavolo.command.v1.PauseSession
-	(*v1.ResumeSession)(nil),          // 59: tavolo.command.v1.ResumeSession
-	(*v1.AskClarity)(nil),             // 60: tavolo.command.v1.AskClarity
-	(*v1.GiveClarity)(nil),            // 61: tavolo.command.v1.GiveClarity
-	(*v1.BeginWriting)(nil),           // 62: tavolo.command.v1.BeginWriting
-	(*v1.WriteNote)(nil),              // 63: tavolo.command.v1.WriteNote
-	(*v1.EndWriting)(nil),             // 64: tavolo.command.v1.EndWriting
-	(*v1.CallTutor)(nil),              // 65: tavolo.command.v1.CallTutor
-	(*v1.BeginCircle)(nil),            // 66: tavolo.command.v1.BeginCircle
-	(*v1.AnswerCircle)(nil),           // 67: tavolo.command.v1.AnswerCircle
-	(*v1.TakeTemperature)(nil),        // 68: tavolo.command.v1.TakeTemperature
-	(*v1.AskToLead)(nil),              // 69: tavolo.command.v1.AskToLead
-	(*v1.AgreeToLead)(nil),            // 70: tavolo.command.v1.AgreeToLead
-	(*v1.HandOverLead)(nil),           // 71: tavolo.command.v1.HandOverLead
-	(*v1.AdoptMinutes)(nil),           // 72: tavolo.command.v1.AdoptMinutes
-	(*v1.ApproveMinutes)(nil),         // 73: tavolo.command.v1.ApproveMinutes
-	(*v1.WithdrawDocument)(nil),       // 74: tavolo.command.v1.WithdrawDocument
-	(*v1.HideDocument)(nil),           // 75: tavolo.command.v1.HideDocument
-	(*v1.ForgetDocument)(nil),         // 76: tavolo.command.v1.ForgetDocument
-	(*v1.AskDates)(nil),               // 77: tavolo.command.v1.AskDates
-	(*v1.TakeBackDatesAnswer)(nil),    // 78: tavolo.command.v1.TakeBackDatesAnswer
-	(*v1.MergeDatesAnswers)(nil),      // 79: tavolo.command.v1.MergeDatesAnswers
-	(*v1.ChooseDate)(nil),             // 80: tavolo.command.v1.ChooseDate
-	(*v1.EndDates)(nil),               // 81: tavolo.command.v1.EndDates
-	(*GetSessionRequest)(nil),         // 82: tavolo.api.v1.GetSessionRequest
-	(*ListProposalsRequest)(nil),      // 83: tavolo.api.v1.ListProposalsRequest
-	(*ListVoteRulesRequest)(nil),      // 84: tavolo.api.v1.ListVoteRulesRequest
-	(*v1.ProposeItem)(nil),            // 85: tavolo.command.v1.ProposeItem
-	(*v1.AdmitItem)(nil),              // 86: tavolo.command.v1.AdmitItem
-	(*v1.RefuseItem)(nil),             // 87: tavolo.command.v1.RefuseItem
-	(*v1.WithdrawItem)(nil),           // 88: tavolo.command.v1.WithdrawItem
-	(*v1.LinkSource)(nil),             // 89: tavolo.command.v1.LinkSource
-	(*v1.StateSources)(nil),           // 90: tavolo.command.v1.StateSources
-	(*v1.DescribeItem)(nil),           // 91: tavolo.command.v1.DescribeItem
-	(*v1.RecordContributions)(nil),    // 92: tavolo.command.v1.RecordContributions
-	(*ListContributionsRequest)(nil),  // 93: tavolo.api.v1.ListContributionsRequest
-	(*v1.LinkAttachment)(nil),         // 94: tavolo.command.v1.LinkAttachment
-	(*v1.RemoveAttachment)(nil),       // 95: tavolo.command.v1.RemoveAttachment
-	(*v1.RaiseHand)(nil),              // 96: tavolo.command.v1.RaiseHand
-	(*v1.LowerHand)(nil),              // 97: tavolo.command.v1.LowerHand
-	(*v1.GiveFloor)(nil),              // 98: tavolo.command.v1.GiveFloor
-	(*v1.ReturnFloor)(nil),            // 99: tavolo.command.v1.ReturnFloor
-	(*v1.WordContribution)(nil),       // 100: tavolo.command.v1.WordContribution
-	(*v1.WithdrawContribution)(nil),   // 101: tavolo.command.v1.WithdrawContribution
-	(*v1.HideContribution)(nil),       // 102: tavolo.command.v1.HideContribution
-	(*v1.ForgetContribution)(nil),     // 103: tavolo.command.v1.ForgetContribution
-	(*v1.CorrectContributions)(nil),   // 104: tavolo.command.v1.CorrectContributions
-	(*v1.PoseDecision)(nil),           // 105: tavolo.command.v1.PoseDecision
-	(*v1.WriteCharter)(nil),           // 106: tavolo.command.v1.WriteCharter
-	(*v1.OpenVoting)(nil),             // 107: tavolo.command.v1.OpenVoting
-	(*v1.NotePresence)(nil),           // 108: tavolo.command.v1.NotePresence
-	(*v1.CastBallots)(nil),            // 109: tavolo.command.v1.CastBallots
-	(*v1.CastSecretBallot)(nil),       // 110: tavolo.command.v1.CastSecretBallot
-	(*v1.TakeBallotPaper)(nil),        // 111: tavolo.command.v1.TakeBallotPaper
-	(*v1.UnlockBox)(nil),              // 112: tavolo.command.v1.UnlockBox
-	(*GetBallotPapersRequest)(nil),    // 113: tavolo.api.v1.GetBallotPapersRequest
-	(*v1.GiveProxy)(nil),              // 114: tavolo.command.v1.GiveProxy
-	(*v1.TakeBackProxy)(nil),          // 115: tavolo.command.v1.TakeBackProxy
-	(*v1.GiveAdvice)(nil),             // 116: tavolo.command.v1.GiveAdvice
-	(*v1.ReportTally)(nil),            // 117: tavolo.command.v1.ReportTally
-	(*v1.ClaimConsensus)(nil),         // 118: tavolo.command.v1.ClaimConsensus
-	(*v1.RecordAgreement)(nil),        // 119: tavolo.command.v1.RecordAgreement
-	(*v1.RecordMemberRequest)(nil),    // 120: tavolo.command.v1.RecordMemberRequest
-	(*v1.RecordFollowUp)(nil),         // 121: tavolo.command.v1.RecordFollowUp
-	(*v1.RecordOutsideDecision)(nil),  // 122: tavolo.command.v1.RecordOutsideDecision
-	(*v1.TakeBackOutcome)(nil),        // 123: tavolo.command.v1.TakeBackOutcome
-	(*v1.AnswerAgreement)(nil),        // 124: tavolo.command.v1.AnswerAgreement
-	(*ListOwnAgreementsRequest)(nil),  // 125: tavolo.api.v1.ListOwnAgreementsRequest
-	(*v1.CloseVoting)(nil),            // 126: tavolo.command.v1.CloseVoting
-	(*v1.CancelVoting)(nil),           // 127: tavolo.command.v1.CancelVoting
-	(*v1.RequestConfirmation)(nil),    // 128: tavolo.command.v1.RequestConfirmation
-	(*v1.AnswerConfirmation)(nil),     // 129: tavolo.command.v1.AnswerConfirmation
-	(*v1.RecordAct)(nil),              // 130: tavolo.command.v1.RecordAct
-	(*v1.MakeInquiry)(nil),            // 131: tavolo.command.v1.MakeInquiry
-	(*v1.AnswerInquiry)(nil),          // 132: tavolo.command.v1.AnswerInquiry
-	(*v1.CorrectDecision)(nil),        // 133: tavolo.command.v1.CorrectDecision
-	(*v1.StrikeDecision)(nil),         // 134: tavolo.command.v1.StrikeDecision
-	(*v1.ContestMinutes)(nil),         // 135: tavolo.command.v1.ContestMinutes
-	(*v1.AnswerBallotClaim)(nil),      // 136: tavolo.command.v1.AnswerBallotClaim
-	(*v1.SettleDispute)(nil),          // 137: tavolo.command.v1.SettleDispute
-	(*v1.AnswerSettlement)(nil),       // 138: tavolo.command.v1.AnswerSettlement
-	(*v1.WithdrawDispute)(nil),        // 139: tavolo.command.v1.WithdrawDispute
-	(*v1.BeginRound)(nil),             // 140: tavolo.command.v1.BeginRound
-	(*v1.AmendProposal)(nil),          // 141: tavolo.command.v1.AmendProposal
-	(*GetOwnBallotsRequest)(nil),      // 142: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetDecisionRequest)(nil),        // 143: tavolo.api.v1.GetDecisionRequest
-	(*ListRolesRequest)(nil),          // 144: tavolo.api.v1.ListRolesRequest
-	(*WhyRequest)(nil),                // 145: tavolo.api.v1.WhyRequest
-	(*PowerRequest)(nil),              // 146: tavolo.api.v1.PowerRequest
-	(*ListPersonRolesRequest)(nil),    // 147: tavolo.api.v1.ListPersonRolesRequest
-	(*SummariseRolesRequest)(nil),     // 148: tavolo.api.v1.SummariseRolesRequest
-	(*ImportMinutesRequest)(nil),      // 149: tavolo.api.v1.ImportMinutesRequest
-	(*ReadDocumentRequest)(nil),       // 150: tavolo.api.v1.ReadDocumentRequest
-	(*PreviewMinutesRequest)(nil),     // 151: tavolo.api.v1.PreviewMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 152: tavolo.api.v1.ExportMinutesRequest
-	(*v1.Receipt)(nil),                // 153: tavolo.command.v1.Receipt
-	(*RetentionView)(nil),             // 154: tavolo.api.v1.RetentionView
-	(*ListWorkspacesResponse)(nil),    // 155: tavolo.api.v1.ListWorkspacesResponse
-	(*HomeView)(nil),                  // 156: tavolo.api.v1.HomeView
-	(*HomeChange)(nil),                // 157: tavolo.api.v1.HomeChange
-	(*OwnYear)(nil),                   // 158: tavolo.api.v1.OwnYear
-	(*GetTutoringResponse)(nil),       // 159: tavolo.api.v1.GetTutoringResponse
-	(*InitiativeView)(nil),            // 160: tavolo.api.v1.InitiativeView
-	(*NotebookView)(nil),              // 161: tavolo.api.v1.NotebookView
-	(*NotesView)(nil),                 // 162: tavolo.api.v1.NotesView
-	(*SessionView)(nil),               // 163: tavolo.api.v1.SessionView
-	(*ProposalsView)(nil),             // 164: tavolo.api.v1.ProposalsView
-	(*ListVoteRulesResponse)(nil),     // 165: tavolo.api.v1.ListVoteRulesResponse
-	(*ListContributionsResponse)(nil), // 166: tavolo.api.v1.ListContributionsResponse
-	(*GetBallotPapersResponse)(nil),   // 167: tavolo.api.v1.GetBallotPapersResponse
-	(*ListOwnAgreementsResponse)(nil), // 168: tavolo.api.v1.ListOwnAgreementsResponse
-	(*GetOwnBallotsResponse)(nil),     // 169: tavolo.api.v1.GetOwnBallotsResponse
-	(*DecisionView)(nil),              // 170: tavolo.api.v1.DecisionView
-	(*ListRolesResponse)(nil),         // 171: tavolo.api.v1.ListRolesResponse
-	(*WhyResponse)(nil),               // 172: tavolo.api.v1.WhyResponse
-	(*PowerResponse)(nil),             // 173: tavolo.api.v1.PowerResponse
-	(*ListPersonRolesResponse)(nil),   // 174: tavolo.api.v1.ListPersonRolesResponse
-	(*SummariseRolesResponse)(nil),    // 175: tavolo.api.v1.SummariseRolesResponse
-	(*ReadDocumentResponse)(nil),      // 176: tavolo.api.v1.ReadDocumentResponse
-	(*PreviewMinutesResponse)(nil),    // 177: tavolo.api.v1.PreviewMinutesResponse
-	(*ExportMinutesResponse)(nil),     // 178: tavolo.api.v1.ExportMinutesResponse
+	(*v1.RecordVisit)(nil),            // 38: tavolo.command.v1.RecordVisit
+	(*v1.WithdrawVisit)(nil),          // 39: tavolo.command.v1.WithdrawVisit
+	(*v1.PrepareSession)(nil),         // 40: tavolo.command.v1.PrepareSession
+	(*v1.OpenSession)(nil),            // 41: tavolo.command.v1.OpenSession
+	(*v1.SeatParticipants)(nil),       // 42: tavolo.command.v1.SeatParticipants
+	(*v1.CorrectAttendance)(nil),      // 43: tavolo.command.v1.CorrectAttendance
+	(*v1.UnseatParticipant)(nil),      // 44: tavolo.command.v1.UnseatParticipant
+	(*v1.TakeNotes)(nil),              // 45: tavolo.command.v1.TakeNotes
+	(*v1.ForgetNotes)(nil),            // 46: tavolo.command.v1.ForgetNotes
+	(*v1.PostponeItem)(nil),           // 47: tavolo.command.v1.PostponeItem
+	(*GetNotebookRequest)(nil),        // 48: tavolo.api.v1.GetNotebookRequest
+	(*GetNotesRequest)(nil),           // 49: tavolo.api.v1.GetNotesRequest
+	(*v1.SetAgenda)(nil),              // 50: tavolo.command.v1.SetAgenda
+	(*v1.AssignWorkingGroups)(nil),    // 51: tavolo.command.v1.AssignWorkingGroups
+	(*v1.ChooseWorkingGroup)(nil),     // 52: tavolo.command.v1.ChooseWorkingGroup
+	(*v1.CloseSession)(nil),           // 53: tavolo.command.v1.CloseSession
+	(*v1.CallOffSession)(nil),         // 54: tavolo.command.v1.CallOffSession
+	(*v1.ReopenSession)(nil),          // 55: tavolo.command.v1.ReopenSession
+	(*v1.TakeBackOpening)(nil),        // 56: tavolo.command.v1.TakeBackOpening
+	(*v1.CorrectSession)(nil),         // 57: tavolo.command.v1.CorrectSession
+	(*v1.DescribeSession)(nil),        // 58: tavolo.command.v1.DescribeSession
+	(*v1.SetCurrentItem)(nil),         // 59: tavolo.command.v1.SetCurrentItem
+	(*v1.PauseSession)(nil),           // 60: tavolo.command.v1.PauseSession
+	(*v1.ResumeSession)(nil),          // 61: tavolo.command.v1.ResumeSession
+	(*v1.AskClarity)(nil),             // 62: tavolo.command.v1.AskClarity
+	(*v1.GiveClarity)(nil),            // 63: tavolo.command.v1.GiveClarity
+	(*v1.BeginWriting)(nil),           // 64: tavolo.command.v1.BeginWriting
+	(*v1.WriteNote)(nil),              // 65: tavolo.command.v1.WriteNote
+	(*v1.EndWriting)(nil),             // 66: tavolo.command.v1.EndWriting
+	(*v1.CallTutor)(nil),              // 67: tavolo.command.v1.CallTutor
+	(*v1.BeginCircle)(nil),            // 68: tavolo.command.v1.BeginCircle
+	(*v1.AnswerCircle)(nil),           // 69: tavolo.command.v1.AnswerCircle
+	(*v1.TakeTemperature)(nil),        // 70: tavolo.command.v1.TakeTemperature
+	(*v1.AskToLead)(nil),              // 71: tavolo.command.v1.AskToLead
+	(*v1.AgreeToLead)(nil),            // 72: tavolo.command.v1.AgreeToLead
+	(*v1.HandOverLead)(nil),           // 73: tavolo.command.v1.HandOverLead
+	(*v1.AdoptMinutes)(nil),           // 74: tavolo.command.v1.AdoptMinutes
+	(*v1.ApproveMinutes)(nil),         // 75: tavolo.command.v1.ApproveMinutes
+	(*v1.WithdrawDocument)(nil),       // 76: tavolo.command.v1.WithdrawDocument
+	(*v1.HideDocument)(nil),           // 77: tavolo.command.v1.HideDocument
+	(*v1.ForgetDocument)(nil),         // 78: tavolo.command.v1.ForgetDocument
+	(*v1.AskDates)(nil),               // 79: tavolo.command.v1.AskDates
+	(*v1.TakeBackDatesAnswer)(nil),    // 80: tavolo.command.v1.TakeBackDatesAnswer
+	(*v1.MergeDatesAnswers)(nil),      // 81: tavolo.command.v1.MergeDatesAnswers
+	(*v1.ChooseDate)(nil),             // 82: tavolo.command.v1.ChooseDate
+	(*v1.EndDates)(nil),               // 83: tavolo.command.v1.EndDates
+	(*GetSessionRequest)(nil),         // 84: tavolo.api.v1.GetSessionRequest
+	(*ListProposalsRequest)(nil),      // 85: tavolo.api.v1.ListProposalsRequest
+	(*ListVoteRulesRequest)(nil),      // 86: tavolo.api.v1.ListVoteRulesRequest
+	(*v1.ProposeItem)(nil),            // 87: tavolo.command.v1.ProposeItem
+	(*v1.AdmitItem)(nil),              // 88: tavolo.command.v1.AdmitItem
+	(*v1.RefuseItem)(nil),             // 89: tavolo.command.v1.RefuseItem
+	(*v1.WithdrawItem)(nil),           // 90: tavolo.command.v1.WithdrawItem
+	(*v1.LinkSource)(nil),             // 91: tavolo.command.v1.LinkSource
+	(*v1.StateSources)(nil),           // 92: tavolo.command.v1.StateSources
+	(*v1.DescribeItem)(nil),           // 93: tavolo.command.v1.DescribeItem
+	(*v1.RecordContributions)(nil),    // 94: tavolo.command.v1.RecordContributions
+	(*ListContributionsRequest)(nil),  // 95: tavolo.api.v1.ListContributionsRequest
+	(*v1.LinkAttachment)(nil),         // 96: tavolo.command.v1.LinkAttachment
+	(*v1.RemoveAttachment)(nil),       // 97: tavolo.command.v1.RemoveAttachment
+	(*v1.RaiseHand)(nil),              // 98: tavolo.command.v1.RaiseHand
+	(*v1.LowerHand)(nil),              // 99: tavolo.command.v1.LowerHand
+	(*v1.GiveFloor)(nil),              // 100: tavolo.command.v1.GiveFloor
+	(*v1.ReturnFloor)(nil),            // 101: tavolo.command.v1.ReturnFloor
+	(*v1.WordContribution)(nil),       // 102: tavolo.command.v1.WordContribution
+	(*v1.WithdrawContribution)(nil),   // 103: tavolo.command.v1.WithdrawContribution
+	(*v1.HideContribution)(nil),       // 104: tavolo.command.v1.HideContribution
+	(*v1.ForgetContribution)(nil),     // 105: tavolo.command.v1.ForgetContribution
+	(*v1.CorrectContributions)(nil),   // 106: tavolo.command.v1.CorrectContributions
+	(*v1.PoseDecision)(nil),           // 107: tavolo.command.v1.PoseDecision
+	(*v1.WriteCharter)(nil),           // 108: tavolo.command.v1.WriteCharter
+	(*v1.OpenVoting)(nil),             // 109: tavolo.command.v1.OpenVoting
+	(*v1.NotePresence)(nil),           // 110: tavolo.command.v1.NotePresence
+	(*v1.CastBallots)(nil),            // 111: tavolo.command.v1.CastBallots
+	(*v1.CastSecretBallot)(nil),       // 112: tavolo.command.v1.CastSecretBallot
+	(*v1.TakeBallotPaper)(nil),        // 113: tavolo.command.v1.TakeBallotPaper
+	(*v1.UnlockBox)(nil),              // 114: tavolo.command.v1.UnlockBox
+	(*GetBallotPapersRequest)(nil),    // 115: tavolo.api.v1.GetBallotPapersRequest
+	(*v1.GiveProxy)(nil),              // 116: tavolo.command.v1.GiveProxy
+	(*v1.TakeBackProxy)(nil),          // 117: tavolo.command.v1.TakeBackProxy
+	(*v1.GiveAdvice)(nil),             // 118: tavolo.command.v1.GiveAdvice
+	(*v1.ReportTally)(nil),            // 119: tavolo.command.v1.ReportTally
+	(*v1.ClaimConsensus)(nil),         // 120: tavolo.command.v1.ClaimConsensus
+	(*v1.RecordAgreement)(nil),        // 121: tavolo.command.v1.RecordAgreement
+	(*v1.RecordMemberRequest)(nil),    // 122: tavolo.command.v1.RecordMemberRequest
+	(*v1.RecordFollowUp)(nil),         // 123: tavolo.command.v1.RecordFollowUp
+	(*v1.RecordOutsideDecision)(nil),  // 124: tavolo.command.v1.RecordOutsideDecision
+	(*v1.TakeBackOutcome)(nil),        // 125: tavolo.command.v1.TakeBackOutcome
+	(*v1.AnswerAgreement)(nil),        // 126: tavolo.command.v1.AnswerAgreement
+	(*ListOwnAgreementsRequest)(nil),  // 127: tavolo.api.v1.ListOwnAgreementsRequest
+	(*v1.CloseVoting)(nil),            // 128: tavolo.command.v1.CloseVoting
+	(*v1.CancelVoting)(nil),           // 129: tavolo.command.v1.CancelVoting
+	(*v1.RequestConfirmation)(nil),    // 130: tavolo.command.v1.RequestConfirmation
+	(*v1.AnswerConfirmation)(nil),     // 131: tavolo.command.v1.AnswerConfirmation
+	(*v1.RecordAct)(nil),              // 132: tavolo.command.v1.RecordAct
+	(*v1.MakeInquiry)(nil),            // 133: tavolo.command.v1.MakeInquiry
+	(*v1.AnswerInquiry)(nil),          // 134: tavolo.command.v1.AnswerInquiry
+	(*v1.CorrectDecision)(nil),        // 135: tavolo.command.v1.CorrectDecision
+	(*v1.StrikeDecision)(nil),         // 136: tavolo.command.v1.StrikeDecision
+	(*v1.ContestMinutes)(nil),         // 137: tavolo.command.v1.ContestMinutes
+	(*v1.AnswerBallotClaim)(nil),      // 138: tavolo.command.v1.AnswerBallotClaim
+	(*v1.SettleDispute)(nil),          // 139: tavolo.command.v1.SettleDispute
+	(*v1.AnswerSettlement)(nil),       // 140: tavolo.command.v1.AnswerSettlement
+	(*v1.WithdrawDispute)(nil),        // 141: tavolo.command.v1.WithdrawDispute
+	(*v1.BeginRound)(nil),             // 142: tavolo.command.v1.BeginRound
+	(*v1.AmendProposal)(nil),          // 143: tavolo.command.v1.AmendProposal
+	(*GetOwnBallotsRequest)(nil),      // 144: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetDecisionRequest)(nil),        // 145: tavolo.api.v1.GetDecisionRequest
+	(*ListRolesRequest)(nil),          // 146: tavolo.api.v1.ListRolesRequest
+	(*WhyRequest)(nil),                // 147: tavolo.api.v1.WhyRequest
+	(*PowerRequest)(nil),              // 148: tavolo.api.v1.PowerRequest
+	(*ListPersonRolesRequest)(nil),    // 149: tavolo.api.v1.ListPersonRolesRequest
+	(*SummariseRolesRequest)(nil),     // 150: tavolo.api.v1.SummariseRolesRequest
+	(*ImportMinutesRequest)(nil),      // 151: tavolo.api.v1.ImportMinutesRequest
+	(*ReadDocumentRequest)(nil),       // 152: tavolo.api.v1.ReadDocumentRequest
+	(*PreviewMinutesRequest)(nil),     // 153: tavolo.api.v1.PreviewMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 154: tavolo.api.v1.ExportMinutesRequest
+	(*v1.Receipt)(nil),                // 155: tavolo.command.v1.Receipt
+	(*RetentionView)(nil),             // 156: tavolo.api.v1.RetentionView
+	(*ListWorkspacesResponse)(nil),    // 157: tavolo.api.v1.ListWorkspacesResponse
+	(*HomeView)(nil),                  // 158: tavolo.api.v1.HomeView
+	(*HomeChange)(nil),                // 159: tavolo.api.v1.HomeChange
+	(*OwnYear)(nil),                   // 160: tavolo.api.v1.OwnYear
+	(*GetTutoringResponse)(nil),       // 161: tavolo.api.v1.GetTutoringResponse
+	(*InitiativeView)(nil),            // 162: tavolo.api.v1.InitiativeView
+	(*NotebookView)(nil),              // 163: tavolo.api.v1.NotebookView
+	(*NotesView)(nil),                 // 164: tavolo.api.v1.NotesView
+	(*SessionView)(nil),               // 165: tavolo.api.v1.SessionView
+	(*ProposalsView)(nil),             // 166: tavolo.api.v1.ProposalsView
+	(*ListVoteRulesResponse)(nil),     // 167: tavolo.api.v1.ListVoteRulesResponse
+	(*ListContributionsResponse)(nil), // 168: tavolo.api.v1.ListContributionsResponse
+	(*GetBallotPapersResponse)(nil),   // 169: tavolo.api.v1.GetBallotPapersResponse
+	(*ListOwnAgreementsResponse)(nil), // 170: tavolo.api.v1.ListOwnAgreementsResponse
+	(*GetOwnBallotsResponse)(nil),     // 171: tavolo.api.v1.GetOwnBallotsResponse
+	(*DecisionView)(nil),              // 172: tavolo.api.v1.DecisionView
+	(*ListRolesResponse)(nil),         // 173: tavolo.api.v1.ListRolesResponse
+	(*WhyResponse)(nil),               // 174: tavolo.api.v1.WhyResponse
+	(*PowerResponse)(nil),             // 175: tavolo.api.v1.PowerResponse
+	(*ListPersonRolesResponse)(nil),   // 176: tavolo.api.v1.ListPersonRolesResponse
+	(*SummariseRolesResponse)(nil),    // 177: tavolo.api.v1.SummariseRolesResponse
+	(*ReadDocumentResponse)(nil),      // 178: tavolo.api.v1.ReadDocumentResponse
+	(*PreviewMinutesResponse)(nil),    // 179: tavolo.api.v1.PreviewMinutesResponse
+	(*ExportMinutesResponse)(nil),     // 180: tavolo.api.v1.ExportMinutesResponse
 }
 var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	2,   // 0: tavolo.api.v1.ListWorkingGroupsResponse.groups:type_name -> tavolo.api.v1.WorkingGroupView
@@ -626,274 +630,278 @@ var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	35,  // 33: tavolo.api.v1.InitiativeService.GetOwnYear:input_type -> tavolo.api.v1.GetOwnYearRequest
 	36,  // 34: tavolo.api.v1.InitiativeService.GetTutoring:input_type -> tavolo.api.v1.GetTutoringRequest
 	37,  // 35: tavolo.api.v1.InitiativeService.GetInitiative:input_type -> tavolo.api.v1.GetInitiativeRequest
-	38,  // 36: tavolo.api.v1.SessionService.PrepareSession:input_type -> tavolo.command.v1.PrepareSession
-	39,  // 37: tavolo.api.v1.SessionService.OpenSession:input_type -> tavolo.command.v1.OpenSession
-	40,  // 38: tavolo.api.v1.SessionService.SeatParticipants:input_type -> tavolo.command.v1.SeatParticipants
-	41,  // 39: tavolo.api.v1.SessionService.CorrectAttendance:input_type -> tavolo.command.v1.CorrectAttendance
-	42,  // 40: tavolo.api.v1.SessionService.UnseatParticipant:input_type -> tavolo.command.v1.UnseatParticipant
-	43,  // 41: tavolo.api.v1.SessionService.TakeNotes:input_type -> tavolo.command.v1.TakeNotes
-	44,  // 42: tavolo.api.v1.SessionService.ForgetNotes:input_type -> tavolo.command.v1.ForgetNotes
-	45,  // 43: tavolo.api.v1.SessionService.PostponeItem:input_type -> tavolo.command.v1.PostponeItem
-	46,  // 44: tavolo.api.v1.SessionService.GetNotebook:input_type -> tavolo.api.v1.GetNotebookRequest
-	47,  // 45: tavolo.api.v1.SessionService.GetNotes:input_type -> tavolo.api.v1.GetNotesRequest
-	48,  // 46: tavolo.api.v1.SessionService.SetAgenda:input_type -> tavolo.command.v1.SetAgenda
-	49,  // 47: tavolo.api.v1.SessionService.AssignWorkingGroups:input_type -> tavolo.command.v1.AssignWorkingGroups
-	50,  // 48: tavolo.api.v1.SessionService.ChooseWorkingGroup:input_type -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 49: tavolo.api.v1.SessionService.ListWorkingGroups:input_type -> tavolo.api.v1.ListWorkingGroupsRequest
-	51,  // 50: tavolo.api.v1.SessionService.CloseSession:input_type -> tavolo.command.v1.CloseSession
-	52,  // 51: tavolo.api.v1.SessionService.CallOffSession:input_type -> tavolo.command.v1.CallOffSession
-	53,  // 52: tavolo.api.v1.SessionService.ReopenSession:input_type -> tavolo.command.v1.ReopenSession
-	54,  // 53: tavolo.api.v1.SessionService.TakeBackOpening:input_type -> tavolo.command.v1.TakeBackOpening
-	55,  // 54: tavolo.api.v1.SessionService.CorrectSession:input_type -> tavolo.command.v1.CorrectSession
-	56,  // 55: tavolo.api.v1.SessionService.DescribeSession:input_type -> tavolo.command.v1.DescribeSession
-	57,  // 56: tavolo.api.v1.SessionService.SetCurrentItem:input_type -> tavolo.command.v1.SetCurrentItem
-	58,  // 57: tavolo.api.v1.SessionService.PauseSession:input_type -> tavolo.command.v1.PauseSession
-	59,  // 58: tavolo.api.v1.SessionService.ResumeSession:input_type -> tavolo.command.v1.ResumeSession
-	60,  // 59: tavolo.api.v1.SessionService.AskClarity:input_type -> tavolo.command.v1.AskClarity
-	61,  // 60: tavolo.api.v1.SessionService.GiveClarity:input_type -> tavolo.command.v1.GiveClarity
-	62,  // 61: tavolo.api.v1.SessionService.BeginWriting:input_type -> tavolo.command.v1.BeginWriting
-	63,  // 62: tavolo.api.v1.SessionService.WriteNote:input_type -> tavolo.command.v1.WriteNote
-	64,  // 63: tavolo.api.v1.SessionService.EndWriting:input_type -> tavolo.command.v1.EndWriting
-	65,  // 64: tavolo.api.v1.SessionService.CallTutor:input_type -> tavolo.command.v1.CallTutor
-	66,  // 65: tavolo.api.v1.SessionService.BeginCircle:input_type -> tavolo.command.v1.BeginCircle
-	67,  // 66: tavolo.api.v1.SessionService.AnswerCircle:input_type -> tavolo.command.v1.AnswerCircle
-	68,  // 67: tavolo.api.v1.SessionService.TakeTemperature:input_type -> tavolo.command.v1.TakeTemperature
-	69,  // 68: tavolo.api.v1.SessionService.AskToLead:input_type -> tavolo.command.v1.AskToLead
-	70,  // 69: tavolo.api.v1.SessionService.AgreeToLead:input_type -> tavolo.command.v1.AgreeToLead
-	71,  // 70: tavolo.api.v1.SessionService.HandOverLead:input_type -> tavolo.command.v1.HandOverLead
-	72,  // 71: tavolo.api.v1.SessionService.AdoptMinutes:input_type -> tavolo.command.v1.AdoptMinutes
-	73,  // 72: tavolo.api.v1.SessionService.ApproveMinutes:input_type -> tavolo.command.v1.ApproveMinutes
-	74,  // 73: tavolo.api.v1.SessionService.WithdrawDocument:input_type -> tavolo.command.v1.WithdrawDocument
-	75,  // 74: tavolo.api.v1.SessionService.HideDocument:input_type -> tavolo.command.v1.HideDocument
-	76,  // 75: tavolo.api.v1.SessionService.ForgetDocument:input_type -> tavolo.command.v1.ForgetDocument
-	77,  // 76: tavolo.api.v1.SessionService.AskDates:input_type -> tavolo.command.v1.AskDates
-	78,  // 77: tavolo.api.v1.SessionService.TakeBackDatesAnswer:input_type -> tavolo.command.v1.TakeBackDatesAnswer
-	79,  // 78: tavolo.api.v1.SessionService.MergeDatesAnswers:input_type -> tavolo.command.v1.MergeDatesAnswers
-	80,  // 79: tavolo.api.v1.SessionService.ChooseDate:input_type -> tavolo.command.v1.ChooseDate
-	81,  // 80: tavolo.api.v1.SessionService.EndDates:input_type -> tavolo.command.v1.EndDates
-	82,  // 81: tavolo.api.v1.SessionService.GetSession:input_type -> tavolo.api.v1.GetSessionRequest
-	83,  // 82: tavolo.api.v1.SessionService.ListProposals:input_type -> tavolo.api.v1.ListProposalsRequest
-	84,  // 83: tavolo.api.v1.SessionService.ListVoteRules:input_type -> tavolo.api.v1.ListVoteRulesRequest
-	85,  // 84: tavolo.api.v1.ItemService.ProposeItem:input_type -> tavolo.command.v1.ProposeItem
-	86,  // 85: tavolo.api.v1.ItemService.AdmitItem:input_type -> tavolo.command.v1.AdmitItem
-	87,  // 86: tavolo.api.v1.ItemService.RefuseItem:input_type -> tavolo.command.v1.RefuseItem
-	88,  // 87: tavolo.api.v1.ItemService.WithdrawItem:input_type -> tavolo.command.v1.WithdrawItem
-	89,  // 88: tavolo.api.v1.ItemService.LinkSource:input_type -> tavolo.command.v1.LinkSource
-	90,  // 89: tavolo.api.v1.ItemService.StateSources:input_type -> tavolo.command.v1.StateSources
-	91,  // 90: tavolo.api.v1.ItemService.DescribeItem:input_type -> tavolo.command.v1.DescribeItem
-	92,  // 91: tavolo.api.v1.ItemService.RecordContributions:input_type -> tavolo.command.v1.RecordContributions
-	93,  // 92: tavolo.api.v1.ItemService.ListContributions:input_type -> tavolo.api.v1.ListContributionsRequest
-	94,  // 93: tavolo.api.v1.ItemService.LinkAttachment:input_type -> tavolo.command.v1.LinkAttachment
-	95,  // 94: tavolo.api.v1.ItemService.RemoveAttachment:input_type -> tavolo.command.v1.RemoveAttachment
-	96,  // 95: tavolo.api.v1.ItemService.RaiseHand:input_type -> tavolo.command.v1.RaiseHand
-	97,  // 96: tavolo.api.v1.ItemService.LowerHand:input_type -> tavolo.command.v1.LowerHand
-	98,  // 97: tavolo.api.v1.ItemService.GiveFloor:input_type -> tavolo.command.v1.GiveFloor
-	99,  // 98: tavolo.api.v1.ItemService.ReturnFloor:input_type -> tavolo.command.v1.ReturnFloor
-	100, // 99: tavolo.api.v1.ItemService.WordContribution:input_type -> tavolo.command.v1.WordContribution
-	101, // 100: tavolo.api.v1.ItemService.WithdrawContribution:input_type -> tavolo.command.v1.WithdrawContribution
-	102, // 101: tavolo.api.v1.ItemService.HideContribution:input_type -> tavolo.command.v1.HideContribution
-	103, // 102: tavolo.api.v1.ItemService.ForgetContribution:input_type -> tavolo.command.v1.ForgetContribution
-	104, // 103: tavolo.api.v1.ItemService.CorrectContributions:input_type -> tavolo.command.v1.CorrectContributions
-	105, // 104: tavolo.api.v1.DecisionService.PoseDecision:input_type -> tavolo.command.v1.PoseDecision
-	106, // 105: tavolo.api.v1.DecisionService.WriteCharter:input_type -> tavolo.command.v1.WriteCharter
-	107, // 106: tavolo.api.v1.DecisionService.OpenVoting:input_type -> tavolo.command.v1.OpenVoting
-	108, // 107: tavolo.api.v1.DecisionService.NotePresence:input_type -> tavolo.command.v1.NotePresence
-	109, // 108: tavolo.api.v1.DecisionService.CastBallots:input_type -> tavolo.command.v1.CastBallots
-	110, // 109: tavolo.api.v1.DecisionService.CastSecretBallot:input_type -> tavolo.command.v1.CastSecretBallot
-	111, // 110: tavolo.api.v1.DecisionService.TakeBallotPaper:input_type -> tavolo.command.v1.TakeBallotPaper
-	112, // 111: tavolo.api.v1.DecisionService.UnlockBox:input_type -> tavolo.command.v1.UnlockBox
-	113, // 112: tavolo.api.v1.DecisionService.GetBallotPapers:input_type -> tavolo.api.v1.GetBallotPapersRequest
-	114, // 113: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
-	115, // 114: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
-	116, // 115: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
-	117, // 116: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
-	118, // 117: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
-	119, // 118: tavolo.api.v1.DecisionService.RecordAgreement:input_type -> tavolo.command.v1.RecordAgreement
-	120, // 119: tavolo.api.v1.DecisionService.RecordMemberRequest:input_type -> tavolo.command.v1.RecordMemberRequest
-	121, // 120: tavolo.api.v1.DecisionService.RecordFollowUp:input_type -> tavolo.command.v1.RecordFollowUp
-	122, // 121: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
-	123, // 122: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
-	124, // 123: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
-	125, // 124: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
-	126, // 125: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
-	127, // 126: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
-	128, // 127: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
-	129, // 128: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
-	130, // 129: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
-	131, // 130: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
-	132, // 131: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
-	133, // 132: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
-	134, // 133: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
-	135, // 134: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
-	136, // 135: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
-	137, // 136: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
-	138, // 137: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
-	139, // 138: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
-	140, // 139: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
-	141, // 140: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
-	142, // 141: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
-	143, // 142: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
-	144, // 143: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
-	145, // 144: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
-	146, // 145: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
-	147, // 146: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
-	148, // 147: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
-	149, // 148: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
-	150, // 149: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
-	151, // 150: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
-	152, // 151: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
-	153, // 152: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
-	153, // 153: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
-	153, // 154: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
-	153, // 155: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
-	153, // 156: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
-	153, // 157: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
-	154, // 158: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
-	155, // 159: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
-	156, // 160: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
-	157, // 161: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
-	153, // 162: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
-	153, // 163: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
-	153, // 164: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
-	153, // 165: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
-	153, // 166: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
-	153, // 167: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
-	153, // 168: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
-	153, // 169: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
-	153, // 170: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
-	153, // 171: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
-	153, // 172: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
-	153, // 173: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
-	153, // 174: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
-	153, // 175: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
-	153, // 176: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
-	153, // 177: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
-	153, // 178: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
-	153, // 179: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
-	153, // 180: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
-	153, // 181: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
-	153, // 182: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
-	158, // 183: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
-	159, // 184: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
-	160, // 185: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
-	153, // 186: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
-	153, // 187: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
-	153, // 188: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
-	153, // 189: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
-	153, // 190: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
-	153, // 191: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
-	153, // 192: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
-	153, // 193: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
-	161, // 194: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
-	162, // 195: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
-	153, // 196: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
-	153, // 197: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
-	153, // 198: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
-	1,   // 199: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
-	153, // 200: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
-	153, // 201: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
-	153, // 202: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
-	153, // 203: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
-	153, // 204: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
-	153, // 205: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
-	153, // 206: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
-	153, // 207: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
-	153, // 208: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
-	153, // 209: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
-	153, // 210: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
-	153, // 211: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
-	153, // 212: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
-	153, // 213: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
-	153, // 214: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
-	153, // 215: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
-	153, // 216: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
-	153, // 217: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
-	153, // 218: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
-	153, // 219: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
-	153, // 220: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
-	153, // 221: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
-	153, // 222: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
-	153, // 223: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
-	153, // 224: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
-	153, // 225: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
-	153, // 226: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
-	153, // 227: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
-	153, // 228: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
-	153, // 229: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
-	153, // 230: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
-	163, // 231: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
-	164, // 232: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
-	165, // 233: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
-	153, // 234: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
-	153, // 235: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
-	153, // 236: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
-	153, // 237: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
-	153, // 238: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
-	153, // 239: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
-	153, // 240: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
-	153, // 241: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
-	166, // 242: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
-	153, // 243: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
-	153, // 244: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
-	153, // 245: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
-	153, // 246: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
-	153, // 247: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
-	153, // 248: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
-	153, // 249: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
-	153, // 250: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
-	153, // 251: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
-	153, // 252: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
-	153, // 253: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
-	153, // 254: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
-	153, // 255: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
-	153, // 256: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
-	153, // 257: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
-	153, // 258: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
-	153, // 259: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
-	153, // 260: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
-	153, // 261: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
-	167, // 262: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
-	153, // 263: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
-	153, // 264: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
-	153, // 265: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
-	153, // 266: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
-	153, // 267: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
-	153, // 268: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
-	153, // 269: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
-	153, // 270: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
-	153, // 271: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
-	153, // 272: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
-	153, // 273: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
-	168, // 274: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
-	153, // 275: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
-	153, // 276: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
-	153, // 277: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
-	153, // 278: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
-	153, // 279: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
-	153, // 280: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
-	153, // 281: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
-	153, // 282: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
-	153, // 283: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
-	153, // 284: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
-	153, // 285: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
-	153, // 286: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
-	153, // 287: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
-	153, // 288: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
-	153, // 289: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
-	153, // 290: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
-	169, // 291: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
-	170, // 292: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
-	171, // 293: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
-	172, // 294: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
-	173, // 295: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
-	174, // 296: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
-	175, // 297: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
-	153, // 298: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
-	176, // 299: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
-	177, // 300: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
-	178, // 301: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
-	152, // [152:302] is the sub-list for method output_type
-	2,   // [2:152] is the sub-list for method input_type
+	38,  // 36: tavolo.api.v1.InitiativeService.RecordVisit:input_type -> tavolo.command.v1.RecordVisit
+	39,  // 37: tavolo.api.v1.InitiativeService.WithdrawVisit:input_type -> tavolo.command.v1.WithdrawVisit
+	40,  // 38: tavolo.api.v1.SessionService.PrepareSession:input_type -> tavolo.command.v1.PrepareSession
+	41,  // 39: tavolo.api.v1.SessionService.OpenSession:input_type -> tavolo.command.v1.OpenSession
+	42,  // 40: tavolo.api.v1.SessionService.SeatParticipants:input_type -> tavolo.command.v1.SeatParticipants
+	43,  // 41: tavolo.api.v1.SessionService.CorrectAttendance:input_type -> tavolo.command.v1.CorrectAttendance
+	44,  // 42: tavolo.api.v1.SessionService.UnseatParticipant:input_type -> tavolo.command.v1.UnseatParticipant
+	45,  // 43: tavolo.api.v1.SessionService.TakeNotes:input_type -> tavolo.command.v1.TakeNotes
+	46,  // 44: tavolo.api.v1.SessionService.ForgetNotes:input_type -> tavolo.command.v1.ForgetNotes
+	47,  // 45: tavolo.api.v1.SessionService.PostponeItem:input_type -> tavolo.command.v1.PostponeItem
+	48,  // 46: tavolo.api.v1.SessionService.GetNotebook:input_type -> tavolo.api.v1.GetNotebookRequest
+	49,  // 47: tavolo.api.v1.SessionService.GetNotes:input_type -> tavolo.api.v1.GetNotesRequest
+	50,  // 48: tavolo.api.v1.SessionService.SetAgenda:input_type -> tavolo.command.v1.SetAgenda
+	51,  // 49: tavolo.api.v1.SessionService.AssignWorkingGroups:input_type -> tavolo.command.v1.AssignWorkingGroups
+	52,  // 50: tavolo.api.v1.SessionService.ChooseWorkingGroup:input_type -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 51: tavolo.api.v1.SessionService.ListWorkingGroups:input_type -> tavolo.api.v1.ListWorkingGroupsRequest
+	53,  // 52: tavolo.api.v1.SessionService.CloseSession:input_type -> tavolo.command.v1.CloseSession
+	54,  // 53: tavolo.api.v1.SessionService.CallOffSession:input_type -> tavolo.command.v1.CallOffSession
+	55,  // 54: tavolo.api.v1.SessionService.ReopenSession:input_type -> tavolo.command.v1.ReopenSession
+	56,  // 55: tavolo.api.v1.SessionService.TakeBackOpening:input_type -> tavolo.command.v1.TakeBackOpening
+	57,  // 56: tavolo.api.v1.SessionService.CorrectSession:input_type -> tavolo.command.v1.CorrectSession
+	58,  // 57: tavolo.api.v1.SessionService.DescribeSession:input_type -> tavolo.command.v1.DescribeSession
+	59,  // 58: tavolo.api.v1.SessionService.SetCurrentItem:input_type -> tavolo.command.v1.SetCurrentItem
+	60,  // 59: tavolo.api.v1.SessionService.PauseSession:input_type -> tavolo.command.v1.PauseSession
+	61,  // 60: tavolo.api.v1.SessionService.ResumeSession:input_type -> tavolo.command.v1.ResumeSession
+	62,  // 61: tavolo.api.v1.SessionService.AskClarity:input_type -> tavolo.command.v1.AskClarity
+	63,  // 62: tavolo.api.v1.SessionService.GiveClarity:input_type -> tavolo.command.v1.GiveClarity
+	64,  // 63: tavolo.api.v1.SessionService.BeginWriting:input_type -> tavolo.command.v1.BeginWriting
+	65,  // 64: tavolo.api.v1.SessionService.WriteNote:input_type -> tavolo.command.v1.WriteNote
+	66,  // 65: tavolo.api.v1.SessionService.EndWriting:input_type -> tavolo.command.v1.EndWriting
+	67,  // 66: tavolo.api.v1.SessionService.CallTutor:input_type -> tavolo.command.v1.CallTutor
+	68,  // 67: tavolo.api.v1.SessionService.BeginCircle:input_type -> tavolo.command.v1.BeginCircle
+	69,  // 68: tavolo.api.v1.SessionService.AnswerCircle:input_type -> tavolo.command.v1.AnswerCircle
+	70,  // 69: tavolo.api.v1.SessionService.TakeTemperature:input_type -> tavolo.command.v1.TakeTemperature
+	71,  // 70: tavolo.api.v1.SessionService.AskToLead:input_type -> tavolo.command.v1.AskToLead
+	72,  // 71: tavolo.api.v1.SessionService.AgreeToLead:input_type -> tavolo.command.v1.AgreeToLead
+	73,  // 72: tavolo.api.v1.SessionService.HandOverLead:input_type -> tavolo.command.v1.HandOverLead
+	74,  // 73: tavolo.api.v1.SessionService.AdoptMinutes:input_type -> tavolo.command.v1.AdoptMinutes
+	75,  // 74: tavolo.api.v1.SessionService.ApproveMinutes:input_type -> tavolo.command.v1.ApproveMinutes
+	76,  // 75: tavolo.api.v1.SessionService.WithdrawDocument:input_type -> tavolo.command.v1.WithdrawDocument
+	77,  // 76: tavolo.api.v1.SessionService.HideDocument:input_type -> tavolo.command.v1.HideDocument
+	78,  // 77: tavolo.api.v1.SessionService.ForgetDocument:input_type -> tavolo.command.v1.ForgetDocument
+	79,  // 78: tavolo.api.v1.SessionService.AskDates:input_type -> tavolo.command.v1.AskDates
+	80,  // 79: tavolo.api.v1.SessionService.TakeBackDatesAnswer:input_type -> tavolo.command.v1.TakeBackDatesAnswer
+	81,  // 80: tavolo.api.v1.SessionService.MergeDatesAnswers:input_type -> tavolo.command.v1.MergeDatesAnswers
+	82,  // 81: tavolo.api.v1.SessionService.ChooseDate:input_type -> tavolo.command.v1.ChooseDate
+	83,  // 82: tavolo.api.v1.SessionService.EndDates:input_type -> tavolo.command.v1.EndDates
+	84,  // 83: tavolo.api.v1.SessionService.GetSession:input_type -> tavolo.api.v1.GetSessionRequest
+	85,  // 84: tavolo.api.v1.SessionService.ListProposals:input_type -> tavolo.api.v1.ListProposalsRequest
+	86,  // 85: tavolo.api.v1.SessionService.ListVoteRules:input_type -> tavolo.api.v1.ListVoteRulesRequest
+	87,  // 86: tavolo.api.v1.ItemService.ProposeItem:input_type -> tavolo.command.v1.ProposeItem
+	88,  // 87: tavolo.api.v1.ItemService.AdmitItem:input_type -> tavolo.command.v1.AdmitItem
+	89,  // 88: tavolo.api.v1.ItemService.RefuseItem:input_type -> tavolo.command.v1.RefuseItem
+	90,  // 89: tavolo.api.v1.ItemService.WithdrawItem:input_type -> tavolo.command.v1.WithdrawItem
+	91,  // 90: tavolo.api.v1.ItemService.LinkSource:input_type -> tavolo.command.v1.LinkSource
+	92,  // 91: tavolo.api.v1.ItemService.StateSources:input_type -> tavolo.command.v1.StateSources
+	93,  // 92: tavolo.api.v1.ItemService.DescribeItem:input_type -> tavolo.command.v1.DescribeItem
+	94,  // 93: tavolo.api.v1.ItemService.RecordContributions:input_type -> tavolo.command.v1.RecordContributions
+	95,  // 94: tavolo.api.v1.ItemService.ListContributions:input_type -> tavolo.api.v1.ListContributionsRequest
+	96,  // 95: tavolo.api.v1.ItemService.LinkAttachment:input_type -> tavolo.command.v1.LinkAttachment
+	97,  // 96: tavolo.api.v1.ItemService.RemoveAttachment:input_type -> tavolo.command.v1.RemoveAttachment
+	98,  // 97: tavolo.api.v1.ItemService.RaiseHand:input_type -> tavolo.command.v1.RaiseHand
+	99,  // 98: tavolo.api.v1.ItemService.LowerHand:input_type -> tavolo.command.v1.LowerHand
+	100, // 99: tavolo.api.v1.ItemService.GiveFloor:input_type -> tavolo.command.v1.GiveFloor
+	101, // 100: tavolo.api.v1.ItemService.ReturnFloor:input_type -> tavolo.command.v1.ReturnFloor
+	102, // 101: tavolo.api.v1.ItemService.WordContribution:input_type -> tavolo.command.v1.WordContribution
+	103, // 102: tavolo.api.v1.ItemService.WithdrawContribution:input_type -> tavolo.command.v1.WithdrawContribution
+	104, // 103: tavolo.api.v1.ItemService.HideContribution:input_type -> tavolo.command.v1.HideContribution
+	105, // 104: tavolo.api.v1.ItemService.ForgetContribution:input_type -> tavolo.command.v1.ForgetContribution
+	106, // 105: tavolo.api.v1.ItemService.CorrectContributions:input_type -> tavolo.command.v1.CorrectContributions
+	107, // 106: tavolo.api.v1.DecisionService.PoseDecision:input_type -> tavolo.command.v1.PoseDecision
+	108, // 107: tavolo.api.v1.DecisionService.WriteCharter:input_type -> tavolo.command.v1.WriteCharter
+	109, // 108: tavolo.api.v1.DecisionService.OpenVoting:input_type -> tavolo.command.v1.OpenVoting
+	110, // 109: tavolo.api.v1.DecisionService.NotePresence:input_type -> tavolo.command.v1.NotePresence
+	111, // 110: tavolo.api.v1.DecisionService.CastBallots:input_type -> tavolo.command.v1.CastBallots
+	112, // 111: tavolo.api.v1.DecisionService.CastSecretBallot:input_type -> tavolo.command.v1.CastSecretBallot
+	113, // 112: tavolo.api.v1.DecisionService.TakeBallotPaper:input_type -> tavolo.command.v1.TakeBallotPaper
+	114, // 113: tavolo.api.v1.DecisionService.UnlockBox:input_type -> tavolo.command.v1.UnlockBox
+	115, // 114: tavolo.api.v1.DecisionService.GetBallotPapers:input_type -> tavolo.api.v1.GetBallotPapersRequest
+	116, // 115: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
+	117, // 116: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
+	118, // 117: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
+	119, // 118: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
+	120, // 119: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
+	121, // 120: tavolo.api.v1.DecisionService.RecordAgreement:input_type -> tavolo.command.v1.RecordAgreement
+	122, // 121: tavolo.api.v1.DecisionService.RecordMemberRequest:input_type -> tavolo.command.v1.RecordMemberRequest
+	123, // 122: tavolo.api.v1.DecisionService.RecordFollowUp:input_type -> tavolo.command.v1.RecordFollowUp
+	124, // 123: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
+	125, // 124: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
+	126, // 125: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
+	127, // 126: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
+	128, // 127: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
+	129, // 128: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
+	130, // 129: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
+	131, // 130: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
+	132, // 131: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
+	133, // 132: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
+	134, // 133: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
+	135, // 134: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
+	136, // 135: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
+	137, // 136: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
+	138, // 137: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
+	139, // 138: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
+	140, // 139: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
+	141, // 140: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
+	142, // 141: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
+	143, // 142: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
+	144, // 143: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
+	145, // 144: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
+	146, // 145: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
+	147, // 146: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
+	148, // 147: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
+	149, // 148: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
+	150, // 149: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
+	151, // 150: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
+	152, // 151: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
+	153, // 152: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
+	154, // 153: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
+	155, // 154: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
+	155, // 155: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
+	155, // 156: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
+	155, // 157: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
+	155, // 158: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
+	155, // 159: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
+	156, // 160: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
+	157, // 161: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
+	158, // 162: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
+	159, // 163: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
+	155, // 164: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
+	155, // 165: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
+	155, // 166: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
+	155, // 167: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
+	155, // 168: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
+	155, // 169: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
+	155, // 170: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
+	155, // 171: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
+	155, // 172: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
+	155, // 173: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
+	155, // 174: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
+	155, // 175: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
+	155, // 176: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
+	155, // 177: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
+	155, // 178: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
+	155, // 179: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
+	155, // 180: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
+	155, // 181: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
+	155, // 182: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
+	155, // 183: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
+	155, // 184: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
+	160, // 185: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
+	161, // 186: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
+	162, // 187: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
+	155, // 188: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
+	155, // 189: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
+	155, // 190: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
+	155, // 191: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
+	155, // 192: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
+	155, // 193: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
+	155, // 194: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
+	155, // 195: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
+	155, // 196: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
+	155, // 197: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
+	163, // 198: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
+	164, // 199: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
+	155, // 200: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
+	155, // 201: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
+	155, // 202: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
+	1,   // 203: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
+	155, // 204: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
+	155, // 205: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
+	155, // 206: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
+	155, // 207: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
+	155, // 208: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
+	155, // 209: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
+	155, // 210: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
+	155, // 211: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
+	155, // 212: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
+	155, // 213: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
+	155, // 214: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
+	155, // 215: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
+	155, // 216: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
+	155, // 217: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
+	155, // 218: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
+	155, // 219: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
+	155, // 220: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
+	155, // 221: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
+	155, // 222: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
+	155, // 223: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
+	155, // 224: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
+	155, // 225: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
+	155, // 226: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
+	155, // 227: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
+	155, // 228: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
+	155, // 229: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
+	155, // 230: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
+	155, // 231: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
+	155, // 232: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
+	155, // 233: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
+	155, // 234: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
+	165, // 235: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
+	166, // 236: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
+	167, // 237: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
+	155, // 238: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
+	155, // 239: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
+	155, // 240: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
+	155, // 241: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
+	155, // 242: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
+	155, // 243: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
+	155, // 244: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
+	155, // 245: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
+	168, // 246: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
+	155, // 247: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
+	155, // 248: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
+	155, // 249: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
+	155, // 250: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
+	155, // 251: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
+	155, // 252: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
+	155, // 253: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
+	155, // 254: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
+	155, // 255: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
+	155, // 256: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
+	155, // 257: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
+	155, // 258: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
+	155, // 259: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
+	155, // 260: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
+	155, // 261: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
+	155, // 262: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
+	155, // 263: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
+	155, // 264: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
+	155, // 265: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
+	169, // 266: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
+	155, // 267: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
+	155, // 268: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
+	155, // 269: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
+	155, // 270: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
+	155, // 271: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
+	155, // 272: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
+	155, // 273: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
+	155, // 274: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
+	155, // 275: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
+	155, // 276: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
+	155, // 277: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
+	170, // 278: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
+	155, // 279: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
+	155, // 280: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
+	155, // 281: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
+	155, // 282: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
+	155, // 283: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
+	155, // 284: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
+	155, // 285: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
+	155, // 286: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
+	155, // 287: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
+	155, // 288: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
+	155, // 289: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
+	155, // 290: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
+	155, // 291: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
+	155, // 292: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
+	155, // 293: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
+	155, // 294: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
+	171, // 295: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
+	172, // 296: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
+	173, // 297: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
+	174, // 298: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
+	175, // 299: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
+	176, // 300: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
+	177, // 301: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
+	155, // 302: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
+	178, // 303: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
+	179, // 304: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
+	180, // 305: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
+	154, // [154:306] is the sub-list for method output_type
+	2,   // [2:154] is the sub-list for method input_type
 	2,   // [2:2] is the sub-list for extension type_name
 	2,   // [2:2] is the sub-list for extension extendee
 	0,   // [0:2] is the sub-list for field type_name

@@ -207,6 +207,8 @@ type Command struct {
 	//	*Command_NameManagement
 	//	*Command_ChangeTask
 	//	*Command_ReviewTask
+	//	*Command_RecordVisit
+	//	*Command_WithdrawVisit
 	//	*Command_AdoptMinutes
 	//	*Command_EndInitiative
 	//	*Command_ReopenInitiative
@@ -1720,6 +1722,24 @@ func (x *Command) GetReviewTask() *ReviewTask {
 	return nil
 }
 
+func (x *Command) GetRecordVisit() *RecordVisit {
+	if x != nil {
+		if x, ok := x.Of.(*Command_RecordVisit); ok {
+			return x.RecordVisit
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetWithdrawVisit() *WithdrawVisit {
+	if x != nil {
+		if x, ok := x.Of.(*Command_WithdrawVisit); ok {
+			return x.WithdrawVisit
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetAdoptMinutes() *AdoptMinutes {
 	if x != nil {
 		if x, ok := x.Of.(*Command_AdoptMinutes); ok {
@@ -2590,6 +2610,16 @@ type Command_ReviewTask struct {
 	ReviewTask *ReviewTask `protobuf:"bytes,805,opt,name=review_task,json=reviewTask,proto3,oneof"`
 }
 
+type Command_RecordVisit struct {
+	// See RecordVisit.
+	RecordVisit *RecordVisit `protobuf:"bytes,850,opt,name=record_visit,json=recordVisit,proto3,oneof"`
+}
+
+type Command_WithdrawVisit struct {
+	// See WithdrawVisit.
+	WithdrawVisit *WithdrawVisit `protobuf:"bytes,851,opt,name=withdraw_visit,json=withdrawVisit,proto3,oneof"`
+}
+
 type Command_AdoptMinutes struct {
 	// See AdoptMinutes.
 	AdoptMinutes *AdoptMinutes `protobuf:"bytes,533,opt,name=adopt_minutes,json=adoptMinutes,proto3,oneof"`
@@ -2948,6 +2978,10 @@ func (*Command_NameManagement) isCommand_Of() {}
 func (*Command_ChangeTask) isCommand_Of() {}
 
 func (*Command_ReviewTask) isCommand_Of() {}
+
+func (*Command_RecordVisit) isCommand_Of() {}
+
+func (*Command_WithdrawVisit) isCommand_Of() {}
 
 func (*Command_AdoptMinutes) isCommand_Of() {}
 
@@ -12190,7 +12224,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xd8f\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xeag\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -12381,7 +12415,9 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\vchange_task\x18\xa4\x06 \x01(\v2\x1d.tavolo.command.v1.ChangeTaskH\x00R\n" +
 	"changeTask\x12A\n" +
 	"\vreview_task\x18\xa5\x06 \x01(\v2\x1d.tavolo.command.v1.ReviewTaskH\x00R\n" +
-	"reviewTask\x12G\n" +
+	"reviewTask\x12D\n" +
+	"\frecord_visit\x18\xd2\x06 \x01(\v2\x1e.tavolo.command.v1.RecordVisitH\x00R\vrecordVisit\x12J\n" +
+	"\x0ewithdraw_visit\x18\xd3\x06 \x01(\v2 .tavolo.command.v1.WithdrawVisitH\x00R\rwithdrawVisit\x12G\n" +
 	"\radopt_minutes\x18\x95\x04 \x01(\v2\x1f.tavolo.command.v1.AdoptMinutesH\x00R\fadoptMinutes\x12J\n" +
 	"\x0eend_initiative\x18\xa8\x05 \x01(\v2 .tavolo.command.v1.EndInitiativeH\x00R\rendInitiative\x12S\n" +
 	"\x11reopen_initiative\x18\xa9\x05 \x01(\v2#.tavolo.command.v1.ReopenInitiativeH\x00R\x10reopenInitiative\x12J\n" +
@@ -13318,44 +13354,46 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*NameManagement)(nil),         // 176: tavolo.command.v1.NameManagement
 	(*ChangeTask)(nil),             // 177: tavolo.command.v1.ChangeTask
 	(*ReviewTask)(nil),             // 178: tavolo.command.v1.ReviewTask
-	(*AdoptMinutes)(nil),           // 179: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 180: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 181: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 182: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 183: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 184: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 185: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 186: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 187: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 188: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 189: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 190: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 191: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 192: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 193: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 194: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 195: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 196: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 197: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 198: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 199: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 200: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 201: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 202: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 203: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 204: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 205: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 206: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 207: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 208: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 209: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 210: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 211: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 212: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 213: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 214: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 215: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 216: tavolo.event.v1.Round
+	(*RecordVisit)(nil),            // 179: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 180: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 181: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 182: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 183: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 184: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 185: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 186: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 187: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 188: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 189: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 190: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 191: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 192: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 193: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 194: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 195: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 196: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 197: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 198: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 199: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 200: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 201: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 202: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 203: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 204: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 205: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 206: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 207: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 208: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 209: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 210: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 211: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 212: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 213: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 214: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 215: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 216: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 217: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 218: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	126, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -13518,145 +13556,147 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	176, // 157: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
 	177, // 158: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
 	178, // 159: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	179, // 160: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	180, // 161: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	181, // 162: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	182, // 163: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	183, // 164: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	74,  // 165: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	75,  // 166: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	24,  // 167: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	25,  // 168: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 169: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 170: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 171: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 172: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	121, // 173: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	184, // 174: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	6,   // 175: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	185, // 176: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	186, // 177: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	7,   // 178: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	187, // 179: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	122, // 180: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	188, // 181: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	189, // 182: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	190, // 183: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	190, // 184: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	127, // 185: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	191, // 186: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	192, // 187: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	190, // 188: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	192, // 189: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	190, // 190: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	193, // 191: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	194, // 192: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	195, // 193: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	190, // 194: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	193, // 195: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	194, // 196: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	195, // 197: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	18,  // 198: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	190, // 199: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	190, // 200: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	196, // 201: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	190, // 202: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	197, // 203: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	190, // 204: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	127, // 205: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	198, // 206: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	190, // 207: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	199, // 208: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	127, // 209: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	190, // 210: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	123, // 211: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	200, // 212: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	127, // 213: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	190, // 214: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	190, // 215: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	199, // 216: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	127, // 217: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	127, // 218: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	200, // 219: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	124, // 220: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	190, // 221: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	201, // 222: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	190, // 223: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	202, // 224: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	190, // 225: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	190, // 226: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	190, // 227: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	202, // 228: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	57,  // 229: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	57,  // 230: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	203, // 231: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	190, // 232: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	204, // 233: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	190, // 234: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	205, // 235: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	206, // 236: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	190, // 237: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	61,  // 238: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	190, // 239: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	190, // 240: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	206, // 241: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	127, // 242: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	125, // 243: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	207, // 244: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	208, // 245: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	188, // 246: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	189, // 247: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	209, // 248: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	210, // 249: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	211, // 250: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	211, // 251: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	212, // 252: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	190, // 253: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	190, // 254: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	190, // 255: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	190, // 256: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 257: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	190, // 258: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	190, // 259: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	190, // 260: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	213, // 261: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	190, // 262: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	190, // 263: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	190, // 264: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	196, // 265: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	190, // 266: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	190, // 267: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	214, // 268: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	190, // 269: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	199, // 270: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	127, // 271: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	190, // 272: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	190, // 273: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	215, // 274: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	190, // 275: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	190, // 276: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	127, // 277: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	190, // 278: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	190, // 279: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	127, // 280: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	127, // 281: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	190, // 282: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	190, // 283: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	203, // 284: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	190, // 285: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	190, // 286: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	203, // 287: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	190, // 288: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	216, // 289: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	190, // 290: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	190, // 291: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	190, // 292: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	190, // 293: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	294, // [294:294] is the sub-list for method output_type
-	294, // [294:294] is the sub-list for method input_type
-	294, // [294:294] is the sub-list for extension type_name
-	294, // [294:294] is the sub-list for extension extendee
-	0,   // [0:294] is the sub-list for field type_name
+	179, // 160: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	180, // 161: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	181, // 162: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	182, // 163: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	183, // 164: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	184, // 165: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	185, // 166: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	74,  // 167: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	75,  // 168: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	24,  // 169: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	25,  // 170: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 171: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 172: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 173: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 174: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	121, // 175: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	186, // 176: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	6,   // 177: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	187, // 178: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	188, // 179: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	7,   // 180: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	189, // 181: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	122, // 182: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	190, // 183: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	191, // 184: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	192, // 185: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	192, // 186: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	127, // 187: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	193, // 188: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	194, // 189: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	192, // 190: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	194, // 191: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	192, // 192: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	195, // 193: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	196, // 194: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	197, // 195: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	192, // 196: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	195, // 197: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	196, // 198: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	197, // 199: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	18,  // 200: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	192, // 201: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	192, // 202: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	198, // 203: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	192, // 204: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	199, // 205: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	192, // 206: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	127, // 207: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	200, // 208: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	192, // 209: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	201, // 210: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	127, // 211: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	192, // 212: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	123, // 213: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	202, // 214: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	127, // 215: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	192, // 216: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	192, // 217: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	201, // 218: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	127, // 219: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	127, // 220: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	202, // 221: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	124, // 222: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	192, // 223: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	203, // 224: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	192, // 225: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	204, // 226: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	192, // 227: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	192, // 228: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	192, // 229: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	204, // 230: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	57,  // 231: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	57,  // 232: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	205, // 233: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	192, // 234: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	206, // 235: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	192, // 236: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	207, // 237: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	208, // 238: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	192, // 239: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	61,  // 240: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	192, // 241: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	192, // 242: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	208, // 243: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	127, // 244: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	125, // 245: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	209, // 246: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	210, // 247: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	190, // 248: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	191, // 249: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	211, // 250: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	212, // 251: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	213, // 252: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	213, // 253: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	214, // 254: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	192, // 255: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	192, // 256: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	192, // 257: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	192, // 258: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 259: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	192, // 260: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	192, // 261: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	192, // 262: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	215, // 263: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	192, // 264: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	192, // 265: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	192, // 266: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	198, // 267: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	192, // 268: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	192, // 269: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	216, // 270: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	192, // 271: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	201, // 272: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	127, // 273: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	192, // 274: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	192, // 275: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	217, // 276: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	192, // 277: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	192, // 278: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	127, // 279: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	192, // 280: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	192, // 281: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	127, // 282: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	127, // 283: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	192, // 284: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	192, // 285: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	205, // 286: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	192, // 287: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	192, // 288: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	205, // 289: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	192, // 290: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	218, // 291: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	192, // 292: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	192, // 293: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	192, // 294: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	192, // 295: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	296, // [296:296] is the sub-list for method output_type
+	296, // [296:296] is the sub-list for method input_type
+	296, // [296:296] is the sub-list for extension type_name
+	296, // [296:296] is the sub-list for extension extendee
+	0,   // [0:296] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -13677,6 +13717,7 @@ func file_tavolo_command_v1_command_proto_init() {
 	file_tavolo_command_v1_request_proto_init()
 	file_tavolo_command_v1_source_proto_init()
 	file_tavolo_command_v1_text_proto_init()
+	file_tavolo_command_v1_visit_proto_init()
 	file_tavolo_command_v1_command_proto_msgTypes[0].OneofWrappers = []any{
 		(*Command_FoundWorkspace)(nil),
 		(*Command_DescribeWorkspace)(nil),
@@ -13835,6 +13876,8 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_NameManagement)(nil),
 		(*Command_ChangeTask)(nil),
 		(*Command_ReviewTask)(nil),
+		(*Command_RecordVisit)(nil),
+		(*Command_WithdrawVisit)(nil),
 		(*Command_AdoptMinutes)(nil),
 		(*Command_EndInitiative)(nil),
 		(*Command_ReopenInitiative)(nil),

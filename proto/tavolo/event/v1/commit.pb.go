@@ -41,17 +41,20 @@ const (
 	Capacity_CAPACITY_CLERK Capacity = 4
 	// An operator at the command line of the server.
 	Capacity_CAPACITY_OPERATOR Capacity = 5
+	// An evaluator from outside the group, who records or withdraws a visit.
+	Capacity_CAPACITY_EVALUATOR Capacity = 850
 )
 
 // Enum value maps for Capacity.
 var (
 	Capacity_name = map[int32]string{
-		0: "CAPACITY_UNSPECIFIED",
-		1: "CAPACITY_PARTICIPANT",
-		2: "CAPACITY_FACILITATOR",
-		3: "CAPACITY_IMPORT",
-		4: "CAPACITY_CLERK",
-		5: "CAPACITY_OPERATOR",
+		0:   "CAPACITY_UNSPECIFIED",
+		1:   "CAPACITY_PARTICIPANT",
+		2:   "CAPACITY_FACILITATOR",
+		3:   "CAPACITY_IMPORT",
+		4:   "CAPACITY_CLERK",
+		5:   "CAPACITY_OPERATOR",
+		850: "CAPACITY_EVALUATOR",
 	}
 	Capacity_value = map[string]int32{
 		"CAPACITY_UNSPECIFIED": 0,
@@ -60,6 +63,7 @@ var (
 		"CAPACITY_IMPORT":      3,
 		"CAPACITY_CLERK":       4,
 		"CAPACITY_OPERATOR":    5,
+		"CAPACITY_EVALUATOR":   850,
 	}
 )
 
@@ -462,6 +466,8 @@ type Event struct {
 	//	*Event_ActTakenBack
 	//	*Event_ManagementNamed
 	//	*Event_TaskReviewed
+	//	*Event_VisitRecorded
+	//	*Event_VisitWithdrawn
 	//	*Event_MinutesAdopted
 	//	*Event_InitiativeEnded
 	//	*Event_InitiativeReopened
@@ -1977,6 +1983,24 @@ func (x *Event) GetTaskReviewed() *TaskReviewed {
 	return nil
 }
 
+func (x *Event) GetVisitRecorded() *VisitRecorded {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_VisitRecorded); ok {
+			return x.VisitRecorded
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetVisitWithdrawn() *VisitWithdrawn {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_VisitWithdrawn); ok {
+			return x.VisitWithdrawn
+		}
+	}
+	return nil
+}
+
 func (x *Event) GetMinutesAdopted() *MinutesAdopted {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_MinutesAdopted); ok {
@@ -2864,6 +2888,16 @@ type Event_TaskReviewed struct {
 	TaskReviewed *TaskReviewed `protobuf:"bytes,804,opt,name=task_reviewed,json=taskReviewed,proto3,oneof"`
 }
 
+type Event_VisitRecorded struct {
+	// See VisitRecorded.
+	VisitRecorded *VisitRecorded `protobuf:"bytes,850,opt,name=visit_recorded,json=visitRecorded,proto3,oneof"`
+}
+
+type Event_VisitWithdrawn struct {
+	// See VisitWithdrawn.
+	VisitWithdrawn *VisitWithdrawn `protobuf:"bytes,851,opt,name=visit_withdrawn,json=visitWithdrawn,proto3,oneof"`
+}
+
 type Event_MinutesAdopted struct {
 	// See MinutesAdopted.
 	MinutesAdopted *MinutesAdopted `protobuf:"bytes,532,opt,name=minutes_adopted,json=minutesAdopted,proto3,oneof"`
@@ -3228,6 +3262,10 @@ func (*Event_ManagementNamed) isEvent_Fact() {}
 
 func (*Event_TaskReviewed) isEvent_Fact() {}
 
+func (*Event_VisitRecorded) isEvent_Fact() {}
+
+func (*Event_VisitWithdrawn) isEvent_Fact() {}
+
 func (*Event_MinutesAdopted) isEvent_Fact() {}
 
 func (*Event_InitiativeEnded) isEvent_Fact() {}
@@ -3248,7 +3286,7 @@ var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1btavolo/event/v1/notes.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1btavolo/event/v1/notes.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -3266,7 +3304,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xf3h\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\x8aj\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12P\n" +
@@ -3449,7 +3487,9 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\fmember_asked\x18\xa0\x06 \x01(\v2\x1c.tavolo.event.v1.MemberAskedH\x00R\vmemberAsked\x12F\n" +
 	"\x0eact_taken_back\x18\xa1\x06 \x01(\v2\x1d.tavolo.event.v1.ActTakenBackH\x00R\factTakenBack\x12N\n" +
 	"\x10management_named\x18\xa3\x06 \x01(\v2 .tavolo.event.v1.ManagementNamedH\x00R\x0fmanagementNamed\x12E\n" +
-	"\rtask_reviewed\x18\xa4\x06 \x01(\v2\x1d.tavolo.event.v1.TaskReviewedH\x00R\ftaskReviewed\x12K\n" +
+	"\rtask_reviewed\x18\xa4\x06 \x01(\v2\x1d.tavolo.event.v1.TaskReviewedH\x00R\ftaskReviewed\x12H\n" +
+	"\x0evisit_recorded\x18\xd2\x06 \x01(\v2\x1e.tavolo.event.v1.VisitRecordedH\x00R\rvisitRecorded\x12K\n" +
+	"\x0fvisit_withdrawn\x18\xd3\x06 \x01(\v2\x1f.tavolo.event.v1.VisitWithdrawnH\x00R\x0evisitWithdrawn\x12K\n" +
 	"\x0fminutes_adopted\x18\x94\x04 \x01(\v2\x1f.tavolo.event.v1.MinutesAdoptedH\x00R\x0eminutesAdopted\x12N\n" +
 	"\x10initiative_ended\x18\xa8\x05 \x01(\v2 .tavolo.event.v1.InitiativeEndedH\x00R\x0finitiativeEnded\x12W\n" +
 	"\x13initiative_reopened\x18\xa9\x05 \x01(\v2#.tavolo.event.v1.InitiativeReopenedH\x00R\x12initiativeReopened\x12N\n" +
@@ -3458,14 +3498,15 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\finquiry_made\x18\xa4\x03 \x01(\v2\x1c.tavolo.event.v1.InquiryMadeH\x00R\vinquiryMade\x12N\n" +
 	"\x10inquiry_answered\x18\xa5\x03 \x01(\v2 .tavolo.event.v1.InquiryAnsweredH\x00R\x0finquiryAnswered\x12a\n" +
 	"\x17working_groups_assigned\x18\x97\x03 \x01(\v2&.tavolo.event.v1.WorkingGroupsAssignedH\x00R\x15workingGroupsAssignedB\x06\n" +
-	"\x04fact*\x98\x01\n" +
+	"\x04fact*\xb1\x01\n" +
 	"\bCapacity\x12\x18\n" +
 	"\x14CAPACITY_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14CAPACITY_PARTICIPANT\x10\x01\x12\x18\n" +
 	"\x14CAPACITY_FACILITATOR\x10\x02\x12\x13\n" +
 	"\x0fCAPACITY_IMPORT\x10\x03\x12\x12\n" +
 	"\x0eCAPACITY_CLERK\x10\x04\x12\x15\n" +
-	"\x11CAPACITY_OPERATOR\x10\x05B&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
+	"\x11CAPACITY_OPERATOR\x10\x05\x12\x17\n" +
+	"\x12CAPACITY_EVALUATOR\x10\xd2\x06B&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
 
 var (
 	file_tavolo_event_v1_commit_proto_rawDescOnce sync.Once
@@ -3649,14 +3690,16 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*ActTakenBack)(nil),             // 164: tavolo.event.v1.ActTakenBack
 	(*ManagementNamed)(nil),          // 165: tavolo.event.v1.ManagementNamed
 	(*TaskReviewed)(nil),             // 166: tavolo.event.v1.TaskReviewed
-	(*MinutesAdopted)(nil),           // 167: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 168: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 169: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 170: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 171: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 172: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 173: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 174: tavolo.event.v1.WorkingGroupsAssigned
+	(*VisitRecorded)(nil),            // 167: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 168: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 169: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 170: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 171: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 172: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 173: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 174: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 175: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 176: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -3826,19 +3869,21 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	164, // 164: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
 	165, // 165: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
 	166, // 166: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	167, // 167: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	168, // 168: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	169, // 169: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	170, // 170: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	171, // 171: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	172, // 172: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	173, // 173: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	174, // 174: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	175, // [175:175] is the sub-list for method output_type
-	175, // [175:175] is the sub-list for method input_type
-	175, // [175:175] is the sub-list for extension type_name
-	175, // [175:175] is the sub-list for extension extendee
-	0,   // [0:175] is the sub-list for field type_name
+	167, // 167: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	168, // 168: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	169, // 169: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	170, // 170: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	171, // 171: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	172, // 172: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	173, // 173: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	174, // 174: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	175, // 175: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	176, // 176: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	177, // [177:177] is the sub-list for method output_type
+	177, // [177:177] is the sub-list for method input_type
+	177, // [177:177] is the sub-list for extension type_name
+	177, // [177:177] is the sub-list for extension extendee
+	0,   // [0:177] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -3862,6 +3907,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 	file_tavolo_event_v1_request_proto_init()
 	file_tavolo_event_v1_session_proto_init()
 	file_tavolo_event_v1_source_proto_init()
+	file_tavolo_event_v1_visit_proto_init()
 	file_tavolo_event_v1_workspace_proto_init()
 	file_tavolo_event_v1_commit_proto_msgTypes[2].OneofWrappers = []any{
 		(*Event_WorkspaceFounded)(nil),
@@ -4026,6 +4072,8 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_ActTakenBack)(nil),
 		(*Event_ManagementNamed)(nil),
 		(*Event_TaskReviewed)(nil),
+		(*Event_VisitRecorded)(nil),
+		(*Event_VisitWithdrawn)(nil),
 		(*Event_MinutesAdopted)(nil),
 		(*Event_InitiativeEnded)(nil),
 		(*Event_InitiativeReopened)(nil),

@@ -1535,8 +1535,10 @@ type SetGrantRequest struct {
 	// The caller's own permission in the whole workspace. A facilitator of one initiative cannot change a permission
 	// that applies to all of them.
 	OwnInWorkspace v1.Grant `protobuf:"varint,3,opt,name=own_in_workspace,json=ownInWorkspace,proto3,enum=tavolo.api.v1.Grant" json:"own_in_workspace,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Id of the caller's account. Empty: the operator.
+	Account       string `protobuf:"bytes,850,opt,name=account,proto3" json:"account,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SetGrantRequest) Reset() {
@@ -1588,6 +1590,13 @@ func (x *SetGrantRequest) GetOwnInWorkspace() v1.Grant {
 		return x.OwnInWorkspace
 	}
 	return v1.Grant(0)
+}
+
+func (x *SetGrantRequest) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
 }
 
 // BelongRequest makes a person the administrator of a workspace that they created.
@@ -3709,11 +3718,12 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x129\n" +
 	"\n" +
 	"expires_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12B\n" +
-	"\x0fcode_expires_at\x18x \x01(\v2\x1a.google.protobuf.TimestampR\rcodeExpiresAt\"\xb1\x01\n" +
+	"\x0fcode_expires_at\x18x \x01(\v2\x1a.google.protobuf.TimestampR\rcodeExpiresAt\"\xcc\x01\n" +
 	"\x0fSetGrantRequest\x12&\n" +
 	"\x03own\x18\x01 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x03own\x126\n" +
 	"\x06change\x18\x02 \x01(\v2\x1e.tavolo.api.v1.SetGrantRequestR\x06change\x12>\n" +
-	"\x10own_in_workspace\x18\x03 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x0eownInWorkspace\"G\n" +
+	"\x10own_in_workspace\x18\x03 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x0eownInWorkspace\x12\x19\n" +
+	"\aaccount\x18\xd2\x06 \x01(\tR\aaccount\"G\n" +
 	"\rBelongRequest\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x1c\n" +
 	"\tworkspace\x18\x02 \x01(\tR\tworkspace\"\x10\n" +

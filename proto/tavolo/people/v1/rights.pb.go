@@ -11,6 +11,7 @@ package peoplev1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -124,18 +125,197 @@ func (*RightUsedResponse) Descriptor() ([]byte, []int) {
 	return file_tavolo_people_v1_rights_proto_rawDescGZIP(), []int{1}
 }
 
+// VisitorRequest asks what the accounts know about a person who wants to record a visit to an initiative.
+type VisitorRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the account.
+	Account string `protobuf:"bytes,1,opt,name=account,proto3" json:"account,omitempty"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,2,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Id of the initiative.
+	Initiative    string `protobuf:"bytes,3,opt,name=initiative,proto3" json:"initiative,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *VisitorRequest) Reset() {
+	*x = VisitorRequest{}
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *VisitorRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*VisitorRequest) ProtoMessage() {}
+
+func (x *VisitorRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use VisitorRequest.ProtoReflect.Descriptor instead.
+func (*VisitorRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_rights_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *VisitorRequest) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
+}
+
+func (x *VisitorRequest) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *VisitorRequest) GetInitiative() string {
+	if x != nil {
+		return x.Initiative
+	}
+	return ""
+}
+
+// VisitorResponse holds the signature of a visit, and the person's ties to the initiative.
+type VisitorResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Pseudonym of the account. Erasing the account destroys the texts that belong to it.
+	Pseudonym string `protobuf:"bytes,1,opt,name=pseudonym,proto3" json:"pseudonym,omitempty"`
+	// Name of the person.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// Pseudonym of the account that gave the right in the whole workspace. Empty: the operator, or not known.
+	Giver string `protobuf:"bytes,3,opt,name=giver,proto3" json:"giver,omitempty"`
+	// Name of that account.
+	GiverName string `protobuf:"bytes,4,opt,name=giver_name,json=giverName,proto3" json:"giver_name,omitempty"`
+	// The operator gave the right.
+	GivenByOperator bool `protobuf:"varint,5,opt,name=given_by_operator,json=givenByOperator,proto3" json:"given_by_operator,omitempty"`
+	// The person has a seat in the initiative, or had one.
+	Seated bool `protobuf:"varint,6,opt,name=seated,proto3" json:"seated,omitempty"`
+	// When the person last lost a right to facilitate the initiative. Absent: not in the past two years.
+	LedUntil      *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=led_until,json=ledUntil,proto3" json:"led_until,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *VisitorResponse) Reset() {
+	*x = VisitorResponse{}
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *VisitorResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*VisitorResponse) ProtoMessage() {}
+
+func (x *VisitorResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use VisitorResponse.ProtoReflect.Descriptor instead.
+func (*VisitorResponse) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_rights_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *VisitorResponse) GetPseudonym() string {
+	if x != nil {
+		return x.Pseudonym
+	}
+	return ""
+}
+
+func (x *VisitorResponse) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *VisitorResponse) GetGiver() string {
+	if x != nil {
+		return x.Giver
+	}
+	return ""
+}
+
+func (x *VisitorResponse) GetGiverName() string {
+	if x != nil {
+		return x.GiverName
+	}
+	return ""
+}
+
+func (x *VisitorResponse) GetGivenByOperator() bool {
+	if x != nil {
+		return x.GivenByOperator
+	}
+	return false
+}
+
+func (x *VisitorResponse) GetSeated() bool {
+	if x != nil {
+		return x.Seated
+	}
+	return false
+}
+
+func (x *VisitorResponse) GetLedUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.LedUntil
+	}
+	return nil
+}
+
 var File_tavolo_people_v1_rights_proto protoreflect.FileDescriptor
 
 const file_tavolo_people_v1_rights_proto_rawDesc = "" +
 	"\n" +
-	"\x1dtavolo/people/v1/rights.proto\x12\x10tavolo.people.v1\"j\n" +
+	"\x1dtavolo/people/v1/rights.proto\x12\x10tavolo.people.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"j\n" +
 	"\x10RightUsedRequest\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x1c\n" +
 	"\tworkspace\x18\x02 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x03 \x01(\tR\n" +
 	"initiative\"\x13\n" +
-	"\x11RightUsedResponseB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
+	"\x11RightUsedResponse\"h\n" +
+	"\x0eVisitorRequest\x12\x18\n" +
+	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x1c\n" +
+	"\tworkspace\x18\x02 \x01(\tR\tworkspace\x12\x1e\n" +
+	"\n" +
+	"initiative\x18\x03 \x01(\tR\n" +
+	"initiative\"\xf5\x01\n" +
+	"\x0fVisitorResponse\x12\x1c\n" +
+	"\tpseudonym\x18\x01 \x01(\tR\tpseudonym\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
+	"\x05giver\x18\x03 \x01(\tR\x05giver\x12\x1d\n" +
+	"\n" +
+	"giver_name\x18\x04 \x01(\tR\tgiverName\x12*\n" +
+	"\x11given_by_operator\x18\x05 \x01(\bR\x0fgivenByOperator\x12\x16\n" +
+	"\x06seated\x18\x06 \x01(\bR\x06seated\x127\n" +
+	"\tled_until\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\bledUntilB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
 
 var (
 	file_tavolo_people_v1_rights_proto_rawDescOnce sync.Once
@@ -149,17 +329,21 @@ func file_tavolo_people_v1_rights_proto_rawDescGZIP() []byte {
 	return file_tavolo_people_v1_rights_proto_rawDescData
 }
 
-var file_tavolo_people_v1_rights_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_tavolo_people_v1_rights_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_tavolo_people_v1_rights_proto_goTypes = []any{
-	(*RightUsedRequest)(nil),  // 0: tavolo.people.v1.RightUsedRequest
-	(*RightUsedResponse)(nil), // 1: tavolo.people.v1.RightUsedResponse
+	(*RightUsedRequest)(nil),      // 0: tavolo.people.v1.RightUsedRequest
+	(*RightUsedResponse)(nil),     // 1: tavolo.people.v1.RightUsedResponse
+	(*VisitorRequest)(nil),        // 2: tavolo.people.v1.VisitorRequest
+	(*VisitorResponse)(nil),       // 3: tavolo.people.v1.VisitorResponse
+	(*timestamppb.Timestamp)(nil), // 4: google.protobuf.Timestamp
 }
 var file_tavolo_people_v1_rights_proto_depIdxs = []int32{
-	0, // [0:0] is the sub-list for method output_type
-	0, // [0:0] is the sub-list for method input_type
-	0, // [0:0] is the sub-list for extension type_name
-	0, // [0:0] is the sub-list for extension extendee
-	0, // [0:0] is the sub-list for field type_name
+	4, // 0: tavolo.people.v1.VisitorResponse.led_until:type_name -> google.protobuf.Timestamp
+	1, // [1:1] is the sub-list for method output_type
+	1, // [1:1] is the sub-list for method input_type
+	1, // [1:1] is the sub-list for extension type_name
+	1, // [1:1] is the sub-list for extension extendee
+	0, // [0:1] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_people_v1_rights_proto_init() }
@@ -173,7 +357,7 @@ func file_tavolo_people_v1_rights_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_people_v1_rights_proto_rawDesc), len(file_tavolo_people_v1_rights_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

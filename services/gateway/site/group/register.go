@@ -73,6 +73,9 @@ func (s pageState) newDecisionsTab(
 		Years: yearOptions(pageURL, list.Extent), Pager: doc.NewPager(pageURL, list.Extent),
 		Links: []link{s.pageLink("page/unlogged", "/unlogged")}, Answers: s.pageLink("page/board-link", "/answers"),
 	}
+	if s.isEvaluator {
+		page.Links = append(page.Links, s.pageLink("page/visit-title", "/visit"))
+	}
 	if year := request.Page.GetYear(); year != 0 {
 		page.Answers.Href += "?year=" + doc.Itoa(year)
 	}

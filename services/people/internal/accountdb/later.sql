@@ -208,6 +208,30 @@ CREATE TABLE IF NOT EXISTS invitation_term (
 	ends       INTEGER NOT NULL   -- when the right ends that it gives
 ) STRICT, WITHOUT ROWID;
 
+-- Who made an invitation to a whole workspace, and who gave a right in one. NULL: the operator. No row: not known.
+CREATE TABLE IF NOT EXISTS invitation_giver (
+	invitation TEXT PRIMARY KEY REFERENCES invitation (id) ON DELETE CASCADE,
+	giver      TEXT REFERENCES account (id) ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS right_giver (
+	account    TEXT NOT NULL,
+	workspace  TEXT NOT NULL,
+	initiative TEXT NOT NULL,     -- always ''
+	giver      TEXT REFERENCES account (id) ON DELETE CASCADE,
+	PRIMARY KEY (account, workspace, initiative),
+	FOREIGN KEY (account, workspace, initiative) REFERENCES membership (account, workspace, initiative) ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
+
+-- When a person lost a right to facilitate or to administer.
+CREATE TABLE IF NOT EXISTS former_lead (
+	account    TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	workspace  TEXT NOT NULL,
+	initiative TEXT NOT NULL,     -- '': the whole workspace
+	ended      INTEGER NOT NULL,
+	PRIMARY KEY (account, workspace, initiative)
+) STRICT, WITHOUT ROWID;
+
 -- The language that a person chose for their pages.
 CREATE TABLE IF NOT EXISTS language (
 	account TEXT PRIMARY KEY REFERENCES account (id),

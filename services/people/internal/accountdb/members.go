@@ -75,6 +75,10 @@ func (c Conn) Membership(account, workspace, initiative string) (m Membership, e
 // SaveMembership inserts or updates a membership. The column "may" is the permission level, and "owed" is a change that
 // is waiting to be written to the event log.
 func (c Conn) SaveMembership(m Membership) error {
+	if err := c.NoteLeadEnds(m, m.Grant); err != nil {
+		return err
+	}
+
 	return c.Exec(`INSERT INTO membership (account, workspace, initiative, participant, may, owed, created)
 		VALUES (?, ?, ?, ?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET participant = excluded.participant, may = excluded.may, owed = excluded.owed`,

@@ -221,6 +221,12 @@ func (e *acceptInvitationRequest) raiseGrant(member accountdb.Membership) error 
 		return nil
 	}
 
+	if e.invitation.grant >= current.grant {
+		if err := e.noteGiver(member); err != nil {
+			return err
+		}
+	}
+
 	_, err := e.tx.Query(`SELECT ends FROM right_term WHERE account = ? AND workspace = ? AND initiative = ''`,
 		member.Account, member.Workspace).Find(&current.expiresAt)
 	if err != nil {
@@ -233,6 +239,17 @@ func (e *acceptInvitationRequest) raiseGrant(member accountdb.Membership) error 
 	}
 
 	return nil
+}
+
+// noteGiver stores nothing if it is not known who made the invitation.
+func (e *acceptInvitationRequest) noteGiver(member accountdb.Membership) error {
+	var giver string
+	isKnown, err := e.tx.Query(`SELECT coalesce(giver, '') FROM invitation_giver WHERE invitation = ?`, e.invitation.id).
+		Find(&giver)
+	if err != nil || !isKnown {
+		return err
+	}
+	return e.tx.SetGiver(member, giver)
 }
 
 // expiringGrant is a workspace-wide permission together with its expiry.

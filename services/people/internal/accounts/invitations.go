@@ -195,7 +195,12 @@ func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*
 		}
 
 		extraWorkspaces := req.Invitation.Also
-		return invitation.insert(tx, req.Secret, codeHash, extraWorkspaces)
+		if err := invitation.insert(tx, req.Secret, codeHash, extraWorkspaces); err != nil || invitation.Initiative != "" {
+			return err
+		}
+
+		return tx.Exec(`INSERT INTO invitation_giver (invitation, giver) SELECT ?1, nullif(?2, '')
+			WHERE ?2 = '' OR EXISTS (SELECT 1 FROM account WHERE id = ?2)`, invitation.id, req.Account)
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/accountdb"
+	"tavolo/services/people/internal/keys"
 )
 
 // beginDueErasures starts the erasures that are due, and returns the people to erase (the API calls them "leaving"). It
@@ -135,7 +136,12 @@ func (e *Eraser) complete(ctx context.Context, req *peoplev1.ForgetRequest) (*pe
 		return tx.Exec(`DELETE FROM leaving WHERE id = ?`, plan.id)
 	}
 
-	return &peoplev1.ForgetResponse{}, e.destroy(ctx, participants, deleteRows)
+	var erased []keys.AccountIn
+	for _, account := range accounts {
+		erased = append(erased, keys.AccountIn{Account: account, Workspace: plan.workspace})
+	}
+
+	return &peoplev1.ForgetResponse{}, e.destroy(ctx, erased, participants, deleteRows)
 }
 
 func (e *Eraser) addToList(p erasurePlan, accounts []string, participants []*peoplev1.Seat) error {
@@ -147,11 +153,14 @@ func (e *Eraser) addToList(p erasurePlan, accounts []string, participants []*peo
 	return nil
 }
 
-// destroy destroys the encryption keys of the given participants. It runs deleteRows in a transaction that also clears
+// destroy destroys the encryption keys of accounts and participants. It runs deleteRows in a transaction that also clears
 // the gateways' cached sign-ins. It then rewrites accounts.db, because SQLite may have left copies of the deleted rows.
 func (e *Eraser) destroy(
-	ctx context.Context, participants []*peoplev1.Seat, deleteRows func(*accountdb.Tx) error,
+	ctx context.Context, accounts []keys.AccountIn, participants []*peoplev1.Seat, deleteRows func(*accountdb.Tx) error,
 ) error {
+	if err := e.db.Keys.DestroyAccountKeys(ctx, accounts); err != nil {
+		return err
+	}
 	if err := e.db.Keys.DestroyParticipantKeys(ctx, participants); err != nil {
 		return err
 	}
@@ -169,9 +178,20 @@ func removeFromWorkspace(tx *accountdb.Tx, account, workspace string) error {
 		return nil
 	}
 
-	for _, table := range []string{"membership", "right_term"} {
+	for _, table := range []string{"membership", "right_term", "former_lead"} {
 		err := tx.Exec(`DELETE FROM `+table+` WHERE account = ? AND ? IN ('', workspace)`, account, workspace)
 		if err != nil {
+			return err
+		}
+	}
+
+	// Otherwise a later visit would name the person as the giver of a right again.
+	for _, statement := range []string{
+		`DELETE FROM right_giver WHERE giver = ? AND ? IN ('', workspace)`,
+		`DELETE FROM invitation_giver WHERE giver = ?1 AND invitation IN (SELECT id FROM invitation WHERE workspace = ?2
+			UNION SELECT invitation FROM invitation_place WHERE workspace = ?2)`,
+	} {
+		if err := tx.Exec(statement, account, workspace); err != nil {
 			return err
 		}
 	}
@@ -225,12 +245,14 @@ func (e *Eraser) repeatPastErasures(ctx context.Context) error {
 		return nil
 	}
 
+	var erasedAccounts []keys.AccountIn
 	var erasedParticipants []*peoplev1.Seat
 	for _, entry := range entries {
+		erasedAccounts = append(erasedAccounts, keys.AccountIn{Account: entry.Account, Workspace: entry.Workspace})
 		erasedParticipants = append(erasedParticipants, entry.participants()...)
 	}
 
-	return e.destroy(ctx, erasedParticipants, func(tx *accountdb.Tx) error {
+	return e.destroy(ctx, erasedAccounts, erasedParticipants, func(tx *accountdb.Tx) error {
 		for _, entry := range entries {
 			if err := removeFromWorkspace(tx, entry.Account, entry.Workspace); err != nil {
 				return err

@@ -118,7 +118,14 @@ func setGrant(tx *accountdb.Tx, req *peoplev1.SetGrantRequest) error {
 		}
 	}
 
-	return saveGrant(tx, member, change.Grant)
+	if err := saveGrant(tx, member, change.Grant); err != nil {
+		return err
+	}
+
+	if change.Initiative != "" || member.Grant == change.Grant {
+		return nil
+	}
+	return tx.SetGiver(member, req.Account)
 }
 
 // makeAdministrator gives an account the administrator permission in a workspace. The gateway sends this BelongRequest

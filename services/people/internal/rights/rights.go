@@ -36,6 +36,7 @@ func Endpoints(db *accountdb.DB, recovery signin.Recovery) []bus.Endpoint {
 		bus.Handle(peoplecall.WithdrawRight, elevated.revoke),
 		bus.Handle(peoplecall.RenewRight, elevated.renew),
 		bus.Handle(peoplecall.RecordRightUse, elevated.recordUse),
+		bus.Handle(peoplecall.Visitor, visitors{db}.describe),
 
 		bus.Handle(peoplecall.StoreToken, tokens.store),
 		bus.Handle(peoplecall.IdentifyToken, tokens.identify),
@@ -206,6 +207,9 @@ func revokeElevatedGrant(tx *accountdb.Tx, member accountdb.Membership) error {
 
 	member.Grant = remainingGrant(member)
 	if member.Grant == apiv1.Grant_GRANT_UNSPECIFIED {
+		if err := tx.NoteLeadEnds(member, member.Grant); err != nil {
+			return err
+		}
 		return tx.Exec(`DELETE FROM membership`+where, membershipKey...)
 	}
 

@@ -10,6 +10,7 @@ import (
 	"tavolo/internal/italy"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
@@ -94,6 +95,9 @@ func addFirstPageWords(ctx context.Context, ws *store.Workspace, page *evidence.
 
 	err := addWordings(ctx, ws, quotes)
 	if err == nil {
+		err = signVisits(ctx, ws, message.Visits)
+	}
+	if err == nil {
 		message.Proposals.Listed, err = listedProposals(ctx, ws, page.Proposals.Listed)
 	}
 	return err
@@ -116,6 +120,25 @@ func addWordings(ctx context.Context, ws *store.Workspace, quotes []*apiv1.Quote
 		}
 		for _, quote := range quotes {
 			quote.Wording = wordings[quote.Decision]
+		}
+	})
+}
+
+func signVisits(ctx context.Context, ws *store.Workspace, views []*apiv1.VisitView) error {
+	visits := make([]*initiative.Visit, len(views))
+	for i, view := range views {
+		group, err := ws.Get(ctx, aggregate.Initiative, view.Initiative)
+		if err != nil {
+			return err
+		}
+		visits[i] = group.Initiative.Visit(view.Number)
+	}
+
+	return ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+		for i, visit := range visits {
+			if visit != nil {
+				present.SignVisit(views[i], visit, decrypt)
+			}
 		}
 	})
 }

@@ -35,6 +35,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 		bus.Handle(query.ListGroupTasks, store.AtSequence(s, listTasks)),
 		bus.Handle(query.ListGroupDocuments, store.AtSequence(s, listDocuments)),
 		bus.Handle(query.ListUnloggedDecisions, store.AtSequence(s, listOutsideDecisions)),
+		bus.Handle(query.ListOwnVisits, store.AtSequence(s, listOwnVisits)),
 		bus.Handle(query.SearchGroup, store.AtSequence(s, index.Search)),
 	}
 }

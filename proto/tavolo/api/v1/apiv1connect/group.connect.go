@@ -61,6 +61,9 @@ const (
 	// GroupServiceListUnloggedDecisionsProcedure is the fully-qualified name of the GroupService's
 	// ListUnloggedDecisions RPC.
 	GroupServiceListUnloggedDecisionsProcedure = "/tavolo.api.v1.GroupService/ListUnloggedDecisions"
+	// GroupServiceListOwnVisitsProcedure is the fully-qualified name of the GroupService's
+	// ListOwnVisits RPC.
+	GroupServiceListOwnVisitsProcedure = "/tavolo.api.v1.GroupService/ListOwnVisits"
 	// GroupServiceSearchGroupProcedure is the fully-qualified name of the GroupService's SearchGroup
 	// RPC.
 	GroupServiceSearchGroupProcedure = "/tavolo.api.v1.GroupService/SearchGroup"
@@ -86,6 +89,8 @@ type GroupServiceClient interface {
 	ListGroupDocuments(context.Context, *v1.ListGroupDocumentsRequest) (*v1.ListGroupDocumentsResponse, error)
 	// ListUnloggedDecisions returns a page of reports of decisions that are not in the record, the latest first.
 	ListUnloggedDecisions(context.Context, *v1.ListUnloggedDecisionsRequest) (*v1.ListUnloggedDecisionsResponse, error)
+	// ListOwnVisits returns the visits that the caller made to the group as an evaluator.
+	ListOwnVisits(context.Context, *v1.ListOwnVisitsRequest) (*v1.ListOwnVisitsResponse, error)
 	// SearchGroup finds decisions, agenda items, minutes, tasks and joint documents by their words, the latest first.
 	SearchGroup(context.Context, *v1.SearchGroupRequest) (*v1.SearchGroupResponse, error)
 }
@@ -164,6 +169,13 @@ func NewGroupServiceClient(httpClient connect.HTTPClient, baseURL string, opts .
 			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 			connect.WithClientOptions(opts...),
 		),
+		listOwnVisits: connect.NewClient[v1.ListOwnVisitsRequest, v1.ListOwnVisitsResponse](
+			httpClient,
+			baseURL+GroupServiceListOwnVisitsProcedure,
+			connect.WithSchema(groupServiceMethods.ByName("ListOwnVisits")),
+			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+			connect.WithClientOptions(opts...),
+		),
 		searchGroup: connect.NewClient[v1.SearchGroupRequest, v1.SearchGroupResponse](
 			httpClient,
 			baseURL+GroupServiceSearchGroupProcedure,
@@ -185,6 +197,7 @@ type groupServiceClient struct {
 	listGroupTasks        *connect.Client[v1.ListGroupTasksRequest, v1.ListGroupTasksResponse]
 	listGroupDocuments    *connect.Client[v1.ListGroupDocumentsRequest, v1.ListGroupDocumentsResponse]
 	listUnloggedDecisions *connect.Client[v1.ListUnloggedDecisionsRequest, v1.ListUnloggedDecisionsResponse]
+	listOwnVisits         *connect.Client[v1.ListOwnVisitsRequest, v1.ListOwnVisitsResponse]
 	searchGroup           *connect.Client[v1.SearchGroupRequest, v1.SearchGroupResponse]
 }
 
@@ -269,6 +282,15 @@ func (c *groupServiceClient) ListUnloggedDecisions(ctx context.Context, req *v1.
 	return nil, err
 }
 
+// ListOwnVisits calls tavolo.api.v1.GroupService.ListOwnVisits.
+func (c *groupServiceClient) ListOwnVisits(ctx context.Context, req *v1.ListOwnVisitsRequest) (*v1.ListOwnVisitsResponse, error) {
+	response, err := c.listOwnVisits.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
 // SearchGroup calls tavolo.api.v1.GroupService.SearchGroup.
 func (c *groupServiceClient) SearchGroup(ctx context.Context, req *v1.SearchGroupRequest) (*v1.SearchGroupResponse, error) {
 	response, err := c.searchGroup.CallUnary(ctx, connect.NewRequest(req))
@@ -298,6 +320,8 @@ type GroupServiceHandler interface {
 	ListGroupDocuments(context.Context, *v1.ListGroupDocumentsRequest) (*v1.ListGroupDocumentsResponse, error)
 	// ListUnloggedDecisions returns a page of reports of decisions that are not in the record, the latest first.
 	ListUnloggedDecisions(context.Context, *v1.ListUnloggedDecisionsRequest) (*v1.ListUnloggedDecisionsResponse, error)
+	// ListOwnVisits returns the visits that the caller made to the group as an evaluator.
+	ListOwnVisits(context.Context, *v1.ListOwnVisitsRequest) (*v1.ListOwnVisitsResponse, error)
 	// SearchGroup finds decisions, agenda items, minutes, tasks and joint documents by their words, the latest first.
 	SearchGroup(context.Context, *v1.SearchGroupRequest) (*v1.SearchGroupResponse, error)
 }
@@ -372,6 +396,13 @@ func NewGroupServiceHandler(svc GroupServiceHandler, opts ...connect.HandlerOpti
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
+	groupServiceListOwnVisitsHandler := connect.NewUnaryHandlerSimple(
+		GroupServiceListOwnVisitsProcedure,
+		svc.ListOwnVisits,
+		connect.WithSchema(groupServiceMethods.ByName("ListOwnVisits")),
+		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+		connect.WithHandlerOptions(opts...),
+	)
 	groupServiceSearchGroupHandler := connect.NewUnaryHandlerSimple(
 		GroupServiceSearchGroupProcedure,
 		svc.SearchGroup,
@@ -399,6 +430,8 @@ func NewGroupServiceHandler(svc GroupServiceHandler, opts ...connect.HandlerOpti
 			groupServiceListGroupDocumentsHandler.ServeHTTP(w, r)
 		case GroupServiceListUnloggedDecisionsProcedure:
 			groupServiceListUnloggedDecisionsHandler.ServeHTTP(w, r)
+		case GroupServiceListOwnVisitsProcedure:
+			groupServiceListOwnVisitsHandler.ServeHTTP(w, r)
 		case GroupServiceSearchGroupProcedure:
 			groupServiceSearchGroupHandler.ServeHTTP(w, r)
 		default:
@@ -444,6 +477,10 @@ func (UnimplementedGroupServiceHandler) ListGroupDocuments(context.Context, *v1.
 
 func (UnimplementedGroupServiceHandler) ListUnloggedDecisions(context.Context, *v1.ListUnloggedDecisionsRequest) (*v1.ListUnloggedDecisionsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.GroupService.ListUnloggedDecisions is not implemented"))
+}
+
+func (UnimplementedGroupServiceHandler) ListOwnVisits(context.Context, *v1.ListOwnVisitsRequest) (*v1.ListOwnVisitsResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.GroupService.ListOwnVisits is not implemented"))
 }
 
 func (UnimplementedGroupServiceHandler) SearchGroup(context.Context, *v1.SearchGroupRequest) (*v1.SearchGroupResponse, error) {

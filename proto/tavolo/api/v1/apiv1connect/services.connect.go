@@ -152,6 +152,12 @@ const (
 	// InitiativeServiceGetInitiativeProcedure is the fully-qualified name of the InitiativeService's
 	// GetInitiative RPC.
 	InitiativeServiceGetInitiativeProcedure = "/tavolo.api.v1.InitiativeService/GetInitiative"
+	// InitiativeServiceRecordVisitProcedure is the fully-qualified name of the InitiativeService's
+	// RecordVisit RPC.
+	InitiativeServiceRecordVisitProcedure = "/tavolo.api.v1.InitiativeService/RecordVisit"
+	// InitiativeServiceWithdrawVisitProcedure is the fully-qualified name of the InitiativeService's
+	// WithdrawVisit RPC.
+	InitiativeServiceWithdrawVisitProcedure = "/tavolo.api.v1.InitiativeService/WithdrawVisit"
 	// SessionServicePrepareSessionProcedure is the fully-qualified name of the SessionService's
 	// PrepareSession RPC.
 	SessionServicePrepareSessionProcedure = "/tavolo.api.v1.SessionService/PrepareSession"
@@ -912,6 +918,11 @@ type InitiativeServiceClient interface {
 	GetTutoring(context.Context, *v11.GetTutoringRequest) (*v11.GetTutoringResponse, error)
 	// GetInitiative returns an initiative with its participants, sessions, items and decisions.
 	GetInitiative(context.Context, *v11.GetInitiativeRequest) (*v11.InitiativeView, error)
+	// RecordVisit records an evaluator's visit. The caller must be a person who reads the whole workspace and no more, has
+	// never had a seat in the initiative, and has not led it in the twelve months before the visit.
+	RecordVisit(context.Context, *v1.RecordVisit) (*v1.Receipt, error)
+	// WithdrawVisit takes one of the caller's own visits back.
+	WithdrawVisit(context.Context, *v1.WithdrawVisit) (*v1.Receipt, error)
 }
 
 // NewInitiativeServiceClient constructs a client for the tavolo.api.v1.InitiativeService service.
@@ -1072,6 +1083,18 @@ func NewInitiativeServiceClient(httpClient connect.HTTPClient, baseURL string, o
 			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 			connect.WithClientOptions(opts...),
 		),
+		recordVisit: connect.NewClient[v1.RecordVisit, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceRecordVisitProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("RecordVisit")),
+			connect.WithClientOptions(opts...),
+		),
+		withdrawVisit: connect.NewClient[v1.WithdrawVisit, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceWithdrawVisitProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("WithdrawVisit")),
+			connect.WithClientOptions(opts...),
+		),
 	}
 }
 
@@ -1101,6 +1124,8 @@ type initiativeServiceClient struct {
 	getOwnYear             *connect.Client[v11.GetOwnYearRequest, v11.OwnYear]
 	getTutoring            *connect.Client[v11.GetTutoringRequest, v11.GetTutoringResponse]
 	getInitiative          *connect.Client[v11.GetInitiativeRequest, v11.InitiativeView]
+	recordVisit            *connect.Client[v1.RecordVisit, v1.Receipt]
+	withdrawVisit          *connect.Client[v1.WithdrawVisit, v1.Receipt]
 }
 
 // OpenInitiative calls tavolo.api.v1.InitiativeService.OpenInitiative.
@@ -1319,6 +1344,24 @@ func (c *initiativeServiceClient) GetInitiative(ctx context.Context, req *v11.Ge
 	return nil, err
 }
 
+// RecordVisit calls tavolo.api.v1.InitiativeService.RecordVisit.
+func (c *initiativeServiceClient) RecordVisit(ctx context.Context, req *v1.RecordVisit) (*v1.Receipt, error) {
+	response, err := c.recordVisit.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// WithdrawVisit calls tavolo.api.v1.InitiativeService.WithdrawVisit.
+func (c *initiativeServiceClient) WithdrawVisit(ctx context.Context, req *v1.WithdrawVisit) (*v1.Receipt, error) {
+	response, err := c.withdrawVisit.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
 // InitiativeServiceHandler is an implementation of the tavolo.api.v1.InitiativeService service.
 type InitiativeServiceHandler interface {
 	// OpenInitiative creates a co-design process.
@@ -1369,6 +1412,11 @@ type InitiativeServiceHandler interface {
 	GetTutoring(context.Context, *v11.GetTutoringRequest) (*v11.GetTutoringResponse, error)
 	// GetInitiative returns an initiative with its participants, sessions, items and decisions.
 	GetInitiative(context.Context, *v11.GetInitiativeRequest) (*v11.InitiativeView, error)
+	// RecordVisit records an evaluator's visit. The caller must be a person who reads the whole workspace and no more, has
+	// never had a seat in the initiative, and has not led it in the twelve months before the visit.
+	RecordVisit(context.Context, *v1.RecordVisit) (*v1.Receipt, error)
+	// WithdrawVisit takes one of the caller's own visits back.
+	WithdrawVisit(context.Context, *v1.WithdrawVisit) (*v1.Receipt, error)
 }
 
 // NewInitiativeServiceHandler builds an HTTP handler from the service implementation. It returns
@@ -1525,6 +1573,18 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
+	initiativeServiceRecordVisitHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceRecordVisitProcedure,
+		svc.RecordVisit,
+		connect.WithSchema(initiativeServiceMethods.ByName("RecordVisit")),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceWithdrawVisitHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceWithdrawVisitProcedure,
+		svc.WithdrawVisit,
+		connect.WithSchema(initiativeServiceMethods.ByName("WithdrawVisit")),
+		connect.WithHandlerOptions(opts...),
+	)
 	return "/tavolo.api.v1.InitiativeService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case InitiativeServiceOpenInitiativeProcedure:
@@ -1575,6 +1635,10 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 			initiativeServiceGetTutoringHandler.ServeHTTP(w, r)
 		case InitiativeServiceGetInitiativeProcedure:
 			initiativeServiceGetInitiativeHandler.ServeHTTP(w, r)
+		case InitiativeServiceRecordVisitProcedure:
+			initiativeServiceRecordVisitHandler.ServeHTTP(w, r)
+		case InitiativeServiceWithdrawVisitProcedure:
+			initiativeServiceWithdrawVisitHandler.ServeHTTP(w, r)
 		default:
 			http.NotFound(w, r)
 		}
@@ -1678,6 +1742,14 @@ func (UnimplementedInitiativeServiceHandler) GetTutoring(context.Context, *v11.G
 
 func (UnimplementedInitiativeServiceHandler) GetInitiative(context.Context, *v11.GetInitiativeRequest) (*v11.InitiativeView, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.GetInitiative is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) RecordVisit(context.Context, *v1.RecordVisit) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.RecordVisit is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) WithdrawVisit(context.Context, *v1.WithdrawVisit) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.WithdrawVisit is not implemented"))
 }
 
 // SessionServiceClient is a client for the tavolo.api.v1.SessionService service.

@@ -1045,6 +1045,16 @@ export declare const GroupService: GenService<{
     output: typeof ListUnloggedDecisionsResponseSchema;
   },
   /**
+   * ListOwnVisits returns the visits that the caller made to the group as an evaluator.
+   *
+   * @generated from rpc tavolo.api.v1.GroupService.ListOwnVisits
+   */
+  listOwnVisits: {
+    methodKind: "unary";
+    input: typeof ListOwnVisitsRequestSchema;
+    output: typeof ListOwnVisitsResponseSchema;
+  },
+  /**
    * SearchGroup finds decisions, agenda items, minutes, tasks and joint documents by their words, the latest first.
    *
    * @generated from rpc tavolo.api.v1.GroupService.SearchGroup

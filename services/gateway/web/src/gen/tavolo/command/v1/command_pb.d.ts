@@ -18,6 +18,7 @@ import type { CloseInfluencePeriodJson, DrawnInfluenceJson, OpenInfluencePeriodJ
 import type { StateSourcesJson } from "./source_pb";
 import type { AdoptMinutesJson, AnswerConfirmationJson, EndMembershipJson, NoteMissedDeadlineJson, RequestConfirmationJson, ResumeMembershipJson } from "./commitments_pb";
 import type { ChangeTaskJson, NameManagementJson, RecordFollowUpJson, RecordMemberRequestJson, ReviewTaskJson } from "./request_pb";
+import type { RecordVisitJson, WithdrawVisitJson } from "./visit_pb";
 import type { EndInitiativeJson, ReopenInitiativeJson } from "./ending_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimJson, BoxJson, CharterJson, ChoiceJson, ElectorJson, LastWordJson, OutcomeJson, RoundJson, RuleJson, SelectionJson, TallyReportedJson } from "../../event/v1/decision_pb";
 import type { BallotPaperJson } from "../../event/v1/blind_pb";
@@ -1184,6 +1185,20 @@ export declare type CommandJson = {
    * @generated from field: tavolo.command.v1.ReviewTask review_task = 805;
    */
   reviewTask?: ReviewTaskJson;
+
+  /**
+   * See RecordVisit.
+   *
+   * @generated from field: tavolo.command.v1.RecordVisit record_visit = 850;
+   */
+  recordVisit?: RecordVisitJson;
+
+  /**
+   * See WithdrawVisit.
+   *
+   * @generated from field: tavolo.command.v1.WithdrawVisit withdraw_visit = 851;
+   */
+  withdrawVisit?: WithdrawVisitJson;
 
   /**
    * See AdoptMinutes.

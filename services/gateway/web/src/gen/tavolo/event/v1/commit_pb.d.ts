@@ -22,6 +22,7 @@ import type { InfluencePeriodClosedJson, InfluencePeriodOpenedJson, InfluenceSwi
 import type { SourcesStatedJson } from "./source_pb";
 import type { ConfirmationRequestedJson, DeadlineMissedJson, MembershipEndedJson, MembershipResumedJson, MinutesAdoptedJson } from "./commitments_pb";
 import type { ActTakenBackJson, ManagementNamedJson, MemberAskedJson, TaskReviewedJson } from "./request_pb";
+import type { VisitRecordedJson, VisitWithdrawnJson } from "./visit_pb";
 import type { InitiativeEndedJson, InitiativeReopenedJson } from "./ending_pb";
 
 /**
@@ -1286,6 +1287,20 @@ export declare type EventJson = {
   taskReviewed?: TaskReviewedJson;
 
   /**
+   * See VisitRecorded.
+   *
+   * @generated from field: tavolo.event.v1.VisitRecorded visit_recorded = 850;
+   */
+  visitRecorded?: VisitRecordedJson;
+
+  /**
+   * See VisitWithdrawn.
+   *
+   * @generated from field: tavolo.event.v1.VisitWithdrawn visit_withdrawn = 851;
+   */
+  visitWithdrawn?: VisitWithdrawnJson;
+
+  /**
    * See MinutesAdopted.
    *
    * @generated from field: tavolo.event.v1.MinutesAdopted minutes_adopted = 532;
@@ -1347,5 +1362,5 @@ export declare type EventJson = {
  *
  * @generated from enum tavolo.event.v1.Capacity
  */
-export declare type CapacityJson = "CAPACITY_UNSPECIFIED" | "CAPACITY_PARTICIPANT" | "CAPACITY_FACILITATOR" | "CAPACITY_IMPORT" | "CAPACITY_CLERK" | "CAPACITY_OPERATOR";
+export declare type CapacityJson = "CAPACITY_UNSPECIFIED" | "CAPACITY_PARTICIPANT" | "CAPACITY_FACILITATOR" | "CAPACITY_IMPORT" | "CAPACITY_CLERK" | "CAPACITY_OPERATOR" | "CAPACITY_EVALUATOR";
 

@@ -1,0 +1,93 @@
+package initiative_test
+
+import (
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider/decidertest"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+const plans, service = eventv1.Matter_MATTER_PLANS, eventv1.Matter_MATTER_SERVICE
+
+var visited = &eventv1.VisitRecorded{
+	Number: 1, Day: "2026-03-05", Asked: 3, Confirmed: []eventv1.Matter{plans}, Denied: []eventv1.Matter{service},
+	By: "e1", Evaluator: sealed, Organisation: sealed,
+}
+
+func asEvaluator(body proto.Message) *commandv1.Command {
+	return decidertest.Asked(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_EVALUATOR}, body)
+}
+
+func recordVisit() *commandv1.RecordVisit {
+	return &commandv1.RecordVisit{
+		Day: "2026-03-05", Asked: 3, Confirmed: []eventv1.Matter{plans}, Denied: []eventv1.Matter{service},
+		DecidedWithoutThem: new(false), By: "e1", Evaluator: words, Organisation: words,
+	}
+}
+
+func TestEvaluatorRecordsOneVisitEachDay(t *testing.T) {
+	t.Parallel()
+
+	scenario(t).Given(opened).When(asEvaluator(recordVisit())).Then(visited)
+	scenario(t).Given(opened, visited).When(asEvaluator(recordVisit())).Refused("visit/same-day")
+
+	second := proto.CloneOf(visited)
+	second.Number = 2
+	scenario(t).Given(opened, visited, &eventv1.VisitWithdrawn{Number: 1}).When(asEvaluator(recordVisit())).Then(second)
+
+	byColleague := recordVisit()
+	byColleague.By, second.By = "e2", "e2"
+	scenario(t).Given(opened, visited).When(asEvaluator(byColleague)).Then(second)
+}
+
+func TestIncompleteOrImpossibleVisitIsRefused(t *testing.T) {
+	t.Parallel()
+
+	type visit = commandv1.RecordVisit
+	for name, c := range map[string]struct {
+		change func(*visit)
+		code   string
+	}{
+		"tomorrow":           {func(v *visit) { v.Day = "2026-03-06" }, "visit/day"},
+		"over a year ago":    {func(v *visit) { v.Day = "2025-03-04" }, "visit/day"},
+		"no such day":        {func(v *visit) { v.Day = "2026-02-30" }, "visit/day"},
+		"two people":         {func(v *visit) { v.Asked = 2 }, "visit/asked"},
+		"a crowd":            {func(v *visit) { v.Asked = 201 }, "visit/asked"},
+		"yes and no":         {func(v *visit) { v.Denied = v.Confirmed }, "visit/answers"},
+		"no matter":          {func(v *visit) { v.Denied = []eventv1.Matter{0} }, "visit/answers"},
+		"last question open": {func(v *visit) { v.DecidedWithoutThem = nil }, "visit/answers"},
+		"no organisation":    {func(v *visit) { v.Organisation = nil }, "visit/organisation"},
+		"unsigned":           {func(v *visit) { v.Evaluator = nil }, "visit/not-evaluator"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			command := recordVisit()
+			c.change(command)
+			scenario(t).Given(opened).When(asEvaluator(command)).Refused(c.code)
+		})
+	}
+}
+
+func TestNoOtherCapacityRecordsOrWithdrawsVisits(t *testing.T) {
+	t.Parallel()
+
+	for number := range eventv1.Capacity_name {
+		if actor := (&eventv1.Actor{Capacity: eventv1.Capacity(number)}); actor.Capacity != eventv1.Capacity_CAPACITY_EVALUATOR {
+			scenario(t).Given(opened).When(decidertest.Asked(actor, recordVisit())).Refused("visit/not-evaluator")
+			scenario(t).Given(opened, visited).When(decidertest.Asked(actor, &commandv1.WithdrawVisit{Number: 1, By: "e1"})).
+				Refused("visit/not-evaluator")
+		}
+	}
+}
+
+func TestEvaluatorWithdrawsOnlyHerOwnVisit(t *testing.T) {
+	t.Parallel()
+
+	given, withdrawn := scenario(t).Given(opened, visited), &eventv1.VisitWithdrawn{Number: 1}
+	given.When(asEvaluator(&commandv1.WithdrawVisit{Number: 1, By: "e2"})).Refused("visit/not-yours")
+	given.When(asEvaluator(&commandv1.WithdrawVisit{Number: 2, By: "e1"})).Refused("visit/not-yours")
+	given.When(asEvaluator(&commandv1.WithdrawVisit{Number: 1, By: "e1"})).Then(withdrawn)
+	given.Given(withdrawn).When(asEvaluator(&commandv1.WithdrawVisit{Number: 1, By: "e1"})).Then()
+}
