@@ -77,6 +77,8 @@ func TestSuggestions_AreJoinedAndRanked(t *testing.T) {
 		"Nora Pini chiede che la sala resti aperta.":                                      "[1 likely]",
 		"Raj asked that sessions last two hours.":                                         "[1 likely]",
 		"We noted the director's decision to end the bus.":                                "[1 likely]",
+		"We take note of the director's decision to end the bus.":                         "[1 likely]",
+		"Prendiamo atto della decisione del direttore.":                                   "[1 likely]",
 		"Olga Fonte ha deciso di chiudere il laboratorio.":                                "[1 likely]",
 		"La direzione comunica che il bus del sabato è soppresso.":                        "[1 likely]",
 		"Ada ricorda che il Comune ha approvato il bilancio l'anno scorso.":               "[1 quiet]",

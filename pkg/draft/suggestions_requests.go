@@ -13,8 +13,8 @@ var (
 		`|\b(?:asks|asked) (?:for|that)\b`)
 	// outsideDecisionPattern matches a report that someone has decided: "Il direttore ha deciso".
 	outsideDecisionPattern = lazy(`(?i)\b(?:ha|hanno) (?:deciso|stabilito|disposto) (?:di|che)\b|\b(?:has|have) decided\b` +
-		`|\b(?:prende|preso) atto della (?:decisione|scelta)|\b` + authorityExpr + ` (?:comunica|annuncia|announced?s?) (?:che|that)\b` +
-		`|\b` + authorityExpr + ` decided\b|\bnote[ds] the (?:\S+ )?decision\b`)
+		`|\b(?:prend(?:e|iamo|ono)|preso) atto della (?:decisione|scelta)|\b` + authorityExpr + ` (?:comunica|annuncia|announced?s?) (?:che|that)\b` +
+		`|\b` + authorityExpr + ` decided\b|\b(?:note[ds]|(?:take[sn]?|took) note of) the (?:\S+ )?decision\b`)
 	// otherDayPattern matches a reference to an earlier time: "l'anno scorso", "last month".
 	otherDayPattern = lazy(`(?i)\bscors[oa]\b|\blast (?:time|week|month|year|meeting)\b`)
 )
