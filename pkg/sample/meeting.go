@@ -74,6 +74,12 @@ func (y Year) generateInitiative(
 ) Initiative {
 	yearEnd := time.Date(y.Calendar+1, 1, 1, 0, 0, 0, 0, time.UTC)
 	g := &generator{roster: newRoster(department, rng), rng: rng, yearEnd: yearEnd, goodFaith: department.goodFaith}
+	if y.Practice == AsSurveyed {
+		g.matter = minutes.MatterService
+		if initiative.Scope == minutes.ScopeStrategicPlanning {
+			g.matter = minutes.MatterPlans
+		}
+	}
 
 	var proceduresBySession [][]decisionProcedure // two to five decisions each; the last session may have fewer
 	for procedures := counts.randomProcedures(department, rng); len(procedures) > 0; {
@@ -135,6 +141,11 @@ func (g *generator) fillMeeting(
 	priorItemCount := len(g.earlierItems)
 	g.revisitedItemIDs = map[string]bool{}
 	for index, procedure := range procedures {
+		if procedure == smallAgreement {
+			file.Items = append(file.Items, g.smallItem(sessionIndex, index))
+			continue
+		}
+
 		item, earlyProposals := g.generateItem(sessionIndex, index, procedure, sinceLastSession, priorItemCount)
 		file.Items = append(file.Items, item)
 		meeting.Ahead = append(meeting.Ahead, earlyProposals...)
@@ -169,6 +180,8 @@ type generator struct {
 	newcomerID string
 	// talksUntilAgreed is true if the current session records agreements instead of votes where it can.
 	talksUntilAgreed bool
+	// matter is what the group's decisions state, apart from small agreements. It may be empty.
+	matter minutes.Matter
 }
 
 func (g *generator) chance(percent int) bool { return g.rng.IntN(100) < percent }
@@ -189,8 +202,8 @@ func (g *generator) chooseAttendees(isFirstSession bool) []minutes.Participant {
 func (g *generator) generateItem(
 	sessionIndex, itemIndex int, procedure decisionProcedure, sinceLastSession time.Duration, priorItemCount int,
 ) (minutes.Item, []EarlyProposal) {
-	id := fmt.Sprintf("i%03d-%d", sessionIndex+1, itemIndex+1)
-	item := minutes.Item{ID: id, Title: pick(g.rng, italianTexts().Topics).Title, ProposedBy: g.proposer()}
+	id := itemID(sessionIndex, itemIndex)
+	item := minutes.Item{ID: id, Title: pick(g.rng, g.topics()).Title, ProposedBy: g.proposer()}
 
 	var proposalsBeforeSession []EarlyProposal
 	reusesID := false
@@ -212,7 +225,7 @@ func (g *generator) generateItem(
 
 	// Sometimes add a further proposal that is not admitted to the agenda.
 	if proposer := g.proposer(); canProposeEarly(proposer) && g.chance(g.chances().itemRefused) {
-		refusedItem := minutes.Item{ID: id + "x", Title: pick(g.rng, italianTexts().Topics).Title, ProposedBy: proposer}
+		refusedItem := minutes.Item{ID: id + "x", Title: pick(g.rng, g.topics()).Title, ProposedBy: proposer}
 		rejected := g.newEarlyProposal(refusedItem, sinceLastSession)
 		rejected.Refused, rejected.Reason = true, g.pick(italianTexts().RefusalReasons)
 		proposalsBeforeSession = append(proposalsBeforeSession, rejected)
@@ -220,11 +233,18 @@ func (g *generator) generateItem(
 
 	item.Contributions = g.contributions(procedure)
 	item.Decisions = []minutes.Decision{g.generateDecision(fmt.Sprint("d", itemIndex+1), procedure)}
-	topicIndex := slices.IndexFunc(italianTexts().Topics, func(t itemTopic) bool { return t.Title == item.Title })
-	topic := italianTexts().Topics[topicIndex]
+	topicIndex := slices.IndexFunc(g.topics(), func(t itemTopic) bool { return t.Title == item.Title })
+	topic := g.topics()[topicIndex]
 	item.Decisions[0].Question = topic.Questions[sessionIndex%len(topic.Questions)]
+	if charter := item.Decisions[0].Charter; charter != nil {
+		charter.Matter = g.matter
+	}
 
 	return item, proposalsBeforeSession
+}
+
+func itemID(sessionIndex, itemIndex int) string {
+	return fmt.Sprintf("i%03d-%d", sessionIndex+1, itemIndex+1)
 }
 
 func (g *generator) newEarlyProposal(item minutes.Item, sinceLastSession time.Duration) EarlyProposal {

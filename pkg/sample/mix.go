@@ -1,6 +1,9 @@
 package sample
 
-import "math/rand/v2"
+import (
+	"math/rand/v2"
+	"slices"
+)
 
 // This file chooses the procedures of an initiative's decisions. An initiative's median role is the highest role that
 // service users had in at least half of its decisions (see package role), so only the number of decisions with each
@@ -26,6 +29,8 @@ type decisionCounts struct {
 	consulted int
 	undecided int
 	none      int
+	// small counts further agreements on the group's own activities.
+	small int
 }
 
 // splitDecisions decides in how many of n decisions service users decide, are consulted or have no say, so that their
@@ -67,6 +72,7 @@ const (
 	onlyUsersVote                              // the decision is delegated to the service users
 	secretBallot                               // like jointMajority, but only the totals are recorded
 	proxyBetweenUsers                          // like doubleMajority, but one service user is another's proxy
+	smallAgreement                             // everyone agrees on one of the group's own activities
 	// Decision procedures in which service users are in effect only consulted.
 	usersAdvise         // users give advice, and professionals vote
 	ratified            // users vote, but the director has the last word
@@ -132,6 +138,7 @@ func (m decisionCounts) randomProcedures(department department, rng *rand.Rand) 
 		appendRandomProcedures(m.undecided, proceduresByUserRole.undecided)
 	}
 
+	procedures = append(procedures, slices.Repeat([]decisionProcedure{smallAgreement}, m.small)...)
 	rng.Shuffle(len(procedures), func(i, j int) { procedures[i], procedures[j] = procedures[j], procedures[i] })
 	return procedures
 }

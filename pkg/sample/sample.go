@@ -7,6 +7,7 @@
 //	meeting.go   the sessions of an initiative as minutes files, and the items proposed before a session
 //	vote.go      one decision by a given procedure: charter, electorate, ballots and follow-up
 //	talk.go      a group's first meeting, with notes and agreements
+//	small.go     the small agreements of a planning table
 //	practice.go  honest (honest.go) and tokenistic (tokenism.go) departments, to test the evaluation's warnings
 //	untold.go    events that minutes omit: rounds of consent, replaced rules, and decisions made elsewhere
 //	history.go   many years of one department, instead of one year of many departments
@@ -185,8 +186,8 @@ var topics = []struct {
 }
 
 // generateInitiatives generates the initiatives (projects) of a department and divides its decisions among them. About
-// a third of the decisions go to strategic planning, the subject of the published survey. The rest go to one to three
-// other initiatives. A department that only pretends to involve service users gets a single initiative.
+// a third of the decisions are on plans, the subject of the published survey. The rest go to the planning table's small
+// agreements and to one to three other initiatives. A department that only pretends to involve service users gets a single initiative.
 func (y Year) generateInitiatives(department department, rng *rand.Rand) []Initiative {
 	if department.sham != nil {
 		return []Initiative{y.generateTokenistic(department, rng)}
@@ -203,11 +204,16 @@ func (y Year) generateInitiatives(department department, rng *rand.Rand) []Initi
 		ID: "piano", Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning, Stage: pick(rng, stages),
 	}
 	planningDecisionsByRole := department.userRole.splitDecisions(planningDecisions)
+	otherDecisions := department.decisionCount - planningDecisions
+	if y.Practice == AsSurveyed {
+		planningDecisionsByRole.small = otherDecisions * smallPercent / 100
+		otherDecisions -= planningDecisionsByRole.small
+	}
 	initiatives := []Initiative{y.generateInitiative(department, plan, planningDecisionsByRole, rng)}
 
 	chosenTopics := rng.Perm(len(topics))[:1+rng.IntN(3)]
 	equalWeights := slices.Repeat([]float64{1}, len(chosenTopics))
-	for n, decisionCount := range apportion(department.decisionCount-planningDecisions, equalWeights) {
+	for n, decisionCount := range apportion(otherDecisions, equalWeights) {
 		if decisionCount == 0 {
 			continue
 		}
@@ -238,7 +244,7 @@ type itemTopic struct {
 
 // italianTexts returns lists of invented Italian titles, names and reasons, from which the generator picks at random.
 var italianTexts = sync.OnceValue(func() (pools struct {
-	Topics                                                            []itemTopic
+	Topics, PlanTopics, SmallTopics                                   []itemTopic
 	FirstNames, RefusalReasons, AmendedProposals, UnrecordedDecisions []string
 }) {
 	if err := json.Unmarshal(textsJSON, &pools); err != nil {

@@ -168,6 +168,10 @@ func TestMake_DepartmentsReachIntendedRoles(t *testing.T) {
 		for _, r := range recordYear(t, year.Make()) {
 			decisions += len(r.Decisions)
 			departments = append(departments, r.Department(evidence.Strict, time.Time{}, time.Time{}))
+			page := r.Reading(nil).PeriodData(evidence.Strict, time.Time{}, time.Time{}, r.AsOf).FirstPage(r.AsOf)
+			if own := page.Rows[2].Roles.Cases(); own < role.LeastIncluded {
+				t.Errorf("a department has %d small agreements, want a row of them", own)
+			}
 		}
 
 		table, err := evidence.Table3(departments, n, 0)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -184,6 +185,7 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	e.answer(1, true, "Mino", "Olga")
 	e.answer(2, true, "Ada", "Mino")
 	e.answer(2, false, "Piero")
+	e.answer(3, true, "Ada")
 
 	expectVouching := func(when string, want *apiv1.Vouching) {
 		t.Helper()
@@ -193,9 +195,20 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	}
 	expectVouching("before the count", &apiv1.Vouching{OnNoteTakersWord: 4})
 	e.openNextMeeting(4)
-	expectVouching("after the count", &apiv1.Vouching{ConfirmedByUsers: 1, OnNoteTakersWord: 3, AnswersWithheld: true})
+	expectVouching("after the count", &apiv1.Vouching{OnNoteTakersWord: 4, AnswersWithheld: true})
 	e.send(e.devices["Marta"], &commandv1.AdoptMinutes{Workspace: DSM, Session: notedSession, InSession: marchSession})
-	expectVouching("after the approval", &apiv1.Vouching{ConfirmedByUsers: 1, InApprovedMinutes: 3, AnswersWithheld: true})
+	expectVouching("after the approval", &apiv1.Vouching{InApprovedMinutes: 4, AnswersWithheld: true})
+
+	// One service user alone confirms nothing, and a member reads only the word.
+	afterTheQuarter := &apiv1.ListHeadlinesRequest{
+		Workspace: DSM, Initiative: Orari, Period: &apiv1.EvidencePeriod{AsOf: timestamppb.New(time.Now().AddDate(0, 4, 0))},
+	}
+	for reader, want := range map[*Browser]*uint32{e.operator: proto.Uint32(2), e.devices["Ada"]: nil} {
+		row := MustCallAs[apiv1.ListHeadlinesResponse](reader, afterTheQuarter).Headlines[0].FirstPage.Rows[2]
+		if row.Word != "not_confirmed" || !cmp.Equal(row.Parts[0].Confirmed, want) || row.Parts[1].Kind != "questioned" {
+			t.Errorf("after the quarter the row is %v, want two of four confirmed and one questioned", row)
+		}
+	}
 
 	isDenial := func(c *apiv1.Caution) bool {
 		return c.Code == string(evidence.Denied) && slices.Equal(c.Decisions, []string{agreementID(2)})
@@ -203,8 +216,7 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	if got := e.headline(e.devices["Ada"]); got.Basis.Vouching != nil || !slices.ContainsFunc(got.Cautions, isDenial) {
 		t.Errorf("a member reads %v, want the denied agreement, and not who vouches", got)
 	}
-	e.operator.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK,
-		"Decisive roles that service users confirmed themselves: 1.", "For 1 of 4 agreements")
+	e.operator.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "For 1 of 4 agreements")
 
 	archive := e.operator.ExpectPage("/v1/workspaces/"+DSM+"/export/tavolo-data.zip", nil, http.StatusOK)
 	RecomputeArchive(t, []byte(archive))

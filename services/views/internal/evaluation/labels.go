@@ -39,8 +39,12 @@ func (s *selection) readInitiatives(ctx context.Context, ws *store.Workspace) ([
 	return initiatives, err
 }
 
+// isOfGroup is an SQL condition on the column initiative, which leaves out the rows of the department itself.
+const isOfGroup = `initiative IN (SELECT key FROM aggregate WHERE kind = 'initiative')`
+
 func selectInitiatives(ctx context.Context, ws *store.Workspace) (initiatives []labelledInitiative, err error) {
-	query := sqlq.On(ctx, ws.DB).Query(`SELECT initiative, since, at, scope, area, stage, advises FROM label ORDER BY 1, 2`)
+	query := sqlq.On(ctx, ws.DB).Query(`SELECT initiative, since, at, scope, area, stage, advises FROM label
+		WHERE `+isOfGroup+` ORDER BY 1, 2`)
 	var initiativeID string
 	var labelledAtMilli int64
 	var label initiative.Classification

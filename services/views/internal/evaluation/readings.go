@@ -83,8 +83,11 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 		return nil, err
 	}
 
-	query := sqlq.On(ctx, d.DB).Query(
-		`SELECT initiative, seq, last_at FROM pulse ORDER BY initiative`)
+	statement := `SELECT initiative, seq, last_at FROM pulse`
+	if s.onlyPublic {
+		statement += ` WHERE ` + isOfGroup
+	}
+	query := sqlq.On(ctx, d.DB).Query(statement + ` ORDER BY initiative`)
 	var row initiativeProgress
 	progressRows, err := sqlq.Select(query, &row, &row.initiativeID, &row.seq, &row.lastEventAt)
 	if err != nil {
