@@ -7,9 +7,9 @@ import (
 	"strconv"
 
 	"tavolo/internal/outcometext"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -31,7 +31,7 @@ func (p yearPage) Render(w io.Writer, frame doc.Frame) error {
 
 var roleHeadings = []struct{ role, key string }{
 	{"decisive", "page/year-decisive"}, {"consultative", "page/year-consultative"},
-	{"none", "page/year-none"}, {"other", "page/year-other"},
+	{"none", "page/year-none"}, {"other", "page/year-other"}, {"questioned", "page/year-questioned"},
 }
 
 var proposalStates = map[string]string{
@@ -49,12 +49,7 @@ func showYear(r *site.Request) error {
 		return err
 	}
 
-	summaries, err := loadSummaries(r, target.Workspace, target.Initiative, year)
-	if err != nil {
-		return err
-	}
-
-	page := buildYearPage(r.Locale(), target.Workspace, target.Initiative, year, summaries)
+	page := buildYearPage(r.Locale(), target.Workspace, target.Initiative, year)
 	if participant != r.Caller().ParticipantIn(target) {
 		people, err := loadRoster(r)
 		if err != nil {
@@ -66,30 +61,15 @@ func showYear(r *site.Request) error {
 	return r.Show(http.StatusOK, page)
 }
 
-// loadSummaries returns what came of the year's outcomes, by their id.
-func loadSummaries(r *site.Request, workspace, initiative string, year *apiv1.OwnYear) (map[string]*feedv1.Summary, error) {
-	const largestPage = 200
-
-	summaries := map[string]*feedv1.Summary{}
-	for number, hasMore := uint32(1), len(year.Decisions) > 0; hasMore; number++ {
-		list, err := rpc.ListGroupDecisions.Call(r.Context(), r.API, &apiv1.ListGroupDecisionsRequest{
-			Workspace: workspace, Initiative: initiative, Page: &apiv1.ListPage{Number: number, Size: largestPage, Year: year.Year},
-		})
-		if err != nil {
-			return nil, err
-		}
-
-		for _, row := range list.Decisions {
-			summaries[row.Decision.GetId()] = row.Decision.GetSummary()
-		}
-		hasMore = number < list.Extent.GetPages()
+// headingOf keeps a questioned agreement apart, so that the member who denied it does not read that they decided it.
+func headingOf(d *apiv1.OwnDecision) string {
+	if label := d.Summary.GetLabel(); decision.Label(label) == decision.LabelQuestioned {
+		return label
 	}
-	return summaries, nil
+	return d.Role
 }
 
-func buildYearPage(
-	loc doc.Locale, workspace, initiative string, year *apiv1.OwnYear, summaries map[string]*feedv1.Summary,
-) yearPage {
+func buildYearPage(loc doc.Locale, workspace, initiative string, year *apiv1.OwnYear) yearPage {
 	title := func(text string) string { return cmp.Or(typed.Isolate(text), loc.Say("page/year-no-title")) }
 	page := yearPage{
 		Title: loc.Say("page/year-own", "year", year.Year), Summary: loc.Say("page/year-nothing"),
@@ -102,10 +82,10 @@ func buildYearPage(
 	for _, heading := range roleHeadings {
 		var rows []doc.Row
 		for _, d := range year.Decisions {
-			if d.Role == heading.role {
+			if headingOf(d) == heading.role {
 				rows = append(rows, doc.Row{
 					Title: title(d.Wording), Href: doc.DecisionAddress(workspace, d.Id), Note: loc.Date(d.At),
-					Status: loc.Outcome(summaries[d.Id]),
+					Status: loc.Outcome(d.Summary),
 				})
 			}
 		}

@@ -14,7 +14,7 @@ func TestYearPage_DoesNotCallAMissingTitleDeleted(t *testing.T) {
 
 	page := buildYearPage("en", "dsm", "orari", &apiv1.OwnYear{
 		Year: 2025, Decisions: []*apiv1.OwnDecision{{Id: "orari:s1:d1", Role: "decisive", At: timestamppb.Now()}},
-	}, nil)
+	})
 	if got, want := page.Sections[0].Rows[0].Title, "No title available"; got != want {
 		t.Errorf("title = %q, want %q", got, want)
 	}
@@ -26,7 +26,7 @@ func TestYearPage_DoesNotCallAnOpinionApproved(t *testing.T) {
 	page := buildYearPage("en", "dsm", "orari", &apiv1.OwnYear{Proposals: []*apiv1.OwnProposal{{
 		Decision: "orari:s1:d1", State: "adopted",
 		Summary: &feedv1.Summary{State: "adopted", Kind: "request", Label: "waiting", Request: &feedv1.RequestSummary{}},
-	}}}, nil)
+	}}})
 	if got, want := page.Sections[0].Rows[0].Status.Text, "Waiting for management"; got != want {
 		t.Errorf("badge = %q, want %q", got, want)
 	}

@@ -81,8 +81,9 @@ func appendOwnDecisions(own []*apiv1.OwnDecision, decisions []*apiv1.DecisionRol
 		if i := slices.IndexFunc(own, func(other *apiv1.OwnDecision) bool { return other.Id == id }); i >= 0 {
 			own[i].Role = string(personroles.Stronger(role.Role(own[i].Role), role.Role(judgement.Role)))
 		} else {
+			d.Summary.Tally = nil
 			own = append(own, &apiv1.OwnDecision{
-				Id: id, Wording: d.Summary.GetWording(), Role: judgement.Role, At: d.Summary.GetDecidedAt(),
+				Id: id, Wording: d.Summary.Wording, Role: judgement.Role, At: d.Summary.DecidedAt, Summary: d.Summary,
 			})
 		}
 	}

@@ -13,6 +13,7 @@ const roles: [string, Key][] = [
   ["consultative", "web/year-consultative"],
   ["none", "web/year-none"],
   ["other", "web/year-other"],
+  ["questioned", "web/year-questioned"],
 ];
 
 // The states of a proposal without a decision.
@@ -71,9 +72,12 @@ export function OwnYear({ seat, groupTitle }: { seat: Seat; groupTitle: string |
   );
 }
 
+// A member who denied an agreement must not read that they decided it.
+const kindOf = ({ role, summary }: OwnDecisionJson) => (summary?.label === "questioned" ? "questioned" : role);
+
 function RoleBar({ decisions }: { decisions: OwnDecisionJson[] }) {
   const counts = roles
-    .map(([role, text]) => ({ role, text, n: decisions.filter((decision) => decision.role === role).length }))
+    .map(([role, text]) => ({ role, text, n: decisions.filter((decision) => kindOf(decision) === role).length }))
     .filter(({ n }) => n > 0);
   return (
     <div>
