@@ -28,7 +28,7 @@ func (e *notedMeeting) agree(n int) {
 	e.t.Helper()
 	e.send(e.devices["Marta"], &commandv1.RecordAgreement{
 		Workspace: DSM, Decision: agreementID(n), Item: tripItem, Wording: ClearText("Andiamo al lago."),
-		LastWord: eventv1.LastWord_LAST_WORD_GROUP,
+		LastWord: eventv1.LastWord_LAST_WORD_GROUP, Matter: eventv1.Matter_MATTER_GROUP,
 	})
 }
 

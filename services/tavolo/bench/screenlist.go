@@ -59,7 +59,7 @@ const todaySuffix = ", today"
 var reportNamePattern = regexp.MustCompile(strings.Join([]string{
 	`report`, `export`, `snapshot`, `open-data`, `/me/data`, `coding`, `\{initiative\}/roles`,
 	`EvidenceService/(GetFigures|ListTrends|ListShares|Compare|GetTable3|ListEvents|ListRevisions)`,
-	`figures\.txt`, `^/public/\{workspace\}/figures`,
+	`figures\.txt`, `/audit`, `^/public/\{workspace\}/figures`,
 	`findings`, `ListFindings`, `ListHeadlines`, `ListPersonRoles`, // they count all years of their period
 }, "|"))
 
