@@ -1,10 +1,8 @@
 package evidence
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"tavolo/pkg/domain/role"
 )
@@ -104,7 +102,7 @@ const (
 	BySession    Level = "session"
 	ByInitiative Level = "initiative"
 	ByWorkspace  Level = "workspace"
-	ByQuarter    Level = "quarter" // groups by workspace and calendar quarter (UTC)
+	ByQuarter    Level = "quarter" // groups by workspace and calendar quarter
 )
 
 // SummarizeBy summarizes roles per session, department or other level. Each Line gives someone's role in one decision.
@@ -141,24 +139,6 @@ func (l *Line) key(level Level) string {
 	default:
 		return l.Workspace
 	}
-}
-
-// Quarter returns the calendar quarter of at in UTC, in the form "2026-Q1".
-func Quarter(at time.Time) string {
-	at = at.UTC()
-	quarterNumber := (at.Month()-time.January)/monthsPerQuarter + 1
-	return fmt.Sprintf("%d-Q%d", at.Year(), quarterNumber)
-}
-
-// ParseQuarter returns the start of a quarter that Quarter has named.
-func ParseQuarter(key string) (time.Time, error) {
-	var year, number int
-	_, err := fmt.Sscanf(key, "%d-Q%d", &year, &number)
-	start := time.Date(year, time.Month(number*monthsPerQuarter-2), 1, 0, 0, 0, 0, time.UTC)
-	if err != nil || Quarter(start) != key {
-		return time.Time{}, fmt.Errorf("parse quarter %q: want a form such as 2026-Q1", key)
-	}
-	return start, nil
 }
 
 // OverDepartments combines the statistical summaries of several departments. The overall role is the median of their

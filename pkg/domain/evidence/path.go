@@ -50,7 +50,7 @@ type StepCount struct {
 	LostItems []string
 }
 
-// Month is a calendar month in UTC.
+// Month is a calendar month in Italy.
 type Month struct {
 	Start    time.Time
 	Meetings int
@@ -273,9 +273,9 @@ func (facts *Reading) months(from, to, asOf time.Time) (months []Month) {
 		meetings[facts.sessions[i].id] = facts.sessions[i].openedAt
 	}
 
-	first, last := monthStart(from.Add(MaxZoneOffset)), monthStart(asOf)
+	first, last := MonthStart(from), MonthStart(asOf)
 	if !to.IsZero() && !to.After(asOf) {
-		last = monthStart(to.Add(-time.Nanosecond))
+		last = LastMonth(to)
 	}
 	if from.IsZero() {
 		first = last.AddDate(0, 1, 0)
@@ -284,9 +284,13 @@ func (facts *Reading) months(from, to, asOf time.Time) (months []Month) {
 	meetingsByMonth := map[time.Time]int{}
 	for _, at := range meetings {
 		if inPeriod(at, from, to) {
-			meetingsByMonth[monthStart(at)]++
-			if at.Before(first) {
-				first = monthStart(at)
+			month := MonthStart(at)
+			meetingsByMonth[month]++
+			if month.Before(first) {
+				first = month
+			}
+			if month.After(last) && !at.After(asOf) {
+				last = month
 			}
 		}
 	}
@@ -296,9 +300,4 @@ func (facts *Reading) months(from, to, asOf time.Time) (months []Month) {
 	}
 	slices.Reverse(months)
 	return months
-}
-
-func monthStart(at time.Time) time.Time {
-	at = at.UTC()
-	return time.Date(at.Year(), at.Month(), 1, 0, 0, 0, 0, time.UTC)
 }

@@ -6,7 +6,7 @@ import (
 	"tavolo/pkg/domain/role"
 )
 
-// QuarterRoles counts a department's roles by the start of their quarter in UTC. It has no empty quarters.
+// QuarterRoles counts a department's roles by the start of their quarter. It has no empty quarters.
 type QuarterRoles map[time.Time]RoleCount
 
 // Add counts n decisions that closed at the given time with the role r.

@@ -20,7 +20,7 @@ const minVotesForExactWinRate = 5
 
 // ForEvaluators returns a copy of the facts without the data that could reveal how individuals voted.
 //
-// The copy says whether service users won a vote only in calendar quarters (UTC) that meet all of these conditions:
+// The copy says whether service users won a vote only in calendar quarters that meet all of these conditions:
 //   - The quarter lies between from and to, and has ended by asOf.
 //   - In at least minVotesForExactWinRate of its votes, the totals do not reveal how the users voted.
 //   - The users won some of these votes and lost some. Otherwise each result would be known.
@@ -30,7 +30,7 @@ const minVotesForExactWinRate = 5
 func (facts *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 	redacted := *facts
 	redacted.decisions, redacted.redacted = slices.Clone(facts.decisions), true
-	to = facts.roundUpToQuarter(to)
+	from = facts.roundDownToQuarter(from)
 
 	for n, whoCountsAsUser := range userDefinitions {
 		winRateByQuarter := facts.secretWinRateByQuarter(whoCountsAsUser)
@@ -60,24 +60,20 @@ func (facts *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 	return &redacted
 }
 
-// MaxZoneOffset is how long before midnight in UTC an Italian day ends, at most. Periods have Italian days, and months
-// and quarters those of UTC.
-const MaxZoneOffset = 2 * time.Hour
-
-// roundUpToQuarter lets a period that ends with an Italian quarter include the whole quarter. It does so only if that
-// adds no decision, because the difference between two responses would otherwise reveal that decision.
-func (facts *Reading) roundUpToQuarter(to time.Time) time.Time {
-	end := quarterStart(to.Add(MaxZoneOffset))
-	if to.IsZero() || !end.After(to) {
-		return to
+// roundDownToQuarter lets a period that begins with a quarter of UTC include the whole Italian quarter. It does so only
+// if that adds no decision, because the difference between two responses would otherwise reveal that decision.
+func (facts *Reading) roundDownToQuarter(from time.Time) time.Time {
+	start := quarterStart(from)
+	if from.IsZero() || from.Sub(start) > MaxZoneOffset {
+		return from
 	}
 
 	for i := range facts.decisions {
-		if closedAt := facts.decisions[i].closedAt; !closedAt.Before(to) && closedAt.Before(end) {
-			return to
+		if inPeriod(facts.decisions[i].closedAt, start, from) {
+			return from
 		}
 	}
-	return end
+	return start
 }
 
 // secretWinRateByQuarter returns the service users' win rate, keyed by the start of the quarter. It skips the votes
@@ -96,15 +92,6 @@ func (facts *Reading) secretWinRateByQuarter(whoCountsAsUser string) map[time.Ti
 	}
 
 	return winsByQuarter
-}
-
-const monthsPerQuarter = 3
-
-// quarterStart returns the start of the calendar quarter (UTC) that contains at.
-func quarterStart(at time.Time) time.Time {
-	at = at.UTC()
-	firstMonth := at.Month() - (at.Month()-time.January)%monthsPerQuarter
-	return time.Date(at.Year(), firstMonth, 1, 0, 0, 0, 0, time.UTC)
 }
 
 func (u *userInfluence) setBallotFields(state *decision.State, poll *decision.Poll, users role.Party) {

@@ -33,6 +33,10 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 			[]string{won, lost, lost, won, lost}, time.Date(2025, 12, 31, 23, 0, 0, 0, time.UTC),
 			time.Date(2026, 3, 31, 22, 0, 0, 0, time.UTC), afterQuarter, evidence.Share{Part: 2, Whole: 5},
 		},
+		"a quarter in the days of UTC": {
+			[]string{won, lost, lost, won, lost}, time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
+			time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC), afterQuarter, evidence.Share{Part: 2, Whole: 5},
+		},
 		"a period that cuts it": {
 			[]string{won, lost, lost, won, lost}, day("2026-02-01"), anyTime, afterQuarter, evidence.Share{},
 		},

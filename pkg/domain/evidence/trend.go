@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Point is the calendar month or quarter (UTC) that one point of a time series covers.
+// Point is the calendar month or quarter that one point of a time series covers.
 type Point struct {
 	// Key is the label of the month or quarter, such as "2026-03" or "2026-Q1".
 	Key string
@@ -21,9 +21,7 @@ func Points(from, to time.Time, byQuarter bool) []Point {
 		return nil
 	}
 
-	from = from.UTC()
-	start := time.Date(from.Year(), from.Month(), 1, 0, 0, 0, 0, time.UTC)
-	monthsPerPoint := 1
+	start, monthsPerPoint := MonthStart(from), 1
 	if byQuarter {
 		start, monthsPerPoint = quarterStart(from), monthsPerQuarter
 	}

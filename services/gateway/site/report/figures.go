@@ -3,6 +3,7 @@ package report
 import (
 	"strconv"
 	"strings"
+	"time"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
@@ -126,7 +127,7 @@ func (r report) winsAgainstProfessionals() string {
 
 	// If a period's exact counts are withheld for privacy, give a rough range such as "more than two thirds".
 	for _, span := range indicators.GetConditionalBands() {
-		lastDay := span.To.AsTime().AddDate(0, 0, -1) // To is exclusive
+		lastDay := span.To.AsTime().Add(-12 * time.Hour) // To is midnight in Italy or, in an earlier signed file, in UTC
 		parts = append(parts, r.textWriter(nil).DescribeRoughShare(span, r.Date(span.From), r.Day(lastDay)))
 	}
 

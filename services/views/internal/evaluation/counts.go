@@ -212,7 +212,7 @@ func (c *countQuery) filterSQL() (conditions string, args []any) {
 }
 
 func (c roleCount) quarter() string {
-	return evidence.Quarter(time.UnixMilli(tables.MonthStart(c.month)).UTC())
+	return evidence.Quarter(time.UnixMilli(tables.MonthStart(c.month)))
 }
 
 // totalsFromCounts computes one department's role totals from the precomputed monthly counts. ok is false if those

@@ -30,12 +30,8 @@ func (s *selection) newSignedDepartment(file *region.Department, excerpt region.
 				continue
 			}
 
-			closedAt := region.QuarterStart(quarter)
-			if !tally.BeforeUtcQuarter {
-				closedAt = closedAt.Add(evidence.MaxZoneOffset)
-			}
 			d.counts = append(d.counts, areaCount{area: areaKey(tally.Scope, tally.Area), roleCount: roleCount{
-				month: tables.MonthNumber(closedAt.UnixMilli()),
+				month: tables.MonthNumber(region.QuarterStart(quarter).UnixMilli()),
 				Tally: evidence.Tally{Role: role.Role(tally.Role), Reason: role.Reason(tally.Reason), N: int(tally.N)},
 			}})
 		}

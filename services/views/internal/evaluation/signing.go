@@ -178,36 +178,32 @@ func (s *selection) fillQuarter(
 		return false, err
 	}
 
-	quarter.Tallies = signedTallies(lines, matters, evidence.Quarter(region.QuarterStart(quarter)))
+	quarter.Tallies = signedTallies(lines, matters)
 	quarter.Met, quarter.Tools, quarter.Engages, quarter.Unsaid = survey.Met, survey.Tools, survey.Engages, survey.Unsaid
 	quarter.Areas = survey.Areas
 	return existed || len(lines) > 0, nil
 }
 
 // signedTallies sorts its result, because the order of the decisions would say more than their counts.
-func signedTallies(
-	lines []evidence.Line, matters map[string]eventv1.Matter, utcQuarterBefore string,
-) (tallies []*apiv1.SignedTally) {
+func signedTallies(lines []evidence.Line, matters map[string]eventv1.Matter) (tallies []*apiv1.SignedTally) {
 	type kind struct {
-		utcQuarter string
-		scope      eventv1.Scope
-		area       eventv1.Area
-		role       role.Role
-		reason     role.Reason
-		matter     eventv1.Matter
+		scope  eventv1.Scope
+		area   eventv1.Area
+		role   role.Role
+		reason role.Reason
+		matter eventv1.Matter
 	}
 	counts := map[kind]uint32{}
 	for _, line := range lines {
-		counts[kind{evidence.Quarter(line.ClosedAt), line.Scope, line.Area, line.Role, line.Reason, matters[line.Decision]}]++
+		counts[kind{line.Scope, line.Area, line.Role, line.Reason, matters[line.Decision]}]++
 	}
 
 	for _, k := range slices.SortedFunc(maps.Keys(counts), func(a, b kind) int {
-		return cmp.Or(cmp.Compare(a.utcQuarter, b.utcQuarter), cmp.Compare(a.scope, b.scope), cmp.Compare(a.area, b.area),
+		return cmp.Or(cmp.Compare(a.scope, b.scope), cmp.Compare(a.area, b.area),
 			cmp.Compare(a.role, b.role), cmp.Compare(a.reason, b.reason), cmp.Compare(a.matter, b.matter))
 	}) {
 		tallies = append(tallies, &apiv1.SignedTally{
 			Scope: k.scope, Area: k.area, Role: string(k.role), Reason: string(k.reason), N: counts[k], Matter: k.matter,
-			BeforeUtcQuarter: k.utcQuarter == utcQuarterBefore,
 		})
 	}
 	return tallies

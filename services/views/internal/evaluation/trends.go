@@ -225,16 +225,19 @@ func (s *selection) trendPoints(lineData trendLineData, byQuarter bool) (points 
 
 	if !s.from.IsZero() && firstEventAt.Before(s.from) {
 		firstEventAt = s.from
-		// The first hours of an Italian month lie in the previous month of UTC, which gets a point only for a decision.
-		month := tables.MonthNumber(s.from.UnixMilli())
-		if !slices.ContainsFunc(lineData.counts, func(count roleCount) bool { return count.month == month }) {
-			if next := time.UnixMilli(tables.MonthStart(month + 1)); next.Sub(s.from) <= evidence.MaxZoneOffset {
-				firstEventAt = next
-			}
-		}
 	}
 	if !s.to.IsZero() && !lastEventAt.Before(s.to) {
-		lastEventAt = s.to.Add(-time.Millisecond) // s.to is exclusive
+		lastEventAt = evidence.LastMonth(s.to).AddDate(0, 1, 0).Add(-time.Millisecond)
+		if !lastEventAt.Before(s.to) {
+			lastEventAt = s.to.Add(-time.Millisecond) // s.to is exclusive
+		}
+	}
+
+	// Every decision gets a point, also where the period or the points of an earlier signed file follow UTC.
+	for _, count := range lineData.counts {
+		if end := time.UnixMilli(tables.MonthStart(count.month+1) - 1); end.After(lastEventAt) {
+			lastEventAt = end
+		}
 	}
 
 	periods := evidence.Points(firstEventAt, lastEventAt, byQuarter)
@@ -282,9 +285,8 @@ func (s *selection) trendPoint(
 	agendaItemShare := func(f *evidence.Reading) evidence.Share { return f.Agenda(s.stakeholders, from, to).Decided }
 	isWinRateHidden := func(f *evidence.Reading) bool { return f.Success(s.stakeholders, from, to).Withheld }
 
-	// A signed point covers its whole quarter, so it does not count for the hours by which a period reaches into that.
 	signed := slices.DeleteFunc(slices.Clone(lineData.signedPoints), func(point *apiv1.TrendPoint) bool {
-		return point.Key != period.Key || to.Sub(from) <= evidence.MaxZoneOffset
+		return point.Key != period.Key
 	})
 	pool := func(
 		local func(*evidence.Reading) evidence.Share, remote func(*apiv1.TrendPoint) *apiv1.TrendShare,

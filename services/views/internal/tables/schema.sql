@@ -141,7 +141,7 @@ CREATE INDEX IF NOT EXISTS ledger_by_role ON ledger (who, initiative, role, clos
 CREATE TABLE IF NOT EXISTS tally (
   who        TEXT NOT NULL,
   initiative TEXT NOT NULL,             -- empty: all of them together
-  month      INTEGER NOT NULL,          -- since the year 0, in UTC
+  month      INTEGER NOT NULL,          -- since the year 0, in Italy
   kind       INTEGER NOT NULL,
   role       TEXT NOT NULL,
   reason     TEXT NOT NULL,

@@ -15,7 +15,9 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
+	"tavolo/internal/italy"
 	"tavolo/internal/sqlq"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/sqlite"
 )
@@ -27,7 +29,7 @@ var Schema string
 
 // foldVersion must be increased whenever a code change makes the same log produce different rows. Databases of another
 // version are rebuilt, as after a change of the schema.
-const foldVersion = 18
+const foldVersion = 19
 
 // ProjectionName is the name under which a workspace's only projection stores its position in the event log.
 const ProjectionName = "record"
@@ -70,16 +72,16 @@ type GroupRole struct {
 	Reason role.Reason
 }
 
-// MonthNumber returns the number of months from January of the year 0 to the given time, in UTC.
+// MonthNumber returns the number of months from January of the year 0 to the given time, in Italy.
 func MonthNumber(unixMilli int64) int64 {
-	t := time.UnixMilli(unixMilli).UTC()
+	t := evidence.MonthStart(time.UnixMilli(unixMilli))
 	return int64(t.Year())*12 + int64(t.Month()) - 1
 }
 
 // MonthStart is the inverse of MonthNumber. It returns the first moment of the month, in unix ms.
 func MonthStart(month int64) int64 {
 	year, monthOfYear := int(month/12), time.Month(month%12+1)
-	return time.Date(year, monthOfYear, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
+	return time.Date(year, monthOfYear, 1, 0, 0, 0, 0, italy.Zone).UnixMilli()
 }
 
 // NewCache returns a cache that evicts the least recently used entry. It panics unless size is positive.

@@ -70,7 +70,7 @@ const middle = (value: number | string | undefined, n: number | undefined, digit
 // below five divergent decisions: luck would say more than the figure.
 export function conditional(f: GetFiguresResponseJson): string {
   const bands = (f.conditionalBands ?? []).map(({ band, from = "", to = "" }) =>
-    t(`web/band-${band}` as Key, { from: day(from), to: day(new Date(Date.parse(to) - 86_400_000).toISOString()) }));
+    t(`web/band-${band}` as Key, { from: day(from), to: day(new Date(Date.parse(to) - 43_200_000).toISOString()) }));
   if (!f.enough) return [f.successWithheld ? t("web/strength-withheld") : t("web/strength-needs-five", { n: f.conditionalSuccess?.of ?? 0 }), ...bands].join(" ");
 
   const exact = `${share(f.conditionalSuccess)}. ${t("web/strength-between", { interval: interval(f.conditionalInterval) })}${f.conditionalMethod === "departments" ? `. ${t("web/by-departments")}` : ""}`;
