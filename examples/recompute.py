@@ -1,22 +1,25 @@
 #!/usr/bin/env python3
-"""Recompute roles, Table 3 and cautions from exported files, without Tavolo.
+"""Recompute the rows of the first page, Table 3 and the cautions from exported files, without Tavolo.
 
     tavolo export --format zip -o tavolo-data.zip
     unzip tavolo-data.zip && cd data
     python3 PATH/TO/examples/recompute.py
 
-It prints each figure beside the exported one, and ends with status 1 if any differ. Without votes.csv it skips the
-cautions. Of departments on other servers (received.csv) it recomputes the roles from their signed counts, and takes
-the cautions as signed. docs/rules/figures.md has the definitions.
+It prints each figure beside the exported one, and ends with status 1 if any differ. Of departments on other servers
+(received.csv) it recomputes the roles from their signed counts, and takes the rows' words and the cautions as signed.
+docs/rules/figures.md has the definitions.
 """
 from collections import defaultdict
 import csv
+from datetime import date, datetime, timedelta
 from fractions import Fraction
 from math import comb, sqrt
 import os
 import sys
 
 RANKS = ["none", "consultative", "decisive"]
+MATTERS = ["plans", "service", "group"]
+ANSWERS = ["granted", "granted_in_part", "refused", "questions_answered", "waiting", "unanswered"]
 ALL_DEPARTMENTS = 135  # in Italy, for the interval of a finite population
 LEAST = 3  # decisions for a median
 LEAST_CASES = 5  # for a share in a caution
@@ -31,6 +34,17 @@ Z = 1.959964  # 95 %
 def read(name):
     with open(name, encoding="utf-8-sig", newline="") as f:
         return list(csv.DictReader(f))
+
+
+def by_department(name):
+    return grouped(read(name + ".csv") if os.path.exists(name + ".csv") else [], lambda r: r["workspace"])
+
+
+def italian_day(moment):
+    """Summer time lasts from the last Sunday of March to that of October, at 01:00 UTC."""
+    at = datetime.fromisoformat(moment[:19])
+    start, end = (last - timedelta(last.isoweekday() % 7) for last in (datetime(at.year, month, 31, 1) for month in (3, 10)))
+    return (at + timedelta(hours=2 if start <= at < end else 1)).date()
 
 
 def median(roles, least=LEAST):
@@ -95,21 +109,95 @@ def has(trait):
     return lambda vote: trait in vote["traits"].split()
 
 
-def vouching(votes, exported):
+def was_asked_about(vote, visits, answer):
+    """Whether a visit with this answer can cover the decision. The files do not say which was recorded first."""
+    def covers(visit):
+        day = date.fromisoformat(visit["visited_on"])
+        in_twelve_months = day - timedelta(366) <= italian_day(vote["closed_at"]) <= day
+        return in_twelve_months and vote["full_id"].startswith(visit["initiative"] + ":")
+
+    return any(visit.get(vote["matter"] + "_as_recorded") == answer and covers(visit) for visit in visits)
+
+
+def confirmable(votes, visits):
+    """How many of these roles service users can have confirmed. The files do not say which they did."""
+    def can_be_confirmed(v):
+        took_answers = has("agreement")(v) and v["origin"] == "held_here"
+        was_visited = was_asked_about(v, visits, "yes") if v["matter"] else bool(visits)
+        return v["questioned"] == "no" and (has("own_ballots")(v) or took_answers or was_visited)
+
+    return sum(map(can_be_confirmed, votes))
+
+
+def vouching(votes, visits, exported):
     """The decisive roles that users confirmed, that stand in approved minutes, and that rest on the note-taker's word.
 
     Answers about agreements are secret, so the exported numbers say how many were confirmed, within what the rows allow.
     """
     decisive = [v for v in votes if v["role"] == "decisive"]
-    others = [v for v in decisive if not has("own_ballots")(v)]
 
-    def split(among, name):
-        answerable = sum(has("agreement")(v) and not has("denied")(v) and v["origin"] == "held_here" for v in among)
-        return min(max(int(exported[name]), len(among) - answerable), len(among))
+    def unconfirmed(among, name):
+        return min(max(int(exported[name]), len(among) - confirmable(among, visits)), len(among))
 
-    approved = split(list(filter(has("minutes_approved"), others)), "in_approved_minutes")
-    word = split([v for v in others if not has("minutes_approved")(v)], "on_note_takers_word")
+    approved = unconfirmed(list(filter(has("minutes_approved"), decisive)), "in_approved_minutes")
+    word = unconfirmed([v for v in decisive if not has("minutes_approved")(v)], "on_note_takers_word")
     return len(decisive) - approved - word, approved, word
+
+
+def first_page_row(votes, visits, exported):
+    """A row of matters.csv, from the votes on its matter. The confirmed totals are as exported, within what these allow."""
+    roles = [v["role"] for v in votes]
+    parts = grouped(votes, lambda v: "questioned" if v["questioned"] == "yes" else v["role"])
+    row = {"included": len(votes), "role": median(roles) if len(votes) >= LEAST else ""}
+    for kind in RANKS + ["other", "questioned"]:
+        row["n_" + kind] = len(parts[kind])
+    for role in ("decisive", "consultative"):
+        row["confirmed_" + role] = min(int(exported["confirmed_" + role]), confirmable(parts[role], visits))
+
+    if not votes:
+        row["word"] = "nothing"
+    elif exported["word"] == "questioned" and any(was_asked_about(v, visits, "no") for v in votes):
+        row["word"] = "questioned"
+    elif len(votes) < LEAST:
+        row["word"] = "too_few"
+    elif 2 * row["n_questioned"] >= len(votes):
+        row["word"] = "questioned"
+    elif row["role"] == "decisive" and 2 * row["confirmed_decisive"] <= roles.count("decisive"):
+        row["word"] = "not_confirmed"
+    else:
+        row["word"] = row["role"]
+    return row
+
+
+def compare_first_pages(decisions, compare):
+    """Returns each department's roles in its row of plans, and that row's word. decisions are its rows of roles.csv."""
+    votes, visits, matters = (by_department(name) for name in ("votes", "visits", "matters"))
+    own, exported, plans, in_rows, listed = {}, {}, {}, [], []
+    for w, rows in decisions.items():
+        on = grouped(votes[w], lambda v: v["matter"])
+        for row in matters[w]:
+            key = w, row["matter"]
+            own[key] = {name: str(value) for name, value in first_page_row(on[row["matter"]], visits[w], row).items()}
+            exported[key] = {name: row[name] for name in own[key]}
+        plans[w] = counted(on["plans"]), own[w, "plans"]["word"]
+
+        by_id = {":".join((r["initiative"], r["session"], r["decision"])): r for r in rows}
+        for v in (v for matter in MATTERS for v in on[matter]):
+            in_rows.append([v[name] for name in ("role", "matter", "matter_assumed")])
+            listed.append([by_id.get(v["full_id"], {}).get(name) for name in ("role", "matter", "matter_assumed")])
+
+    def words(rows):
+        return [(*key, row["word"], row["role"]) for key, row in rows.items()]
+
+    def counts(rows):
+        return [[int(value) for name, value in row.items() if name not in ("word", "role")] for row in rows.values()]
+
+    compare("decisions in the rows that have their role and matter", sum(a == b for a, b in zip(in_rows, listed)), len(in_rows))
+    compare("rows of the first page, with their words and roles", words(own), words(exported))
+    compare("decisions in each row", counts(own), counts(exported))
+    requests = read("requests.csv")
+    compare("requests", [sum(int(r[answer]) for answer in ANSWERS) for r in requests], [int(r["sent"]) for r in requests])
+    return plans
 
 
 def checks(votes, marked, confirmed):
@@ -121,7 +209,7 @@ def checks(votes, marked, confirmed):
         "per_meeting": once(session),
         "per_item": once(lambda v: v["item"]),
         "held_here": counted(v for v in votes if v["origin"] == "held_here"),
-        "planning": counted(filter(has("planning"), votes)),
+        "planning": counted(v for v in votes if v["matter"] == "plans"),
         "invited": counted(v for v in votes if v["reason"] != "not_invited"),
         "confirmed": ["decisive"] * confirmed + [r.replace("decisive", "consultative") for r in
                                                  sorted(counted(votes), key=lambda r: r != "decisive")[confirmed:]],
@@ -130,7 +218,8 @@ def checks(votes, marked, confirmed):
         found["important"] = [role for role in RANKS + ["other"] for _ in range(int(marked["n_" + role]))]
 
     def quarter(vote):
-        return vote["closed_at"][:4], (int(vote["closed_at"][5:7]) - 1) // 3
+        day = italian_day(vote["closed_at"])
+        return day.year, (day.month - 1) // 3
 
     quarters = sorted(set(map(quarter, votes)))
     if len(quarters) > 1:
@@ -206,9 +295,13 @@ def role_cautions(votes, checked):
     def rank(role):
         return RANKS.index(role) if role in RANKS else -1
 
+    def followed_the_group(v):
+        return v["reason"] == "advice_adopted" or has("elsewhere")(v) and v["effect"] != "not_adopted"
+
     roles = counted(votes)
-    headline, alone = median(roles), sum(map(has("decided_alone"), votes))
-    unheeded = sum(has("decided_alone")(v) and v["reason"] != "advice_adopted" for v in votes)
+    without_the_group = [v for v in votes if has("decided_alone")(v) or has("elsewhere")(v)]
+    headline, alone = median(roles), len(without_the_group)
+    unheeded = sum(not followed_the_group(v) for v in without_the_group)
     if rank(median(checked["invited"])) > max(rank(headline), 0):
         yield "not_invited", "", len(roles) - len(checked["invited"]), len(roles)
     elif headline == "none":
@@ -342,9 +435,9 @@ def compare_paths(paths, compare):
 
 
 def compare_cautions(workspaces, received, compare):
-    tables = {name: grouped(read(name + ".csv"), lambda r: r["workspace"])
+    tables = {name: by_department(name)
               for name in ("votes", "proposals", "ballots", "strength", "departments", "findings", "checks", "cautions",
-                           "path", "months", "blind_spots")}
+                           "path", "months", "blind_spots", "visits")}
     own_checks, exported_checks, own, exported, own_vouching, exported_vouching = [], [], [], [], [], []
     own_spots, exported_spots = [], []
 
@@ -353,7 +446,7 @@ def compare_cautions(workspaces, received, compare):
         counting = [v for v in votes if v["counted"] == "yes"]
         rows = {r["check"]: r for r in tables["checks"][w]}
         department = tables["departments"][w][0]
-        own_vouching.append(vouching(counting, department))
+        own_vouching.append(vouching(counting, tables["visits"][w], department))
         exported_vouching.append(tuple(int(department[name]) for name in VOUCHING))
         checked = checks(counting, rows["important"], own_vouching[-1][0])
         own_checks += [(w, code, len(roles), roles.count("decisive")) for code, roles in sorted(checked.items())]
@@ -383,15 +476,15 @@ def roles_of(counts):
 
 
 def signed_roles(received):
-    """The roles of each department on another server: in all its decisions, and in those on planning.
+    """The roles of each department on another server: in all its decisions, and in those on plans.
 
     A file has the second only for a calendar year or the whole record. Otherwise, and in version 1, its median stands in.
     """
     if not received:
         return {}, {}
 
-    quarters = grouped(read("trends.csv"), lambda r: r["workspace"])
-    totals = grouped(read("departments.csv"), lambda r: r["workspace"])  # a filtered export has no signed quarters
+    quarters = by_department("trends")
+    totals = by_department("departments")  # a filtered export has no signed quarters
     checked = grouped((r for r in read("checks.csv") if r["check"] == "planning"), lambda r: r["workspace"])
     roles, planning = {}, {}
     for row in received:
@@ -403,6 +496,38 @@ def signed_roles(received):
         else:
             planning[w] = [row["planning_role"]] * LEAST if row["planning_role"] else None
     return roles, planning
+
+
+def compare_table3(table, plans, signed_plans, compare):
+    """plans has the roles and the word of each row of plans on this server, and signed_plans the roles on the others."""
+    answers = [(median(roles), word) for roles, word in plans.values() if roles]  # a department without any is missing
+    signed_words = {w: row["word"] for w, rows in by_department("matters").items() for row in rows if row["matter"] == "plans"}
+    answers += [(median(roles), signed_words.get(w)) for w, roles in signed_plans.items() if roles]
+    # Without a median, a signed department has either too few decisions, which is "other", or none.
+    answered = max((int(r["base"]) for r in table if r["item"] == "role" and r["base"].isdigit()), default=0)
+    answers += [("other", None)] * min(answered - len(answers), sum(not roles for roles in signed_plans.values()))
+
+    rows = [r for r in table if r["item"] == "role" and r["n"].isdigit() and (answers or answered)]  # earlier citations hide some
+    base = max(len(answers), 1)
+    words = [[word for role, word in answers if role == r["option"]] for r in rows]
+    n = [len(own) for own in words]
+    compare("Table 3, departments by role", n, [int(r["n"]) for r in rows])
+    if not is_before_matters(table):
+        unconfirmed = [sum(r["option"] == "decisive" and word not in ("decisive", "questioned") for word in own) for r, own in zip(rows, words)]
+        compare("Table 3, not confirmed", unconfirmed, [int(r["not_confirmed"]) for r in rows])
+        compare("Table 3, questioned", [own.count("questioned") for own in words], [int(r["questioned"]) for r in rows])
+
+    compare("Table 3, percent", [(2000 * x + base) // (2 * base) / 10 for x in n], [float(r["percent"]) for r in rows])  # half up
+    compare("Table 3, interval", [[round(x, 1) for x in wilson(k, base)] for k in n], [[float(r["low"]), float(r["high"])] for r in rows])
+    if base < ALL_DEPARTMENTS and all(r["finite_low"] for r in rows):  # a region's number of departments is not known
+        cases = base * (ALL_DEPARTMENTS - 1) / (ALL_DEPARTMENTS - base)
+        compare("Table 3, interval for all departments", [[round(x, 1) for x in wilson(k * cases / base, cases)] for k in n],
+                [[float(r["finite_low"]), float(r["finite_high"])] for r in rows])
+
+
+def is_before_matters(table):
+    """Whether table3.csv is that of a citation of versions 1 to 3."""
+    return bool(table) and "not_confirmed" not in table[0]
 
 
 def compare_people(roles, compare):
@@ -444,25 +569,13 @@ def main():
     compare("median role", [median(roles[d["workspace"]]) for d in departments], [d["role"] for d in departments])
     compare("highest role", [max(set(roles[d["workspace"]]) & set(RANKS), key=RANKS.index, default="") for d in departments], [d["best"] for d in departments])
 
-    on_planning = [[r for r in rows if r["scope"] == "strategic_planning" and r["reason"] not in UNKNOWN] for rows in of.values()]
-    planning = [median(counted(own)) for own in on_planning if own]  # a department without any is missing
-    planning += [median(own) for own in signed_planning.values() if own]
-    # Without a median, a signed department has either too few decisions, which is "other", or none.
-    answered = max((int(r["base"]) for r in table if r["item"] == "role" and r["base"].isdigit()), default=0)
-    planning += ["other"] * min(answered - len(planning), sum(not own for own in signed_planning.values()))
-    rows = [r for r in table if r["item"] == "role" and r["n"] and planning]
-    base = len(planning)
-    n = [planning.count(r["option"]) for r in rows]
-    compare("Table 3, departments by role", n, [int(r["n"]) for r in rows])
-    compare("Table 3, percent", [round(100 * x / base, 1) for x in n], [float(r["percent"]) for r in rows])
-    compare("Table 3, interval", [[round(x, 1) for x in wilson(k, base)] for k in n], [[float(r["low"]), float(r["high"])] for r in rows])
-    if base < ALL_DEPARTMENTS:
-        cases = base * (ALL_DEPARTMENTS - 1) / (ALL_DEPARTMENTS - base)
-        compare("Table 3, interval for all departments", [[round(x, 1) for x in wilson(k * cases / base, cases)] for k in n],
-                [[float(r["finite_low"]), float(r["finite_high"])] for r in rows])
-
-    if os.path.exists("votes.csv"):
-        compare_cautions(list(of), list(signed), compare)
+    plans = compare_first_pages(of, compare)
+    if is_before_matters(table):
+        for w, rows in of.items():
+            known = [r for r in rows if r["scope"] == "strategic_planning" and r["reason"] not in UNKNOWN]
+            plans[w] = counted(known) or ["other"] * bool(known), None
+    compare_table3(table, plans, signed_planning, compare)
+    compare_cautions(list(of), list(signed), compare)
 
     if os.path.exists("people.csv"):
         compare_people(strict, compare)

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -50,6 +51,9 @@ func SearchFiles(t *testing.T, dir, id string, texts []string) {
 	}
 }
 
+// allRecomputed allows for a region, which has no interval for all departments.
+var allRecomputed = regexp.MustCompile(`\b2[23] figures recomputed, 0 differ`)
+
 // RecomputeArchive runs examples/recompute.py, which shares no code with Tavolo, on an export. It returns the unpacked
 // files and a function that runs the script again.
 func RecomputeArchive(t *testing.T, archive []byte) (files string, recompute func() (string, error)) {
@@ -78,8 +82,8 @@ func RecomputeArchive(t *testing.T, archive []byte) (files string, recompute fun
 		out, err := cmd.CombinedOutput()
 		return string(out), err
 	}
-	if out, err := recompute(); err != nil || !strings.Contains(out, "17 figures recomputed, 0 differ") {
-		t.Fatalf("recompute.py = %v, %s; want 17 figures, of which none differs", err, out)
+	if out, err := recompute(); err != nil || !allRecomputed.MatchString(out) {
+		t.Fatalf("recompute.py = %v, %s; want %s", err, out, allRecomputed)
 	}
 	return files, recompute
 }

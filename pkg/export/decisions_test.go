@@ -56,7 +56,7 @@ func TestDocument_DecisionsTableCombinesBothViews(t *testing.T) {
 	}
 }
 
-// Citations state the checksum of this file. These are the columns with which the first ones were made.
+// Citations state the checksum of this file. These are the columns of version 4.
 func TestCitedDecisionsKeepTheirColumns(t *testing.T) {
 	t.Parallel()
 
@@ -64,7 +64,7 @@ func TestCitedDecisionsKeepTheirColumns(t *testing.T) {
 		strict_role_at_decision strict_rule strict_reason strict_power strict_flags strict_counted
 		strict_can_prevent strict_can_decide strict_prevent strict_initiate broad_role
 		broad_role_at_decision broad_rule broad_reason broad_power broad_flags broad_counted
-		broad_can_prevent broad_can_decide broad_prevent broad_initiate session_kind`)
+		broad_can_prevent broad_can_decide broad_prevent broad_initiate session_kind matter matter_assumed`)
 
 	e := emptyEvaluation()
 	e.KnownAt = timestamppb.New(testTime)
@@ -85,10 +85,11 @@ func TestCitedDecisionsKeepTheirColumns(t *testing.T) {
 func TestFilesSayWhatCameOfARequest(t *testing.T) {
 	t.Parallel()
 
+	const plans = eventv1.Matter_MATTER_PLANS
 	at := timestamppb.New(time.Date(2026, 3, 4, 23, 30, 0, 0, time.UTC))
 	e := emptyEvaluation()
 	for _, summary := range []*feedv1.Summary{
-		{Kind: "request", Label: "waiting", State: "adopted", Request: &feedv1.RequestSummary{SentAt: at}},
+		{Kind: "request", Label: "waiting", State: "adopted", Request: &feedv1.RequestSummary{SentAt: at}, Matter: plans},
 		{Kind: "request", Label: "accepted_in_part", State: "adopted", Request: &feedv1.RequestSummary{
 			ToOtherBody: true, Body: "Comune", Answer: "in_part", AnsweredAt: at, WrittenDown: true, Reason: "Only one.",
 		}},
@@ -101,12 +102,14 @@ func TestFilesSayWhatCameOfARequest(t *testing.T) {
 			Roles: []*apiv1.Judgement{{Who: "users:strict", Role: "none", RoleAtDecision: "none", Reason: "absent"}},
 		})
 	}
+	e.Roles.Decisions[0].Matter, e.Roles.Decisions[2].Matter = plans, plans
 
 	endings := []string{
-		",origin,outcome_kind,label,addressee,sent_on,request_answer,request_answered_on,answer_source,followed",
-		",request,waiting,management,2026-03-05,,,,",
-		",request,accepted_in_part,other_body,,in_part,2026-03-05,written_down,",
-		",outside,decided_by_others,,,,,,in_part",
+		",origin,outcome_kind,label,addressee,sent_on,request_answer,request_answered_on,answer_source,followed," +
+			"matter,matter_assumed",
+		",request,waiting,management,2026-03-05,,,,,plans,no",
+		",request,accepted_in_part,other_body,,in_part,2026-03-05,written_down,,,",
+		",outside,decided_by_others,,,,,,in_part,plans,yes",
 	}
 	for _, document := range []*export.Document{e.DocumentOf("roles"), e.DocumentOf("decisions"), e.Open()} {
 		var codes, labels strings.Builder

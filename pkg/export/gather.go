@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/citation"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -41,8 +42,8 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	period := filter.Period
 	evaluation := &Evaluation{
 		KnownAt: period.KnownAt, From: timeOrZero(period.From), To: timeOrZero(period.To),
-		daysInUTC: period.DaysInUtc,
-		Regional:  len(period.Regions) > 0, Chosen: describeFilter(filter),
+		daysInUTC: period.DaysInUtc, beforeMatters: citation.BeforeMatters(period),
+		Regional: len(period.Regions) > 0, Chosen: describeFilter(filter),
 	}
 	if table == "decisions" { // this table is derived from the table "roles"
 		table = "roles"
@@ -70,7 +71,9 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 		}
 	}
 
-	evaluation.HideSmall()
+	if evaluation.beforeMatters {
+		evaluation.HideSmall()
+	}
 	return evaluation, nil
 }
 
@@ -408,7 +411,7 @@ func (e *Evaluation) Open() *Document {
 		"workspace", "region", "initiative", "session", "decision", "scope", "area", "stage", "closed_on", "outcome",
 		"who", "role", "rule", "reason", "state", "until", "origin",
 	}
-	for _, column := range outcomeColumns() {
+	for _, column := range slices.Concat(outcomeColumns(), matterColumns()) {
 		publicColumns = append(publicColumns, column.Name)
 	}
 

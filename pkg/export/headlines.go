@@ -25,7 +25,10 @@ type SummaryClient interface {
 }
 
 // summaryTables names the exported tables whose data comes from the departments' summaries (the query ListHeadlines).
-var summaryTables = []string{"departments", "cautions", "checks", "votes", "proposals", "ballots", "path", "months", "blind_spots"}
+var summaryTables = []string{
+	"departments", "cautions", "checks", "votes", "proposals", "ballots", "path", "months", "blind_spots",
+	"matters", "requests", "visits",
+}
 
 func (g *exportLoader) gatherSummaries(ctx context.Context) error {
 	summaryAPI, ok := g.api.(SummaryClient)
@@ -59,7 +62,7 @@ func sampleSizeColumns() []Column {
 		columns(Integer, "held_here", "written_later", "cautions"), columns(Text, "caution_codes"),
 		columns(Integer, "groups"), shareColumns("new_users"),
 		columns(Integer, "confirmed_by_users", "in_approved_minutes", "on_note_takers_word"),
-		codeColumns(yesNoValues(), "answers_withheld"),
+		codeColumns(yesNoValues(), "answers_withheld"), matterBasisColumns(),
 	)
 }
 
@@ -90,7 +93,7 @@ func (e *Evaluation) sampleSizeCells(workspace string) []any {
 		int(sampleSizes.Meetings), userCountCell, yesOrNo(sampleSizes.UsersIncomplete), liveDecisions, importedDecisions,
 		len(warningCodes), strings.Join(slices.Compact(warningCodes), " "), int(sampleSizes.Groups),
 	}
-	return slices.Concat(cells, countCells(summary.NewUsers), vouchingCells(summary))
+	return slices.Concat(cells, countCells(summary.NewUsers), vouchingCells(summary), matterBasisCells(summary.FirstPage))
 }
 
 func vouchingCells(summary *apiv1.Headline) []any {
@@ -210,7 +213,8 @@ func (e *Evaluation) votesTable() Table {
 		columns(Text, "workspace", "full_id", "item"), columns(Moment, "closed_at"), codeColumns(roleValues(), "role"),
 		codeColumns(reasonValues(), "reason"), codeColumns(yesNoValues(), "counted"), columns(Decimal, "power"),
 		codeColumns(originValues(), "origin"), codeColumns(implementationStates, "effect"),
-		columns(Text, "traits", "findings"), columns(Day, "done_on"),
+		columns(Text, "traits", "findings"), columns(Day, "done_on"), matterColumns(),
+		codeColumns(yesNoValues(), "questioned"),
 	))
 	table.column("traits").Words = labelledValues("trait/", evidence.TraitCodes...)
 
@@ -221,11 +225,13 @@ func (e *Evaluation) votesTable() Table {
 				votingPowerCell = *vote.Power
 			}
 			countsInStatistics := !role.Reason(vote.Reason).Excludes()
-			table.Rows = append(table.Rows, []any{
+			cells := []any{
 				department.Workspace, vote.Decision, vote.Item, vote.ClosedAt.AsTime(), vote.Role, vote.Reason,
 				yesOrNo(countsInStatistics), votingPowerCell, enumCell(vote.Origin), vote.Effect,
 				strings.Join(vote.Traits, " "), strings.Join(vote.Findings, " "), timeCell(vote.DoneOn),
-			})
+			}
+			cells = append(cells, matterCells(vote.Matter, vote.MatterAssumed)...)
+			table.Rows = append(table.Rows, append(cells, yesOrNo(vote.Questioned)))
 		}
 	}
 

@@ -17,6 +17,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // This file builds the main tables of an evaluation from the API's responses: roles by decision, departments, Table 3
@@ -56,11 +57,10 @@ type Evaluation struct {
 	Events []Events
 	// KnownAt limits the data to the events that had been recorded by that time. Nil means all events.
 	KnownAt *timestamppb.Timestamp
-	// Regional is true if the export is limited to some regions. Small counts of departments must then be suppressed;
-	// see HideSmall.
+	// Regional is true if the export is limited to some regions. Only HideSmall reads it.
 	Regional bool
-	// daysInUTC reproduces the files of an earlier citation.
-	daysInUTC bool
+	// daysInUTC and beforeMatters reproduce the files of an earlier citation.
+	daysInUTC, beforeMatters bool
 	// influenceStats has each department's statistics on the influence of service users, such as their voting power.
 	influenceStats []departmentFigures
 	trendSeries    []*apiv1.ListTrendsResponse
@@ -95,6 +95,7 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 		{"checks", e.checksTable}, {"votes", e.votesTable}, {"proposals", e.proposalsTable},
 		{"ballots", e.ballotsTable}, {"path", e.pathTable}, {"months", e.monthsTable},
 		{"blind_spots", e.blindSpotsTable}, {"people", e.peopleTable}, {"spread", e.spreadTable},
+		{"matters", e.mattersTable}, {"requests", e.requestsTable}, {"visits", e.visitsTable},
 	}
 	for _, builder := range builders {
 		if tableName == "" || tableName == builder.name {
@@ -107,20 +108,10 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 	}
 
 	if tableName == "decisions" && e.KnownAt != nil { // an export as of a past time must match its published checksum
-		dropColumnsAddedLater(&document.Tables[0])
+		document.Tables[0] = e.citedDecisions(document.Tables[0])
 	}
 
 	return document
-}
-
-// dropColumnsAddedLater removes the columns after "session_kind" from the table of decisions. Published reports cite a
-// checksum of this table, which newer columns would change.
-func dropColumnsAddedLater(decisions *Table) {
-	columnsToKeep := decisions.columnIndex("session_kind") + 1
-	decisions.Columns = decisions.Columns[:columnsToKeep]
-	for i, row := range decisions.Rows {
-		decisions.Rows[i] = row[:columnsToKeep]
-	}
 }
 
 func (e *Evaluation) newDocument(name, titleKey string, tables ...Table) *Document {
@@ -222,7 +213,7 @@ func newRolesTable() Table {
 		columns(Integer, "rule"), codeColumns(reasonValues(), "reason"), columns(Decimal, "power"), columns(Text, "flags"),
 		codeColumns(yesNoValues(), "counted", "can_prevent", "can_decide"), columns(Decimal, "prevent", "initiate"),
 		codeColumns(sessionKinds, "session_kind"), codeColumns(stateValues(decision.Statuses()...), "state"),
-		columns(Day, "until"), codeColumns(originValues(), "origin"), outcomeColumns(),
+		columns(Day, "until"), codeColumns(originValues(), "origin"), outcomeColumns(), matterColumns(),
 	))
 	table.column("flags").Words = flagValues()
 
@@ -252,7 +243,8 @@ func (e *Evaluation) roleRow(decision *apiv1.DecisionRoles, region string, userR
 
 		enumCell(decision.SessionKind), stateCell, deadlineCell, enumCell(decision.Origin),
 	}
-	return append(cells, e.outcomeCells(decision.Summary)...)
+	isMatterAssumed := decision.Summary.GetMatter() == eventv1.Matter_MATTER_UNSPECIFIED
+	return slices.Concat(cells, e.outcomeCells(decision.Summary), matterCells(decision.Matter, isMatterAssumed))
 }
 
 func yesNoValues() []Value { return labelledValues("option/", "no", "yes") }
@@ -411,6 +403,7 @@ func (e *Evaluation) surveyComparisonTable() Table {
 		columns(Integer, "published_n", "published_base"), columns(Decimal, "published_percent", "printed"),
 		columns(Integer, "missing"), columns(Decimal, "possible_low", "possible_high"),
 		columns(Integer, "declared_n", "declared_base"), columns(Decimal, "declared_percent"),
+		columns(Integer, "not_confirmed", "questioned"),
 	))
 	table.column("item").Words = surveyQuestions()
 	table.column("option").Words = surveyAnswers()
@@ -438,10 +431,20 @@ func (e *Evaluation) surveyComparisonTable() Table {
 		}
 		row = append(row, missingCountCell)
 		row = append(row, decimalCell(option.Possible.GetLow()), decimalCell(option.Possible.GetHigh()))
-		table.Rows = append(table.Rows, append(row, shareCells(option.Declared)...))
+		table.Rows = append(table.Rows, slices.Concat(row, shareCells(option.Declared), doubtCells(option)))
 	}
 
+	if e.beforeMatters {
+		return table3BeforeMatters(table)
+	}
 	return table
+}
+
+func doubtCells(option *apiv1.Table3Row) []any {
+	if option.Item != "role" || option.Evidenced == nil {
+		return []any{nil, nil}
+	}
+	return []any{int(option.NotConfirmed), int(option.Questioned)}
 }
 
 func shareCells(share *apiv1.TableShare) []any {
@@ -524,8 +527,11 @@ func (e *Evaluation) methodParagraphs() []Labels {
 		En: LabelsFor("codebook/unseen", "number", threshold.En).En,
 	}
 	paragraphs := []Labels{
-		provenance, LabelsFor("codebook/role"), LabelsFor("codebook/excluded"), LabelsFor("codebook/views"),
-		LabelsFor("codebook/percentages"), suppression,
+		provenance, LabelsFor("codebook/role"), LabelsFor("codebook/matters"), LabelsFor("codebook/confirmed"),
+		LabelsFor("codebook/excluded"), LabelsFor("codebook/views"), LabelsFor("codebook/percentages"), suppression,
+	}
+	if e.beforeMatters {
+		paragraphs = append(paragraphs, LabelsFor("codebook/before-matters"))
 	}
 
 	if n := e.receivedLeftOut(); n > 0 {

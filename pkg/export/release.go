@@ -16,7 +16,7 @@ import (
 //
 //   - Counts of people (in a finding, or the ballots of a constituency) use the department's threshold, or the highest
 //     threshold if there are several departments. They are also compared with earlier exports.
-//   - Counts of departments (Table 3) have no threshold nationally, and a threshold of 3 if regions were selected.
+//   - Counts of departments (Table 3) have no threshold, because other tables name each department with its role.
 //   - Counts of decisions, sessions, items and advice, and a department's median role, are never suppressed.
 //
 // Until Release is called, a document shows no counts of people.
@@ -155,8 +155,8 @@ func (e *Evaluation) findAnswersToSuppress() map[string]bool {
 	return hidden
 }
 
-// HideSmall hides small counts of departments in the comparison with the national survey (e.Table3), because they could
-// identify a department. It removes the counts from the data, so that no output format can show them.
+// HideSmall hides a region's small counts of departments in the comparison with the national survey (e.Table3), as
+// citations of versions 1 to 3 have it. It removes the counts from the data, so that no output format can show them.
 func (e *Evaluation) HideSmall() {
 	e.suppressedAnswers = e.findAnswersToSuppress() // empty unless the export is limited to some regions
 	for _, row := range e.Table3.GetRows() {

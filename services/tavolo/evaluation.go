@@ -111,7 +111,7 @@ type exportCmd struct {
 	scopeFlags
 	Format string `enum:"sav,xlsx,csv,csv-it,zip,popolo" required:""`
 	// Table names the table to export. For example, "table3" is the comparison with Table 3 of a national survey.
-	Table  string `enum:"roles,departments,table3,findings,decisions,strength,trends,cautions,checks,votes,proposals,ballots,people,spread" default:"roles"`
+	Table  string `enum:"roles,departments,table3,findings,decisions,strength,trends,cautions,checks,votes,proposals,ballots,people,spread,matters,requests,visits" default:"roles"`
 	Labels bool   `negatable:"" default:"true"`
 	// NoPeople omits all counts of people.
 	NoPeople bool

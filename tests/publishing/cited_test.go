@@ -13,7 +13,8 @@ import (
 )
 
 // citedFolder has a data folder of b7d9d42e and the citations that this version made of it, without their server. A
-// party committee was relabelled "strategic planning" before them. Never regenerate it.
+// party committee was relabelled "strategic planning" before them. citations3.json has later ones of the
+// same folder, under version 3. Never regenerate it.
 const citedFolder = "testdata/cited"
 
 func TestReleasedCitationsKeepTheirChecksums(t *testing.T) {
@@ -35,12 +36,25 @@ func TestReleasedCitationsKeepTheirChecksums(t *testing.T) {
 	}
 
 	type citation struct{ Request, File, SHA256 string }
-	var released []citation
-	if err := json.Unmarshal(ReadFile(t, filepath.Join(citedFolder, "citations.json")), &released); err != nil || len(released) == 0 {
-		t.Fatalf("read citations: %d, %v", len(released), err)
+	read := func(name string) (released []citation) {
+		if err := json.Unmarshal(ReadFile(t, filepath.Join(citedFolder, name)), &released); err != nil || len(released) == 0 {
+			t.Fatalf("read %s: %d, %v", name, len(released), err)
+		}
+		return released
 	}
 
-	for _, old := range released {
+	for _, old := range read("citations3.json") {
+		if body, got := download(base + old.File); got != old.SHA256 {
+			t.Errorf("checksum of %s = %s, want %s:\n%s", old.File, got, old.SHA256, body)
+		}
+
+		_, parameters, _ := strings.Cut(old.File, "?")
+		if body, _ := download(base + old.Request + "?" + parameters); !strings.Contains(string(body), "figures=3") {
+			t.Errorf("citing %s again = %s, want an address of version 3", old.File, body)
+		}
+	}
+
+	for _, old := range read("citations.json") {
 		if body, got := download(base + old.File); got != old.SHA256 {
 			t.Errorf("checksum of %s = %s, want %s:\n%s", old.File, got, old.SHA256, body)
 		}

@@ -99,9 +99,17 @@ func testRecompute(t *testing.T, dir, data string) {
 	RunProgram(t, "export", "--data", data, "--format", "zip", "--out", archive)
 	files, recompute := RecomputeArchive(t, ReadFile(t, archive))
 
+	departments := strings.Split(string(ReadFile(t, filepath.Join(files, "data", "departments.csv"))), "\n")
+	first := strings.Split(departments[1], ",")
+	for _, selection := range [][]string{{"--workspace", first[0]}, {"--region", first[2]}} {
+		RunProgram(t, append([]string{"export", "--data", data, "--format", "zip", "--out", archive}, selection...)...)
+		RecomputeArchive(t, ReadFile(t, archive))
+	}
+
 	// The script must notice a single changed cell.
 	for table, change := range map[string][2]string{
 		"roles": {"users:strict,none", "users:strict,decisive"}, "votes": {",not_done,", ",done,"},
+		"matters": {",nothing,", ",decisive,"},
 	} {
 		path := filepath.Join(files, "data", table+".csv")
 		original := ReadFile(t, path)

@@ -16,6 +16,7 @@ import (
 
 	"tavolo/internal/italy"
 	"tavolo/internal/program/terminal"
+	"tavolo/internal/table3text"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -177,7 +178,7 @@ func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 			percent, confidenceInterval, finiteInterval = "-", "-", "-"
 		}
 		printRow(table, "    "+answer, formatFraction(measured), percent,
-			confidenceInterval, finiteInterval, sharePercent(surveyed), "")
+			confidenceInterval, finiteInterval, sharePercent(surveyed), table3text.Apart(terminal.Language(), row))
 	}
 	if err := table.Flush(); err != nil {
 		return err

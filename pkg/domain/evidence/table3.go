@@ -12,8 +12,8 @@ import (
 // it next to the published table.
 //
 // The table counts departments, not decisions. A department's answer to "what role do users have in the strategic
-// planning of your department" is the median role of service users in its decisions on strategic planning. A department
-// without any is missing from that question. One with too few for a median has the role Other (docs/rules/figures.md),
+// planning of your department" is the median role in its row of plans (firstpage.go). A department whose row is empty
+// is missing from that question. One with too few decisions for a median has the role Other (docs/rules/figures.md),
 // and the number of such departments is shown with the table.
 //
 // If a department has no data for a question, it is left out of that question's shares, and bounds show how much this
@@ -29,8 +29,10 @@ type Department struct {
 	// Unsaid is true if it is unknown whether service users attended some session, for example because an attendee did
 	// not say which stakeholder group they belong to.
 	Unsaid bool
-	// Planning says how often service users had each role in the decisions on strategic planning.
+	// Planning says how often service users had each role in the decisions on the department's plans.
 	Planning []Tally
+	// PlansWord is the word of its row of plans. If it is empty, the answer is neither unconfirmed nor questioned.
+	PlansWord RowWord
 	// Tools is true if the department used a tool for involving service users: a focus group or a questionnaire.
 	Tools bool
 	// Engages is true if service users took part in any session.
@@ -130,6 +132,8 @@ type Row struct {
 	FromSurvey *Difference
 	// Departments lists the sorted workspace ids of the departments with this answer.
 	Departments []string
+	// NotConfirmed and Questioned count some of these departments, and none twice. Only the question on the role has them.
+	NotConfirmed, Questioned int
 }
 
 // Bounds are the lowest and the highest possible share.
@@ -141,7 +145,7 @@ type Table struct {
 	Rows []Row
 	// Roles holds a statistical summary of the service users' role for each counted department, sorted by workspace.
 	Roles []Aggregate
-	// Silent counts the inactive departments, which had no session and no decision on strategic planning in the period.
+	// Silent counts the inactive departments, which had no session and no decision on plans in the period.
 	Silent int
 	// TooFew counts the departments that have too few decisions for a median role. They are listed under "other".
 	TooFew int
@@ -216,6 +220,10 @@ func buildTable3(departments []Department, population, minIncluded int, answer a
 		row.Departments = workspacesByAnswer[answerKey{option.questionCode, option.answerCode}]
 		slices.Sort(row.Departments)
 
+		if option.questionCode == "role" {
+			row.countDoubts(departments)
+		}
+
 		share := Share{Part: len(row.Departments), Whole: answeredByQuestion[option.questionCode]}
 		switch option.questionCode {
 		case "extent": // event logs cannot answer this question
@@ -284,6 +292,18 @@ func (t *Table) collectAnswers(
 
 	slices.SortFunc(t.Roles, func(a, b Aggregate) int { return cmp.Compare(a.Key, b.Key) })
 	return workspacesByAnswer, answeredByQuestion
+}
+
+func (r *Row) countDoubts(departments []Department) {
+	for _, d := range departments {
+		switch _, isInRow := slices.BinarySearch(r.Departments, d.Workspace); {
+		case !isInRow, d.PlansWord == "":
+		case d.PlansWord == WordQuestioned:
+			r.Questioned++
+		case r.Option == string(role.Decisive) && d.PlansWord != WordDecisive:
+			r.NotConfirmed++
+		}
+	}
 }
 
 // setEvidence stores in the row the share that was measured from the departments' event logs, with its confidence

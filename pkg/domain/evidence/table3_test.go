@@ -243,3 +243,28 @@ func TestBy_GroupsAddUpToTheTotal(t *testing.T) {
 		}
 	})
 }
+
+func TestTable3_CountsUnconfirmedAndQuestionedRowsApart(t *testing.T) {
+	t.Parallel()
+
+	department := func(id string, r role.Role, word evidence.RowWord) evidence.Department {
+		return evidence.Department{Workspace: id, Planning: []evidence.Tally{{Role: r, Reason: role.Agreed, N: 3}}, PlansWord: word}
+	}
+	table, err := evidence.Table3([]evidence.Department{
+		department("confirmed", role.Decisive, evidence.WordDecisive),
+		department("unconfirmed", role.Decisive, evidence.WordNotConfirmed),
+		department("denied", role.Decisive, evidence.WordQuestioned),
+		department("contradicted", role.Consultative, evidence.WordQuestioned),
+		department("file-without-a-word", role.Consultative, evidence.WordNotConfirmed),
+	}, 0, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for r, want := range map[role.Role][3]int{role.Decisive: {3, 1, 1}, role.Consultative: {2, 0, 1}} {
+		row := table.Role(r)
+		if got := [3]int{row.Evidenced.Part, row.NotConfirmed, row.Questioned}; got != want {
+			t.Errorf("%s: all, not confirmed and questioned = %v, want %v", r, got, want)
+		}
+	}
+}

@@ -80,9 +80,13 @@ const (
 	// utcMethodVersion files each decision under the categories that its group had at the time of the decision. Like the
 	// legacy method, it has the days of UTC.
 	utcMethodVersion = "2"
-	// CurrentMethodVersion has Italian days, and the roles of roles/3.
-	CurrentMethodVersion = "3"
+	// scopeMethodVersion has Italian days, and the roles of roles/3. Its Table 3 reads the decisions of planning groups.
+	scopeMethodVersion = "3"
+	// CurrentMethodVersion has the matters of decisions. Its Table 3 reads the row of plans.
+	CurrentMethodVersion = "4"
 )
+
+var earlierMethodVersions = []string{legacyMethodVersion, utcMethodVersion, scopeMethodVersion}
 
 // looksLikePermalink reports whether a URL was probably generated to cite statistics. In such a URL, both asOf and
 // knownAt include a time of day, whereas people type only dates.
@@ -98,14 +102,16 @@ func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error
 	if version == "" && looksLikePermalink(parameters) {
 		version = legacyMethodVersion
 	}
-	if !slices.Contains([]string{"", legacyMethodVersion, utcMethodVersion, CurrentMethodVersion}, version) {
+	isEarlier := slices.Contains(earlierMethodVersions, version)
+	if !isEarlier && version != "" && version != CurrentMethodVersion {
 		return nil, badParameter("figures")
 	}
 
 	period = &apiv1.EvidencePeriod{
 		Who: cmp.Or(parameters.Get("who"), evidence.Strict), CaughtUp: true, LatestLabels: version == legacyMethodVersion,
-		DaysInUtc: parameters.Get("knownAt") != "" && (version == legacyMethodVersion || version == utcMethodVersion),
+		BeforeMatters: isEarlier && parameters.Get("knownAt") != "",
 	}
+	period.DaysInUtc = period.BeforeMatters && version != scopeMethodVersion
 	period.EarlierRoles = period.DaysInUtc
 
 	// parse returns nil for a missing parameter, and sets err for an invalid one.

@@ -57,7 +57,16 @@ func TestExportRequest_KnowsTheRulesOfACitation(t *testing.T) {
 		}
 	}
 
-	if _, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?"+cited+"&figures=4", nil)); err == nil {
+	for query, want := range map[string]bool{
+		cited: true, cited + "&figures=3": true, cited + "&figures=4": false, "figures=3": false, "knownAt=2026-07-02": false,
+	} {
+		req, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?"+query, nil))
+		if got := req.GetPeriod().GetBeforeMatters(); err != nil || got != want {
+			t.Errorf("%s: BeforeMatters = %t, %v; want %t", query, got, err, want)
+		}
+	}
+
+	if _, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?"+cited+"&figures=5", nil)); err == nil {
 		t.Error("a citation of a later version was accepted, want a refusal")
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -172,12 +173,23 @@ func loadComputedRoles(r *site.Request, view *apiv1.QuestionnaireView) map[strin
 		for _, row := range computedTable.Rows {
 			departmentMatches := row.GetEvidenced().GetN() > 0
 			if row.Item == "role" && departmentMatches { // each row of this indicator is one possible role
-				roles[departmentID] = row.Option
+				roles[departmentID] = recordedWord(row)
 			}
 		}
 	}
 
 	return roles
+}
+
+// recordedWord takes a row of Table 3 that counts one department.
+func recordedWord(row *apiv1.Table3Row) string {
+	switch {
+	case row.Questioned > 0:
+		return string(evidence.WordQuestioned)
+	case row.NotConfirmed > 0:
+		return string(evidence.WordNotConfirmed)
+	}
+	return row.Option
 }
 
 func changeQuestionnaire(r *site.Request) error {

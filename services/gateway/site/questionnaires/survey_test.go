@@ -150,6 +150,10 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 		t.Errorf("compared roles = %+v, want one department in the row Sì", compared)
 	}
 
+	apart := compareRoles("en", view, map[string]string{"dsm-a": "not_confirmed"})
+	doctest.Want(t, "last column", apart.Columns[len(apart.Columns)-1], "Record: Not confirmed")
+	doctest.Want(t, "cells of an unconfirmed role", strings.Join(apart.Rows[0].Cells, ""), "00001")
+
 	for i, role := range []string{"none", "none", "consultative", "consultative"} { // without names
 		view.Roles = append(view.Roles, &eventv1.RoleCount{
 			Option: []string{"1", "2"}[i%2], Evidenced: role, Departments: uint32(i + 2),

@@ -2,12 +2,15 @@ package questionnaires
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/firstpagetext"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/survey2025"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -281,11 +284,19 @@ func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, recordedRoles m
 		table.Columns = append(table.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
 	}
 
+	codes := slices.Clone(doc.RoleOrder)
+	for _, apart := range []evidence.RowWord{evidence.WordNotConfirmed, evidence.WordQuestioned} {
+		if code := string(apart); slices.Contains(slices.Collect(maps.Values(recordedRoles)), code) {
+			word, _ := firstpagetext.Writer{Language: string(loc)}.Word(code)
+			codes, table.Columns = append(codes, code), append(table.Columns, loc.Say("page/ask-record-says", "role", word))
+		}
+	}
+
 	choices := choicesByRespondent(question)
 	for _, option := range question.Options {
-		counts := make([]int, len(doc.RoleOrder))
+		counts := make([]int, len(codes))
 		for _, recipient := range view.Recipients {
-			column := slices.Index(doc.RoleOrder, recordedRoles[recipient.Department]) // -1 if no role was computed
+			column := slices.Index(codes, recordedRoles[recipient.Department]) // -1 if no role was computed
 			hasComputedRole := recipient.Department != "" && column >= 0
 			if hasComputedRole && slices.Contains(choices[recipient.Respondent], option.Code) {
 				counts[column]++

@@ -107,7 +107,8 @@ test("A year is compared with the one before, also from the 29th of February", (
 test("A moment in an address is read as it is, and a day means all of it", () => {
   const moment = "2026-12-20T11:10:31Z";
   const cited = `?asOf=${moment}&knownAt=${moment}`, then = { who: "users:strict", asOf: moment, knownAt: moment };
-  assert.deepEqual(period(read(`${cited}&figures=3`)), then);
+  assert.deepEqual(period(read(`${cited}&figures=4`)), then);
+  assert.deepEqual(period(read(`${cited}&figures=3`)), { ...then, beforeMatters: true });
   assert.deepEqual(period(read(`${cited}&figures=2`)), { ...then, earlierRoles: true });
   assert.deepEqual(period(read(cited)), { ...then, latestLabels: true }, "a citation without a version has the first rules");
   assert.equal(period(read("?knownAt=2026-12-20")).knownAt, "2026-12-20T22:59:59.000Z");

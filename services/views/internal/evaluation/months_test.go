@@ -37,12 +37,13 @@ func TestMonthsAndQuartersBeginAtItalianMidnight(t *testing.T) {
 		period := &apiv1.EvidencePeriod{From: timestamppb.New(from), To: timestamppb.New(from.AddDate(0, 3, 0))}
 
 		var months, quarters []string
-		for _, month := range viewstest.Call(server, query.ListHeadlines, &apiv1.ListHeadlinesRequest{Period: period}).Path.Months {
+		headlines := viewstest.Call(server, query.ListHeadlines, &apiv1.ListHeadlinesRequest{Workspace: "dsm", Period: period})
+		for _, month := range headlines.Path.Months {
 			months = append(months, fmt.Sprint(month.Month, ":", month.Meetings))
 		}
 		viewstest.Equal(t, name+": meetings", fmt.Sprint(months), c.months)
 
-		request := &apiv1.ListTrendsRequest{Period: period, Step: apiv1.TrendStep_TREND_STEP_QUARTER}
+		request := &apiv1.ListTrendsRequest{Workspace: "dsm", Period: period, Step: apiv1.TrendStep_TREND_STEP_QUARTER}
 		for _, point := range viewstest.Call(server, query.ListTrends, request).Series[0].Points {
 			quarters = append(quarters, fmt.Sprint(point.Key, ":", point.Included))
 		}

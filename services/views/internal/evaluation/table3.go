@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/citation"
 	"tavolo/internal/region"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
@@ -24,9 +25,11 @@ import (
 func (q *Queries) getTable3(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetTable3Request,
 ) (*apiv1.GetTable3Response, error) {
-	s, err := q.selectForUsers(ctx, reader, &apiv1.ListRoleLedgerRequest{
-		Workspace: req.Workspace, Period: req.Period, Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING,
-	})
+	filter := &apiv1.ListRoleLedgerRequest{Workspace: req.Workspace, Period: req.Period}
+	if citation.BeforeMatters(req.Period) {
+		filter.Scope = eventv1.Scope_SCOPE_STRATEGIC_PLANNING
+	}
+	s, err := q.selectForUsers(ctx, reader, filter)
 	if err != nil {
 		return nil, err
 	}
@@ -42,13 +45,15 @@ func (q *Queries) getTable3(
 		return nil, err
 	}
 
-	departments, err := mapDepartments(ctx, s, s.surveyAnswers)
+	departments, err := mapDepartments(ctx, s, s.table3Answers)
 	if err != nil {
 		return nil, err
 	}
 	for _, d := range s.summaries {
 		answers := d.Figures[s.stakeholders].Table3
-		departments = append(departments, evidence.Department{Workspace: d.ID, Region: d.Region, Answers: &answers})
+		departments = append(departments, evidence.Department{
+			Workspace: d.ID, Region: d.Region, Answers: &answers, PlansWord: evidence.WordNotConfirmed,
+		})
 	}
 
 	population := int(req.Population)
@@ -71,10 +76,9 @@ func (q *Queries) getTable3(
 		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 		Departments: uint32(len(departments)), Population: uint32(population),
 		TooFew: uint32(surveyTable.TooFew), Silent: uint32(surveyTable.Silent),
-		Received: s.receivedMessages(s.summaryPlanningRole), ReceivedLeftOut: leftOut,
+		Received: s.receivedInTable3(surveyTable), ReceivedLeftOut: leftOut,
 	}
 	for _, row := range surveyTable.Rows {
-
 		row.Departments = slices.DeleteFunc(row.Departments, func(id string) bool {
 			return slices.ContainsFunc(s.summaries, func(d *region.Department) bool { return d.ID == id })
 		})
@@ -84,12 +88,17 @@ func (q *Queries) getTable3(
 	return resp, nil
 }
 
+func (s *selection) table3Answers(ctx context.Context, d department) (evidence.Department, error) {
+	answers, err := s.surveyAnswers(ctx, d)
+	if err == nil {
+		answers.Planning, answers.PlansWord, err = s.plansAnswer(ctx, d)
+	}
+	return answers, err
+}
+
+// surveyAnswers answers every question but that on the role.
 func (s *selection) surveyAnswers(ctx context.Context, d department) (answers evidence.Department, err error) {
 	answers = evidence.Department{Workspace: d.ID, Region: d.region}
-	if answers.Planning, err = s.tallies(ctx, d); err != nil {
-		return answers, err
-	}
-
 	if d.signed != nil {
 		d.signed.addSurveyFacts(&answers)
 		return answers, nil
@@ -158,7 +167,10 @@ func (s *selection) usersAttendedSQL() string {
 }
 
 func surveyRowMessage(row *evidence.Row) *apiv1.Table3Row {
-	message := &apiv1.Table3Row{Item: row.Item, Option: row.Option, Departments: row.Departments}
+	message := &apiv1.Table3Row{
+		Item: row.Item, Option: row.Option, Departments: row.Departments,
+		NotConfirmed: uint32(row.NotConfirmed), Questioned: uint32(row.Questioned),
+	}
 	if row.Evidenced != nil {
 		message.Evidenced, message.Sampled = shareMessage(*row.Evidenced), intervalMessage(row.Sampled)
 		message.Missing, message.Possible = uint32(row.Missing), boundsMessage(*row.Possible)

@@ -1,6 +1,8 @@
 package evaluation
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,4 +41,33 @@ items: [{id: i1}]
 
 	citation := &apiv1.EvidencePeriod{KnownAt: timestamppb.New(afterImport), LatestLabels: true}
 	viewstest.Equal(t, "answer in version 1", engages(citation), "yes")
+}
+
+func TestGetTable3_ReadsOnlyTheRowOfPlans(t *testing.T) {
+	t.Parallel()
+
+	server := viewstest.New(t, features...)
+	afterImport := time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
+	server.Store.Now = func() time.Time { return afterImport.Add(time.Hour) }
+
+	// A planning group settles four small matters itself, and is only asked about three plans.
+	const small = "charter: {matter: group, "
+	server.Import(strings.Replace(viewstest.Minutes("asked", "Umbria", "meeting", "DDDDCCC"), "charter: {", small, 4))
+	server.Import(strings.ReplaceAll(viewstest.Minutes("small", "Umbria", "meeting", "DDD"), "charter: {", small))
+	server.Import(viewstest.Minutes("unconfirmed", "Umbria", "meeting", "DDD"))
+
+	roles := func(period *apiv1.EvidencePeriod) (rows []string) {
+		for _, row := range viewstest.Call(server, query.GetTable3, &apiv1.GetTable3Request{Period: period}).Rows {
+			if row.Item == "role" && row.Evidenced.N > 0 {
+				rows = append(rows, fmt.Sprint(row.Option, row.Departments, row.NotConfirmed, " missing ", row.Missing))
+			}
+		}
+		return rows
+	}
+	viewstest.Equal(t, "roles", strings.Join(roles(&apiv1.EvidencePeriod{CaughtUp: true}), "; "),
+		"consultative[asked] 0 missing 1; decisive[unconfirmed] 1 missing 1")
+
+	citation := &apiv1.EvidencePeriod{KnownAt: timestamppb.New(afterImport), BeforeMatters: true}
+	viewstest.Equal(t, "roles in version 3", strings.Join(roles(citation), "; "),
+		"decisive[asked small unconfirmed] 0 missing 0")
 }

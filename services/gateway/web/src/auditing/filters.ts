@@ -10,7 +10,7 @@ export interface Filters {
   as_of: string;
   // What the record knew then: nothing that was recorded later.
   known_at: string;
-  // The version of the rules under which figures were cited. In version 1 a group's new label applied to all its decisions. Before version 3 days were those of UTC.
+  // The version of the rules under which figures were cited. In version 1 a group's new label applied to all its decisions. Before version 3 days were those of UTC, and before version 4 Table 3 read the decisions of planning groups.
   figures: string;
   who: string;
   initiative: string;
@@ -43,7 +43,7 @@ const written: Partial<Record<keyof Filters, string>> = { as_of: "asOf", known_a
 
 const day = /^\d{4}-\d{2}-\d{2}$/, moment = /^\d{4}-\d{2}-\d{2}(T\d{2}:\d{2}:\d{2}(\.\d+)?Z)?$/, code = /^[A-Z_]{1,60}$/;
 const forms: Partial<Record<keyof Filters, RegExp>> = {
-  from: day, to: day, as_of: moment, known_at: moment, figures: /^[123]$/, who: /^users:(strict|broad)$/, scope: code, area: code, stage: code, kind: code, origin: /^ORIGIN_(HELD_HERE|WRITTEN_LATER)$/, role: /^(decisive|consultative|none|other|counted|left_out)$/, persons: /^1$/, page: /^\d{1,6}$/,
+  from: day, to: day, as_of: moment, known_at: moment, figures: /^[1234]$/, who: /^users:(strict|broad)$/, scope: code, area: code, stage: code, kind: code, origin: /^ORIGIN_(HELD_HERE|WRITTEN_LATER)$/, role: /^(decisive|consultative|none|other|counted|left_out)$/, persons: /^1$/, page: /^\d{1,6}$/,
   answer: /^[a-z]{1,10}\/[a-z_]{1,20}$/,
   place: /^(region\/(\d\d|unknown)|(?!region\/)[a-z][a-z0-9_-]*\/[a-z][a-z0-9_-]*)$/,
 };
@@ -81,6 +81,9 @@ const startOf = (f: Filters, text: string): number => Date.parse(f.known_at && (
 const until = (f: Filters, text: string): string =>
   day.test(text) ? new Date(startOf(f, nextDay(text)) - 1000).toISOString() : text;
 
+// isBeforeMatters tells whether the address is a citation of versions 1 to 3.
+export const isBeforeMatters = (f: Filters): boolean => Boolean(f.known_at) && ["1", "2", "3"].includes(f.figures);
+
 // period writes what the API asks for.
 export function period(f: Filters): EvidencePeriodJson {
   const p: EvidencePeriodJson = { who: f.who || "users:strict" };
@@ -90,6 +93,7 @@ export function period(f: Filters): EvidencePeriodJson {
   if (f.known_at) p.knownAt = until(f, f.known_at);
   if (f.known_at && f.figures === "1") p.latestLabels = true;
   if (f.known_at && f.figures === "2") p.earlierRoles = true;
+  if (f.known_at && f.figures === "3") p.beforeMatters = true;
   if (f.origin) p.origin = f.origin as NonNullable<EvidencePeriodJson["origin"]>;
   return p;
 }

@@ -60,10 +60,13 @@ export function Legend() {
   return <p class="side" aria-hidden="true">{roles.map((role) => <RoleName key={role} role={role} />)}</p>;
 }
 
-export function RoleBar({ counts }: { counts: Record<string, number | string | undefined> }) {
+// RoleBar draws the end of a role's part pale, for as many of its cases as pale counts.
+export function RoleBar({ counts, pale = {} }: { counts: Record<string, number | string | undefined>; pale?: Record<string, number> }) {
+  const paleWidth = (p: Part) => p.width * (pale[p.role] ?? 0) / Number(counts[p.role]);
   return (
     <svg class="chart" viewBox="0 0 1000 40" preserveAspectRatio="none" aria-hidden="true" focusable="false">
       {layOut(counts).map((p) => <Piece key={p.role} role={p.role} x={p.from} width={p.width} />)}
+      {layOut(counts).map((p) => paleWidth(p) > 0 && <rect key={p.role} fill="#fff" fill-opacity=".85" stroke={fills[p.role]} stroke-width="2" vector-effect="non-scaling-stroke" x={p.from + p.width - paleWidth(p)} y="1" width={paleWidth(p)} height="38" />)}
     </svg>
   );
 }

@@ -4,7 +4,7 @@ import { among, OtherMachines, readable } from "../auditing/among";
 import { decimal, interval, percent, signed } from "../auditing/shares";
 import { Codes } from "../auditing/details";
 import { FilterForm, Whose } from "../auditing/filterform";
-import { type Filters, period, placedAt, read, spans, write } from "../auditing/filters";
+import { type Filters, isBeforeMatters, period, placedAt, read, spans, write } from "../auditing/filters";
 import { RoleBar, Textures } from "../auditing/picture";
 import { called, departmentsOf, inside, regionsOf } from "../auditing/places";
 import { useFigures } from "../auditing/usefigures";
@@ -64,6 +64,7 @@ function Answer({ d, f }: { d: GetTable3ResponseJson; f: Filters }) {
     <>
       <p role="status" class="under">{t(d.population ? "web/table3-read" : "web/table3-read-part", { n: d.departments ?? 0, population: d.population ?? 0, when: dayAndTime(d.asOf ?? "") })}</p>
       <OtherMachines {...d} />
+      {isBeforeMatters(f) && <p class="notice">{t("web/t3-before-matters")}</p>}
       {(d.silent ?? 0) > 0 && <p class="notice">{t("web/t3-silent", { n: d.silent ?? 0, all: d.departments ?? 0 })}</p>}
       {(d.tooFew ?? 0) > 0 && <p class="notice">{t("web/table3-too-few", { n: d.tooFew ?? 0 })}</p>}
       {unseen > 0 && <p>{t("web/t3-bounds-what", { n: unseen, all: d.population ?? 0 })}</p>}
@@ -72,7 +73,7 @@ function Answer({ d, f }: { d: GetTable3ResponseJson; f: Filters }) {
       <Codes rules={d.rules} />
       <Section id="notes" title={t("web/table3-notes")}>
         <ul>
-          <li>{t("web/table3-note-planning")}</li>
+          {!isBeforeMatters(f) && <li>{t("web/table3-note-planning")}</li>}
           <li>{t("web/table3-note-rounding")}</li><li>{t("web/table3-note-interval")}</li>{(d.population ?? 0) > 0 && <li>{t("web/table3-note-finite", { population: d.population ?? 0 })}</li>}
           <li>{t("web/table3-note-misprint")}</li><li>{t("web/table3-note-declared")}</li><li>{t("web/table3-note-limits")}</li>
         </ul>
@@ -84,6 +85,18 @@ function Answer({ d, f }: { d: GetTable3ResponseJson; f: Filters }) {
 }
 
 const share = (s: TableShareJson | undefined): string => s?.of ? t("web/t3-share", { n: s.n ?? 0, all: s.of ?? 0, percent: percent(s) }) : t("web/t3-not-here");
+
+// apart counts the departments of a row whose role is not confirmed or questioned.
+const apart = (r: Table3RowJson): number => (r.notConfirmed ?? 0) + (r.questioned ?? 0);
+
+function Apart({ row: { notConfirmed = 0, questioned = 0 } }: { row: Table3RowJson }) {
+  return (
+    <>
+      {notConfirmed > 0 && <strong class="d-block">{t("web/t3-not-confirmed", { n: notConfirmed })}</strong>}
+      {questioned > 0 && <strong class="d-block">{t("web/t3-questioned", { n: questioned })}</strong>}
+    </>
+  );
+}
 
 // possible says what the departments of which the record does not say could change.
 const possible = (r: Table3RowJson): string => r.missing && r.possible ? t("web/t3-possible", { percent: interval(r.possible) }) : "";
@@ -104,11 +117,12 @@ function Item({ item, says, population, rows, f }: { item: string; says: Key; po
       {missing > 0 && recorded && <p>{t("web/t3-missing", { n: missing, all: missing + (rows[0]?.evidenced?.of ?? 0) })}</p>}
       {!recorded && <p>{t("web/t3-not-here")}.</p>}
       {one.length > 0 && <Bars item={item} rows={one} recorded={recorded} />}
+      {rows.some(apart) && <p>{t("web/t3-apart")} {t("web/t3-pale")}</p>}
       <Table titled caption={t(says)} columns={[columns.option, ...recorded ? [columns.evidenced] : [], ...asked ? [columns.declared] : [], columns.published, ...recorded ? [columns.difference] : []]}>
         {rows.map((r, i) => (
           <Row key={r.option}>
             <Head>{item === "role" ? <RoleName role={r.option} /> : <>{one.length > 0 && <Tone i={i} />}{option(item, r.option ?? "")}</>}</Head>
-            {recorded && <Cell of={columns.evidenced}>{r.departments?.[0] ? <A href={behind(f, item, r)}>{share(r.evidenced)}</A> : share(r.evidenced)}{possible(r) && <span class="note d-block">{possible(r)}</span>}</Cell>}
+            {recorded && <Cell of={columns.evidenced}>{r.departments?.[0] ? <A href={behind(f, item, r)}>{share(r.evidenced)}</A> : share(r.evidenced)}<Apart row={r} />{possible(r) && <span class="note d-block">{possible(r)}</span>}</Cell>}
             {asked && <Cell of={columns.declared}>{r.declared ? share(r.declared) : t("web/t3-later")}</Cell>}
             <Cell of={columns.published}>{share(r.published)}{misprinted(r) && <span class="note d-block">{t("web/t3-printed", { printed: decimal(r.printed ?? "") })}</span>}</Cell>
             {recorded && <Cell of={columns.difference}><Chance d={r.difference} /></Cell>}
@@ -121,9 +135,9 @@ function Item({ item, says, population, rows, f }: { item: string; says: Key; po
   );
 }
 
-// behind lists the departments that a share counts, with the decisions that it looks at.
+// behind lists the departments that a share counts.
 const behind = (f: Filters, item: string, r: Table3RowJson): string =>
-  address.territory(f.place, "departments") + write({ ...spans(f), ws: f.ws, answer: `${item}/${r.option}`, ...item === "role" && { scope: "SCOPE_STRATEGIC_PLANNING" } });
+  address.territory(f.place, "departments") + write({ ...spans(f), ws: f.ws, answer: `${item}/${r.option}`, ...item === "role" && isBeforeMatters(f) && { scope: "SCOPE_STRATEGIC_PLANNING" } });
 
 // Chance answers whether the difference from the survey can be chance, with the difference and its interval.
 function Chance({ d }: { d: ShareDifferenceJson | undefined }) {
@@ -161,13 +175,14 @@ const Tone = ({ i }: { i: number }) => <svg class="swatch" viewBox="0 0 8 8" ari
 
 // Bars puts the answers of the record above those that were published; the table has the numbers.
 function Bars({ item, rows, recorded }: { item: string; rows: Table3RowJson[]; recorded: boolean }) {
-  const bar = (of: (r: Table3RowJson) => TableShareJson | undefined) =>
-    item === "role" ? <RoleBar counts={Object.fromEntries(rows.map((r) => [r.option ?? "", of(r)?.n ?? 0]))} /> : <ToneBar counts={rows.map((r) => of(r)?.n ?? 0)} />;
+  const byRole = (count: (r: Table3RowJson) => number) => Object.fromEntries(rows.map((r) => [r.option ?? "", count(r)]));
+  const bar = (of: (r: Table3RowJson) => TableShareJson | undefined, pale: Record<string, number> = {}) =>
+    item === "role" ? <RoleBar counts={byRole((r) => of(r)?.n ?? 0)} pale={pale} /> : <ToneBar counts={rows.map((r) => of(r)?.n ?? 0)} />;
   return (
     <>
       {item === "role" && <Textures />}
       <div class="facts" aria-hidden="true">
-        {recorded && <div><span>{t("web/t3-evidenced")}</span>{bar((r) => r.evidenced)}</div>}
+        {recorded && <div><span>{t("web/t3-evidenced")}</span>{bar((r) => r.evidenced, byRole(apart))}</div>}
         <div><span>{t("web/t3-published")}</span>{bar((r) => r.published)}</div>
       </div>
     </>

@@ -1,0 +1,9 @@
+// Package citation says which rules a request for figures follows (docs/rules/figures.md, "Citations").
+package citation
+
+import apiv1 "tavolo/proto/tavolo/api/v1"
+
+// BeforeMatters reports whether the period is that of a citation of versions 1 to 3.
+func BeforeMatters(period *apiv1.EvidencePeriod) bool {
+	return period.GetKnownAt() != nil && (period.BeforeMatters || period.EarlierRoles || period.LatestLabels)
+}

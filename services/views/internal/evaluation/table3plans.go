@@ -1,0 +1,78 @@
+package evaluation
+
+import (
+	"context"
+	"slices"
+
+	"tavolo/internal/citation"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file answers Table 3's question on the role from a department's row of plans (docs/rules/figures.md, "The
+// survey's Table 3").
+
+const plans = eventv1.Matter_MATTER_PLANS
+
+// plansAnswer returns the roles in the row of plans, and the row's word.
+func (s *selection) plansAnswer(ctx context.Context, d department) ([]evidence.Tally, evidence.RowWord, error) {
+	if citation.BeforeMatters(s.Period) { // getTable3 has selected the planning groups
+		tallies, err := s.tallies(ctx, d)
+		return tallies, "", err
+	}
+	if d.signed != nil {
+		return d.signed.plansTallies(), d.signed.plansWord(), nil
+	}
+
+	facts, err := s.departmentFacts(ctx, d)
+	if err != nil {
+		return nil, "", err
+	}
+
+	rows := facts.PeriodData(s.stakeholders, s.from, s.to, s.asOf).FirstPage(s.asOf).Rows
+	row := rows[slices.IndexFunc(rows, func(row evidence.MatterRow) bool { return row.Matter == plans })]
+	return row.Roles.Tallies(), row.Word, nil
+}
+
+// plansTallies counts the decisions of planning groups if the file has no matters.
+func (d *signedDepartment) plansTallies() (tallies []evidence.Tally) {
+	hasMatters := slices.ContainsFunc(d.file.Detail.Views[0].Years, func(year *apiv1.SignedYear) bool {
+		return year.Headline.GetFirstPage() != nil
+	})
+	for _, quarter := range d.Quarters {
+		for _, t := range quarter.Tallies {
+			if t.Matter == plans || !hasMatters && t.Scope == eventv1.Scope_SCOPE_STRATEGIC_PLANNING {
+				tallies = append(tallies, evidence.Tally{Role: role.Role(t.Role), Reason: role.Reason(t.Reason), N: int(t.N)})
+			}
+		}
+	}
+	return tallies
+}
+
+// plansWord assumes no confirmation where the file has no row for the period.
+func (d *signedDepartment) plansWord() evidence.RowWord {
+	for _, row := range d.Year.GetHeadline().GetFirstPage().GetRows() {
+		if row.Matter == plans {
+			return evidence.RowWord(row.Word)
+		}
+	}
+	return evidence.WordNotConfirmed
+}
+
+// receivedInTable3 lists the departments on other servers, each with the role with which the table counts it.
+func (s *selection) receivedInTable3(table *evidence.Table) []*apiv1.ReceivedDepartment {
+	received := s.receivedMessages(s.summaryPlanningRole)
+	for _, d := range received {
+		i := slices.IndexFunc(table.Roles, func(roles evidence.Aggregate) bool { return roles.Key == d.Id })
+		switch {
+		case i < 0:
+		case table.Roles[i].TooFew:
+			d.Role = ""
+		default:
+			d.Role = string(table.Roles[i].Role)
+		}
+	}
+	return received
+}
