@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/citation"
+	"tavolo/internal/table3text"
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
@@ -148,7 +150,11 @@ func (r territoryReport) compareWithSurvey() []doc.Block {
 			tavoloShare, surveyShare := row.Evidenced, row.Published
 			hasTavoloData = hasTavoloData || tavoloShare.GetOf() > 0
 			isCompared = isCompared || row.Difference != nil
-			table.AddRow(r.RoleName(code), doc.Plain(r.shareText(tavoloShare)), doc.Plain(r.shareText(surveyShare)),
+			recorded := doc.Plain(r.shareText(tavoloShare))
+			if apart := table3text.Apart(string(r.Locale), row); apart != "" {
+				recorded = recorded.Add(". ", doc.Strong(apart)...)
+			}
+			table.AddRow(r.RoleName(code), recorded, doc.Plain(r.shareText(surveyShare)),
 				doc.Plain(r.chanceText(row.Difference)))
 
 			name := r.Say("role/" + code)
@@ -168,6 +174,9 @@ func (r territoryReport) compareWithSurvey() []doc.Block {
 
 	bars := r.chart(doc.NewBar(tavoloLabel, tavoloSegments...), doc.NewBar(surveyLabel, surveySegments...))
 	introduction := r.Say("page/territory-planning-only")
+	if citation.BeforeMatters(r.input.Filter.GetPeriod()) {
+		introduction = r.Say("page/table3-before-matters")
+	}
 	if r.input.Workspace == nil {
 		introduction += " " + r.Say("page/territory-both-roles")
 	}

@@ -335,6 +335,9 @@ func TestTablesMatchFolds(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
+				if got.Planning, err = s.tallies(ctx, d); err != nil {
+					t.Fatal(err)
+				}
 
 				if asOf.Month() == time.December && len(got.Planning) < 1 || asOf.Day() == 4 && len(got.Planning) != 0 {
 					t.Errorf("%s as of %s: got %d tallies, want none before the meeting and some after it", d.ID, asOf,
