@@ -14,7 +14,7 @@ import (
 // This file answers Table 3's question on the role from a department's row of plans (docs/rules/figures.md, "The
 // survey's Table 3").
 
-const plans = eventv1.Matter_MATTER_PLANS
+const matterPlans = eventv1.Matter_MATTER_PLANS
 
 // plansAnswer returns the roles in the row of plans, and the row's word.
 func (s *selection) plansAnswer(ctx context.Context, d department) ([]evidence.Tally, evidence.RowWord, error) {
@@ -32,7 +32,7 @@ func (s *selection) plansAnswer(ctx context.Context, d department) ([]evidence.T
 	}
 
 	rows := facts.PeriodData(s.stakeholders, s.from, s.to, s.asOf).FirstPage(s.asOf).Rows
-	row := rows[slices.IndexFunc(rows, func(row evidence.MatterRow) bool { return row.Matter == plans })]
+	row := rows[slices.IndexFunc(rows, func(row evidence.MatterRow) bool { return row.Matter == matterPlans })]
 	return row.Roles.Tallies(), row.Word, nil
 }
 
@@ -43,7 +43,7 @@ func (d *signedDepartment) plansTallies() (tallies []evidence.Tally) {
 	})
 	for _, quarter := range d.Quarters {
 		for _, t := range quarter.Tallies {
-			if t.Matter == plans || !hasMatters && t.Scope == eventv1.Scope_SCOPE_STRATEGIC_PLANNING {
+			if t.Matter == matterPlans || !hasMatters && t.Scope == eventv1.Scope_SCOPE_STRATEGIC_PLANNING {
 				tallies = append(tallies, evidence.Tally{Role: role.Role(t.Role), Reason: role.Reason(t.Reason), N: int(t.N)})
 			}
 		}
@@ -54,7 +54,7 @@ func (d *signedDepartment) plansTallies() (tallies []evidence.Tally) {
 // plansWord assumes no confirmation where the file has no row for the period.
 func (d *signedDepartment) plansWord() evidence.RowWord {
 	for _, row := range d.Year.GetHeadline().GetFirstPage().GetRows() {
-		if row.Matter == plans {
+		if row.Matter == matterPlans {
 			return evidence.RowWord(row.Word)
 		}
 	}
