@@ -36,7 +36,7 @@ var unencrypted = map[protoreflect.Name]string{
 	"token": "the id of a program's token", "evidenced": "a role",
 	"paragraph": "an id", "paragraphs": "ids", "after": "an id", "copy_of": "an id",
 	"others": "pseudonyms", "given_back_by": "a pseudonym",
-	"area": "the code of an area of Italy",
+	"area": "the code of an area of Italy", "day": "a day",
 }
 
 func TestEventsEncryptTypedText(t *testing.T) {

@@ -2,7 +2,6 @@ package meetings
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -58,7 +57,7 @@ func TestVisitConfirmsOnlyWhatWasRecordedBefore(t *testing.T) {
 
 	lastMonth := italy.Day(time.Now().AddDate(0, -1, 0))
 	minutes := strings.NewReplacer("{id: soli}", "{id: "+Orari+"}", "2026-03-05", lastMonth,
-		"charter: {", "matter: group\n        charter: {").Replace(usersAloneMinutes)
+		"charter: {", "charter: {matter: group, ").Replace(usersAloneMinutes)
 	e.send(e.operator, &apiv1.ImportMinutesRequest{Name: "a.yaml", File: []byte(minutes)})
 	expectGroupRow(t, "with an earlier decision that was imported later", firstPage(eva, nil), "decisive: decisive 5 (3)")
 
@@ -105,9 +104,7 @@ func TestProgramsReadNoNamesUnderAVisit(t *testing.T) {
 		ExpectTexts(t, "a person's first page", firstPage(reader, nil).String(), "Evelina", "Dorotea", "Universit")
 	}
 
-	token := MustCallAs[apiv1.CreateTokenResponse](e.operator,
-		&apiv1.CreateTokenRequest{Workspace: DSM, Name: "Programma", Right: apiv1.TokenRight_TOKEN_RIGHT_FIGURES})
-	program := &Browser{Server: e.operator.Server, Client: &http.Client{Transport: Bearer(token.Secret)}}
+	program := e.program(apiv1.TokenRight_TOKEN_RIGHT_FIGURES)
 	ExpectTexts(t, "a program's first page", firstPage(program, nil).String(),
 		italy.Day(time.Now()), "!Evelina", "!Dorotea", "!Universit")
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/internal/italy"
 	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -49,6 +51,19 @@ func (e *notedMeeting) agreeAbout(matter eventv1.Matter, numbers ...int) {
 	}
 }
 
+func (e *notedMeeting) program(right apiv1.TokenRight) *Browser {
+	e.t.Helper()
+	request := &apiv1.CreateTokenRequest{
+		Workspace: DSM, Name: "Programma", Right: right, ExpiresAt: timestamppb.New(time.Now().Add(time.Hour)),
+	}
+	if right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
+		request.Initiative = Orari
+	}
+
+	token := MustCallAs[apiv1.CreateTokenResponse](e.operator, request)
+	return &Browser{Server: e.operator.Server, Client: &http.Client{Transport: Bearer(token.Secret)}}
+}
+
 func ownVisits(reader *Browser, by string) []*apiv1.VisitView {
 	return MustCallAs[apiv1.ListOwnVisitsResponse](reader,
 		&apiv1.ListOwnVisitsRequest{Workspace: DSM, Initiative: Orari, By: by}).Visits
@@ -84,10 +99,7 @@ func TestOnlyAnOutsideEvaluatorRecordsAVisit(t *testing.T) {
 	}
 
 	for _, right := range []apiv1.TokenRight{apiv1.TokenRight_TOKEN_RIGHT_FIGURES, apiv1.TokenRight_TOKEN_RIGHT_MINUTES} {
-		token := MustCallAs[apiv1.CreateTokenResponse](e.operator,
-			&apiv1.CreateTokenRequest{Workspace: DSM, Name: "Programma", Right: right})
-		program := &Browser{Server: e.operator.Server, Client: &http.Client{Transport: Bearer(token.Secret)}}
-		ExpectCode(t, "a visit by a program", program.Call(newVisit(onGroup), &commandv1.Receipt{}), "token/not-allowed")
+		ExpectCode(t, "a visit by a program", e.program(right).Call(newVisit(onGroup), &commandv1.Receipt{}), "token/not-allowed")
 	}
 }
 

@@ -94,6 +94,10 @@ func callInBinary(t *testing.T, server *Server, method *rpc.Method) {
 	if field := req.Descriptor().Fields().ByName("file"); field != nil {
 		req.Set(field, protoreflect.ValueOfBytes([]byte("format: x")))
 	}
+	switch req.Interface().(type) {
+	case *commandv1.RecordVisit, *commandv1.WithdrawVisit:
+		headers = append(headers, server.SignIn("eva", Member(Read, "", ""))...)
+	}
 	if link, ok := req.Interface().(*commandv1.LinkAttachment); ok {
 		link.Url = rpc.ClearText("https://www.example.it/a.pdf")
 	}

@@ -46,6 +46,7 @@ func (s *Server) startFakes() {
 	Respond(s, peoplecall.Enrol, enrol)
 	Respond(s, peoplecall.Identify, s.identify)
 	Respond(s, peoplecall.Me, s.me)
+	Return(s, peoplecall.Visitor, &peoplev1.VisitorResponse{Pseudonym: "visitor"})
 	Return(s, peoplecall.MakeIcon, &peoplev1.MakeIconResponse{Made: true})
 
 	var lastDraft []*peoplev1.QuestionnaireDraft

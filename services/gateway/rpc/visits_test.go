@@ -1,0 +1,40 @@
+package rpc_test
+
+import (
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/call/peoplecall"
+	api "tavolo/proto/tavolo/api/v1/apiv1connect"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	. "tavolo/services/gateway/internal/gatewaytest"
+)
+
+func TestDeviceThatAFacilitatorLetInSignsNoVisit(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	eva := server.SignIn("eva", Member(Read, "", ""), Member(TakePart, "e", "altro"))
+	server.ChangeDevice("eva", func(device *peoplev1.IdentifyResponse) { device.LetIn = true })
+
+	for _, procedure := range []string{api.InitiativeServiceRecordVisitProcedure, api.InitiativeServiceWithdrawVisitProcedure} {
+		server.Post(procedure, `{"workspace":"dsm","initiative":"orari"}`, eva...).WantCode("visit/device-new")
+	}
+}
+
+func TestFormerLeaderVisitsAfterAWholeYear(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	eva := server.SignIn("eva", Member(Read, "", ""))
+	Return(server, peoplecall.Visitor, &peoplev1.VisitorResponse{
+		Pseudonym: "visitor", LedUntil: timestamppb.New(time.Date(2025, 3, 5, 12, 0, 0, 0, time.UTC)),
+	})
+
+	for day, code := range map[string]string{"2026-03-05": "visit/leads", "2026-03-06": ""} {
+		body := `{"workspace":"dsm","initiative":"orari","day":"` + day + `"}`
+		server.Post(api.InitiativeServiceRecordVisitProcedure, body, eva...).WantCode(code)
+	}
+}
