@@ -25,6 +25,9 @@ type FirstPage struct {
 	AnswersWithheld bool
 }
 
+// Plans returns the row of plans, which is the first.
+func (p FirstPage) Plans() MatterRow { return p.Rows[0] }
+
 // Quote is a decision whose wording a page shows.
 type Quote struct {
 	Decision string // full id

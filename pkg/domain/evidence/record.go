@@ -117,10 +117,8 @@ func (r *Record) decisionRow(d *aggregate.Aggregate) Line {
 // Department derives the department's answers to the national survey's questions from its sessions and decisions
 // between from (inclusive) and to (exclusive). whoCountsAsUser is Strict or Broad.
 func (r *Record) Department(whoCountsAsUser string, from, to time.Time) Department {
-	// The definition (Strict or Broad) is also the id of the service users as a group.
-	planningFilter := Filter{Who: whoCountsAsUser, Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, From: from, To: to}
-	planningRoleCounts := Tallies(planningFilter.Choose(r.Lines()))
-	department := Department{Workspace: r.Workspace, Region: r.Region, Planning: planningRoleCounts}
+	plans := r.Reading(nil).PeriodData(whoCountsAsUser, from, to, r.AsOf).FirstPage(r.AsOf).Plans()
+	department := Department{Workspace: r.Workspace, Region: r.Region, Planning: plans.Roles.Tallies(), PlansWord: plans.Word}
 	for _, meeting := range r.Sessions {
 		if inPeriod(meeting.Session.OpenedAt, from, to) {
 			r.addMeetingTo(&department, meeting, whoCountsAsUser)

@@ -39,7 +39,7 @@ func minutesWithRole(want role.Role) []string {
 	case role.Decisive:
 		return []string{meeting("2026-03-05", "meeting", people, double("i1"), double("i2"), advised("i3"))}
 	default:
-		return []string{meeting("2026-03-05", "meeting", people, deferred("i1"), deferred("i2"), deferred("i3"))}
+		return []string{meeting("2026-03-05", "meeting", people, advised("i1"), deferred("i2"), deferred("i3"))}
 	}
 }
 
@@ -90,8 +90,8 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 		}
 	}
 
-	if table.TooFew != 1 || len(table.Roles) != 61 || table.Roles[60].Excluded[role.NoDecision] != 3 {
-		t.Errorf("%d too few, %d departments, the last %+v; want 1, 61 and 3 excluded", table.TooFew, len(table.Roles), table.Roles[60])
+	if table.TooFew != 1 || len(table.Roles) != 61 || table.Roles[60].Included != 1 {
+		t.Errorf("%d too few, %d departments, the last %+v; want 1, 61 and one decision", table.TooFew, len(table.Roles), table.Roles[60])
 	}
 
 	for _, row := range table.Rows {

@@ -335,7 +335,7 @@ func TestTablesMatchFolds(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if got.Planning, err = s.tallies(ctx, d); err != nil {
+				if got.Planning, got.PlansWord, err = s.plansAnswer(ctx, d); err != nil {
 					t.Fatal(err)
 				}
 

@@ -31,8 +31,7 @@ func (s *selection) plansAnswer(ctx context.Context, d department) ([]evidence.T
 		return nil, "", err
 	}
 
-	rows := facts.PeriodData(s.stakeholders, s.from, s.to, s.asOf).FirstPage(s.asOf).Rows
-	row := rows[slices.IndexFunc(rows, func(row evidence.MatterRow) bool { return row.Matter == matterPlans })]
+	row := facts.PeriodData(s.stakeholders, s.from, s.to, s.asOf).FirstPage(s.asOf).Plans()
 	return row.Roles.Tallies(), row.Word, nil
 }
 
