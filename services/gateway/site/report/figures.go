@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -79,7 +80,7 @@ func (r report) influenceIndicators() []doc.Block {
 		votingPowerText, speakingRatioText, giniText, medianDaysToAnswer, daysLateText = text, text, text, text, text
 	}
 
-	if hasVotes(indicators) {
+	if r.hasVotes() {
 		addRow("page/strength-power", "page/strength-power-means", votingPowerText)
 		addRow("page/strength-pivotal", "page/strength-pivotal-means", couldTipVoteText)
 		addRow("page/strength-margin", "page/strength-margin-means", marginText)
@@ -104,9 +105,16 @@ func (r report) influenceIndicators() []doc.Block {
 	return []doc.Block{r.Paragraph("page/strength-intro"), {Table: table}}
 }
 
-// hasVotes reports whether a figure rests on ballots, or may do so where they are withheld.
-func hasVotes(f *apiv1.GetFiguresResponse) bool {
-	return f.GetWithPower()+f.GetPivotal().GetOf()+f.GetSuccess().GetOf() > 0
+// hasVotes reports whether anyone voted. Agreements also have a power, so without ballots only the decisions can tell.
+func (r report) hasVotes() bool {
+	figures := r.input.Indicators
+	switch {
+	case figures.GetPivotal().GetOf()+figures.GetSuccess().GetOf() > 0:
+		return true
+	case r.input.Decisions == nil: // a territory's report lists none
+		return figures.GetWithPower() > 0
+	}
+	return slices.ContainsFunc(r.input.Decisions, func(d *apiv1.DecisionRoles) bool { return d.GetSummary().GetWay() == "" })
 }
 
 func (r report) winsAgainstProfessionals() string {

@@ -65,7 +65,8 @@ func (r report) peopleText() string {
 	if r.input.Spread.GetUsers() == 0 {
 		return writer.DescribeUsers(basis)
 	}
-	return writer.DescribeUsers(basis) + " " + writer.DescribeSpread(r.input.Spread)
+	// The spread ignores matters and confirmations, and must not read like a verdict.
+	return writer.DescribeUsers(basis) + " " + r.Say("page/first-spread", "spread", writer.DescribeSpread(r.input.Spread))
 }
 
 // maxPrintedVisits is the number of visits on a printed first page. An annex has all.

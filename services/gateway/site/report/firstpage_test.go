@@ -10,6 +10,7 @@ import (
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 )
@@ -111,6 +112,11 @@ func TestPowerAndMarginNeedAVote(t *testing.T) {
 
 	input := sampleReport()
 	doctest.WantTexts(t, "with votes", reportIn(t, "en", input), doc.Locale("en").Say("page/strength-margin"))
-	input.Indicators = &apiv1.GetFiguresResponse{}
+	input.Indicators = &apiv1.GetFiguresResponse{WithPower: 2}
+	doctest.WantTexts(t, "secret votes", reportIn(t, "en", input), doc.Locale("en").Say("page/strength-margin"))
+
+	for _, agreed := range input.Decisions {
+		agreed.Summary = &feedv1.Summary{Way: decision.WayAgreement}
+	}
 	doctest.WantNoTexts(t, "without votes", reportIn(t, "en", input), doc.Locale("en").Say("page/strength-margin"))
 }

@@ -13,12 +13,14 @@ const (
 	sheetWidth, sheetHeight = 493, 723 // A4 without its margins
 	lineHeight              = 1.2
 	// letterWidth is a generous average, as a share of the type's size.
-	letterWidth = 0.48
+	letterWidth = 0.47
 
 	longQuote = 120
 )
 
-var layouts = []struct{ points, maxQuote int }{{12, longQuote}, {11, longQuote}, {10, longQuote}, {10, 70}, {9, 70}, {8, 45}}
+var layouts = []struct{ points, maxQuote int }{
+	{12, longQuote}, {11, longQuote}, {11, 100}, {10, longQuote}, {10, 60}, {9, 68}, {8, 60}, {8, 35},
+}
 
 // fittedFirstPage returns the printed first page with the size of its type.
 func (r report) fittedFirstPage() (page firstPage, points int) {
@@ -42,7 +44,7 @@ func (p firstPage) height(subtitle string, points float64) float64 {
 		}
 		return scale * math.Ceil(letters*letterWidth*scale*points/width)
 	}
-	const small, large, gap = 0.9, 1.35, 0.6
+	const small, large, gap, answersWidth = 0.9, 1.35, 0.6, 0.65 * sheetWidth
 
 	matters := p.Matters
 	lines := text(subtitle+" · "+p.Dated, small, sheetWidth) + text(p.Department, large, sheetWidth) +
@@ -63,9 +65,9 @@ func (p firstPage) height(subtitle string, points float64) float64 {
 	lines += text(doc.PlainText(matters.Notes), small, sheetWidth) + text(p.People, 1, sheetWidth) + 2*gap
 
 	if !p.Answers.IsEmpty() {
-		lines += 6 + text(p.Answers.Rest, 1, sheetWidth/2) + text(p.Answers.Waiting, 1, sheetWidth/2)
+		lines += 6 + text(p.Answers.Rest, 1, answersWidth) + text(p.Answers.Waiting, 1, answersWidth)
 		for _, wait := range p.Answers.Waits {
-			lines += text(wait.Text+wait.Length, 1, sheetWidth/2)
+			lines += text(wait.Text+wait.Length, 1, answersWidth)
 		}
 	} else if p.Proposals.Counts != "" {
 		lines += 4

@@ -142,10 +142,15 @@ const visits = {
     layoutOnly({ query: `?knownAt=${new Date().toISOString().slice(0, 10)}` }),
     variant(`?initiative=${initiative}`),
   ],
-  "/w/{workspace}/audit/list": ["plans", "requests", "proposals", "groups"].map((of) => ofEvaluator({ query: `?of=${of}` })),
+  "/w/{workspace}/audit/list": ["plans", "requests", "proposals", "groups"].map((of) =>
+    ofEvaluator({ query: `?of=${of}` }),
+  ),
   "/w/{workspace}/audit/{page}": [
     ofEvaluator({ page: "details" }),
-    ofEvaluator({ page: "details", query: `?initiative=${initiative}&knownAt=${new Date().toISOString().slice(0, 10)}` }),
+    ofEvaluator({
+      page: "details",
+      query: `?initiative=${initiative}&knownAt=${new Date().toISOString().slice(0, 10)}`,
+    }),
     ofEvaluator({ page: "ledger", query: "?persons=1", next: openProof }),
     ofEvaluator({ page: "data" }),
     ofEvaluator({ page: "compare", query: "?against=view" }),

@@ -27,7 +27,10 @@ test("Without JavaScript, each row of a year leads to as many decisions as it ha
   const page = await plain.newPage();
   await page.goto(`${tavolo.base}${department}/audit?lang=it&role=none&from=`);
   await page.locator("summary", { hasText: "Tutto il registro" }).click();
-  await page.getByRole("link", { name: /^Anno \d/ }).last().click();
+  await page
+    .getByRole("link", { name: /^Anno \d/ })
+    .last()
+    .click();
   await page.locator("summary", { hasText: /^Anno \d/ }).waitFor();
 
   const rows = page.locator(".matter-row:has(.cells)");
@@ -41,7 +44,10 @@ test("Without JavaScript, each row of a year leads to as many decisions as it ha
   }
 
   await page.getByRole("link", { name: "Gruppo per gruppo" }).click();
-  await page.getByRole("link", { name: /^Visita «/ }).first().waitFor();
+  await page
+    .getByRole("link", { name: /^Visita «/ })
+    .first()
+    .waitFor();
   await plain.close();
 });
 

@@ -13,7 +13,7 @@ import type { Page } from "./page";
 import { interval, percent } from "./shares";
 import { FilterForm, Whose } from "./filterform";
 import { question, read, then } from "./filters";
-import { type Refused, questions, refusedItems } from "./questions";
+import { hasVotes, type Refused, questions, refusedItems } from "./questions";
 import { type Source, Sources } from "./sources";
 import { Trends } from "./trends";
 import { useFigures } from "./usefigures";
@@ -24,11 +24,12 @@ export function Strength({ workspace = "", departments, query, page, of }: { wor
   if (departments) asks.period = { ...asks.period, ...among(departments) };
   const asked = useFigures(`strength ${workspace} ${departments?.map((w) => w.id).join() ?? ""} ${query}`, async (signal) => {
     const f = await ask("EvidenceService/GetFigures", asks, signal);
-    const [named, refused] = await Promise.all([
+    const [named, refused, voted] = await Promise.all([
       [f.divergent, f.changedDecisions, f.overdue, f.implementationRefused].some((list) => list?.length) ? questions(workspace, { asOf: f.asOf!, ...then(asks.period) }, signal) : new Map<string, string>(),
       refusedItems(workspace, f.refusedItems ?? [], signal),
+      hasVotes(f, asks, signal),
     ]);
-    return { f, named, refused };
+    return { f, named, refused, voted };
   });
   return (
     <>
@@ -88,7 +89,6 @@ const medians: Key[] = [
 ];
 
 const aboutVotes: Key[] = ["web/strength-power", "web/strength-zero", "web/strength-pivotal", "web/strength-margin", "web/strength-conditional"];
-const hasVotes = (f: GetFiguresResponseJson): boolean => Boolean(f.withPower || f.pivotal?.of || f.success?.of);
 
 function measures(f: GetFiguresResponseJson): Measure[] {
   return [
@@ -121,11 +121,11 @@ function measures(f: GetFiguresResponseJson): Measure[] {
   ];
 }
 
-function Figures({ workspace, f, named, refused }: { workspace: string; f: GetFiguresResponseJson; named: Map<string, string>; refused: Map<string, Refused> }) {
+function Figures({ workspace, f, named, refused, voted }: { workspace: string; voted: boolean; f: GetFiguresResponseJson; named: Map<string, string>; refused: Map<string, Refused> }) {
   const columns = [t("web/strength-measure"), t("web/strength-value"), t("web/strength-what")];
   return (
     <Table caption={t("web/strength-caption")} columns={columns}>
-      {measures(f).filter((m) => hasVotes(f) || !aboutVotes.includes(m.name)).map((m) => (
+      {measures(f).filter((m) => voted || !aboutVotes.includes(m.name)).map((m) => (
         <Row key={m.name}>
           <Head>{t(m.name)}</Head>
           <Cell of={columns[1]!}>
