@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tavolo/internal/alphabet"
 	"tavolo/internal/firstpagetext"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
@@ -234,7 +235,7 @@ func (l *listLoader) loadGroups() error {
 		}
 		rows = append(rows, row)
 	}
-	slices.SortFunc(rows, func(a, b summaryRow) int { return strings.Compare(strings.ToLower(a.name), strings.ToLower(b.name)) })
+	slices.SortFunc(rows, func(a, b summaryRow) int { return alphabet.Compare(a.name, b.name) })
 	return l.loadSummaries("page/first-by-group", "page/first-group", rows)
 }
 
