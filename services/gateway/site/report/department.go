@@ -6,14 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -90,14 +87,6 @@ func departmentReport(loc doc.Locale, input Input) printedReport {
 	return printedReport{Document: document, First: first, Annexes: []doc.Block{annexes}}
 }
 
-func (r report) document(blocks []doc.Block) doc.Document {
-	doc.SetLevels(blocks, 2)
-	return doc.Document{
-		Kind: r.subtitle("page/report"), Title: doc.UserText(export.DepartmentName(r.input.Workspace)),
-		Crumb: r.Say("page/report"), Blocks: blocks,
-	}
-}
-
 func (r report) annexes() []doc.Block {
 	blocks := []doc.Block{r.Section("decisions", "page/report-decisions", r.decisions()...)}
 	if requests := requestsAmong(r.input.Decisions); len(requests) > 0 {
@@ -130,87 +119,11 @@ func (r report) annexes() []doc.Block {
 	)
 }
 
-// subtitle returns the text above the report's title: the kind of report, the period, the definition of service users
-// and the filter. The figures would be misleading without them.
-func (r report) subtitle(kindKey string) string {
-	return r.Say(kindKey) + " · " + r.selection()
-}
-
-func (r report) selection() string {
-	parts := []string{r.period(), r.Users(r.input.Who), r.filterText()}
-	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " · ")
-}
-
-func (r report) replacementNotices() (blocks []doc.Block) {
-	for _, finding := range r.input.Findings {
-		changeAfterVote := finding.Replacement
-		if changeAfterVote == nil || len(finding.Decisions) == 0 {
-			continue
-		}
-
-		authorText := r.Say("page/report-replaced-operator")
-		switch {
-		case changeAfterVote.By > 0: // people are identified only by a number
-			authorText = r.Say("page/report-replaced-person", "n", changeAfterVote.By)
-		case changeAfterVote.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
-			authorText = r.Say("page/report-replaced-import")
-		}
-
-		reason := r.Say("page/report-replaced-no-reason")
-		switch {
-		case changeAfterVote.Reason != "":
-			reason = r.Say("page/report-replaced-why", "reason", changeAfterVote.Reason)
-		case !changeAfterVote.WithoutReason: // a reason was given, but its text was erased
-			reason = r.Say("page/report-replaced-why", "reason", r.Say("page/inquiry-gone"))
-		}
-
-		for _, roleChange := range changeAfterVote.Roles {
-			if roleChange.Who == r.input.Who {
-				blocks = append(blocks, r.Notice("page/report-replaced",
-					"question", r.question(finding.Decisions[0]),
-					"before", r.Say("role/"+roleChange.Before), "after", r.Say("role/"+roleChange.After),
-					"when", r.Moment(changeAfterVote.RecordedAt), "by", authorText, "reason", reason))
-			}
-		}
-	}
-
-	return blocks
-}
-
-func (r report) filterText() string {
-	filter := r.input.Filter
-	if filter == nil {
-		return ""
-	}
-
-	var parts []string
-	if filter.Initiative != "" {
-		parts = append(parts, r.groupTitle(filter.Initiative))
-	}
-
-	for _, criterion := range []protoreflect.Enum{filter.Scope, filter.Area, filter.Stage, filter.Kind} {
-		if criterion.Number() != 0 { // 0 means no restriction
-			parts = append(parts, r.Label(criterion))
-		}
-	}
-
-	switch filter.Period.GetOrigin() {
-	case apiv1.Origin_ORIGIN_HELD_HERE:
-		parts = append(parts, r.Say("page/origin-held-here"))
-	case apiv1.Origin_ORIGIN_WRITTEN_LATER:
-		parts = append(parts, r.Say("page/origin-written-later"))
-	}
-
-	return strings.Join(parts, ", ")
-}
-
 // report builds the sections of a report from its input, in one language.
 type report struct {
 	doc.Locale
 	input Input
 }
-
-func (r report) period() string { return r.DayRange(r.input.From, r.input.To) }
 
 // If row is nil, all sizes are 0, and the segments can serve as a legend.
 func (r report) roleChartParts(row *apiv1.LedgerRow) (parts []doc.BarSegment) {
@@ -451,37 +364,6 @@ func (r report) decisions() []doc.Block {
 	decisions := r.input.Decisions
 	shownCount, truncationNote := r.limitEntries(len(decisions), maxListedDecisions, "decisions")
 	return append(truncationNote, doc.Block{Table: r.decisionsTable(decisions[len(decisions)-shownCount:], true)})
-}
-
-func (r report) decisionsTable(decisions []*apiv1.DecisionRoles, withMatters bool) *doc.Table {
-	table := r.Table(
-		"page/report-decisions-caption", "page/decision", "page/report-closed", "page/outcome", "page/role", "page/why",
-	)
-	for _, decision := range decisions {
-		about := r.groupTitle(decision.Initiative)
-		if withMatters && decision.Matter != eventv1.Matter_MATTER_UNSPECIFIED {
-			about += " · " + r.firstPageWriter().Title(decision.Matter)
-		}
-		subject := r.decisionLink(decision).Add(" ", doc.Piece{Text: "(" + about + ")", Quiet: true})
-		row := []doc.Line{subject, doc.Plain(r.ShortDate(decision.ClosedAt)), r.ListedOutcome(decision)}
-
-		var usersRole *apiv1.Judgement
-		for _, candidate := range decision.Roles {
-			if candidate.Who == r.input.Who {
-				usersRole = candidate
-			}
-		}
-
-		if usersRole == nil {
-			row = append(row, doc.Plain("–"), r.Plain("page/report-no-users"))
-		} else {
-			row = append(row, r.RoleName(usersRole.Role), r.Plain("reason/"+usersRole.Reason))
-		}
-
-		table.Rows = append(table.Rows, row)
-	}
-
-	return table
 }
 
 func (r report) methodologyAnnex() []doc.Block {

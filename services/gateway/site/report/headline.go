@@ -8,6 +8,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -175,4 +176,40 @@ func (r report) warningTallies() (tallies []warningTally) {
 		return cmp.Or(cmp.Compare(b.departmentCount, a.departmentCount), cmp.Compare(rank(a.code), rank(b.code)))
 	})
 	return tallies
+}
+
+func (r report) replacementNotices() (blocks []doc.Block) {
+	for _, finding := range r.input.Findings {
+		changeAfterVote := finding.Replacement
+		if changeAfterVote == nil || len(finding.Decisions) == 0 {
+			continue
+		}
+
+		authorText := r.Say("page/report-replaced-operator")
+		switch {
+		case changeAfterVote.By > 0: // people are identified only by a number
+			authorText = r.Say("page/report-replaced-person", "n", changeAfterVote.By)
+		case changeAfterVote.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
+			authorText = r.Say("page/report-replaced-import")
+		}
+
+		reason := r.Say("page/report-replaced-no-reason")
+		switch {
+		case changeAfterVote.Reason != "":
+			reason = r.Say("page/report-replaced-why", "reason", changeAfterVote.Reason)
+		case !changeAfterVote.WithoutReason: // a reason was given, but its text was erased
+			reason = r.Say("page/report-replaced-why", "reason", r.Say("page/inquiry-gone"))
+		}
+
+		for _, roleChange := range changeAfterVote.Roles {
+			if roleChange.Who == r.input.Who {
+				blocks = append(blocks, r.Notice("page/report-replaced",
+					"question", r.question(finding.Decisions[0]),
+					"before", r.Say("role/"+roleChange.Before), "after", r.Say("role/"+roleChange.After),
+					"when", r.Moment(changeAfterVote.RecordedAt), "by", authorText, "reason", reason))
+			}
+		}
+	}
+
+	return blocks
 }

@@ -10,7 +10,6 @@ import (
 
 	"tavolo/internal/alphabet"
 	"tavolo/internal/firstpagetext"
-	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
@@ -166,25 +165,6 @@ func (l *listLoader) loadRequests() error {
 		l.show(l.Say("page/first-answers"), l.requestsTable(onPage(l, requestsAmong(decisions), entriesPerPage)))
 	}
 	return err
-}
-
-// requestsAmong returns the requests and opinions that groups addressed to the management.
-func requestsAmong(decisions []*apiv1.DecisionRoles) []*apiv1.DecisionRoles {
-	return slices.DeleteFunc(slices.Clone(decisions), func(d *apiv1.DecisionRoles) bool {
-		summary := d.GetSummary()
-		return decision.Kind(summary.GetKind()) != decision.KindRequest || summary.GetRequest().GetToOtherBody() ||
-			!outcometext.LabelOf(summary).IsAdopted()
-	})
-}
-
-func (r report) requestsTable(requests []*apiv1.DecisionRoles) *doc.Table {
-	table := r.Table("page/first-requests-caption", "page/first-request", "page/when", "page/outcome")
-	for _, request := range requests {
-		state := doc.Strong(r.DecisionState(request) + ".")
-		progress := outcometext.Progress(string(r.Locale), request.Summary, r.input.AsOf.AsTime())
-		table.AddRow(r.decisionLink(request), doc.Plain(r.ShortDate(request.ClosedAt)), state.Add(" "+progress))
-	}
-	return table
 }
 
 var resultKeys = map[string]string{"passed": "page/first-result-passed", "failed": "page/first-result-failed"}
