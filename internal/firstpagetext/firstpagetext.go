@@ -1,5 +1,6 @@
-// Package firstpagetext words the first page about a department (docs/rules/figures.md) for screens, reports, public
-// pages and the terminal. It says nothing about a count of zero, and nothing that the reader's response withholds.
+// Package firstpagetext words the first page about a department or a territory (docs/rules/figures.md) for screens,
+// reports, public pages and the terminal. It says nothing about a count of zero, and nothing that
+// the reader's response withholds.
 package firstpagetext
 
 import (

@@ -57,11 +57,11 @@ func TestReport_IsAFirstPageOrOneJSONDocument(t *testing.T) {
 	}
 
 	for _, test := range []struct{ option, value, sentence, address string }{
-		{"--to", "2025-12-31", "3 departments that count, service users have", " /report?to=2025-12-31 "},
-		{"--region", "Piemonte", "In the only department that counts, service users have", " /report?place=region%2F01 "},
+		{"--to", "2025-12-31", "Here, 3 departments", " /report?to=2025-12-31 "},
+		{"--region", "Piemonte", "Here, 1 department", " /report?place=region%2F01 "},
 	} {
 		page := RunProgram(t, "report", "--data", data, test.option, test.value)
-		for _, want := range []string{test.sentence, "Compared with the survey", " to act on\n  1. ", test.address} {
+		for _, want := range []string{test.sentence, "National survey, 61 answers", "\n  The department's plans: ", test.address} {
 			if !strings.Contains(page, want) || strings.Count(page, "\n") > linesOnAPage {
 				t.Errorf("%s: %q is missing, or the page is too long:\n%s", test.option, want, page)
 			}

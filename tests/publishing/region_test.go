@@ -181,7 +181,8 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 			period := periodOfDays(days[0], days[1], who)
 			compareResponses(t, one, capital, period, slices.Concat(requestsOfCounts(0), requestsOfYears()))
 		}
-		compareReports(t, one, capital, query)
+		compareReports(t, one, capital, "/territory"+query)
+		compareReports(t, one, capital, "/report"+query)
 		compareExports(t, one, capital, query)
 	}
 
@@ -192,7 +193,9 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 		"4 departments on other machines count only in the roles", "are not known here", "!no cautions")
 	capital.evaluator.ExpectPage("/report?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
 		"4 departments on other machines are not counted here", "!no cautions")
-	capital.evaluator.ExpectPage("/report?departments="+ids[4], nil, http.StatusOK, "Includes 1 department")
+	capital.evaluator.ExpectPage("/territory?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
+		"Here, 5 departments", "4 without figures for this period")
+	capital.evaluator.ExpectPage("/report?departments="+ids[4], nil, http.StatusOK, "Includes 1 department", "File of")
 
 	t.Run("the report without a server", func(t *testing.T) {
 		own := one.Operator().ExpectPage(region.FilePath(ids[0]), nil, http.StatusOK)
@@ -208,6 +211,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 		member.Enter(invitation.Secret, "Anna")
 
 		member.ExpectPage("/received", nil, http.StatusForbidden)
+		member.ExpectPage("/territory", nil, http.StatusOK, "do not have access", "!Dipartimento di")
 		member.ExpectPage("/report?departments="+ids[4], nil, http.StatusForbidden)
 		uploadFigures(t, member, files[0], "", http.StatusForbidden)
 		if list := MustCallAs[apiv1.ListWorkspacesResponse](member, &apiv1.ListWorkspacesRequest{OtherMachines: true}); len(list.Workspaces) != 1 {
@@ -223,6 +227,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	uploadFigures(t, capital.evaluator, version1, figurefiles.Words(strings.Split(version1, "\n")[1], "it"), http.StatusOK)
 	capital.evaluator.ExpectPage("/report", nil, http.StatusOK,
 		"Includes 5 departments", "Dipartimento Nord", "2 departments on other machines count only in the roles", "are not known here")
+	capital.evaluator.ExpectPage("/territory", nil, http.StatusOK, "Dipartimento Nord", "2 with a file without matters")
 	RecomputeArchive(t, []byte(capital.evaluator.ExpectPage("/v1/export/tavolo-data.zip?place=nation", nil, http.StatusOK)))
 }
 
@@ -308,18 +313,18 @@ var (
 	tagPattern = regexp.MustCompile(`<[^>]*>`)
 	// unreleasedText matches, in a report, what notReleased leaves out of the responses.
 	unreleasedText = regexp.MustCompile(`(?s)<details[^>]*>\s*<summary>Includes.*?</details>|<p[^>]*>Includes \d+ dep.*?</p>|` +
-		`<section[^>]*"(strength|path)".*?</section>|Service users who attended[^.]*|Without (the group “[^”]*”|one of the groups)`)
+		` <span class="small signed">[^<]*|<section[^>]*"(strength|path)".*?</section>|Service users who attended[^.]*|Without (the group “[^”]*”|one of the groups)`)
 )
 
-func compareReports(t *testing.T, one, three regionServer, query string) {
+func compareReports(t *testing.T, one, three regionServer, address string) {
 	t.Helper()
 	read := func(server regionServer) []string {
-		page := find(t, `(?s)<main(.*)</main>`, server.evaluator.ExpectPage("/report"+query, nil, http.StatusOK, "Dipartimento di"))
+		page := find(t, `(?s)<main(.*)</main>`, server.evaluator.ExpectPage(address, nil, http.StatusOK, "Dipartimento di"))
 		text := tagPattern.ReplaceAllString(unreleasedText.ReplaceAllString(page, ""), "")
 		return slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return line == "" })
 	}
 	if d := cmp.Diff(read(one), read(three)); d != "" {
-		t.Errorf("report%s (-one server +three):\n%s", query, d)
+		t.Errorf("%s (-one server +three):\n%s", address, d)
 	}
 }
 
@@ -373,12 +378,11 @@ func compareCommands(t *testing.T, one regionServer, files []string) {
 	document := string(ReadFile(t, out))
 	ExpectTexts(t, "report.md", document, "Includes 5 departments", "Dipartimento di", "!](/")
 
-	offline := ExpectCommand(t, 0, "Includes 5 departments", withFiles...)
+	offline := regexp.MustCompile(` – File of .*`).ReplaceAllString(ExpectCommand(t, 0, "File of", withFiles...), "")
 	online := ExpectCommand(t, 0, "/report", append(year, "--server", one.URL, "--token", one.OperatorToken())...)
-	for _, pattern := range []string{`(?s)(In half.*counts all)`, `(Based on [^.]*)`, `(There is no clear.*)`, `(?s)(Cautions.*)From proposal`, `(?s)(Compared with.*?3\. .*?\n)`} {
-		if want, got := find(t, pattern, online), find(t, pattern, offline); got != want {
-			t.Errorf("report from files has %q, want %q", got, want)
-		}
+	const firstPage = `(?s)(\n[^\n]*ervice users[^\n]* on plans.*Confirmed by service users[^\n]*)`
+	if d := cmp.Diff(find(t, firstPage, online), find(t, firstPage, offline)); d != "" {
+		t.Errorf("first page (-from the server +from files):\n%s", d)
 	}
 
 	broken := WriteFile(t, filepath.Join(dir, "broken.txt"), []byte(files[0][:len(files[0])/2]))

@@ -119,7 +119,14 @@ func (p SummaryPagePrinter) territoryInput(ctx context.Context) (input report.Te
 		input.Place = "region/" + region.Code
 	}
 
-	err = input.Load(ctx, p.Queries)
+	if err := input.Load(ctx, p.Queries); err != nil {
+		return input, err
+	}
+
+	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
+		OtherMachines: true, AsOf: export.PlacedAt(p.Period, input.AsOf.AsTime()), KnownAt: p.Period.KnownAt,
+	})
+	input.Departments = list.GetWorkspaces()
 	return input, err
 }
 
@@ -130,14 +137,6 @@ func (p SummaryPagePrinter) WriteTerritory(ctx context.Context, w io.Writer, for
 		return err
 	}
 
-	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
-		OtherMachines: true, AsOf: export.PlacedAt(p.Period, input.AsOf.AsTime()), KnownAt: p.Period.KnownAt,
-	})
-	if err != nil {
-		return err
-	}
-
-	input.Departments = list.Workspaces
 	locale := doc.Locale(terminal.Language())
 	return format.Write(w, locale, report.Territory(locale, input).WithoutLinks())
 }

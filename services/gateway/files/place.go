@@ -32,6 +32,8 @@ type Territory struct {
 	// departments whose region is unknown.
 	Regions     []string
 	Departments []*apiv1.WorkspaceView
+	// Area is the one of the five macro areas that contains a region. It is nil for other territories.
+	Area *Territory
 
 	// readableIDs lists the ids of all local departments that the caller may read, including those outside this territory.
 	readableIDs []string
@@ -185,6 +187,7 @@ func newTerritory(
 		isRealRegion := found && region.Code == id // Find also matches names, but only a code is valid here
 		if isRealRegion {
 			place.It, place.En, place.Regions = region.It, region.En, []string{id}
+			place.Area = macroAreaOf(id, partitions)
 		}
 		contains = func(regionCode string) bool {
 			isProvinceOfRegion := isRealRegion && parentRegion(regionCode) == id
@@ -206,6 +209,15 @@ func newTerritory(
 	}
 
 	return place, func(region string) bool { return findArea(areas, region) == id }, known
+}
+
+func macroAreaOf(region string, partitions []*apiv1.PartitionView) *Territory {
+	i := slices.IndexFunc(partitions, func(p *apiv1.PartitionView) bool { return p.List == territory.Macro5 })
+	if i < 0 {
+		return nil
+	}
+	area, _, _ := newTerritory(territory.Macro5+"/"+findArea(partitions[i].Areas, region), partitions)
+	return area
 }
 
 // unknownRegion is the code for departments whose region is not recognised.

@@ -10,9 +10,9 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
-  frame: 12,
+  frame: 13,
   audit: 61.4, decision: 62.6, enter: 54.3, following: 53.6, home: 60.4, settings: 61.5, me: 61.2, nowhere: 47, past: 80, projector: 61.6, session: 58.9,
-  table3: 60.1, territory: 62.4, "session with preparing": 76.1, "session with charter": 78,
+  table3: 60.1, territory: 62.5, "session with preparing": 76.1, "session with charter": 78,
 };
 
 const out = "dist", assets = join(out, "assets");
@@ -117,7 +117,7 @@ const [kit] = await new PurgeCSS().purge({
 const own = readFileSync("src/style.css", "utf8");
 const { code } = await esbuild.transform(fonts + kit.css + own, { loader: "css", minify: true, legalComments: "none" });
 const style = hashed("app.css", code);
-const frameRules = ["icons", "screens", "frame", "pages", "firstpage"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
+const frameRules = ["icons", "screens", "frame", "pages", "firstpage", "territory"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
 const frameStyle = hashed("frame.css", (await esbuild.transform(frameRules, { loader: "css", minify: true })).code);
 
 // A screen loads the start, its own file, what these share with others, the style and the words of one language.

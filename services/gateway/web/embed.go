@@ -134,7 +134,6 @@ var screens = map[string]string{
 	"/w/{workspace}/d/{id}/live":            "decision",
 	"/w/{workspace}/audit/{page}":           "audit",
 	"/table3":                               "table3",
-	"/territory":                            "territory",
 	"/territory/{place...}":                 "territory",
 	"/following":                            "following",
 }

@@ -54,6 +54,8 @@ type Block struct {
 	Chart *Chart
 	// Matters is the top of a first page about a department.
 	Matters *Matters
+	// Territory is the first page about several departments.
+	Territory *Territory
 	// Picture is an image, and Link is a link on a line of its own. Both appear only on web pages.
 	Picture *Picture
 	Link    *Piece

@@ -102,6 +102,8 @@ func (f *docx) blocks(blocks []Block) {
 			f.blocks(block.Section.Blocks)
 		case block.Matters != nil:
 			f.blocks(block.Matters.asText())
+		case block.Territory != nil:
+			f.blocks(block.Territory.asFile())
 		case block.Fold != nil:
 			f.fontSizeXML = ""
 			f.paragraph("Subtitle", Plain(block.Fold.Title), `<w:pageBreakBefore/>`)

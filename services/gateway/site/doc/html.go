@@ -17,7 +17,7 @@ import (
 // Documents as HTML. html/template escapes every text, so that input stays text.
 // The page loads only Tavolo's own style sheets and script.
 
-//go:embed frame.html doc.html components.html matters.html
+//go:embed frame.html doc.html components.html matters.html territory.html
 var baseTemplates embed.FS
 
 // Page is a web page that can render itself. Implementations of Render call Frame.Write with their template.

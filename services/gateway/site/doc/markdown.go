@@ -31,6 +31,8 @@ func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 			markdownBlocks(buffer, block.Section.Blocks)
 		case block.Matters != nil:
 			markdownBlocks(buffer, block.Matters.asText())
+		case block.Territory != nil:
+			markdownBlocks(buffer, block.Territory.asFile())
 		case block.Fold != nil:
 			fmt.Fprintf(buffer, "\n---\n\n*%s*\n", escapeMarkdown(block.Fold.Title))
 			markdownBlocks(buffer, block.Fold.Blocks)

@@ -31,6 +31,8 @@ func textBlocks(text *strings.Builder, blocks []Block) {
 			textBlocks(text, block.Fold.Blocks)
 		case block.Matters != nil:
 			textBlocks(text, block.Matters.asText())
+		case block.Territory != nil:
+			textBlocks(text, block.Territory.asTerminal())
 		case block.Para != nil && block.Para.Class == classLines:
 			fmt.Fprintf(text, "\n%s\n", strings.ReplaceAll(typed.Text(PlainText(block.Para.Line)), "\n", "\n  "))
 		case block.Para != nil:

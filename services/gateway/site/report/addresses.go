@@ -11,11 +11,14 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// addresses builds the links between the pages of a department, which keep the period and the filters.
+// addresses builds the links between the pages of a department or a territory, which keep the period and the filters.
 type addresses struct {
-	workspace string
-	query     url.Values
+	// workspace is empty for a territory. place is then its code, or empty for the country.
+	workspace, place string
+	query            url.Values
 }
+
+func (a addresses) in(place string) addresses { return addresses{place: place, query: a.query} }
 
 // with returns the addresses for a query with other parameters, given as names and values. "" removes a parameter.
 func (a addresses) with(pairs ...string) addresses {
@@ -27,7 +30,7 @@ func (a addresses) with(pairs ...string) addresses {
 			query.Set(pairs[i], pairs[i+1])
 		}
 	}
-	return addresses{a.workspace, query}
+	return addresses{a.workspace, a.place, query}
 }
 
 func (a addresses) inYear(year int) addresses {
@@ -38,8 +41,11 @@ func (a addresses) withQuery(path string) string {
 	return (&url.URL{Path: path, RawQuery: a.query.Encode()}).String()
 }
 
-// Page returns the address of a page below the department's first one, such as "/details".
+// Page returns the address of a page below the first one, such as "/details".
 func (a addresses) Page(page string) string {
+	if a.workspace == "" {
+		return a.withQuery(strings.TrimSuffix("/territory/"+a.place, "/") + page)
+	}
 	return a.withQuery("/w/" + a.workspace + "/audit" + page)
 }
 

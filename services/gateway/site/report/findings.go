@@ -8,7 +8,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// maxActions is the maximum number of recommended actions on the first page of a report.
+// maxActions is the maximum number of recommended actions in the annex of a territory's report.
 const maxActions = 3
 
 // findingKind is a kind of audit finding, with its total count and the number of departments in which it occurred.
@@ -70,9 +70,6 @@ func (r report) actionsSection(
 	}
 
 	title := r.Plain("page/report-act")
-	if len(lines) < maxActions { // use a title that does not promise three actions
-		title = r.Plain("page/report-act-fewer")
-	}
 	if len(lines) == 0 {
 		return doc.NewSection("act", title, ifNone)
 	}

@@ -43,15 +43,19 @@ func (r report) firstPage(writer firstpagetext.Writer, links *addresses) firstPa
 		rowLinks = doc.MatterLinks{Matter: links.matter, Decision: links.Decision}
 	}
 
-	var dated []string
-	for _, block := range r.dateLines() {
-		dated = append(dated, doc.PlainText(block.Para.Line))
-	}
 	return firstPage{
-		Locale: r.Locale, Department: export.DepartmentName(r.input.Workspace), Dated: strings.Join(dated, " "),
+		Locale: r.Locale, Department: export.DepartmentName(r.input.Workspace), Dated: r.dated(),
 		Matters: doc.NewMatters(writer, figures, rowLinks), People: r.peopleText(), Answers: writer.Answers(figures),
 		Proposals: writer.Proposals(figures), Steps: writer.Steps(figures), Links: links,
 	}
+}
+
+func (r report) dated() string {
+	var sentences []string
+	for _, block := range r.dateLines() {
+		sentences = append(sentences, doc.PlainText(block.Para.Line))
+	}
+	return strings.Join(sentences, " ")
 }
 
 // noDecisions stands in for the figures of a department without a record, about which the response is silent.

@@ -100,7 +100,7 @@ func TestPaperKeepsTheVisitThatContradicts(t *testing.T) {
 func TestScreenKeepsTheFiltersInItsLinks(t *testing.T) {
 	t.Parallel()
 
-	links := addresses{"dsm", url.Values{"who": {"users:broad"}}}.inYear(2025)
+	links := addresses{workspace: "dsm", query: url.Values{"who": {"users:broad"}}}.inYear(2025)
 	html := doctest.HTML(t, "en", report{"en", departmentWith("Open", 0, "decisive")}.screen(links, []int{2026, 2025}))
 	doctest.WantTexts(t, "screen", html, ">Year 2025</summary>",
 		`/w/dsm/audit?from=2026-01-01&amp;to=2026-12-31&amp;who=users%3Abroad"`,

@@ -1,12 +1,14 @@
 // Package report serves the reports on the participation of service users in a department or a territory, as a
-// printable page and as a DOCX file, and a department's first page with its lists. The views compute the figures; this
+// printable page and as a DOCX file, their first pages, and a department's lists. The views compute the figures; this
 // package lays them out. Reports name no member.
 package report
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strings"
 	"sync"
 
@@ -27,6 +29,8 @@ var Routes = []site.Route{
 	{Path: "/w/{workspace}/audit/list", Get: keepingQuery(showList)},
 	{Path: "/w/{workspace}/report", Get: showDepartment},
 	{Path: "/v1/workspaces/{workspace}/report.docx", Kind: site.FileRoute, Get: download(loadDepartmentFile)},
+	{Path: "/territory", Get: keepingQuery(showTerritory)},
+	{Path: "/territory/{list}/{code}", Get: keepingQuery(showTerritory)},
 	{Path: "/report", Get: show(loadTerritory)},
 	{Path: "/v1/report.docx", Kind: site.FileRoute, Get: download(loadTerritory)},
 }
@@ -190,31 +194,35 @@ func loadTerritory(r *site.Request) (doc.Document, string, error) {
 		return doc.Document{}, "", err
 	}
 
-	query := r.URL.Query()
-	query.Del("lang")
-	if !query.Has("place") {
-		query.Set("place", "nation")
-	}
-
-	input := TerritoryInput{
-		Input: Input{
-			From: query.Get("from"), To: query.Get("to"), Query: "?" + query.Encode(), Who: evidence.Strict, Filter: filter,
-		},
-		Place: place.Code, Departments: place.Departments,
-	}
-	if filter.Period.Who == evidence.Broad {
-		input.Who = evidence.Broad
-	}
+	input := newTerritoryInput(r.Locale(), r.URL.Query(), filter, place)
 	if err := input.Load(r.Context(), rpc.Queries{API: r.API}); err != nil {
 		return doc.Document{}, "", err
 	}
 
-	input.Name = r.Locale().InLanguage(place.It, place.En)
-	if query.Has("departments") && len(place.Departments) == 1 {
-		input.Name = export.DepartmentName(place.Departments[0])
-	}
 	fileName := "tavolo-" + strings.ReplaceAll(strings.ToLower(place.En), " ", "-")
 	return Territory(r.Locale(), input), fileName, nil
+}
+
+// newTerritoryInput returns what a request says about a territory, without figures.
+func newTerritoryInput(
+	loc doc.Locale, query url.Values, filter *apiv1.ListRoleLedgerRequest, place *files.Territory,
+) TerritoryInput {
+	kept := addresses{query: query}.with("lang", "", "place", cmp.Or(place.Code, "nation"))
+	input := TerritoryInput{
+		Input: Input{
+			From: query.Get("from"), To: query.Get("to"), Query: "?" + kept.query.Encode(), Who: evidence.Strict, Filter: filter,
+		},
+		Place: place.Code, Name: loc.InLanguage(place.It, place.En), Departments: place.Departments,
+		IsOneDepartment: query.Has("departments") && len(place.Departments) == 1,
+	}
+
+	if filter.Period.Who == evidence.Broad {
+		input.Who = evidence.Broad
+	}
+	if input.IsOneDepartment {
+		input.Name = export.DepartmentName(place.Departments[0])
+	}
+	return input
 }
 
 // TerritoryQueries are the queries of the API that a territory's report needs.

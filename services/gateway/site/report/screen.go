@@ -25,17 +25,25 @@ var templates embed.FS
 
 var screenTemplate = doc.NewTemplate(templates, "firstpage.html", "screen.html")
 
-// screen is a department's first page in the browser. The client has the pages behind it.
+// screen is a first page in the browser. The client has the pages behind it.
 type screen struct {
-	First  firstPage
+	Title string
+	// First is set for a department, and Blocks for a territory.
+	First  *firstPage
+	Blocks []doc.Block
 	crumbs []doc.Link
 	// Period names the selected one of Periods.
 	Period  string
 	Periods []doc.TabLink
+	// Filters is the address of the form for other periods and filters.
+	Filters string
 	// Notices say what narrows the figures, each with a link.
 	Notices  []doc.Line
 	Download string
 	More     []doc.Link
+	// PagesLabel names the links in More.
+	PagesLabel string
+	Dated      string
 	// Access tells an evaluator what the groups see of her, and when her right ends.
 	Access string
 }
@@ -43,7 +51,7 @@ type screen struct {
 // Render implements doc.Page.
 func (s screen) Render(w io.Writer, frame doc.Frame) error {
 	frame.Trail.Crumbs = s.crumbs
-	return frame.Write(w, screenTemplate, doc.Titled("", s.First.Department), s)
+	return frame.Write(w, screenTemplate, doc.Titled("", s.Title), s)
 }
 
 func showScreen(r *site.Request) error {
@@ -86,7 +94,7 @@ func loadSelection(r *site.Request) (report, addresses, error) {
 	query := request.URL.Query()
 	input := Input{From: query.Get("from"), To: query.Get("to"), Who: filter.Period.Who, Filter: filter}
 	input.Workspace, err = site.LoadDepartment(r)
-	return report{r.Locale(), input}, addresses{r.Workspace(), query}, err
+	return report{r.Locale(), input}, addresses{workspace: r.Workspace(), query: query}, err
 }
 
 func (in *Input) loadFirstPage(r *site.Request) (err error) {
@@ -131,11 +139,10 @@ func accessNote(r *site.Request) string {
 	return note
 }
 
-func (r report) screen(links addresses, years []int) screen {
+// screenAround returns what surrounds the first page of a department and of a territory alike.
+func (r report) screenAround(links addresses, years []int) screen {
 	page := screen{
-		First: r.firstPage(r.firstPageWriter(), &links), crumbs: r.territoryCrumbs(links), Period: r.period(),
-		Notices:  r.selectionNotices(links),
-		Download: links.with("lang", string(r.Locale)).withQuery("/v1/workspaces/" + links.workspace + "/report.docx"),
+		Period: r.period(), Filters: links.Page("/details") + "#filters", Notices: r.selectionNotices(links), Dated: r.dated(),
 	}
 
 	addPeriod := func(name string, target addresses) {
@@ -149,6 +156,14 @@ func (r report) screen(links addresses, years []int) screen {
 	for _, year := range years {
 		addPeriod(r.Say("page/first-year", "year", year), links.inYear(year))
 	}
+	return page
+}
+
+func (r report) screen(links addresses, years []int) screen {
+	page := r.screenAround(links, years)
+	page.First, page.crumbs = new(r.firstPage(r.firstPageWriter(), &links)), r.territoryCrumbs(links)
+	page.Title, page.PagesLabel = page.First.Department, r.Say("page/first-pages")
+	page.Download = links.with("lang", string(r.Locale)).withQuery("/v1/workspaces/" + links.workspace + "/report.docx")
 
 	details := r.Say("page/first-details")
 	if cautions := len(headlinetext.Shown(r.headline().GetCautions())); cautions > 0 {
@@ -169,9 +184,9 @@ func (r report) screen(links addresses, years []int) screen {
 
 func (r report) territoryCrumbs(links addresses) []doc.Link {
 	links = links.with("initiative", "")
-	crumbs := []doc.Link{{Text: r.Say("page/first-nation"), Href: links.withQuery("/territory")}}
+	crumbs := []doc.Link{{Text: r.Say("page/first-nation"), Href: links.in("").Page("")}}
 	if department := r.input.Workspace; department.GetRegionCode() != "" {
-		address := links.withQuery("/territory/region/" + department.RegionCode)
+		address := links.in("region/" + department.RegionCode).Page("")
 		crumbs = append(crumbs, doc.Link{Text: typed.Isolate(department.Region), Href: address})
 	}
 	return crumbs

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/alphabet"
 	"tavolo/internal/citation"
 	"tavolo/internal/table3text"
 	"tavolo/pkg/domain/territory"
@@ -18,9 +19,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file builds the report of a territory: a region, a macro area or the whole country. The first page has the main
-// result, a comparison with a published national survey, and recommended actions. Lists and methods follow as annexes.
-// Many sections are shared with the department report.
+// This file builds the report of a territory: a region, a macro area or the whole country. territoryfirst.go has its
+// first page. Many annexes are shared with the department report.
 
 // TerritoryInput is the data for the report of a region, a macro area or the country. All of it is read as of the same
 // instant.
@@ -32,6 +32,8 @@ type TerritoryInput struct {
 	// It is empty for the whole country. Name is the territory's display name.
 	Place, Name string
 	Departments []*apiv1.WorkspaceView
+	// IsOneDepartment is true if the request names a single department.
+	IsOneDepartment bool
 	// Rows contains one role summary per department.
 	Rows []*apiv1.LedgerRow
 	// RoleShares says how often service users had each role in decisions, by region, subject area and quarter.
@@ -53,30 +55,17 @@ type territoryReport struct {
 	input TerritoryInput
 }
 
+func newTerritoryReport(loc doc.Locale, input TerritoryInput) territoryReport {
+	return territoryReport{report: report{loc, input.Input}, input: input}
+}
+
 // Territory builds the report on the role of service users in a region, a macro area or the country.
 func Territory(loc doc.Locale, input TerritoryInput) doc.Document {
-	builder := territoryReport{report: report{loc, input.Input}, input: input}
-	document := doc.Document{Kind: builder.subtitle("page/territory-report"), Title: doc.Plain(input.Name)}
-	document.Add(builder.dateLines()...)
-	document.Add(builder.medianSentence())
-	document.Add(builder.sampleSizeAndTrend()...)
-	document.Add(builder.remoteDepartmentsSection()...)
-	document.Add(builder.warningsSection())
-	if len(input.MainResults.GetHeadlines()) > 0 || !builder.lacksCautions() {
-		document.Add(builder.pathSection())
-	}
-	document.Add(
-		builder.surveySection(),
-		builder.actionsSection(input.Counts, builder.warningsAddress(), builder.findingAddress, builder.noFindings()),
-		doc.Block{Fold: &doc.Collapsible{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: []doc.Block{
-			builder.Section("shares", "page/territory-shares", builder.roleSharesTable()...),
-			builder.Section("departments", "page/territory-departments", builder.departmentsTable()...),
-			builder.Section("all-cautions", "page/cautions-by-department", builder.warningsByDepartment()),
-			builder.Section("strength", "page/report-strength", builder.influenceIndicators()...),
-			builder.Section("findings", "page/report-findings", builder.findings()...),
-			builder.Section("method", "page/report-method", builder.methodologyAnnex()...),
-		}}},
-	)
+	builder := newTerritoryReport(loc, input)
+	document := TerritoryFirstPage(loc, input)
+	document.Add(doc.Block{Fold: &doc.Collapsible{
+		Title: builder.Say("page/territory-annexes"), Open: true, Blocks: builder.territoryAnnexes(),
+	}})
 
 	query := "?" + strings.TrimPrefix(input.Query, "?")
 	document.Actions = doc.Line{
@@ -87,6 +76,37 @@ func Territory(loc doc.Locale, input TerritoryInput) doc.Document {
 	doc.SetLevels(document.Blocks, 2)
 
 	return document
+}
+
+// TerritoryFirstPage returns the report of a territory without its annexes.
+func TerritoryFirstPage(loc doc.Locale, input TerritoryInput) doc.Document {
+	builder := newTerritoryReport(loc, input)
+	document := doc.Document{Kind: builder.subtitle("page/territory-report"), Title: doc.UserText(input.Name)}
+	document.Add(builder.dateLines()...)
+	document.Add(builder.reportFirstPage()...)
+	doc.SetLevels(document.Blocks, 2)
+	return document
+}
+
+func (r territoryReport) territoryAnnexes() []doc.Block {
+	together := slices.Concat(
+		[]doc.Block{r.Paragraph("page/first-all-together-what"), r.medianSentence()}, r.sampleSizeAndTrend(),
+		r.remoteDepartmentsSection(),
+	)
+	blocks := []doc.Block{r.Section("role", "page/first-all-together", together...), r.warningsSection()}
+	if len(r.input.MainResults.GetHeadlines()) > 0 || !r.lacksCautions() {
+		blocks = append(blocks, r.pathSection())
+	}
+
+	return append(blocks,
+		r.actionsSection(r.input.Counts, r.warningsAddress(), r.findingAddress, r.noFindings()), r.surveySection(),
+		r.Section("shares", "page/territory-shares", r.roleSharesTable()...),
+		r.Section("departments", "page/territory-departments", r.departmentsTable()...),
+		r.Section("all-cautions", "page/cautions-by-department", r.warningsByDepartment()),
+		r.Section("strength", "page/report-strength", r.influenceIndicators()...),
+		r.Section("findings", "page/report-findings", r.findings()...),
+		r.Section("method", "page/report-method", r.methodologyAnnex()...),
+	)
 }
 
 func (r territoryReport) pageAddress(page string, parameters map[string]string) string {
@@ -286,7 +306,7 @@ func quarterDays(key string) (from, to string) {
 
 func (r territoryReport) departmentsByName() []*apiv1.WorkspaceView {
 	return slices.SortedFunc(slices.Values(r.input.Departments), func(a, b *apiv1.WorkspaceView) int {
-		return cmp.Compare(export.DepartmentName(a), export.DepartmentName(b))
+		return alphabet.Compare(export.DepartmentName(a), export.DepartmentName(b))
 	})
 }
 
@@ -294,7 +314,7 @@ func (r territoryReport) departmentAddress(id string) string {
 	parameters, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
 	parameters.Del("place")
 	parameters.Del("departments")
-	if r.isRemote(id) {
+	if r.isRemote(id) || r.view(id).GetSignedAt() != nil {
 		parameters.Set("departments", id)
 		return "/report?" + parameters.Encode()
 	}
@@ -380,20 +400,15 @@ func (r territoryReport) methodologyAnnex() []doc.Block {
 		blocks = append(blocks, r.Paragraph("page/territory-left-out", "n", tooFewCount))
 	}
 
-	blocks = append(blocks, doc.Paragraph(doc.Plain(r.Say("page/territory-method")+" "+r.Say("page/territory-act-how"))))
+	blocks = append(blocks, r.Paragraph("page/region-method"), r.Paragraph("page/first-method-confirmed"),
+		r.Paragraph("page/first-method-unknowable"), r.Paragraph("page/territory-method"),
+		r.Paragraph("page/territory-act-how"))
 	blocks = append(blocks, r.exclusions(&apiv1.LedgerRow{Excluded: excludedByReason})...)
 	return append(blocks, r.methodologyNotes()...)
 }
 
-// TerritoryFirstPage returns the report of a territory without its annexes.
-func TerritoryFirstPage(loc doc.Locale, input TerritoryInput) doc.Document {
-	document := Territory(loc, input)
-	document.Blocks = document.Blocks[:len(document.Blocks)-1] // the last block contains all annexes
-	return document
-}
-
-// maxKindsOnFirstPage is the maximum number of kinds of cautions (warnings) on the first page of a territory's report.
-const maxKindsOnFirstPage = 5
+// maxCautionKinds is the number of the most common kinds of cautions that a territory's report names.
+const maxCautionKinds = 5
 
 func (r territoryReport) warningsSection() doc.Block {
 	var blocks []doc.Block
@@ -420,7 +435,7 @@ func (r territoryReport) commonWarnings() []doc.Block {
 
 	var lines []doc.Line
 	tallies := r.warningTallies()
-	for _, tally := range tallies[:min(len(tallies), maxKindsOnFirstPage)] {
+	for _, tally := range tallies[:min(len(tallies), maxCautionKinds)] {
 		lines = append(lines, doc.Plain(tally.name+": "+doc.Itoa(tally.departmentCount)))
 	}
 

@@ -60,14 +60,14 @@ func sampleTerritory() TerritoryInput {
 	}
 }
 
-func TestTerritoryReport_FirstPageHasOneSentenceTheSurveyAndThreeThingsToActOn(t *testing.T) {
+func TestTerritoryReport_AnnexesHaveMedianTestsAndSuggestions(t *testing.T) {
 	t.Parallel()
 
 	document := Territory("en", sampleTerritory())
 	if annexes := document.Blocks[len(document.Blocks)-1].Fold; annexes == nil || !annexes.Open {
 		t.Fatalf("blocks = %+v, want the first page and then open annexes", document.Blocks)
 	}
-	doctest.WantTexts(t, "headline", document.Blocks[1].Para.Line[0].Text,
+	doctest.WantTexts(t, "headline", section(document, "role").Blocks[1].Para.Line[0].Text,
 		"In half or more of the 2 departments that count, service users have at least a consultative role.")
 
 	table := section(document, "survey").Blocks[2].Table
@@ -100,11 +100,11 @@ func TestTerritoryReport_CautionsOfOtherMachinesAreUnknown(t *testing.T) {
 	input.MainResults, input.RemoteDepartments = nil, []*apiv1.ReceivedDepartment{{Id: "c", Name: "DSM", Role: "decisive"}}
 
 	var page strings.Builder
-	if err := doc.Text(&page, TerritoryFirstPage("en", input)); err != nil {
+	if err := doc.Text(&page, Territory("en", input)); err != nil {
 		t.Fatal(err)
 	}
 	if got := page.String(); strings.Contains(got, "no cautions") || !strings.Contains(got, "are not known here") {
-		t.Errorf("first page = %s\nwant the cautions to be unknown, not absent", got)
+		t.Errorf("report = %s\nwant the cautions to be unknown, not absent", got)
 	}
 }
 
@@ -156,8 +156,9 @@ func TestEveryFindingSaysWhatToDo(t *testing.T) {
 }
 
 func section(document doc.Document, id string) *doc.Section {
-	i := slices.IndexFunc(document.Blocks, func(b doc.Block) bool { return b.Section != nil && b.Section.ID == id })
-	return document.Blocks[i].Section
+	blocks := slices.Concat(document.Blocks, document.Blocks[len(document.Blocks)-1].Fold.Blocks)
+	i := slices.IndexFunc(blocks, func(b doc.Block) bool { return b.Section != nil && b.Section.ID == id })
+	return blocks[i].Section
 }
 
 func firstAction(document doc.Document) string {

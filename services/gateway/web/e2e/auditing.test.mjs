@@ -143,7 +143,7 @@ test("By keyboard alone an evaluator gets from the figure to the events that pro
 });
 
 test("By keyboard alone an evaluator gets from the nation's figure to the events that prove it, by its departments and by its decisions", async () => {
-  const page = await show("/territory");
+  const page = await show("/territory/details");
   const proof = async () => {
     await tabTo(page, /\. Apri la prova$/);
     await page.keyboard.press("Enter");
@@ -160,7 +160,7 @@ test("By keyboard alone an evaluator gets from the nation's figure to the events
   await follow(/Guarda quali: DSM Esempio, Decisionale$/, "Decisioni");
   assert.equal(new URL(page.url()).pathname, `${audit}/ledger`);
   await proof();
-  await show("/territory");
+  await show("/territory/details");
   await follow(/Guarda quali: Decisionale, Decisioni$/, "Decisioni");
   await page.getByText("DSM Esempio. ").first().waitFor(); // which department each is of
   await proof();
@@ -168,7 +168,7 @@ test("By keyboard alone an evaluator gets from the nation's figure to the events
 
 test("Every number of a department and of a territory leads to as many decisions or departments", async () => {
   const page = tab, seen = new Map();
-  for (const path of ["/territory", "/territory/region/08", "/territory?who=users:broad", `${audit}/data`, `${audit}/data?initiative=${initiative}`]) {
+  for (const path of ["/territory/details", "/territory/region/08/details", "/territory/details?who=users:broad", `${audit}/data`, `${audit}/data?initiative=${initiative}`]) {
     await show(path);
     await page.evaluate(() => document.querySelectorAll("main details").forEach((d) => { d.open = true; }));
     await page.locator("#codes ~ p code").first().waitFor();
@@ -227,7 +227,7 @@ test("The scope is chosen by keyboard, stands in the address and holds on every 
 });
 
 test("A partition that whoever runs Tavolo added is chosen like those of the survey, and its areas have pages", async () => {
-  const page = await show("/territory");
+  const page = await show("/territory/details");
   await page.getByRole("radio", { name: "In 2 aree (two)" }).check();
   await page.waitForURL(/place=two/);
   await settled(page);
@@ -236,7 +236,7 @@ test("A partition that whoever runs Tavolo added is chosen like those of the sur
   await page.getByRole("link", { name: "Alpi e Po", exact: true }).click();
   await page.getByRole("heading", { level: 1, name: "Alpi e Po" }).waitFor();
   assert.match(page.url(), /\/territory\/two\/alps/);
-  await page.reload();
+  await page.goto(page.url().replace("/details", ""));
   await page.getByRole("heading", { level: 1, name: "Alpi e Po" }).waitFor();
 });
 

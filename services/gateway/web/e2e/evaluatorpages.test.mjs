@@ -59,7 +59,7 @@ test("Figures of an earlier filter are pale until the new ones arrive", async ()
 });
 
 test("A download of many departments shows how far it is", async () => {
-  await turn(page, "/territory");
+  await turn(page, "/territory/details");
   let finish;
   const finished = new Promise((resolve) => {
     finish = resolve;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { evaluatorIn } from "./evaluated.mjs";
-import { inspect, photograph, settled, turn } from "./screens.mjs";
+import { inspect, photograph, turn } from "./screens.mjs";
 import { enterAs, open, read, startBrowser, startTavolo } from "./tavolo.mjs";
 
 let sender;
@@ -52,18 +52,19 @@ test("An evaluator adds another server's department, and finds it on every page"
   const place = `/territory/region/${department.regionCode}`;
   const year = "?from=2025-01-01&to=2025-12-31";
   for (const [address, expected] of [
-    [`${place}?from=2025-01-01&to=2025-06-30`, /conta solo nei ruoli/],
+    [`${place}?from=2025-01-01&to=2025-06-30`, /Il suo file non ha dati per questa scelta/],
+    [`${place}/details?from=2025-01-01&to=2025-06-30`, /conta solo nei ruoli/],
     [`${place}/ledger${year}`, /Le decisioni di 1 dipartimento sono su un'altra macchina/],
     [`${place}/shares${year}`, /trimestre/],
     [`/territory/strength`, /Non si può sommare/],
     [`/table3${year}`, /Conta anche 1 dipartimento/],
-    [place + year, /Dipartimenti con avvertenze: 1 su 1/],
+    [`${place}/details${year}`, /Dipartimenti con avvertenze: 1 su 1/],
+    [place + year, /File del/],
   ]) {
     await turn(page, address);
     await page.getByText(expected).first().waitFor();
     assert.equal(await page.locator("main .problem").count(), 0, address);
   }
-  await settled(page);
   await inspect(page, "it");
   await photograph(page, "territory-received");
 

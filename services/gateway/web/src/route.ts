@@ -28,7 +28,7 @@ export function read(path: string, query = ""): Route {
   if (path === "/enter") return { screen: "enter", back: ours(new URLSearchParams(query).get("back")) };
   if (path === "/table3") return { screen: "table3", query };
   if (path === "/following") return { screen: "following" };
-  const territory = /^\/territory(?:\/((?:region\/(?:\d\d|unknown))|(?:(?!region\/)[a-z][a-z0-9_-]*\/[a-z][a-z0-9_-]*)))?(?:\/(ledger|departments|shares|strength|findings))?$/.exec(path);
+  const territory = /^\/territory(?:\/((?:region\/(?:\d\d|unknown))|(?:(?!region\/)[a-z][a-z0-9_-]*\/[a-z][a-z0-9_-]*)))?\/(details|ledger|departments|shares|strength|findings)$/.exec(path);
   if (territory) return { screen: "territory", place: territory[1] ?? "", part: territory[2] ?? "", query };
   const audit = /^\/w\/([^/]+)\/audit\/(details|ledger|strength|findings|compare|data)$/.exec(path);
   const [, workspace = "", letter = "", id = "", below = "", part] = /^\/w\/([^/]+)\/([isd])\/([^/]+)(\/settings(?=\/)|.*)\/?(\w+)?$/.exec(path) ?? [];
@@ -60,7 +60,7 @@ export const address = {
   // page: "" (the first page, which the server renders), details, ledger, strength, findings or compare.
   audit: (workspace: string, page = ""): string => `/w/${part(workspace)}/audit${page && `/${page}`}`,
   table3: "/table3",
-  // place: "" (the nation), an area or a region; page: "" (the role), departments, shares, ledger, strength or findings.
+  // place: "" (the nation), an area or a region; page: "" (the first page, which the server renders), details, departments, shares, ledger, strength or findings.
   territory: (place = "", page = ""): string => ["/territory", place, page].filter(Boolean).join("/"),
   following: "/following",
   decision: (workspace: string, id: string): string => `/w/${part(workspace)}/d/${part(id)}`,

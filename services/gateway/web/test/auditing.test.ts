@@ -93,10 +93,11 @@ test("The pages of evaluators have addresses", () => {
   for (const page of ["details", "ledger", "strength", "findings"]) assert.deepEqual(route(address.audit("dsm umbria", page), "?who=users:broad"), { screen: "audit", workspace: "dsm umbria", part: page, query: "?who=users:broad" });
   assert.deepEqual(route("/table3", "?ws=a"), { screen: "table3", query: "?ws=a" });
   assert.equal(route("/w/dsm/audit/salaries").screen, "nowhere");
-  for (const place of ["", "macro5/centre", "macro3/south_islands", "region/03", "region/unknown"]) for (const part of ["", "departments", "ledger", "strength", "findings"]) {
+  for (const place of ["", "macro5/centre", "macro3/south_islands", "region/03", "region/unknown"]) for (const part of ["details", "departments", "ledger", "strength", "findings"]) {
     assert.deepEqual(route(address.territory(place, part), "?who=users:broad"), { screen: "territory", place, part, query: "?who=users:broad" });
   }
-  assert.equal(route("/territory/region/centre").screen, "nowhere");
+  assert.equal(route("/territory/region/centre/details").screen, "nowhere");
+  assert.equal(route(address.territory("region/03")).screen, "nowhere", "the server renders the first page");
   assert.deepEqual(route("/following"), { screen: "following" });
 });
 

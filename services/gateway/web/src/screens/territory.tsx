@@ -1,4 +1,4 @@
-// The role over many departments: the nation, its areas, their regions. Departments are counted, each once, whatever it decided; and beside them their
+// The pages behind a territory's first page: the nation, its areas, their regions. Departments are counted, each once, whatever it decided; and beside them their
 // decisions, so that one sees what it all stands on. From each line one gets further down, to the department and to the proof.
 import { ask } from "../api";
 import { above } from "../auditing/above";
@@ -39,7 +39,7 @@ export function Territory({ place, part, query }: { place: string; part: string;
   const asked = useFigures(`departments ${JSON.stringify(at)}`, async (signal) => departmentsOf(await ask("WorkspaceService/ListWorkspaces", { withPartitions: true, otherMachines: true, ...at }, signal)));
   const there = inside(place, readable(asked.data));
   const addsFiles = me.value?.administers || me.value?.memberships?.some((m) => !m.initiative && (m.grant === "GRANT_READ" || m.grant === "GRANT_ADMINISTER"));
-  const kind = titles.find(([page]) => part !== "" && page === part)?.[1] ?? "web/territory";
+  const kind = titles.find(([page]) => page === part)?.[1] ?? "web/territory";
   return (
     <Screen kind={t(kind)} title={called(place)} asked={asked} back={<Way place={place} query={query} />}>
       {!known(place) ? <Empty>{t("web/territory-no-such")}</Empty> : there.length === 0 ? <Empty>{t("web/territory-nowhere")}</Empty> : (
@@ -52,7 +52,7 @@ export function Territory({ place, part, query }: { place: string; part: string;
             : part === "departments" ? <Departments place={place} query={query} there={there} /> : <Roles place={place} query={query} there={there} />}
         </>
       )}
-      {addsFiles && !part && <p><a class="link" href="/received">{t("web/received")}</a></p>}
+      {addsFiles && part === "details" && <p><a class="link" href="/received">{t("web/received")}</a></p>}
     </Screen>
   );
 }
@@ -75,7 +75,7 @@ function Way({ place, query }: { place: string; query: string }) {
   );
 }
 
-const titles: [string, Key][] = [["", "web/audit"], ["departments", "web/departments"], ["shares", "web/shares"], ["ledger", "web/audit-ledger"], ["strength", "web/audit-strength"], ["findings", "web/audit-findings"]];
+const titles: [string, Key][] = [["", "web/audit"], ["details", "web/audit-details"], ["departments", "web/departments"], ["shares", "web/shares"], ["ledger", "web/audit-ledger"], ["strength", "web/audit-strength"], ["findings", "web/audit-findings"]];
 
 function Parts({ place, part, query }: { place: string; part: string; query: string }) {
   const f = read(query), on = write(shared(f));
@@ -93,7 +93,7 @@ function Parts({ place, part, query }: { place: string; part: string; query: str
 interface Over { place: string; query: string; there: WorkspaceViewJson[] }
 
 function Roles({ place, query, there }: Over) {
-  const f = read(query), partition = chosen(place, f), page = address.territory(place), departments = among(there);
+  const f = read(query), partition = chosen(place, f), page = address.territory(place, "details"), departments = among(there);
   const asked = useFigures(`territory ${place} ${query} ${JSON.stringify(departments)}`, async (signal) => {
     const q = question("", f), rows = (level: LedgerLevelJson, more: object) => ask("EvidenceService/ListRoleLedger", { ...q, period: { ...q.period, ...departments, ...more }, level, partition }, signal);
     const figure = await rows("LEDGER_LEVEL_NATION", {}), then = { asOf: figure.asOf! }; // all of it as it stood at one instant
@@ -103,7 +103,7 @@ function Roles({ place, query, there }: Over) {
     ]);
     return { figure, list: areas.partition ?? "", row: figure.rows?.[0] ?? {}, each: each.rows ?? [], regions: regions.rows ?? [], areas: areas.rows ?? [], other: other.rows?.[0] ?? {} };
   });
-  const d = asked.data, line = (prefix: string) => (row: LedgerRowJson): Line => { const p = `${prefix}/${row.key}`; return { name: called(p), href: address.territory(p) + kept(f, partition), behind: (role) => address.territory(p, "departments") + write({ ...shared(f), role }), row }; };
+  const d = asked.data, line = (prefix: string) => (row: LedgerRowJson): Line => { const p = `${prefix}/${row.key}`; return { name: called(p), href: address.territory(p, "details") + kept(f, partition), behind: (role) => address.territory(p, "departments") + write({ ...shared(f), role }), row }; };
   const local = there.filter((w) => !w.signedAt);
   const each = (rows: LedgerRowJson[]) => <Each f={f} rows={rows} there={there} />;
   return (
@@ -124,7 +124,7 @@ function Roles({ place, query, there }: Over) {
             </Section>
           )}
           {!place.startsWith("region/") && (
-            <Section id="regions" title={t("web/regions")}>{place === "" && <Loaded file={map}>{(m) => <m.RegionMap rows={d.regions} href={(region) => address.territory(`region/${region}`) + kept(f, partition)} />}</Loaded>}<Below caption="web/regions-caption" first="web/regional" of="web/departments" lines={d.regions.map(line("region"))} /></Section>
+            <Section id="regions" title={t("web/regions")}>{place === "" && <Loaded file={map}>{(m) => <m.RegionMap rows={d.regions} href={(region) => address.territory(`region/${region}`, "details") + kept(f, partition)} />}</Loaded>}<Below caption="web/regions-caption" first="web/regional" of="web/departments" lines={d.regions.map(line("region"))} /></Section>
           )}
           <Section id="each" title={t("web/departments")}>
             {place === "" ? <details class="fold"><summary>{t("web/departments-all", { n: d.each.length })}</summary>{each(d.each)}</details> : each(d.each)}

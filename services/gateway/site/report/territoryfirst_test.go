@@ -1,0 +1,84 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/site/doc"
+)
+
+func headlineOf(id, kind string) *apiv1.Headline {
+	headline := departmentWith("Not for the region", 1, kind).MainResults.Headlines[0]
+	headline.Workspace, headline.Name = id, id
+	return headline
+}
+
+func TestTerritoryTellsOneFirstPageEverywhere(t *testing.T) {
+	t.Parallel()
+
+	input := sampleTerritory()
+	quoted := headlineOf("èboli", "consultative")
+	quoted.PublicPlans = []*apiv1.Quote{{Wording: "A <b>coffee</b> machine", At: march}}
+	input.Filter = &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{From: march}}
+	input.MainResults = &apiv1.ListHeadlinesResponse{
+		Headlines: []*apiv1.Headline{headlineOf("Zocca", "decisive"), quoted, {Workspace: "old", Name: "Fermo"}},
+		LeftOut:   []*apiv1.ReceivedDepartment{{Id: "silent", Name: "Alba", AsOf: &timestamppb.Timestamp{}}},
+	}
+
+	screen := doctest.HTML(t, "en", newTerritoryReport("en", input).screen(addresses{place: input.Place}, nil))
+	paper, _, _ := strings.Cut(doctest.HTML(t, "en", Territory("en", input)), `<details class="rest"`)
+	file, _, _ := strings.Cut(doctest.Markdown(t, Territory("en", input)), "\n---\n")
+	var terminal strings.Builder
+	doctest.Want(t, "error", doc.Text(&terminal, TerritoryFirstPage("en", input)), nil)
+
+	for name, page := range map[string]string{"screen": screen, "paper": paper, "file": file, "terminal": terminal.String()} {
+		doctest.WantTexts(t, name, page, "on plans in 1 department of 4", "1 with a file without matters", "57%", "12 of 17",
+			"12 decisions of 18", "Visit of 9 March 2026", "coffee", "It has sent nothing", "èboli: hear the group")
+		doctest.WantNoTexts(t, name, page, "half or more", "chance", "Not for the region", "Paola Neri", "Two seats")
+
+		positions := []int{strings.Index(page, "coffee"), strings.Index(page, "Fermo"), strings.Index(page, "Zocca")}
+		doctest.Want(t, name+" sorts by name", slices.IsSorted(positions), true)
+	}
+	doctest.WantTexts(t, "screen", screen, "&lt;b&gt;coffee", `href="/w/Zocca/audit"`, `href="/territory/region/10/details"`)
+}
+
+func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
+	t.Parallel()
+
+	input := sampleTerritory()
+	input.Place, input.Departments, input.MainResults = "", nil, &apiv1.ListHeadlinesResponse{}
+	for n := range 135 {
+		id := fmt.Sprint("DSM ", n)
+		input.Departments = append(input.Departments, &apiv1.WorkspaceView{Id: id, RegionCode: fmt.Sprintf("%02d", n%20+1)})
+		input.MainResults.Headlines = append(input.MainResults.Headlines, headlineOf(id, "consultative"))
+	}
+
+	screen := doctest.HTML(t, "en", newTerritoryReport("en", input).screen(addresses{}, nil))
+	doctest.WantTexts(t, "screen", screen, "in 135 departments of 135", "Consultative: 7", `href="/territory/region/10"`, "DSM 134")
+	doctest.Want(t, "folded regions", strings.Count(screen, `<details><summary><span class="region-line">`), 20)
+	doctest.Want(t, "open regions on paper",
+		strings.Count(doctest.HTML(t, "en", Territory("en", input)), `<details open><summary><span class="region-line">`), 20)
+}
+
+func TestReceivedDepartmentHasItsOwnFirstPage(t *testing.T) {
+	t.Parallel()
+
+	headline := headlineOf("a", "consultative")
+	headline.PublicPlans = []*apiv1.Quote{{Wording: "First plan", At: march}, {Wording: "Second plan", At: march}}
+	headline.Spread = &apiv1.Spread{
+		Users: new(uint32(20)), MostlyDecisive: &apiv1.PeopleCount{AtLeast: 6, AtMost: 6},
+		NeverDecisive: &apiv1.PeopleCount{AtLeast: 9, AtMost: 9},
+	}
+	input := sampleTerritory()
+	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
+
+	page := doctest.HTML(t, "en", TerritoryFirstPage("en", input))
+	doctest.WantTexts(t, "report", page, "gave opinions on the department", "«Second plan»", "Of 20 service users, 6")
+	doctest.WantNoTexts(t, "report", page, "National survey")
+}
