@@ -100,6 +100,7 @@ test("A vote under another rule, with the management's last word, opens within t
   await press(lead, "Indietro");
   await press(lead, "Avanti");
   await lead.getByRole("radio", { name: "Lo chiediamo / È il nostro parere" }).check();
+  await lead.getByRole("radio", { name: "Un servizio" }).check();
   await lead.getByText("Ruolo possibile: Consultivo").waitFor();
   await fitsScreen("vote-step-2");
   await press(lead, "Cambia a chi va, ed entro quando");

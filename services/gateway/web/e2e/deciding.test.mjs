@@ -190,7 +190,7 @@ for (const [choice, { votes, outcome, ada: own, rule }] of tried) {
 
 test("Everyone advises, one person decides: advice is given, changed and counted apart; the panel warns", async () => {
   const question = "Chi decide sul budget?";
-  const decision = await pose(question, { choice: "Parere di tutti, decide una persona", rule: async (p) => { await p.getByLabel("Chi decide", { exact: true }).selectOption({ label: "Franco" }); await p.getByText("Qui chi usa i servizi dà solo un parere.").waitFor(); } });
+  const decision = await pose(question, { choice: "Parere di tutti, decide una persona", rule: async (p) => { await p.getByLabel("Chi decide", { exact: true }).selectOption({ label: "Franco" }); await p.getByText("Qui chi usa i servizi dà solo un parere.").waitFor(); }, rest: (p) => p.getByRole("radio", { name: "I piani del dipartimento" }).check() });
   await asLead("OpenVoting", decision);
   const where = card(ada, question);
   await press(where, "Dai un parere");
@@ -361,6 +361,7 @@ test("Who holds a proxy gives the reason of an objection; the charter names who 
     rest: async (p) => {
       await p.locator("#plan-ratification-RATIFICATION_MERIT").check();
       await p.getByLabel("Di chi?").fill("La direzione del dipartimento");
+      await p.getByRole("radio", { name: "Un servizio" }).check();
     },
   });
   await card(ada, question).getByText("La direzione del dipartimento").waitFor();

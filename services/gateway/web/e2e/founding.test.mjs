@@ -124,6 +124,7 @@ test("The room reads an election before it opens, and the group's quorum applies
   await page.getByRole("radio", { name: "Lo decidiamo noi", exact: true }).check();
   await lia.getByText(/Ultima parola: il gruppo/).waitFor();
   await page.getByRole("radio", { name: "Lo chiediamo" }).check();
+  await page.getByRole("radio", { name: "Un servizio" }).check();
   await press("Apri il voto");
 
   const vote = await until("the vote", async () => (await meeting()).items[0].decisions.find((d) => d.openedAt));

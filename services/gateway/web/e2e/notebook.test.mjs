@@ -182,6 +182,7 @@ test("Changing an agreement asks again, and shows what outsiders read", async ()
   await sheet().getByText("«[…] compra una macchina nuova.»").waitFor();
   await photograph(lead, "notebook-outsiders");
   await sheet().getByLabel("Su che cosa?").fill("Compriamo una macchina nuova.");
+  await sheet().getByRole("radio", { name: "Un servizio" }).check();
   await press(sheet(), "Nessuno è contrario");
 
   const wordings = async () => (await itemView(coffee)).decisions.map((d) => d.summary.wording).join();
@@ -222,6 +223,7 @@ test("A task starts from the notes, and can go to an absent member", async () =>
 test("A member says in the room that it was not so, and changes nothing yet", async () => {
   const card = olgaPage.locator(".vouch", { hasText: "«Compriamo una macchina nuova.»" });
   await card.getByText("Marta ha scritto che eravate d'accordo:").waitFor();
+  await card.getByText("Ha deciso il gruppo. Riguarda un servizio.").waitFor();
   await inspect(olgaPage, "it");
   await tidy(olgaPage, "member-room");
 
@@ -248,6 +250,7 @@ test("Someone else decided: the sheet asks whether the group was heard", async (
   await press(sheet(), "Scrivi la decisione");
   await sheet().getByRole("link", { name: "Di' se prima ha chiesto il vostro parere." }).waitFor();
   await sheet().getByRole("radio", { name: "No, ci ha solo informati" }).check();
+  await sheet().getByRole("radio", { name: "Un servizio" }).check();
   await press(sheet(), "Scrivi la decisione");
   await activeItem(lead).getByText("Ha deciso la direzione. Ha solo informato il gruppo.").waitFor();
   await olgaPage.getByText("Decisa da altri").first().waitFor();
@@ -367,6 +370,13 @@ test("A denied agreement comes back when its minutes come up", async () => {
   await becomes(label, "replaced");
 
   const [{ id }] = (await next.view()).items[0].decisions;
+  const own = { workspace, session: next.session, participant: olga.participant };
+  const { agreements } = await tavolo.callAs(olga.context, "DecisionService/ListOwnAgreements", own);
+  assert.deepEqual(
+    agreements.map((a) => [a.decision, a.confirmed, a.summary.kind, a.summary.matter]),
+    [[id, undefined, "decision", "MATTER_SERVICE"]],
+  );
+
   await call("DecisionService/TakeBackOutcome", { decision: id });
   await becomes(label, "questioned");
   await lead.close();

@@ -8,6 +8,8 @@ import { becomes, holds, startBrowser, startTavolo, until, workspace } from "./t
 
 const title = "Il Centro diurno";
 const asked = "Lo chiediamo / È il nostro parere";
+const service = "Un servizio";
+const plans = "I piani del dipartimento";
 const addTask = "Impegno: chi lo fa, entro quando";
 
 let tavolo, browser;
@@ -121,6 +123,9 @@ test("On a phone a request is sent, answered on the spot, and corrected", async 
   const wording = "Una navetta, il sabato.";
   await begin(wording);
   await sheet.getByText("Va alla direzione.").waitFor();
+  await press("Nessuno è contrario");
+  await sheet.getByRole("link", { name: "Scegli che cosa riguarda." }).waitFor();
+  await choose(service);
   await look("outcome-ask");
   await press("Nessuno è contrario");
   await press(`Manda: ${wording}`, page);
@@ -193,7 +198,7 @@ test("Without a connection all kinds are written, changed and taken back", async
   await look("outcome-noted");
   await press("Sì, ha deciso qualcun altro");
   assert.equal(await sheet.getByLabel("Che cosa è stato deciso?").inputValue(), noted);
-  for (const name of ["La direzione", "Sì, e lo abbiamo dato", "In parte"]) await choose(name);
+  for (const name of ["La direzione", "Sì, e lo abbiamo dato", "In parte", plans]) await choose(name);
   await look("outcome-followed");
   await press("Scrivi la decisione");
 
@@ -223,6 +228,10 @@ test("Without a connection all kinds are written, changed and taken back", async
     ],
   );
   assert.deepEqual(
+    outcomes.map(({ summary }) => summary.matter === "MATTER_PLANS"),
+    [false, false, true],
+  );
+  assert.deepEqual(
     tasks.map((task) => [task.names, task.decision]),
     [["Bruno", outcomes[0].id]],
   );
@@ -237,7 +246,7 @@ test("A stand-in writes a request with its answer and its task", async (t) => {
   const { page, press, choose, begin, recorded } = await holdMeeting(t, "standin", { writer: "Olga" });
   const wording = "Un armadietto per ogni persona.";
   await begin(wording);
-  await choose(asked);
+  for (const name of [asked, service]) await choose(name);
   for (const name of [addTask, "Olga", "Enzo", "C'è già la risposta"]) await press(name);
   await choose("Sì");
   await press("Nessuno è contrario");
@@ -323,4 +332,40 @@ test("A vote that only takes note leads to the outside decision", async (t) => {
   await photograph(page, "vote-noted");
   await press("Sì, ha deciso qualcun altro", page);
   assert.equal(await sheet.getByLabel("Che cosa è stato deciso?").inputValue(), noted);
+});
+
+test("Only the group's own decision has a matter beforehand, and plans need a second answer", async (t) => {
+  const { page, sheet, press, choose, row, begin, look, recorded } = await holdMeeting(t, "matter");
+  const wording = "Nel piano entra uno sportello di ascolto.";
+  const chosen = () => sheet.locator(".matters .option:has(:checked) > label").allInnerTexts();
+  const claim = async () => (await recorded()).outcomes.map(({ summary }) => `${summary.kind} ${summary.matter}`);
+
+  await begin(wording);
+  assert.deepEqual(await chosen(), ["Il gruppo e le sue attività"]);
+  await press("Nessuno è contrario");
+  await row(wording).getByText("Riguarda il gruppo.").waitFor();
+  assert.deepEqual(await claim(), ["decision MATTER_GROUP"]);
+
+  await press(`Cambia: ${wording}`, page);
+  await choose(asked);
+  assert.deepEqual(await chosen(), []);
+  for (const name of ["Lo decidiamo noi", plans]) await choose(name);
+  await sheet.getByRole("button", { name: "Nessuno è contrario" }).waitFor({ state: "hidden" });
+  await look("outcome-plans");
+  for (const name of ["Sì, lo decidiamo noi", "Nessuno è contrario"]) await press(name);
+  await row(wording).getByText("Riguarda i piani del dipartimento.").waitFor();
+  assert.deepEqual(await claim(), ["decision MATTER_PLANS"]);
+
+  await press(`Cambia: ${wording}`, page);
+  for (const name of [service, plans]) await choose(name);
+  for (const name of ["No, lo chiediamo", "Nessuno è contrario"]) await press(name);
+  assert.deepEqual(await claim(), ["request MATTER_PLANS"]);
+
+  await begin("Più infermieri.");
+  for (const name of [asked, plans]) await choose(name);
+  await press("Qualcuno non è d'accordo");
+  await sheet.getByRole("button", { name: /^Metti ai voti/ }).click();
+  await finishVote(page, { kind: asked });
+  await row("Più infermieri.").or(page.locator(".tally")).first().waitFor();
+  assert.deepEqual(await claim(), ["request MATTER_PLANS", "request MATTER_PLANS"]);
 });

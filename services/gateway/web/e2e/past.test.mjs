@@ -78,6 +78,7 @@ test("by hand, the page names the one answer that a role still lacks", async () 
   assert.match(await sheet.getByLabel("Che cosa è stato deciso?").inputValue(), /^We take note/);
   await sheet.getByLabel("La direzione").check();
   await sheet.getByLabel("No, ci ha solo informati").check();
+  await sheet.getByLabel("Un servizio").check();
   await button(sheet, "Scrivi la decisione").click();
   const draft = await page.evaluate(() => Object.entries(localStorage).find(([key]) => key.startsWith("tavolo-past:")));
   const minutes = await finish();
@@ -113,6 +114,9 @@ La consulta esprime all'unanimità parere favorevole. La scelta spetta al dirett
   await confirmAll(page);
   assert.deepEqual(await previewed(page), []);
   await button(page, /^Lo chiediamo/).click();
+  await button(page, "Registra l'incontro").click();
+  await page.getByRole("link", { name: "Scegli che cosa riguarda." }).waitFor();
+  await button(page, /^Un servizio/).click();
   assert.deepEqual(await previewed(page), ["Consultivo"]);
   assert.deepEqual(roles(await finish()), ["consultative advice_given"]);
 
@@ -220,11 +224,18 @@ Sentita la consulta, è stato deciso di cambiare il menù.`);
   await tap(kind("Lo decidiamo noi", "Si decide di andare"));
   await tap(kind("Lo chiediamo", "La consulta approva"));
   await tap(kind("Ha deciso qualcun altro, dopo", "Sentita"));
+  await look("past-matters");
+  await tap(kind("I piani del dipartimento", "Si decide di chiedere"));
+  for (const words of ["Olga Fonte", "La consulta approva", "Sentita"]) await tap(kind("Un servizio", words));
   await becomes(async () => (await previewed(page)).join(" "), "Consultivo Nessuno Decisionale Consultivo Consultivo");
   await confirmAll(page, tap);
   await look("past-kinds-answered");
   const minutes = await finish(tap);
-  assert.equal(taps, 12);
+  assert.equal(taps, 16);
+  assert.deepEqual(
+    minutes.decisions.map(({ charter }) => charter.matter),
+    ["plans", "service", "group", "service", "service"],
+  );
 
   assert.deepEqual(roles(minutes), [
     "consultative advice_given",
@@ -258,6 +269,7 @@ Il direttore ha deciso di cambiare il menù.`);
   await button(rowOf(page, "Si chiede"), /^Un altro ente/).click();
   await page.getByLabel("Quale ente?").fill("Comune");
   await kind("Ha deciso qualcun altro, dopo", "Il direttore").click();
+  await kind("Un servizio", "Il direttore").click();
   await button(rowOf(page, "Il direttore"), /^Sì/).click();
   await button(rowOf(page, "Il direttore"), /^In parte/).click();
   await confirmAll(page);

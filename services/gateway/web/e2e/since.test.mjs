@@ -111,6 +111,7 @@ test("The second evening takes at most 22 taps, and its minutes say what came of
   await type("Il Centro aperto il sabato, dalle 14 alle 18.");
   await tap(button(activeItem(page), "Siamo d'accordo"));
   await tap(sheet.getByRole("radio", { name: /^Lo chiediamo/ }));
+  await tap(sheet.getByRole("radio", { name: "Un servizio" }));
   await tap(button(sheet, "Nessuno è contrario"));
 
   await tap(button(page, "Chiudi l'incontro"));

@@ -109,6 +109,7 @@ async function playWithoutPhones() {
   await press(hanna.locator(".console-stage"), "Siamo d'accordo");
   await hanna.getByLabel("Su che cosa?").fill("Aprire anche ad agosto.");
   await hanna.getByRole("radio", { name: "Lo chiediamo" }).check();
+  await hanna.getByRole("radio", { name: "Un servizio" }).check();
   await press(hanna, "Nessuno è contrario");
   await endMeeting(hanna);
   await endGroup(hanna, ids.group, "Il lavoro è finito.");

@@ -164,7 +164,7 @@ test("In a meeting that agrees, three wordings record the same decision", () => 
   );
 
   assert.deepEqual(others, [plain, plain]);
-  assert.deepEqual([plain?.charter, plain?.stated_outcome], [undefined, "adopted"]);
+  assert.deepEqual([plain?.charter, plain?.stated_outcome], [{ matter: "group" }, "adopted"]);
   assert.equal(howOf({ ...decided(), hint: "majority" }, termsOf(blank(), [agreeing])), "counted");
 });
 
@@ -188,13 +188,14 @@ test("An answer that departs from the usual one is written into the decision", (
   const quorum = { count: 2, by_weight: true };
 
   assert.deepEqual(charter({ kind: "asked" }, agreeing), { only_advises: true });
-  assert.deepEqual(charter({ how: "counted" }, agreeing), { rule: { method: "majority" } });
+  assert.deepEqual(charter({ how: "counted" }, agreeing), { rule: { method: "majority" }, matter: "group" });
   assert.deepEqual(charter({ how: "agreed", kind: "asked" }, twoThirds), {
     rule: { method: "agreement", quorum },
     ratification: "merit",
   });
   assert.deepEqual(charter({ kind: "decided" }, twoThirds), {
     rule: { method: "majority", threshold: "2/3", base: "present", tie: "status_quo", quorum },
+    matter: "group",
   });
 });
 
@@ -214,7 +215,8 @@ test("One answer gives the kind and confirms the row, and leaves a vote to its c
   const vote: Decided = { ...row, how: "counted", tally: { for: "0", against: "2", abstain: "" } };
   const heard = withKind(vote, { how: "elsewhere", hearing: "HEARING_HEARD_FIRST" });
 
-  assert.equal(unseen(meeting(withKind(row, { kind: "asked" }))), 0);
+  assert.equal(unseen(meeting(withKind(row, { kind: "decided" }))), 0);
+  assert.equal(unseen(meeting(withKind(row, { kind: "asked" }))), 1, "a request lacks its matter");
   assert.deepEqual(
     [row, vote].map((d) => withKind(d, { kind: "asked" }).outcome),
     ["adopted", ""],
@@ -507,6 +509,7 @@ test("A doubted agreement and a majority invent no assent", () => {
   for (const d of read({ items: [{ decisions }] }, []).points[0]?.decisions ?? []) {
     assert.deepEqual(decision(meeting({ ...d, outcome: "adopted" }), agreeing).charter, {
       rule: { method: "majority" },
+      matter: "group",
     });
     assert.doesNotMatch(JSON.stringify(decision(meeting(d, { way: "voted" }))), /ballot|tally/, d.words);
   }

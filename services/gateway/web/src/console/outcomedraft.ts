@@ -1,10 +1,13 @@
 // What the sheets of an outcome hold, read from the meeting's view, and the entries that record a change of it.
 import type { Command, Commands } from "../api";
+import type { ChosenKind } from "../deciding/votekind";
 import type { DecisionViewJson, SessionViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { type Assignment, changedFields, newTaskFields, taskOf } from "../parts/task";
 import { type Answer, grants, stepOfAnswer } from "../sheets/answer";
 import type { OutsideDecision } from "../sheets/elsewhere";
 import { type Kind, kindOf, lastWordOf } from "../sheets/kind";
+import { hasMatter, matterTerms, recordedAbout } from "../sheets/matter";
 import { type RequestTerms, daysToAnswer, inDays, usualDays, usualTerms } from "../sheets/requestterms";
 import { isShownAs } from "./names";
 
@@ -57,14 +60,28 @@ export function stepsOf({ summary }: DecisionViewJson): Steps {
   return { handedOver, answer: step && { step, reason, due: (grants(step) && summary?.due) || "" } };
 }
 
+// chosenIn returns the kind, the matter and the addressee of a recorded agreement.
+export function chosenIn({ kind: recordedKind, matter, request }: SummaryJson = {}, days = 0): ChosenKind {
+  const kind = recordedKind === "request" ? "asked" : recordedKind === "decision" ? "decided" : undefined;
+  const terms = {
+    body: request?.toOtherBody ? (request.body ?? "") : undefined,
+    isQuestion: request?.openQuestion ?? false,
+    answerBy: inDays(days || usualDays),
+  };
+  return { kind, terms, ...recordedAbout(kind, matter) };
+}
+
 export function draftOf(view: SessionViewJson, d: DecisionViewJson): OutcomeDraft {
-  const { kind, wording = "", request, outside } = d.summary ?? {};
+  const { kind, wording = "", outside } = d.summary ?? {};
   const task = ownTask(view, d);
   const way = kind === "outside" ? "elsewhere" : kind === "member_request" ? "member" : "agreement";
+  const usual = newDraft(view, way, wording);
+  const chosen = chosenIn(d.summary, d.charter?.confirmWithinDays);
 
   return {
-    ...newDraft(view, way, wording),
-    ...(way === "agreement" && { kind: kind === "request" ? "asked" : "decided" }),
+    ...usual,
+    ...chosen,
+    kind: chosen.kind ?? usual.kind,
     ...(outside && {
       by: outside.byManagement ? "management" : "others",
       hearing: outside.heard ? "HEARING_HEARD_FIRST" : "HEARING_ONLY_TOLD",
@@ -72,11 +89,6 @@ export function draftOf(view: SessionViewJson, d: DecisionViewJson): OutcomeDraf
     }),
     ...stepsOf(d),
     askedBy: d.askedBy ?? "",
-    terms: {
-      body: request?.toOtherBody ? (request.body ?? "") : undefined,
-      isQuestion: request?.openQuestion ?? false,
-      answerBy: inDays(d.charter?.confirmWithinDays ?? usualDays),
-    },
     task: task && taskOf(task),
   };
 }
@@ -115,11 +127,13 @@ function outcomeEntry(
   if (draft.way === "elsewhere") {
     const heard = hearing === "HEARING_HEARD_FIRST" && followed && { followed };
     const how = { byManagement: draft.by === "management", ...(hearing && { hearing }), ...heard };
-    return ["DecisionService/RecordOutsideDecision", { ...outcome, present, ...how }, wording];
+    const matter = matterTerms({ matter: draft.matter });
+    return ["DecisionService/RecordOutsideDecision", { ...outcome, present, ...how, ...matter }, wording];
   }
 
   const lastWord = draft.kind && { lastWord: lastWordOf(draft.kind, view.usualRule?.lastWord) };
-  return ["DecisionService/RecordAgreement", { ...outcome, present, ...request, ...lastWord }, wording];
+  const matter = hasMatter(draft) && matterTerms(draft);
+  return ["DecisionService/RecordAgreement", { ...outcome, present, ...request, ...lastWord, ...matter }, wording];
 }
 
 const noSteps: Steps = { handedOver: false, answer: undefined };

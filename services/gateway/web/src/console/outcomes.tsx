@@ -1,6 +1,7 @@
 // What came of an item: one row for each show of thumbs, for each decision, for a postponement, and for each task.
 import { useContext } from "preact/hooks";
 import type { DecisionViewJson, ItemViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { aboutWords } from "../parts/about";
 import { Phase, RoleName, StateName } from "../parts/badges";
 import { Button } from "../parts/form";
 import { isAdopted } from "../parts/outcomelabel";
@@ -80,7 +81,7 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
   const how = d.summary?.way === "agreement" ? t("web/row-agreed") : tallyWords(d);
   const facts = (
     <>
-      {[whose, how, course].filter(Boolean).join(" ")} {!isSaved && <NotSaved />}
+      {[whose, how, course, aboutWords(d.summary?.matter)].filter(Boolean).join(" ")} {!isSaved && <NotSaved />}
     </>
   );
 

@@ -40,7 +40,7 @@ function firstDrafts({ book, tool }: ItemSheetProps) {
 
   return {
     before: recorded && draftOf(book.view, recorded),
-    first: shown ? draftOf(wished, shown) : newDraft(book.view, way, tool.wording ?? ""),
+    first: shown ? draftOf(wished, shown) : { ...newDraft(book.view, way, tool.wording ?? ""), ...tool.chosen },
   };
 }
 
@@ -99,6 +99,7 @@ export function OutcomeSheet(props: ItemSheetProps) {
     <AgreementSheet
       {...common}
       present={present}
+      otherBody={draft.terms.body}
       alternatives={changed ? [] : alternatives(props, draft)}
       toElsewhere={() => change({ way: "elsewhere" })}
     >
@@ -185,14 +186,14 @@ function Prerequisites({ book, item }: Omit<ItemSheetProps, "tool">) {
   );
 }
 
-function alternatives({ book, item }: ItemSheetProps, { kind, terms }: OutcomeDraft): Alternative[] {
+function alternatives({ book, item }: ItemSheetProps, { kind, terms, matter, isFinal }: OutcomeDraft): Alternative[] {
   const talk = () => {
     closeTool();
     requestAnimationFrame(() => document.getElementById(notesId(item.id))?.focus());
   };
   const vote = (wording: string) => {
     turnTo(book, item);
-    opens("vote", { item: item.id, wording, chosen: { kind, terms } })();
+    opens("vote", { item: item.id, wording, chosen: { kind, terms, matter, isFinal } })();
   };
   const later = () => {
     postpone(book, item);

@@ -11,6 +11,7 @@ import { stepOfAnswer } from "../sheets/answer";
 import { inDays, usualDays } from "../sheets/requestterms";
 
 type Asking = Commands["DecisionService/RecordMemberRequest"];
+type Recording = Asking & Pick<SummaryJson, "matter">;
 type FollowUp = Commands["DecisionService/RecordFollowUp"];
 
 const answerLabels: Record<string, string> = {
@@ -32,13 +33,13 @@ function asked(view: SessionViewJson, { otherBody, openQuestion = false, confirm
   return withRequest({ openQuestion, ...(view.management?.participant && sentToday(confirmWithinDays)) });
 }
 
-function withOutcome(view: SessionViewJson, command: Asking, summary: SummaryJson): SessionViewJson {
-  const { decision: id = "", item: itemId = "", wording, confirmWithinDays = usualDays, by = "" } = command;
+function withOutcome(view: SessionViewJson, command: Recording, summary: SummaryJson): SessionViewJson {
+  const { decision: id = "", item: itemId = "", wording, confirmWithinDays = usualDays, by = "", matter } = command;
   const outcome: DecisionViewJson = {
     id,
     item: itemId,
     phase: summary.way ? "DECISION_PHASE_CLOSED" : "DECISION_PHASE_ASKED",
-    summary: { ...summary, wording: wording?.clear ?? "" },
+    summary: { ...summary, wording: wording?.clear ?? "", ...(matter && { matter }) },
     charter: { confirmWithinDays },
     askedBy: by,
   };

@@ -17,6 +17,7 @@ import { over, own } from "../typed";
 import { day, t } from "../words";
 import type { Book } from "./book";
 import { entriesAfter, unsentEntries, write } from "./entries";
+import { chosenIn } from "./outcomedraft";
 import { decisionsOf, hasOutcome } from "./phase";
 import { opens, tool } from "./tool";
 
@@ -212,7 +213,7 @@ function Denial({ denied, ...of }: Of & { denied: PreviousAgreementJson }) {
   };
   const askAgain = () => {
     if (!item) addItem();
-    opens("agreement", { item: itemId, wording })();
+    opens("agreement", { item: itemId, wording, chosen: chosenIn(denied.summary) })();
     setAgreementsBefore(agreements);
   };
   const hasBegun =

@@ -31,7 +31,7 @@ export interface Tool {
   changes?: string | number | undefined;
   // The id of the decision that a new task belongs to.
   belongsTo?: string | undefined;
-  // The kind with which a vote starts.
+  // The kind and the matter with which a vote or an agreement starts.
   chosen?: ChosenKind;
   // The id of the refused entry that the sheet writes again.
   retries?: string;

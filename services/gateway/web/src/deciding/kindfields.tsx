@@ -1,9 +1,11 @@
-// Asks whether a vote decides or asks, with the fields of an agreement's sheet.
+// Asks whether a vote decides or asks and what it is about, with the fields of an agreement's sheet.
 import { ask, groupOf, useAsked } from "../api";
 import { Select } from "../parts/form";
 import { called, isMember, toChoose } from "../parts/people";
 import { initiativeOf } from "../route";
 import { KindField } from "../sheets/kindfield";
+import { hasMatter } from "../sheets/matter";
+import { MatterField } from "../sheets/matterfield";
 import { RequestFields } from "../sheets/requestfields";
 import { t } from "../words";
 import type { VoteKind } from "./votekind";
@@ -20,6 +22,9 @@ export function KindFields(props: Props) {
   return (
     <>
       <KindField id="decide-kind" value={value.kind} set={(kind) => set({ ...value, kind })} />
+      {hasMatter(value) && (
+        <MatterField id="decide" value={value} change={(changed) => set({ ...value, ...changed })} />
+      )}
       {value.kind === "asked" && (
         <RequestFields
           id="decide"

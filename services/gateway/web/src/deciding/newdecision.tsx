@@ -2,10 +2,11 @@
 import { useState } from "preact/hooks";
 import { Begin } from "../choosing/later";
 import type { DecisionViewJson, ItemViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { recordedAbout } from "../sheets/matter";
 import { Decide, Wizard } from "./later";
 import type { Begun } from "./plan";
 import { mayHaveUsers } from "./totals";
-import { type ChosenKind, usualKind } from "./votekind";
+import { type ChosenKind, kindIn, usualKind } from "./votekind";
 
 // tiedAmong returns the item's last decision if its options were tied and no lot will decide.
 export function tiedAmong(item: ItemViewJson): DecisionViewJson | undefined {
@@ -37,7 +38,8 @@ export function NewDecision({ workspace, view, item, among, chosen, posing = () 
     const again = tiedAmong(item);
     const users = mayHaveUsers(sides);
     const voters = seats.filter((s) => s.present).length;
-    return <Begin {...of} voters={voters} users={users} usual={firstKind} posing={posing} {...(again && { again })} />;
+    const usual = { ...firstKind, ...(again && recordedAbout(kindIn(again.charter), again.charter?.matter)) };
+    return <Begin {...of} voters={voters} users={users} usual={usual} posing={posing} {...(again && { again })} />;
   }
   if (begun) {
     return <Wizard {...of} seats={seats} sides={sides} said={item.contributions ?? []} begun={begun} posing={posing} />;

@@ -6,7 +6,8 @@ import type {
 } from "../gen/tavolo/event/v1/decision_pb";
 import type { TextJson } from "../gen/tavolo/command/v1/text_pb";
 import { inRounds, votes } from "./desk";
-import { type VoteKind, kindTerms } from "./votekind";
+import { type About, type Claim, matterTerms, recordedAbout } from "../sheets/matter";
+import { type VoteKind, kindIn, kindTerms } from "./votekind";
 
 export const choices = ["simple", "absolute", "qualified", "unanimity", "consensus", "consent", "double", "ours", "users", "advisory"] as const;
 // Choice of a rule. "ours": a majority of everyone, and also of the users. "written": a rule that the guide has no name for; it is kept as it stands.
@@ -25,7 +26,7 @@ export interface Chair {
   mandate?: string;
 }
 
-export interface Plan {
+export interface Plan extends About {
   rule: RuleChoice;
   // Qualified majority: at least this share.
   share: "2/3" | "3/4";
@@ -180,6 +181,8 @@ const secondCallOf = (needed: number, after = 0, byWeight = false): SecondCallJs
 
 export const advises = (plan: Plan): boolean => Boolean(plan.onlyAdvises) && plan.ratification === "RATIFICATION_NONE";
 export const expectsAnswer = (plan: Plan): boolean => plan.ratification !== "RATIFICATION_NONE" || advises(plan);
+export const claimOf = (plan: Plan, rule: RuleJson): Claim =>
+  ({ kind: kindIn({ rule, ratification: plan.ratification, onlyAdvises: advises(plan) }), matter: plan.matter, isFinal: plan.isFinal });
 export const asksOtherBody = (plan: Plan): boolean => advises(plan) && Boolean(plan.ratifier?.trim());
 
 // charterOf gives the charter of a plan.
@@ -187,6 +190,7 @@ export function charterOf(plan: Plan, electors: ElectorJson[], attended: SideVie
   const rule = ruleOf(plan, electors, attended);
   return {
     rule, ratification: plan.ratification, electorate: electorateOf(plan),
+    ...(!asksOtherBody(plan) && matterTerms(claimOf(plan, rule))),
     ...(advises(plan) ? { onlyAdvises: true, ...(plan.openQuestion && { openQuestion: true }), ...(asksOtherBody(plan) && { toOtherBody: true }) } : {}),
     ...(expectsAnswer(plan) && !asksOtherBody(plan) && plan.confirmer ? { confirmer: plan.confirmer } : {}),
     ...(expectsAnswer(plan) && plan.confirmDays ? { confirmWithinDays: plan.confirmDays } : {}),
@@ -268,6 +272,7 @@ export function planOf(d: DecisionViewJson, roll: ParticipantViewJson[]): Plan {
     ...(c.confirmer ? { confirmer: c.confirmer } : {}), ...(c.confirmWithinDays ? { confirmDays: c.confirmWithinDays } : {}),
     ratifier: d.ratifier ?? "", precommitted: c.precommittedBy ?? "", promised: (c.rolePromised ?? "ROLE_UNSPECIFIED") as Plan["promised"], asked: (c.roleAsked ?? "ROLE_UNSPECIFIED") as Plan["asked"],
     implementer: c.implementer ?? "", due: c.due ?? "", ...(c.boxed ? { secret: true } : {}), ...(c.onlyAdvises ? { onlyAdvises: true } : {}), ...(c.openQuestion ? { openQuestion: true } : {}),
+    ...(c.matter && recordedAbout(kindIn(c), c.matter)),
   };
   return c.rule ? withRule(plan, c.rule, d.votersWithheld ? [{ standing: c.electorate?.standing ?? "STANDING_UNSPECIFIED" }] : electors) : plan;
 }
@@ -285,7 +290,7 @@ export interface Begun {
 
 // continuing changes a plan to the choices of the sheet, so that the guide does not begin with another rule.
 export function continuing(plan: Plan, { secret, code, rule, electorate, voteKind }: Begun): Plan {
-  const next: Plan = { ...(rule ? withRule(plan, rule, []) : plan), secret };
+  const next: Plan = { ...(rule ? withRule(plan, rule, []) : plan), secret, ...(voteKind.matter && { matter: voteKind.matter, isFinal: voteKind.isFinal }) };
   if (code === "users") next.rule = "users"; // it differs from a simple majority only in its electorate
   if (electorate?.rule === "ELECTORATE_RULE_GROUP") next.who = "enrolled"; // the group's quorum counts the absent too
   if (voteKind.kind !== "asked") return next;

@@ -1,12 +1,13 @@
 // What the room must know during a vote: its rule, who has the last word, and the objections that stand.
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
+import { aboutWords } from "../parts/about";
 import { type People, named } from "../parts/people";
 import { own } from "../typed";
 import { constituency, label, list, t } from "../words";
 import { standing } from "./objections";
 
-// Terms states the rule and the last word in one line, and whether members were removed shortly before the vote.
+// Terms states the rule, the last word and the matter in one line, and whether members were removed shortly before the vote.
 export function Terms({ d, all }: { d: DecisionViewJson; all?: People }) {
   const rule = d.charter?.rule ?? d.standingRule?.rule;
   if (!rule) return null;
@@ -16,7 +17,8 @@ export function Terms({ d, all }: { d: DecisionViewJson; all?: People }) {
     <>
       <p class="note d-block terms">
         {ruleInShort(rule)}. {d.charter?.electorate?.othersAdvise && `${t("web/terms-users")} `}
-        {isLastWordOpen(d) ? t("web/terms-last-open") : t("web/last-word", { who: lastWord(d, all) })}
+        {isLastWordOpen(d) ? t("web/terms-last-open") : t("web/last-word", { who: lastWord(d, all) })}{" "}
+        {aboutWords(d.charter?.matter)}
       </p>
       {removed > 0 && <p class="note d-block terms">{t("web/removed-before", { n: removed })}</p>}
     </>

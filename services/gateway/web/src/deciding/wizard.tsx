@@ -8,20 +8,24 @@ import { Act, Trouble, useDoing } from "../meeting/doing";
 import { useDraft } from "../meeting/draft";
 import { Check, Choice, Field, Form, type Problems, Select } from "../parts/form";
 import { Heading } from "../parts/heading";
+import { Loaded } from "../parts/loaded";
 import { people } from "../parts/people";
 import { runs, seat } from "../me";
 import { initiativeOf } from "../route";
+import { type Claim, matterProblems } from "../sheets/matter";
 import { OutsidersRead } from "../sheets/outsiders";
 import { newId } from "../uuid";
-import { type Key, constituency, t } from "../words";
+import { type Key, constituency, t, withWords } from "../words";
 import { votes } from "./desk";
 import { People } from "./wizardpeople";
 import { SecondCallPlan } from "./secondcallplan";
-import { type Begun, continuing, type Lack, type Plan, advises, asksOtherBody, expectsAnswer, canBeSecret, choices, charterOf, electorsOf, firstPlan, hasBase, hasQuorum, hasSides, hasTie, lackOf, linesOf, planOf, ratifierOf, ruleOf, sidesOf, withRule } from "./plan";
+import { type Begun, continuing, type Lack, type Plan, advises, asksOtherBody, expectsAnswer, canBeSecret, choices, charterOf, claimOf, electorsOf, firstPlan, hasBase, hasQuorum, hasSides, hasTie, lackOf, linesOf, planOf, ratifierOf, ruleOf, sidesOf, withRule } from "./plan";
 import { PowerPanel } from "./power";
 import { someone } from "./someone";
 import { ruleNames, ruleWhats } from "./rulenames";
 import { rollOf, commonSides } from "./totals";
+
+const matterField = () => withWords(import("../sheets/matterfield"), "notebook");
 
 export interface WizardProps {
   workspace: string;
@@ -79,6 +83,11 @@ export function Wizard(props: WizardProps) {
     if (!ok) return;
     if (to === "done") { clear(); close(); } else change({ decision, step: to });
   };
+  const claim = asksOtherBody(plan) ? undefined : claimOf(plan, rule);
+  const checkRest = (): Problems => ({
+    ...(claim && matterProblems("plan", claim)),
+    ...(plan.secret && !mayBeSecret && { "plan-secret": { key: "web/secret-cannot" } }),
+  });
   const next = steps[at + 1] ?? "done";
   return (
     <section class="wizard" aria-labelledby="wizard-title">
@@ -87,7 +96,7 @@ export function Wizard(props: WizardProps) {
         {steps.map((s, i) => <li key={s} aria-current={s === draft.step ? "step" : undefined}>{t(titles[s])}{i < at && <span class="visually-hidden"> {t("web/step-done")}</span>}</li>)}
       </ol>
       <Heading id="wizard-title" class="h4" at={heading} tabIndex={-1}>{t("web/step-of", { n: at + 1, all: steps.length, what: t(titles[draft.step]) })}</Heading>
-      <Form key={draft.step} check={() => draft.step === "rest" && plan.secret && !mayBeSecret ? { "plan-secret": { key: "web/secret-cannot" } } : check(draft.step, draft, lack)} send={() => save(next)} action={t(next === "done" ? "web/wizard-save" : "web/wizard-next")} cancel={close}>
+      <Form key={draft.step} check={() => ({ ...check(draft.step, draft, lack), ...(draft.step === "rest" && checkRest()) })} send={() => save(next)} action={t(next === "done" ? "web/wizard-save" : "web/wizard-next")} cancel={close}>
         {draft.step === "question" && <Question draft={draft} change={change} said={props.said} posed={posed !== undefined} />}
         {draft.step === "rule" && (
           <>
@@ -96,7 +105,7 @@ export function Wizard(props: WizardProps) {
           </>
         )}
         {draft.step === "people" && <People plan={plan} set={setPlan} roll={roll} all={all} mine={seat(workspace, initiative)} />}
-        {draft.step === "rest" && <Rest mayBeSecret={mayBeSecret} plan={plan} set={setPlan} roll={roll} />}
+        {draft.step === "rest" && <Rest claim={claim} mayBeSecret={mayBeSecret} plan={plan} set={setPlan} roll={roll} />}
         <Trouble of={doing} all={all} />
       </Form>
       {at > 0 && !(posed && draft.step === "rule") && <Act look="small" onClick={() => change({ step: steps[at - 1]! })}>{t("web/wizard-back")}</Act>}
@@ -175,7 +184,8 @@ function Rule({ plan, set, roll, electors, reads }: PlanProps & { electors: Retu
 const roles = ["ROLE_UNSPECIFIED", "ROLE_CONSULTATIVE", "ROLE_DECISIVE"] as const;
 const roleKeys: Record<typeof roles[number], Key> = { ROLE_UNSPECIFIED: "web/role-unsaid", ROLE_CONSULTATIVE: "role/consultative", ROLE_DECISIVE: "role/decisive" };
 
-function Rest({ plan, set, roll, mayBeSecret }: PlanProps & { mayBeSecret: boolean }) {
+function Rest({ plan, set, roll, mayBeSecret, claim }: PlanProps & { mayBeSecret: boolean; claim: Claim | undefined }) {
+  const changeClaim = ({ kind, ...about }: Claim) => set(kind ? { onlyAdvises: true, ratification: "RATIFICATION_NONE" } : about);
   const said = roles.map((r) => ({ value: r, label: t(roleKeys[r]) }));
   return (
     <>
@@ -187,6 +197,7 @@ function Rest({ plan, set, roll, mayBeSecret }: PlanProps & { mayBeSecret: boole
       {expectsAnswer(plan) && <Field id="plan-ratifier" label={t(advises(plan) ? "web/plan-body" : "web/plan-ratifier")} hint={t(advises(plan) ? "web/plan-body-hint" : "web/plan-ratifier-hint")} value={plan.ratifier ?? ""} set={(ratifier) => set({ ratifier })} max={200} />}
       {expectsAnswer(plan) && !asksOtherBody(plan) && <Select id="plan-confirmer" label={t("web/plan-confirmer")} value={plan.confirmer ?? ""} set={(confirmer) => set({ confirmer })} options={someone(roll, "web/plan-confirmer-link")} />}
       {expectsAnswer(plan) && <Field id="plan-confirm-days" type="number" label={t("web/plan-confirm-days")} value={String(plan.confirmDays ?? 30)} set={(n) => set({ confirmDays: Math.max(0, Math.floor(Number(n)) || 0) })} />}
+      {claim && <Loaded file={matterField}>{(m) => <m.MatterField id="plan" value={claim} change={changeClaim} />}</Loaded>}
       <Select id="plan-precommitted" label={t("web/plan-precommitted")} hint={t("web/plan-precommitted-hint")} value={plan.precommitted} set={(precommitted) => set({ precommitted })} options={someone(roll, "web/nobody")} />
       <Choice id="plan-promised" label={t("web/role-promised")} value={plan.promised} set={(r) => set({ promised: r as Plan["promised"] })} options={said} />
       <Choice id="plan-asked" label={t("web/role-asked")} value={plan.asked} set={(r) => set({ asked: r as Plan["asked"] })} options={said} />

@@ -4,8 +4,10 @@ import { useState } from "preact/hooks";
 import { ask, tell, useAsked } from "../api";
 import type { OwnAgreementJson } from "../gen/tavolo/api/v1/agreement_pb";
 import { me } from "../me";
+import { aboutWords } from "../parts/about";
 import { announce } from "../parts/announce";
 import { Button, Refused, useSending } from "../parts/form";
+import { whose } from "../parts/outcomewords";
 import { A } from "../parts/screen";
 import { Settle } from "../parts/settle";
 import { address } from "../route";
@@ -49,7 +51,7 @@ interface Props {
 }
 
 export function Vouch({ workspace, participant, agreement, done }: Props) {
-  const { decision = "", version = "0" } = agreement;
+  const { decision = "", version = "0", summary = {} } = agreement;
   const [answer, setAnswer] = useState(agreement.confirmed);
   const sending = useSending();
   const writer = agreement.recordedByName || t("web/vouch-note-taker");
@@ -76,6 +78,9 @@ export function Vouch({ workspace, participant, agreement, done }: Props) {
         <p class={answer === undefined ? "vouch-wording" : "hint"}>{wording}</p>
         {answer === undefined ? (
           <>
+            <p class="vouch-claim">
+              {whose(summary)} {aboutWords(summary.matter)}
+            </p>
             <Button look="plain" busy={sending.busy} onClick={() => send(true)}>
               {t("web/vouch-yes")}
             </Button>

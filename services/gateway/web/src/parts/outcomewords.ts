@@ -61,7 +61,7 @@ const dated = (key: Key, at: string | undefined, more = {}): string => (at ? t(k
 const addressee = ({ request }: SummaryJson): string =>
   request?.toOtherBody ? request.body || t("web/outcome-other-body") : t("web/outcome-management");
 
-function whose(summary: SummaryJson, { askedBy }: Names): string {
+export function whose(summary: SummaryJson, { askedBy }: Names = {}): string {
   const isQuestion = summary.request?.openQuestion;
   const people = { name: askedBy || t("web/outcome-one-member"), to: addressee(summary) };
 

@@ -3,7 +3,7 @@
 import { constituency, list, t } from "../words";
 import { own } from "../typed";
 import { possibleGuests } from "./guests";
-import { lacksKind } from "./kind";
+import { lacksKind, lacksMatter } from "./kind";
 import { type Meeting, type Person, decisionsOf, mayStateSide, unnamedIn } from "./meeting";
 
 const together = ["title", "place", "from", "until", "points"];
@@ -55,7 +55,7 @@ export const unseen = (m: Meeting): number =>
   Math.min(guessesAboutPeople(m).length, 1) +
   ["day", "sheet", "days"].filter((key) => key in m.lines).length +
   possibleGuests(m).length +
-  decisionsOf(m).filter((d) => d.line > 0 || lacksKind(d)).length;
+  decisionsOf(m).filter((d) => d.line > 0 || lacksKind(d) || lacksMatter(d)).length;
 
 // looked confirms the guesses that change no outcome and no role.
 export const looked = (m: Meeting): Meeting => ({ ...m, lines: without(m.lines, together) });

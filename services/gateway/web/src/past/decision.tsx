@@ -1,16 +1,18 @@
 // A decision of a past meeting in the notebook: what will be recorded, the resulting roles, and one open question.
 import { Row } from "../console/row";
 import type { PreviewedDecisionJson } from "../gen/tavolo/api/v1/preview_pb";
+import { aboutWords } from "../parts/about";
 import { RoleName } from "../parts/badges";
 import { Button, Field, focusOn } from "../parts/form";
 import { enumerate } from "../parts/many";
 import { followings } from "../sheets/followed";
 import { maxBody } from "../sheets/requestterms";
+import { matters } from "../sheets/matter";
 import { own } from "../typed";
 import { type Key, constituency, label, t } from "../words";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
-import { hasVotes, kindAnswers, lacksKind, withKind } from "./kind";
+import { hasVotes, kindAnswers, lacksKind, lacksMatter, matterIn, withKind } from "./kind";
 import {
   type Decided,
   type Meeting,
@@ -58,12 +60,12 @@ export function DecisionRow(props: Props) {
 
   const detail = (
     <div id={`past-decision-${d.id}`} tabIndex={-1}>
-      {howDecided(draft, d)}
+      {howDecided(draft, d)} {aboutWords(matterIn(d))}
       {isRequest(d) && d.outcome !== "no_decision" && <Addressee {...props} />}
       {d.outcome !== "no_decision" && !lacksKind(d) && <Roles previewed={previewed} />}
       {question && (
         <Guess
-          isUnseen={d.line > 0 || lacksKind(d)}
+          isUnseen={d.line > 0 || lacksKind(d) || lacksMatter(d)}
           about={words}
           next={`past-decision-${d.id}`}
           answers={question.answers}
@@ -201,7 +203,7 @@ interface Question {
   others?: Answer[];
 }
 
-// openQuestion returns the first thing to settle: a contradiction, then the kind, then what a role lacks.
+// openQuestion returns the first thing to settle: a contradiction, then the kind and the matter, then what a role lacks.
 function openQuestion(props: Props, previewed: PreviewedDecisionJson | undefined): Question | undefined {
   const { draft, d } = props;
   const { m, terms, put } = draft;
@@ -253,6 +255,10 @@ function openQuestion(props: Props, previewed: PreviewedDecisionJson | undefined
 
   if (d.line > 0) {
     return { text: t("web/past-read-so"), answers: [[t("web/past-guess-ok"), set({ line: 0 })]], others: [dismiss] };
+  }
+
+  if (lacksMatter(d)) {
+    return { text: t("web/matter"), answers: matters.map(([matter, name]) => [t(name), set({ matter })]) };
   }
 
   if (d.how === "elsewhere" && !d.by) {

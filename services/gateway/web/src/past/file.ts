@@ -1,6 +1,7 @@
 // Converts a draft into a minutes file (tavolo-minutes/1), which is previewed and imported like any other.
 import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { Ballot } from "../sheets/vote";
+import { matterIn } from "./kind";
 import {
   type Decided,
   type Meeting,
@@ -131,7 +132,7 @@ function outsideDecision({ m, ids }: Source, d: Decided) {
 
   const rule = { method: "elsewhere", by_management: d.by === "management" || undefined };
   const followed = electorate.some(({ standing }) => standing === "consulted") ? word(d.followed) : undefined;
-  return { charter: { rule, followed }, electorate };
+  return { charter: { rule, followed, matter: word(matterIn(d)) }, electorate };
 }
 
 const addressee = (d: Decided) => (otherBody(d) ? { to_other_body: true, ratifier: otherBody(d) } : undefined);
@@ -210,6 +211,7 @@ function charterOf(d: Decided, terms: Terms, canMeetRule: boolean): object | und
     ...(rule !== undefined && { rule }),
     ...(lastWord === "LAST_WORD_MANAGEMENT" && { ratification: "merit" }),
     ...(lastWord === "LAST_WORD_ADVICE" && { only_advises: true, ...addressee(d) }),
+    ...(matterIn(d) && { matter: word(matterIn(d)) }),
   };
   return Object.keys(charter).length > 0 ? charter : undefined;
 }

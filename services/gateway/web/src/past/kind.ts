@@ -1,7 +1,9 @@
 // The three kinds of outcome. A person answers the kind for each one, because no wording tells it reliably.
+import type { MatterJson } from "../gen/tavolo/event/v1/decision_pb";
+import { matterOf } from "../sheets/matter";
 import { type Key, t } from "../words";
 import type { Answer } from "./guess";
-import { type Decided, hasTotals } from "./meeting";
+import { type Decided, hasTotals, otherBody } from "./meeting";
 
 export type KindAnswer = Partial<Pick<Decided, "kind" | "how" | "hearing">>;
 
@@ -17,6 +19,13 @@ export const kindAnswers = (run: (answer: KindAnswer) => void): Answer[] =>
   kinds.map(([says, answer]) => [t(says), () => run(answer)]);
 
 export const lacksKind = (d: Decided): boolean => !d.kind && d.how !== "elsewhere" && d.outcome !== "no_decision";
+
+const hasMatter = (d: Decided): boolean => d.how !== "member" && d.outcome !== "no_decision" && !otherBody(d);
+
+export const matterIn = (d: Decided): MatterJson | undefined =>
+  hasMatter(d) ? matterOf(d.how === "elsewhere" ? { matter: d.matter } : d) : undefined;
+
+export const lacksMatter = (d: Decided): boolean => hasMatter(d) && !matterIn(d);
 
 export const hasVotes = (d: Decided): boolean => hasTotals(d) || d.how === "named";
 

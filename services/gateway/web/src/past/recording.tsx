@@ -11,7 +11,7 @@ import { say, t } from "../words";
 import { looked, minor, unseen } from "./asked";
 import type { Draft } from "./draft";
 import { encoded, fileOf } from "./file";
-import { lacksKind } from "./kind";
+import { lacksKind, lacksMatter } from "./kind";
 import {
   type Meeting,
   presentIn,
@@ -48,6 +48,7 @@ function problemsOf({ m, preview }: Draft): Problems {
     const id = `past-decision-${d.id}`;
     limit(id, d.words, maxWords);
     limit(id, otherBody(d), maxBody);
+    if (lacksMatter(d)) problems[id] = { key: "web/matter-lacks" };
     if (lacksKind(d)) problems[id] = { key: "web/past-lacks-kind" };
     if (d.how === "elsewhere" && presentIn(m).length === 0) problems["past-who"] = { key: "web/past-lacks-heard" };
     if (excessVotes(m, d) || (!preview.isStale && contraryOutcome(preview.decisions.get(d.id)))) {

@@ -197,22 +197,24 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
       </>
     ),
   };
-  const start = { wording: d.words, kind: d.kind };
+  const start = { wording: d.words, kind: d.kind, matter: d.matter, isFinal: d.isFinal };
+  const otherBody = d.body?.trim() || undefined;
 
   if (way === "agreed") {
     return (
       <AgreementSheet
         {...common}
         isPast
+        otherBody={otherBody}
         first={start}
         toElsewhere={(words) => change({ how: "elsewhere", words })}
         present={votersOf(m, d).length + unnamedIn(m)}
-        save={({ wording, kind }) =>
+        save={({ wording, ...claim }) =>
           save({
+            ...claim,
             words: wording,
             how: !d.how && terms.way === "agreed" ? "" : "agreed",
             outcome: d.outcome || "adopted",
-            kind,
           })
         }
       />
@@ -237,8 +239,8 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
         asksFollowed
         first={{ ...d, wording: d.words }}
         present={presentIn(m).length}
-        save={({ wording, by, hearing, followed }) =>
-          save({ by, hearing, followed, words: wording, outcome: "adopted" } as Partial<Decided>)
+        save={({ wording, by, hearing, followed, matter }) =>
+          save({ by, hearing, followed, matter, words: wording, outcome: "adopted" } as Partial<Decided>)
         }
       />
     );
@@ -255,7 +257,8 @@ function SheetOfWay({ draft, item, first }: DecisionProps) {
       }}
       toElsewhere={(words) => change({ how: "elsewhere", words })}
       voters={votersOf(m, d).map(({ id, name }) => ({ id, name: own(name) }))}
-      save={({ wording, known, tally, ballots, kind }) => save({ words: wording, how: known, tally, ballots, kind })}
+      otherBody={otherBody}
+      save={({ wording, known, ...vote }) => save({ ...vote, words: wording, how: known })}
     />
   );
 }

@@ -5,10 +5,12 @@ import { type Key, t } from "../words";
 import { Dialog } from "./dialog";
 import type { Kind } from "./kind";
 import { KindField } from "./kindfield";
+import { type About, asksIfFinal, hasMatter, matterProblems } from "./matter";
+import { MatterField } from "./matterfield";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
 import { TakesNote } from "./takesnote";
 
-export interface Agreement {
+export interface Agreement extends About {
   wording: string;
   kind: Kind | undefined;
 }
@@ -26,6 +28,8 @@ interface Props extends SheetProps<Agreement> {
   alternatives?: Alternative[];
   // The meeting is over, so no one is left to ask.
   isPast?: boolean;
+  // The body that a request would go to. Undefined: the management.
+  otherBody: string | undefined;
   // Changes to the sheet of an outside decision.
   toElsewhere: (wording: string) => void;
 }
@@ -34,6 +38,7 @@ export function AgreementSheet(props: Props) {
   const { id, first, present, alternatives = [], isPast, save, children } = props;
   const { answers, change, close } = useAnswers(props);
   const { wording, kind } = answers;
+  const asksMatter = hasMatter({ kind, terms: { body: props.otherBody } });
   const [isDisputed, setDisputed] = useState(false);
 
   if (isDisputed) {
@@ -52,6 +57,7 @@ export function AgreementSheet(props: Props) {
     ...(present === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
     ...(!wording.trim() && { [`${id}-wording`]: { key: "web/agree-lacks-wording" } }),
     ...(!kind && { [`${id}-kind`]: { key: "web/kind-lacks" } }),
+    ...(kind && asksMatter && matterProblems(id, answers)),
     ...props.checkMore?.(),
   });
 
@@ -61,7 +67,7 @@ export function AgreementSheet(props: Props) {
       <Form
         action={t(isPast ? "web/agree-nobody-was" : "web/agree-nobody")}
         check={check}
-        send={async () => save({ wording: wording.trim(), kind })}
+        send={async () => save({ ...answers, wording: wording.trim() })}
       >
         <Wording
           id={id}
@@ -72,8 +78,9 @@ export function AgreementSheet(props: Props) {
         />
         <TakesNote wording={wording} toElsewhere={props.toElsewhere} />
         <KindField id={`${id}-kind`} value={kind} set={(kind) => change({ kind })} />
+        {asksMatter && <MatterField id={id} value={answers} change={change} />}
         {props.more}
-        {!isPast && (
+        {!isPast && !asksIfFinal(answers) && (
           <div class="over-panel">
             <p class="hint">{t("web/agree-read", { n: present })}</p>
             <p class="aloud">{t("web/agree-ask")}</p>

@@ -4,9 +4,11 @@ import { Choice, Form, type Problems } from "../parts/form";
 import { t } from "../words";
 import { Dialog } from "./dialog";
 import { followings } from "./followed";
+import { type About, matterProblems } from "./matter";
+import { MatterField } from "./matterfield";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
 
-export interface OutsideDecision {
+export interface OutsideDecision extends About {
   wording: string;
   by?: "management" | "others";
   hearing?: "HEARING_HEARD_FIRST" | "HEARING_ONLY_TOLD";
@@ -25,6 +27,7 @@ export function ElsewhereSheet(props: Props) {
   const { id, first, present, save, children } = props;
   const { answers, change, close } = useAnswers(props);
   const wording = answers.wording.trim();
+  const claim = { matter: answers.matter };
   const asksFollowed = props.asksFollowed && answers.hearing === "HEARING_HEARD_FIRST";
 
   const check = (): Problems => ({
@@ -33,6 +36,7 @@ export function ElsewhereSheet(props: Props) {
     ...(!answers.by && { [`${id}-by`]: { key: "web/elsewhere-lacks-by" } }),
     ...(!answers.hearing && { [`${id}-hearing`]: { key: "web/elsewhere-lacks-hearing" } }),
     ...(asksFollowed && !answers.followed && { [`${id}-followed`]: { key: "web/elsewhere-lacks-followed" } }),
+    ...matterProblems(id, claim),
   });
 
   return (
@@ -79,6 +83,7 @@ export function ElsewhereSheet(props: Props) {
             />
           </div>
         )}
+        <MatterField id={id} value={claim} change={change} />
         {props.more}
       </Form>
       <TakeBack run={props.takeBack} />

@@ -6,12 +6,14 @@ import { Dialog } from "./dialog";
 import { Hand } from "./hand";
 import type { Kind } from "./kind";
 import { KindField } from "./kindfield";
+import { type About, hasMatter, matterProblems } from "./matter";
+import { MatterField } from "./matterfield";
 import { type SheetProps, TakeBack, Wording, useAnswers } from "./outcome";
 import { TakesNote } from "./takesnote";
 
 export type Ballot = "for" | "against" | "abstain";
 
-export interface Vote {
+export interface Vote extends About {
   wording: string;
   known: "all" | "counted" | "named";
   // An empty total is unknown.
@@ -27,14 +29,23 @@ interface Voter {
 
 const choices = ["for", "against", "abstain"] as const;
 
-export function VoteSheet(props: SheetProps<Vote> & { voters: Voter[]; toElsewhere: (wording: string) => void }) {
+interface Props extends SheetProps<Vote> {
+  voters: Voter[];
+  // The body that a request would go to. Undefined: the management.
+  otherBody: string | undefined;
+  toElsewhere: (wording: string) => void;
+}
+
+export function VoteSheet(props: Props) {
   const { id, first, voters, save, children } = props;
   const { answers: vote, change, close } = useAnswers(props);
   const wording = vote.wording.trim();
+  const asksMatter = hasMatter({ kind: vote.kind, terms: { body: props.otherBody } });
 
   const check = (): Problems => ({
     ...(!wording && { [`${id}-wording`]: { key: "web/elsewhere-lacks-wording" } }),
     ...(vote.known === "named" && voters.length === 0 && { "sheet-present": { key: "web/sheet-lacks-present" } }),
+    ...(vote.kind && asksMatter && matterProblems(id, vote)),
   });
 
   return (
@@ -67,6 +78,7 @@ export function VoteSheet(props: SheetProps<Vote> & { voters: Voter[]; toElsewhe
           <Hands id={id} voters={voters} ballots={vote.ballots} set={(ballots) => change({ ballots })} />
         )}
         <KindField id={`${id}-kind`} value={vote.kind} set={(kind) => change({ kind })} />
+        {asksMatter && <MatterField id={id} value={vote} change={change} />}
         {props.more}
       </Form>
       <TakeBack run={props.takeBack} />
