@@ -281,7 +281,7 @@ func checkOpenTables(t *testing.T, f *NodeServer) {
 
 		const columns = "workspace,region,initiative,session,decision,scope,area,stage,closed_on,outcome,who,role,rule," +
 			"reason,state,until,origin,outcome_kind,label,addressee,sent_on,request_answer,request_answered_on," +
-			"answer_source,followed"
+			"answer_source,followed,matter,matter_assumed"
 		if head != columns || !strings.Contains(rows, ",tutti,") {
 			t.Errorf("%s has the columns %s, want only codes, names and dates, and the decision tutti:\n%s", x.Name, head,
 				rows)
