@@ -92,7 +92,7 @@ func (r report) annexes() []doc.Block {
 	if requests := requestsAmong(r.input.Decisions); len(requests) > 0 {
 		shownCount, truncationNote := r.limitEntries(len(requests), maxListedDecisions, "requests")
 		table := doc.Block{Table: r.requestsTable(requests[len(requests)-shownCount:])}
-		blocks = append(blocks, r.Section("requests", "page/first-answers", append(truncationNote, table)...))
+		blocks = append(blocks, r.Section("requests", "page/first-all-requests", append(truncationNote, table)...))
 	}
 
 	var visits []doc.Line
