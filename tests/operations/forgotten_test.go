@@ -455,8 +455,8 @@ func (c *canary) figures(asOf time.Time) string {
 	c.mustCall(c.operator, &apiv1.GetDecisionRequest{Workspace: DSM, Decision: canaryDecision}, decision)
 	fmt.Fprintln(&text, decision.Outcome, decision.Tally, len(decision.Electors), len(decision.Ballots))
 
-	// The time of the request differs.
-	return regexp.MustCompile(`"known_at":[^\n]*`).ReplaceAllString(text.String(), "")
+	// The time of the request differs, and the title of the person's own proposal is erased with them.
+	return regexp.MustCompile(`"(known_at|title)":[^\n]*`).ReplaceAllString(text.String(), "")
 }
 
 func startCanary(t *testing.T, args ...string) *canary {

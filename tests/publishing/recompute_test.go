@@ -10,9 +10,9 @@ import (
 
 	"tavolo/internal/program/apiclient"
 	"tavolo/internal/program/node"
-	"tavolo/internal/program/printer"
 	. "tavolo/internal/systemtest"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -27,7 +27,7 @@ func TestTokenisticDepartments(t *testing.T) {
 	options := node.Options{Dir: data, Services: node.QueryServices, Version: Version, Logger: slog.New(slog.DiscardHandler)}
 	err := node.With(t.Context(), options, func(nc *nats.Conn) error {
 		queries := apiclient.OverNATS(nc).Queries
-		t.Run("first pages say what is wrong", func(t *testing.T) { testFirstPages(t, queries) })
+		t.Run("cautions say what is wrong", func(t *testing.T) { testCautions(t, queries) })
 		t.Run("decisions keep the scope of their day", func(t *testing.T) { testRelabelledGroup(t, queries) })
 		return nil
 	})
@@ -38,7 +38,7 @@ func TestTokenisticDepartments(t *testing.T) {
 	t.Run("a script recomputes the files", func(t *testing.T) { testRecompute(t, dir, data) })
 }
 
-func testFirstPages(t *testing.T, queries apiclient.Queries) {
+func testCautions(t *testing.T, queries apiclient.Queries) {
 	for workspace, want := range map[string]string{
 		"refused-001":       "Of 10 proposals by service users, 10 did not pass.",
 		"vetoed-002":        "Of 9 proposals by service users, 9 did not pass. Of the other 9, 0 did not.",
@@ -57,16 +57,19 @@ func testFirstPages(t *testing.T, queries apiclient.Queries) {
 		"totals-only-015":   "18 of 18 decisions were written up more than 30 days later",
 		"relabelled-016":    "A group changed its scope after 15 of the 18 decisions.",
 		"staff-routine-017": "Service users were not invited to 12 of 18 decisions. In the others their role is: decisive.",
-		"no-role-018":       "1. Give service users a seat and a say",
+		"no-role-018":       "Service users had no role in",
 	} {
-		var page strings.Builder
 		period := &apiv1.EvidencePeriod{Who: evidence.Strict, CaughtUp: true}
-		if err := (printer.SummaryPagePrinter{Queries: queries, Workspace: workspace, Period: period}).Print(t.Context(), &page); err != nil {
-			t.Fatalf("print first page of %s: %v", workspace, err)
+		list, err := queries.ListHeadlines(t.Context(), &apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
+		if err != nil {
+			t.Fatalf("list the headlines of %s: %v", workspace, err)
 		}
-		if !strings.Contains(page.String(), want) {
-			t.Errorf("first page of %s lacks %q:\n%s", workspace, want, page.String())
+
+		var shown []string
+		for _, entry := range headlinetext.Shown(list.Headlines[0].Cautions) {
+			shown = append(shown, headlinetext.Writer{Language: "en"}.DescribeEntry(entry))
 		}
+		ExpectTexts(t, "the cautions of "+workspace, strings.Join(shown, "\n"), want)
 	}
 }
 

@@ -90,15 +90,6 @@ func (p SummaryPagePrinter) departmentPage(
 		return page, err
 	}
 
-	if client, ok := p.Queries.(export.PersonRolesClient); ok {
-		personRoles, err := client.ListPersonRoles(ctx,
-			&apiv1.ListPersonRolesRequest{Workspace: workspace, Period: period, SpreadOnly: true})
-		if err != nil {
-			return page, err
-		}
-		input.Spread = personRoles.Spread
-	}
-
 	input.Workspace = &apiv1.WorkspaceView{Id: workspace, Name: workspace}
 	for _, view := range list.Workspaces {
 		if view.Id == workspace {

@@ -47,7 +47,7 @@ const (
 	LedgerLevel_LEDGER_LEVEL_MACRO_AREA LedgerLevel = 6
 	// All departments together.
 	LedgerLevel_LEDGER_LEVEL_NATION LedgerLevel = 7
-	// Each quarter of a year (UTC) in each workspace.
+	// Each Italian quarter of a year in each workspace.
 	LedgerLevel_LEDGER_LEVEL_QUARTER LedgerLevel = 8
 )
 
@@ -104,7 +104,7 @@ func (LedgerLevel) EnumDescriptor() ([]byte, []int) {
 	return file_tavolo_api_v1_evidence_proto_rawDescGZIP(), []int{0}
 }
 
-// TrendStep is the length of each point in time, in UTC.
+// TrendStep is the length of each point in time, in Italian time.
 type TrendStep int32
 
 const (

@@ -295,7 +295,7 @@ type SignedTally struct {
 	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Number of decisions.
 	N uint32 `protobuf:"varint,5,opt,name=n,proto3" json:"n,omitempty"`
-	// They closed in the first hours of the quarter, which in UTC belong to the quarter before.
+	// They closed in the first hours of the quarter, which in UTC belong to the one before. Only earlier versions set it.
 	BeforeUtcQuarter bool `protobuf:"varint,6,opt,name=before_utc_quarter,json=beforeUtcQuarter,proto3" json:"before_utc_quarter,omitempty"`
 	// The matter in whose row they count. Unset: none, or the file has no matters.
 	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`

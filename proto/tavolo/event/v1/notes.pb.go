@@ -363,7 +363,7 @@ func (x *ItemPostponed) GetUndone() bool {
 }
 
 // ApprovalEnded makes approved minutes a draft again, because one of their decisions, contributions or notes was
-// corrected.
+// corrected, a step arrived late, or the approving meeting took its approval back.
 type ApprovalEnded struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields

@@ -166,6 +166,9 @@ func (r report) roleSummary() []doc.Block {
 		blocks = append(blocks, r.Notice("page/report-missing", "n", summary.Missing, "lowest", lowest, "highest", highest))
 	}
 
+	if spread := r.textWriter(nil).DescribeSpread(r.input.Spread); spread != "" {
+		blocks = append(blocks, r.Paragraph("page/first-spread", "spread", spread))
+	}
 	return append(blocks, r.sampleSizeAndTrend()...)
 }
 

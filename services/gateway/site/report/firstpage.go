@@ -20,7 +20,7 @@ type firstPage struct {
 	// Dated says on which day, and under which earlier rules, the record was read.
 	Dated   string
 	Matters *doc.Matters
-	// People says how many service users came, and how many of them decided.
+	// People says how many service users came.
 	People    string
 	Answers   firstpagetext.Answers
 	Proposals firstpagetext.Proposals
@@ -66,11 +66,7 @@ func (r report) peopleText() string {
 	if basis.GetDecisions() == 0 || basis.Users == nil {
 		return ""
 	}
-	if r.input.Spread.GetUsers() == 0 {
-		return writer.DescribeUsers(basis)
-	}
-	// The spread ignores matters and confirmations, and must not read like a verdict.
-	return writer.DescribeUsers(basis) + " " + r.Say("page/first-spread", "spread", writer.DescribeSpread(r.input.Spread))
+	return writer.DescribeUsers(basis)
 }
 
 // maxPrintedVisits is the number of visits on a printed first page. An annex has all.
@@ -145,7 +141,7 @@ func (p firstPage) answersText() string {
 }
 
 // DepartmentFirstPage returns page 1 of a department's report. It needs only the input's department, period and filter,
-// its MainResults and its Spread.
+// and its MainResults.
 func DepartmentFirstPage(loc doc.Locale, input Input) doc.Document {
 	builder := report{loc, input}
 	return builder.document(builder.printedFirstPage(longQuote).blocks())

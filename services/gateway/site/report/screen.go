@@ -103,7 +103,7 @@ func (in *Input) loadFirstPage(r *site.Request) (err error) {
 	}
 	in.AsOf, in.KnownAt = in.MainResults.AsOf, in.MainResults.KnownAt
 	in.Filter.Period.AsOf, in.Filter.Period.CaughtUp = in.AsOf, false
-	return in.loadSpread(r)
+	return nil
 }
 
 // loadYears returns the years with decisions, whatever the filter's period, the latest first.

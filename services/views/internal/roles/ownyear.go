@@ -3,6 +3,7 @@ package roles
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -58,8 +59,29 @@ func (q *Queries) getOwnYear(
 	slices.Reverse(resp.Decisions)
 	slices.SortStableFunc(resp.Decisions, func(a, b *apiv1.OwnDecision) int { return newestFirst(a.At, b.At) })
 
+	if err := addSummaries(ctx, ws, group.Initiative, resp.Decisions); err != nil {
+		return nil, err
+	}
+
 	resp.Proposals, err = ownProposals(ctx, ws, group.Initiative, ids, from, to)
 	return resp, err
+}
+
+func addSummaries(ctx context.Context, ws *store.Workspace, group *initiative.State, own []*apiv1.OwnDecision) error {
+	byID := map[string]*apiv1.OwnDecision{}
+	for _, d := range own {
+		byID[d.Id] = d
+	}
+	decisions, err := ws.FindAll(ctx, aggregate.Decision, slices.Collect(maps.Keys(byID))...)
+	if err != nil {
+		return err
+	}
+
+	return ws.Decrypter().ForGroupWithLimit(group).Build(ctx, func(decrypt present.Decrypt) {
+		for _, d := range decisions {
+			byID[d.ID].Summary = present.Summary(d.Decision, ws.Now(), decrypt)
+		}
+	})
 }
 
 func idsOfPerson(group *initiative.State, participant string) (ids []string) {
@@ -81,9 +103,8 @@ func appendOwnDecisions(own []*apiv1.OwnDecision, decisions []*apiv1.DecisionRol
 		if i := slices.IndexFunc(own, func(other *apiv1.OwnDecision) bool { return other.Id == id }); i >= 0 {
 			own[i].Role = string(personroles.Stronger(role.Role(own[i].Role), role.Role(judgement.Role)))
 		} else {
-			d.Summary.Tally = nil
 			own = append(own, &apiv1.OwnDecision{
-				Id: id, Wording: d.Summary.Wording, Role: judgement.Role, At: d.Summary.DecidedAt, Summary: d.Summary,
+				Id: id, Wording: d.Summary.GetWording(), Role: judgement.Role, At: d.Summary.GetDecidedAt(),
 			})
 		}
 	}

@@ -2725,7 +2725,7 @@ export declare type CompareRolesResponseJson = {
 export declare type LedgerLevelJson = "LEDGER_LEVEL_UNSPECIFIED" | "LEDGER_LEVEL_DECISION" | "LEDGER_LEVEL_SESSION" | "LEDGER_LEVEL_INITIATIVE" | "LEDGER_LEVEL_WORKSPACE" | "LEDGER_LEVEL_REGION" | "LEDGER_LEVEL_MACRO_AREA" | "LEDGER_LEVEL_NATION" | "LEDGER_LEVEL_QUARTER";
 
 /**
- * TrendStep is the length of each point in time, in UTC.
+ * TrendStep is the length of each point in time, in Italian time.
  *
  * @generated from enum tavolo.api.v1.TrendStep
  */

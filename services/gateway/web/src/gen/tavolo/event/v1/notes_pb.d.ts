@@ -163,7 +163,7 @@ export declare type ItemPostponedJson = {
 
 /**
  * ApprovalEnded makes approved minutes a draft again, because one of their decisions, contributions or notes was
- * corrected.
+ * corrected, a step arrived late, or the approving meeting took its approval back.
  *
  * @generated from message tavolo.event.v1.ApprovalEnded
  */
