@@ -44,7 +44,7 @@ const isOfGroup = `initiative IN (SELECT key FROM aggregate WHERE kind = 'initia
 
 func selectInitiatives(ctx context.Context, ws *store.Workspace) (initiatives []labelledInitiative, err error) {
 	query := sqlq.On(ctx, ws.DB).Query(`SELECT initiative, since, at, scope, area, stage, advises FROM label
-		WHERE `+isOfGroup+` ORDER BY 1, 2`)
+		WHERE ` + isOfGroup + ` ORDER BY 1, 2`)
 	var initiativeID string
 	var labelledAtMilli int64
 	var label initiative.Classification
