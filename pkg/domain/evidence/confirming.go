@@ -55,6 +55,12 @@ func includesTwo(users role.Party, matches func(user string) bool) bool {
 type answerSet struct {
 	size       int
 	releasedAt time.Time
+	// joins is nil, except for the last one or two agreements of a year, which count only with the set before them.
+	joins *answerSet
+}
+
+func (s *answerSet) isWithin(found map[*answerSet]int) bool {
+	return found[s] == s.size && (s.joins == nil || s.joins.isWithin(found))
 }
 
 // collectAnswerSets takes all decisions of one group, so that no filter can cut a smaller set out of them.
@@ -80,28 +86,34 @@ func collectAnswerSets(decisions []*decisionFacts, definition int) {
 	}
 }
 
+// divideIntoSets takes the agreements of one year, in order.
 func divideIntoSets(agreements []*decisionFacts, definition int) {
+	var previous *answerSet
 	first := 0
 	for i, d := range agreements {
 		if d.userInfluence[definition].answer == notCounted {
 			return
 		}
 
-		quarterEnd := quarterStart(d.closedAt).AddDate(0, monthsPerQuarter, 0)
-		endsQuarter := i+1 == len(agreements) || !agreements[i+1].closedAt.Before(quarterEnd)
-		collected := agreements[first : i+1]
-		if !endsQuarter || len(collected) < role.LeastIncluded {
+		quarter, collected, isLast := quarterStart(d.closedAt), agreements[first:i+1], i+1 == len(agreements)
+		set := &answerSet{size: len(collected), releasedAt: quarter.AddDate(0, monthsPerQuarter, 0)}
+		switch {
+		case !isLast && agreements[i+1].closedAt.Before(set.releasedAt):
+			continue
+		case len(collected) >= role.LeastIncluded:
+		case isLast && previous != nil: // left out for good, they could cost an honest group its word
+			set.joins, set.releasedAt = previous, time.Date(quarter.Year()+1, time.January, 1, 0, 0, 0, 0, quarter.Location())
+		default:
 			continue
 		}
 
-		set := &answerSet{size: len(collected), releasedAt: quarterEnd}
 		for _, member := range collected {
 			member.userInfluence[definition].answerSet = set
 			if member.answersCountedAt.After(set.releasedAt) {
 				set.releasedAt = member.answersCountedAt
 			}
 		}
-		first = i + 1
+		previous, first = set, i+1
 	}
 }
 
@@ -119,7 +131,7 @@ func confirmByAnswers(votes []Vote, asOf time.Time) {
 		}
 
 		set := v.answerSet
-		counts := set != nil && found[set] == set.size && !asOf.Before(set.releasedAt)
+		counts := set != nil && set.isWithin(found) && !asOf.Before(set.releasedAt)
 		v.isConfirmed = counts && v.usersAnswer == confirmed
 		v.isAnswerWithheld = !counts && v.usersAnswer != notCounted
 	}
