@@ -121,7 +121,7 @@ func TestAnswersSayNothingAboutZero(t *testing.T) {
 	page.LongestWaits = []*apiv1.Quote{{Wording: "A night line", At: timestamppb.New(now.AddDate(0, -9, 0))}}
 	want := Answers{
 		Sentence: "The management answered 3 of 4 opinions and requests.",
-		Stages:   []Stage{{4, "opinions and requests", ""}, {3, "answers", "2 yes, 1 no"}, {1, "thing done", "1 not done"}},
+		Stages:   []Stage{{4, "opinions and requests", ""}, {3, "answers", "2 yes, 1 no"}, {1, "thing done", "1 still to do"}},
 		Waiting:  "1 is still waiting for an answer",
 		Waits:    []Wait{{Quote{Text: "«A night line»", Day: "27 Mar"}, "For 9 months"}},
 	}

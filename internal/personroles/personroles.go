@@ -69,7 +69,7 @@ func Spread(users []*apiv1.PersonRoles, threshold uint32) *apiv1.Spread {
 		return spread
 	}
 
-	threshold = min(threshold, (all+1)/2) // few people are only divided into halves
+	threshold = min(threshold, all/2+1) // few people are only divided into halves
 	spread.Users, spread.MostlyDecisive = proto.Uint32(all), protect(mostly, all, threshold)
 	rest := all - spread.MostlyDecisive.AtLeast
 	if canSplit(rest, threshold) {
@@ -89,7 +89,7 @@ func protect(count, of, threshold uint32) *apiv1.PeopleCount {
 	case count < threshold:
 		return &apiv1.PeopleCount{AtMost: threshold - 1}
 	case of-count < threshold:
-		return &apiv1.PeopleCount{AtLeast: of - threshold + 1, AtMost: of}
+		return &apiv1.PeopleCount{AtLeast: max(threshold, of-threshold+1), AtMost: of}
 	}
 	return &apiv1.PeopleCount{AtLeast: count, AtMost: count}
 }

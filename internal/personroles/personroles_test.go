@@ -43,6 +43,7 @@ func TestSpreadTurnsSmallNumbersIntoLimits(t *testing.T) {
 		{6, 0, 5}:  "6-6 of 11, never 0-5",
 		{8, 0, 0}:  "5-8 of 8, never 0-3",
 		{0, 0, 5}:  "0-2 of 5, never 3-5",
+		{3, 0, 3}:  "0-3 of 6, never 0-6",
 		{4, 0, 0}:  "withheld",
 	} {
 		if got := describe(Spread(users(people[0], people[1], people[2]), 5)); got != want {

@@ -218,6 +218,7 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	}
 	e.operator.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "For 1 of 4 agreements")
 
+	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari, nil, http.StatusOK, "The group and its activities", "Not confirmed")
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/people/"+e.ids["Piero"]+"/year", nil, http.StatusOK,
 		"In 3 you decided too.", "For 1, someone says that it was not so.")
 

@@ -11,7 +11,8 @@ import (
 // denialFacts says whether an agreement is in doubt.
 type denialFacts struct {
 	isDenied, takesAnswers bool
-	// fewCouldAnswer is true if naming the agreement would point at the few who could have denied it.
+	// fewCouldAnswer is true if naming the agreement would point at the few who could have denied it. The record does
+	// not say who had a phone, so only as many answers as the threshold for small cells show that enough could.
 	fewCouldAnswer bool
 	// askedAgainIn is the full id of the session that asked the group again, or "".
 	askedAgainIn string
@@ -25,16 +26,10 @@ type denialFacts struct {
 }
 
 func denialOf(vote *decision.State) denialFacts {
-	couldAnswer := 0
-	for _, elector := range vote.Electors {
-		if vote.IsAgreement() && vote.MayAnswer(elector.Participant, vote.CanonicalID) {
-			couldAnswer++
-		}
-	}
-
+	answers := vote.AnswersCounted.GetAnswers()
 	return denialFacts{
-		isDenied: vote.AnswersCounted.GetAnswers().GetAnyDenied(), takesAnswers: vote.TakesAnswers(),
-		fewCouldAnswer: couldAnswer < vote.SmallCells.Current(), askedAgainIn: vote.AskedAgainIn(),
+		isDenied: answers.GetAnyDenied(), takesAnswers: vote.TakesAnswers(), askedAgainIn: vote.AskedAgainIn(),
+		fewCouldAnswer: answers.GetAnyDenied() && answers.Confirmed == nil,
 	}
 }
 

@@ -107,3 +107,15 @@ func (s pageState) roleSummary(summary *apiv1.RoleSummary) (blocks []doc.Block) 
 
 	return blocks
 }
+
+func (s pageState) roleChart(decisionsByRole map[string]uint32) doc.Block {
+	var segments []doc.BarSegment
+	for _, role := range doc.RoleOrder {
+		if count := decisionsByRole[role]; count > 0 {
+			label := s.Say("role/"+role) + " " + doc.Itoa(count)
+			segments = append(segments, doc.BarSegment{Name: label, Style: role, Value: int(count)})
+		}
+	}
+
+	return doc.Block{Chart: &doc.Chart{Bars: []doc.Bar{doc.NewBar("", segments...)}, Key: segments}}
+}

@@ -25,7 +25,7 @@ type startPage struct {
 	Decisions            section
 	SideSections         []section
 	// Roles shows the influence of service users. It is nil if the group took no decision in the last twelve months.
-	Roles *roleSummaryBox
+	Roles *mattersBox
 }
 
 // nextMeeting is the template data of the panel about the group's next meeting.
@@ -35,12 +35,6 @@ type nextMeeting struct {
 	// PrimaryButton opens the meeting or creates one. If its Href is "", the panel has no such button.
 	PrimaryButton link
 	Links         []link
-}
-
-// roleSummaryBox is the template data of the box that says how often service users had a decisive role.
-type roleSummaryBox struct {
-	Sentence, Href string
-	Chart          []doc.Block
 }
 
 var startTemplate = doc.NewTemplate(templates, "section.html", "start.html")
@@ -77,6 +71,10 @@ func buildStartTab(req groupRequest) (doc.Page, error) {
 		groupResponse: group, upcoming: upcoming.Meetings, decisions: decisions.Decisions, tasks: tasks.Tasks,
 		jointDocuments: documents.GetDocuments(),
 	})
+	if page.Roles, err = req.loadMatters(group); err != nil {
+		return nil, err
+	}
+
 	paper, err := req.loadPaperSection(group.GetGroup(), upcoming.Meetings)
 	page.SideSections = append(paper, page.SideSections...)
 	return page, err
@@ -94,7 +92,6 @@ func (s pageState) newStartPage(input startInput) startPage {
 			Title: s.Say("page/group-latest-decisions"), SeeAll: s.pageLink("page/group-all-decisions", "/decisions"),
 			Rows: mapRows(input.decisions, s.decisionRow), Empty: s.Say("page/register-none-yet"),
 		},
-		Roles: s.serviceUserRoleBox(input.groupResponse.UsersRoles),
 	}
 	if s.Facilitates {
 		page.Settings = link{Text: s.Say("page/group-settings"), Href: s.address("/settings"), Icon: "gear"}
@@ -186,30 +183,4 @@ func (s pageState) endedPanel(group *apiv1.InitiativeView) nextMeeting {
 		panel.Links = []link{s.pageLink("page/group-reopen", "/settings")}
 	}
 	return panel
-}
-
-func (s pageState) serviceUserRoleBox(decisionsByRole map[string]uint32) *roleSummaryBox {
-	var total uint32
-	for _, count := range decisionsByRole {
-		total += count
-	}
-	if total == 0 {
-		return nil
-	}
-	return &roleSummaryBox{
-		Sentence: s.Say("page/group-decisive-in", "all", total, "n", decisionsByRole["decisive"]),
-		Href:     s.address("/roles"), Chart: []doc.Block{s.roleChart(decisionsByRole)},
-	}
-}
-
-func (s pageState) roleChart(decisionsByRole map[string]uint32) doc.Block {
-	var segments []doc.BarSegment
-	for _, role := range doc.RoleOrder {
-		if count := decisionsByRole[role]; count > 0 {
-			label := s.Say("role/"+role) + " " + doc.Itoa(count)
-			segments = append(segments, doc.BarSegment{Name: label, Style: role, Value: int(count)})
-		}
-	}
-
-	return doc.Block{Chart: &doc.Chart{Bars: []doc.Bar{doc.NewBar("", segments...)}, Key: segments}}
 }

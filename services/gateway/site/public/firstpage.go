@@ -7,8 +7,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/firstpagetext"
-	"tavolo/internal/italy"
-	"tavolo/internal/notetext"
 	"tavolo/internal/publiclist"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -36,17 +34,13 @@ type matterRow struct {
 	Latest doc.Line
 }
 
-// recentMonths keeps the year before in view until the secret answers of a new year have entered the totals.
-const recentMonths = 6
-
 // loadFirstPage returns nil without decisions. latest is the first page of their list.
 func loadFirstPage(r *site.Request, filter *feedv1.PublicFilter, latest []*apiv1.GroupDecision) (*firstPage, error) {
 	if len(latest) == 0 {
 		return nil, nil
 	}
 
-	year := latest[0].At.AsTime().In(italy.Zone).AddDate(0, -recentMonths, 0).Year()
-	from := timestamppb.New(time.Date(year, time.January, 1, 0, 0, 0, 0, italy.Zone))
+	from := timestamppb.New(firstpagetext.RecentSince(latest[0].At.AsTime()))
 	result, err := loadResult(r, filter, &apiv1.ListHeadlinesRequest{
 		Period: &apiv1.EvidencePeriod{From: from}, FirstPageOnly: true,
 	})
@@ -110,7 +104,7 @@ func newFirstPage(loc doc.Locale, result *result) *firstPage {
 func latestQuote(row *apiv1.MatterRow) (latest *apiv1.Quote) {
 	for _, part := range row.Parts {
 		for _, quote := range part.Latest {
-			isPublic := quote.Wording != "" && quote.Wording != notetext.Ellipsis
+			isPublic := quote.Wording != "" && part.Kind != string(evidence.WordQuestioned)
 			// Ties go by id, because the order of the parts would tell the role.
 			if isPublic && (latest == nil || isLater(quote, latest)) {
 				latest = quote

@@ -2,12 +2,14 @@ package evaluation
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
+	"tavolo/internal/notetext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
@@ -94,6 +96,7 @@ func addFirstPageWords(ctx context.Context, ws *store.Workspace, page *evidence.
 	}
 
 	err := addWordings(ctx, ws, quotes)
+	omitWaitingQuotes(message.Rows)
 	if err == nil {
 		err = signVisits(ctx, ws, message.Visits)
 	}
@@ -101,6 +104,15 @@ func addFirstPageWords(ctx context.Context, ws *store.Workspace, page *evidence.
 		message.Proposals.Listed, err = listedProposals(ctx, ws, page.Proposals.Listed)
 	}
 	return err
+}
+
+// omitWaitingQuotes removes the decisions whose wording stays in the group until their meeting has closed.
+func omitWaitingQuotes(rows []*apiv1.MatterRow) {
+	for _, row := range rows {
+		for _, part := range row.Parts {
+			part.Latest = slices.DeleteFunc(part.Latest, func(q *apiv1.Quote) bool { return q.Wording == notetext.Ellipsis })
+		}
+	}
 }
 
 func addWordings(ctx context.Context, ws *store.Workspace, quotes []*apiv1.Quote) error {

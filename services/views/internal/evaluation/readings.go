@@ -84,7 +84,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	}
 
 	statement := `SELECT initiative, seq, last_at FROM pulse`
-	if s.onlyPublic {
+	if !s.readsSince.IsZero() {
 		statement += ` WHERE ` + isOfGroup
 	}
 	query := sqlq.On(ctx, d.DB).Query(statement + ` ORDER BY initiative`)
