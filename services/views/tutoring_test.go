@@ -92,14 +92,14 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 	}
 
 	// These respond with file keys, a seed or key ids, or need a retention period, an open questionnaire, a period of
-	// influence, a blind vote, a mark, a contribution, a published meeting, an agreement, notes or a minutes file.
+	// influence, a blind vote, a mark, a contribution, a published meeting, an agreement, notes, a minutes file or a visit.
 	skipped := []string{
 		query.GetOwnMark.Subject, query.OwnMeetings.Subject, query.PublicMeetings.Subject,
 		query.GetTutoring.Subject, query.Document.Subject, query.Lot.Subject, query.PersonalTexts.Subject,
 		query.QuestionnaireRows.Subject, query.AwaitedAnswers.Subject, query.OwnAnswers.Subject, query.Overdue.Subject,
 		query.GetMeetingInfluence.Subject, query.ListInfluence.Subject, query.GetBallotPapers.Subject,
 		query.ListOwnAgreements.Subject, query.DueAnswerCounts.Subject, query.UncutNotes.Subject,
-		query.FindEntries.Subject, query.NamedPeople.Subject, query.PreviewMinutes.Subject,
+		query.FindEntries.Subject, query.NamedPeople.Subject, query.PreviewMinutes.Subject, query.ListOwnVisits.Subject,
 		// These do not read the record.
 		query.ReceivedFiles.Subject, query.AddFile.Subject, query.RemoveFile.Subject,
 	}

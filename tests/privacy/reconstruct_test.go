@@ -46,9 +46,10 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	attempt.enter()
 	first := attempt.read(attempt.departments[0])
 	for source, text := range first {
-		// These meetings had no questionnaire, and nothing waits for an evaluator.
+		// These meetings had no questionnaire and no visit, and nothing waits for an evaluator.
 		isHome := strings.HasPrefix(source, apiv1connect.WorkspaceServiceGetHomeProcedure+" ")
-		if len(text) < 3 && !isHome && !strings.Contains(source, apiv1connect.QuestionnaireServiceName) {
+		isVisits := strings.HasPrefix(source, apiv1connect.GroupServiceListOwnVisitsProcedure+" ")
+		if len(text) < 3 && !isHome && !isVisits && !strings.Contains(source, apiv1connect.QuestionnaireServiceName) {
 			t.Errorf("%s has only %q, want something to compare", source, text)
 		}
 	}

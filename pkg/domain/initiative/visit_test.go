@@ -47,27 +47,22 @@ func TestIncompleteOrImpossibleVisitIsRefused(t *testing.T) {
 	t.Parallel()
 
 	type visit = commandv1.RecordVisit
-	for name, c := range map[string]struct {
-		change func(*visit)
-		code   string
-	}{
-		"tomorrow":           {func(v *visit) { v.Day = "2026-03-06" }, "visit/day"},
-		"over a year ago":    {func(v *visit) { v.Day = "2025-03-04" }, "visit/day"},
-		"no such day":        {func(v *visit) { v.Day = "2026-02-30" }, "visit/day"},
-		"two people":         {func(v *visit) { v.Asked = 2 }, "visit/asked"},
-		"a crowd":            {func(v *visit) { v.Asked = 201 }, "visit/asked"},
-		"yes and no":         {func(v *visit) { v.Denied = v.Confirmed }, "visit/answers"},
-		"no matter":          {func(v *visit) { v.Denied = []eventv1.Matter{0} }, "visit/answers"},
-		"last question open": {func(v *visit) { v.DecidedWithoutThem = nil }, "visit/answers"},
-		"no organisation":    {func(v *visit) { v.Organisation = nil }, "visit/organisation"},
-		"unsigned":           {func(v *visit) { v.Evaluator = nil }, "visit/not-evaluator"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			command := recordVisit()
-			c.change(command)
-			scenario(t).Given(opened).When(asEvaluator(command)).Refused(c.code)
-		})
+	given, with := scenario(t).Given(opened), func(change func(*visit)) *commandv1.Command {
+		command := recordVisit()
+		change(command)
+		return asEvaluator(command)
 	}
+
+	for _, day := range []string{"2026-03-06", "2025-03-04", "2026-02-30"} {
+		given.When(with(func(v *visit) { v.Day = day })).Refused("visit/day")
+	}
+	given.When(with(func(v *visit) { v.Asked = 2 })).Refused("visit/asked")
+	given.When(with(func(v *visit) { v.Asked = 201 })).Refused("visit/asked")
+	given.When(with(func(v *visit) { v.Denied = v.Confirmed })).Refused("visit/answers")
+	given.When(with(func(v *visit) { v.Denied = []eventv1.Matter{0} })).Refused("visit/answers")
+	given.When(with(func(v *visit) { v.DecidedWithoutThem = nil })).Refused("visit/answers")
+	given.When(with(func(v *visit) { v.Organisation = nil })).Refused("visit/organisation")
+	given.When(with(func(v *visit) { v.Evaluator = nil })).Refused("visit/not-evaluator")
 }
 
 func TestNoOtherCapacityRecordsOrWithdrawsVisits(t *testing.T) {

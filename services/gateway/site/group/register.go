@@ -36,7 +36,7 @@ type decisionsTabRow struct {
 var decisionsTabTemplate = doc.NewTemplate(templates, "section.html", "register.html")
 
 func (p decisionsTab) Render(w io.Writer, frame doc.Frame) error {
-	return frame.Write(w, decisionsTabTemplate, doc.Head{Title: frame.Lang.Say("page/tab-decisions")}, p)
+	return frame.Write(w, decisionsTabTemplate, doc.Head{Title: frame.Lang.Say("page/register-title")}, p)
 }
 
 func (req groupRequest) loadDecisions(request *apiv1.ListGroupDecisionsRequest) (*apiv1.ListGroupDecisionsResponse, error) {

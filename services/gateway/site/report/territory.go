@@ -11,7 +11,6 @@ import (
 	"tavolo/internal/alphabet"
 	"tavolo/internal/citation"
 	"tavolo/internal/table3text"
-	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -264,14 +263,6 @@ func (r territoryReport) groupName(group *apiv1.ShareGroup) string {
 	}
 
 	return r.Say("page/territory-all")
-}
-
-func (r report) regionName(code string) string {
-	region, ok := territory.Find(code)
-	if !ok {
-		return r.Say("page/territory-region-unknown")
-	}
-	return r.InLanguage(region.It, region.En)
 }
 
 func (r territoryReport) decisionsAddress(tableRow *apiv1.ShareGroup, role string) string {

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -95,4 +96,12 @@ func (r report) filterText() string {
 	}
 
 	return strings.Join(parts, ", ")
+}
+
+func (r report) regionName(code string) string {
+	region, ok := territory.Find(code)
+	if !ok {
+		return r.Say("page/territory-region-unknown")
+	}
+	return r.InLanguage(region.It, region.En)
 }

@@ -271,6 +271,7 @@ test("From the nation down to the proof, one link after the other, and Table 3 o
   const down = async (section, name) => { await page.locator(`#${section}`).locator("xpath=..").getByRole("row").getByRole("link", { name }).first().click(); await settled(page); };
   await page.getByRole("link", { name: "Il ruolo nelle regioni e in Italia" }).click();
   await at("Italia");
+  await page.getByRole("link", { name: /^Avvertenze/ }).click();
   await page.getByRole("radio", { name: "In 3 aree" }).check();
   await down("areas", "Nord");
   await at("Nord");

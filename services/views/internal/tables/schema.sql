@@ -55,7 +55,7 @@ CREATE TABLE IF NOT EXISTS decision (
   question_commit TEXT NOT NULL,
   titles     BLOB,                      -- tavolo.people.v1.OpenRequest, with words alone: sealed, of the options that won, then of those that were level, then the text that replaced the question; NULL: none
   summary    BLOB NOT NULL,             -- tavolo.api.v1.DecisionSummary, without any text
-  matter     INTEGER NOT NULL,          -- a decision.MatterClaim
+  matter     INTEGER NOT NULL DEFAULT 0, -- a decision.MatterClaim
   asked      INTEGER NOT NULL DEFAULT 0 -- a questionnaire prepared it: 2 if users whom the department does not employ were asked, 1 if only others of the broad view
 ) STRICT;
 CREATE INDEX IF NOT EXISTS decision_by_session ON decision (session);
