@@ -50,11 +50,14 @@ export function Spread({ request }: { request: ListPersonRolesRequestJson }) {
   const { users, mostlyDecisive, neverDecisive } = asked.data.spread;
   if (users === undefined) return <p class="spread">{t("web/spread-too-few")}</p>;
 
-  const excludesNothing = !neverDecisive?.atLeast && (neverDecisive?.atMost ?? 0) + (mostlyDecisive?.atLeast ?? 0) >= users;
+  const excludesNothing =
+    !neverDecisive?.atLeast && (neverDecisive?.atMost ?? 0) + (mostlyDecisive?.atLeast ?? 0) >= users;
   const mostly = { all: users, mostly: peopleCount(mostlyDecisive) };
   return (
     <p class="spread">
-      {excludesNothing ? t("web/spread-mostly", mostly) : t("web/spread", { ...mostly, never: peopleCount(neverDecisive) })}
+      {excludesNothing
+        ? t("web/spread-mostly", mostly)
+        : t("web/spread", { ...mostly, never: peopleCount(neverDecisive) })}
     </p>
   );
 }
