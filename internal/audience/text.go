@@ -1,12 +1,11 @@
 package audience
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/session"
@@ -44,36 +43,25 @@ func WordingWaits(vote *decision.State, meeting *session.State) bool {
 }
 
 // Show returns what a reader outside a group gets of one of its texts. members are its present and former members.
-func (a Audience) Show(text *peoplev1.OpenedWords, source Source, members *notetext.Names) string {
+func (a Audience) Show(text *peoplev1.OpenedWords, source Source, members *markedtext.Names) string {
 	isPersonsName := source.Field == "name" && source.Kind != aggregate.Questionnaire // there it names an organisation
 	switch {
 	case text.Text == "" || isPersonsName:
 		return ""
 	case source.Waits && !a.IsAddressee():
-		return notetext.Ellipsis
+		return markedtext.Ellipsis
 	}
 
 	// The marks know names that their owners no longer have. The search finds names that got no mark.
-	names := slices.Concat(text.Names, members.Find(text.Text, ""))
-	slices.SortFunc(names, func(a, b *peoplev1.NameInText) int { return cmp.Compare(a.Start, b.Start) })
-
-	var shown strings.Builder
-	var copied uint32
-	for i, name := range names {
-		between := text.Text[copied:max(copied, name.Start)]
-		switch {
-		case i == 0 && source.Option > 0:
-			shown.WriteString(between + candidatePrefix + strconv.Itoa(source.Option))
-		case i == 0 || strings.Trim(between, " ") != "": // otherwise the previous name goes on
-			shown.WriteString(between + notetext.Ellipsis)
-		}
-		copied = max(copied, name.End)
+	parts := members.Mark(markedtext.FromOffsets(text)).Hide(func(markedtext.Run) bool { return true })
+	first := slices.IndexFunc(parts, func(part markedtext.Part) bool { return part.Gap == markedtext.Anonymous })
+	if source.Option > 0 && first >= 0 {
+		parts[first] = markedtext.Part{Text: candidatePrefix + strconv.Itoa(source.Option)}
 	}
-
-	return shown.String() + text.Text[copied:]
+	return parts.String()
 }
 
 // HasGap reports whether a name may have been taken out of a text.
 func HasGap(shown string) bool {
-	return strings.Contains(shown, notetext.Ellipsis) || strings.Contains(shown, candidatePrefix)
+	return strings.Contains(shown, markedtext.Ellipsis) || strings.Contains(shown, candidatePrefix)
 }

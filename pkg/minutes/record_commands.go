@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/workspace"
@@ -76,7 +76,7 @@ type Recorded struct {
 	// director who answered later.
 	OnlyMentioned []string
 	// MarkedNames holds the names within the recorded texts. Their owners may have taken another name since.
-	MarkedNames []notetext.Person
+	MarkedNames []markedtext.Person
 	// AsApproved is the baseline at the time when the minutes were approved, which is what an export has. It is nil for
 	// a draft.
 	AsApproved *Recorded

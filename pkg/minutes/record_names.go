@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
@@ -13,7 +13,7 @@ import (
 func NameFinder(
 	f *File, recorded *Recorded, pseudonyms map[string]string,
 ) func(text string) ([]*peoplev1.NameInText, error) {
-	names := sync.OnceValue(func() *notetext.Names {
+	names := sync.OnceValue(func() *markedtext.Names {
 		people := (&importPlan{file: f, baseline: recorded, pseudonyms: pseudonyms}).people()
 
 		// A correction encrypts its texts anew, and must not lose the mark of a name that its owner no longer has.
@@ -22,11 +22,11 @@ func NameFinder(
 			marked.Distance = behindAllMembers
 			people = append(people, marked)
 		}
-		return notetext.NewNames(people)
+		return markedtext.NewNames(people)
 	})
 
 	return func(text string) ([]*peoplev1.NameInText, error) {
-		found := names().Find(text, f.Initiative.ID)
+		found := names().Mark(markedtext.Plain(text)).Offsets(f.Initiative.ID)
 		for _, name := range found {
 			name.Participants = slices.DeleteFunc(slices.Clone(name.Participants), func(id string) bool { return id == "" })
 		}
@@ -67,7 +67,7 @@ func keepRecordedNames(f *File, recorded *Recorded) {
 }
 
 func keepRecordedText(text *string, recorded string) {
-	if notetext.Fills(*text, recorded) || notetext.Fills(recorded, *text) {
+	if markedtext.Fills(*text, recorded) || markedtext.Fills(recorded, *text) {
 		*text = recorded
 	}
 }

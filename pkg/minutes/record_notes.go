@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/typed"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
@@ -31,13 +31,13 @@ func (r *Record) paragraphs(decrypt Open) (byItem map[string][]RecordedParagraph
 		return nil
 	}
 
-	names := notetext.NewNames(notetext.Members(r.Initiative, r.Session, decrypt))
-	privacy := notetext.Consents(r.Initiative, true)
+	names := markedtext.NewNames(markedtext.Members(r.Initiative, r.Session, decrypt))
+	privacy := markedtext.Consents(r.Initiative, true)
 	for _, p := range r.Session.Notes {
-		opened := notetext.Open(p, r.Initiative, decrypt)
+		opened := markedtext.Open(p, r.Initiative, decrypt)
 		appendToMap(&byItem, localIDOf(p.Item), RecordedParagraph{
 			ID: p.ID, Version: p.Version, Forgotten: p.Forgotten,
-			Typed: opened.Typed(), Shown: notetext.Plain(names.Show(opened, privacy)),
+			Typed: opened.Typed(), Shown: names.Update(opened).Show(privacy).String(),
 		})
 	}
 
@@ -101,7 +101,7 @@ func (p *importPlan) editNotes(item Item) (edits []*commandv1.ParagraphEdit) {
 		for slices.ContainsFunc(recorded, func(r RecordedParagraph) bool { return r.ID == edit.Paragraph }) {
 			edit.Paragraph = paragraphID(edit.Paragraph, i)
 		}
-		names.Cut(text).Fill(edit)
+		names.MarkNotes(text).Fill(edit)
 		edits, previous = append(edits, edit), edit.Paragraph
 	}
 	remove(rest)
@@ -112,7 +112,7 @@ func (p *importPlan) editNotes(item Item) (edits []*commandv1.ParagraphEdit) {
 // equals reports whether a file's text is this paragraph. Either may have a gap where the other has words, because
 // consents change and names are erased between an export and an import.
 func (r RecordedParagraph) equals(text string) bool {
-	return r.Typed != "" && (notetext.Fills(text, r.Typed) || notetext.Fills(r.Typed, text) || text == r.Shown)
+	return r.Typed != "" && (markedtext.Fills(text, r.Typed) || markedtext.Fills(r.Typed, text) || text == r.Shown)
 }
 
 // paragraphID derives an id from the item's, which can be too long or have capitals.
@@ -121,18 +121,18 @@ func paragraphID(itemID string, number int) string {
 	return hex.EncodeToString(hash[:6]) + "-" + strconv.Itoa(number)
 }
 
-func (p *importPlan) names() *notetext.Names { return notetext.NewNames(p.people()) }
+func (p *importPlan) names() *markedtext.Names { return markedtext.NewNames(p.people()) }
 
-func (p *importPlan) people() (people []notetext.Person) {
+func (p *importPlan) people() (people []markedtext.Person) {
 	for _, id := range slices.Sorted(maps.Keys(p.baseline.Members)) {
 		if member := p.baseline.Members[id]; member.Body == "" {
-			people = append(people, notetext.Person{ID: member.Participant, Name: member.Name, Distance: 1})
+			people = append(people, markedtext.Person{ID: member.Participant, Name: member.Name, Distance: 1})
 		}
 	}
 	for _, participant := range p.file.Participants {
 		if participant.Body == "" {
 			name := cmp.Or(participant.Name, p.baseline.Members[participant.ID].Name)
-			people = append(people, notetext.Person{ID: p.pseudonyms[participant.ID], Name: name})
+			people = append(people, markedtext.Person{ID: p.pseudonyms[participant.ID], Name: name})
 		}
 	}
 	return people

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/workspace"
 )
 
@@ -32,7 +32,7 @@ type loggedStateJSON struct {
 	Notes         map[string][]RecordedParagraph `json:",omitempty"`
 	Acts          map[string]ActOrigins          `json:",omitempty"`
 	OnlyMentioned []string                       `json:",omitempty"`
-	MarkedNames   []notetext.Person              `json:",omitempty"`
+	MarkedNames   []markedtext.Person            `json:",omitempty"`
 	AsApproved    *Recorded                      `json:",omitempty"`
 }
 

@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/everycheck"
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	. "tavolo/internal/systemtest"
 	"tavolo/pkg/minutes"
 	"tavolo/pkg/typed"
@@ -470,8 +470,8 @@ func (m *randomMeeting) checkExportedTexts(file []byte) {
 	}
 
 	for _, w := range words {
-		isTypedWithNames := func(typed string) bool { return notetext.Fills(typed, w) }
-		if w != "" && w != notetext.Ellipsis && !slices.ContainsFunc(slices.Collect(maps.Keys(m.typed)), isTypedWithNames) {
+		isTypedWithNames := func(typed string) bool { return markedtext.Fills(typed, w) }
+		if w != "" && w != markedtext.Ellipsis && !slices.ContainsFunc(slices.Collect(maps.Keys(m.typed)), isTypedWithNames) {
 			t.Errorf("%s: the file has %q, which no participant typed", m.initiative, w)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"tavolo/internal/audience"
 	"tavolo/internal/call/query"
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -29,30 +29,30 @@ func (api *API) cutNames(ctx context.Context, _ *access.Request, cmd *commandv1.
 	for _, edit := range cmd.Edits {
 		edit.Names = nil
 		if text := edit.Text.GetClear(); text != "" {
-			names.Cut(typed.Text(text)).Fill(edit)
+			names.MarkNotes(typed.Text(text)).Fill(edit)
 		}
 	}
 
 	return nil
 }
 
-func (api *API) membersNames(ctx context.Context, req *apiv1.NamedPeopleRequest) (*notetext.Names, error) {
+func (api *API) membersNames(ctx context.Context, req *apiv1.NamedPeopleRequest) (*markedtext.Names, error) {
 	members, err := bus.Call(audience.ForProgram(ctx), api.Conn, query.NamedPeople, req)
 	if err != nil {
 		return nil, err
 	}
 
-	people := make([]notetext.Person, len(members.People))
+	people := make([]markedtext.Person, len(members.People))
 	for i, member := range members.People {
-		people[i] = notetext.Person{ID: member.Participant, Name: member.Name, Distance: int(member.Distance)}
+		people[i] = markedtext.Person{ID: member.Participant, Name: member.Name, Distance: int(member.Distance)}
 	}
-	return notetext.NewNames(people), nil
+	return markedtext.NewNames(people), nil
 }
 
 // nameFinder reads the members' names only if the command has a text that can contain them. If the views do not
 // respond, it finds none, because a vote must be able to open without them.
 func (api *API) nameFinder(ctx context.Context, cmd *commandv1.Command) sealing.NameFinder {
-	var names *notetext.Names
+	var names *markedtext.Names
 	return func(text string) ([]*peoplev1.NameInText, error) {
 		workspace, target, err := aggregate.TargetOf(cmd)
 		if err != nil || target.Kind == aggregate.Workspace {
@@ -69,11 +69,11 @@ func (api *API) nameFinder(ctx context.Context, cmd *commandv1.Command) sealing.
 				if decider.CodeOf(err) != "initiative/unknown" && decider.CodeOf(err) != "workspace/unknown" {
 					api.Logger.WarnContext(ctx, "gateway: failed to read members' names; a text is sealed whole", "error", err)
 				}
-				names = notetext.NewNames(nil)
+				names = markedtext.NewNames(nil)
 			}
 		}
 
-		return names.Find(text, req.Initiative), nil
+		return names.Mark(markedtext.Plain(text)).Offsets(req.Initiative), nil
 	}
 }
 

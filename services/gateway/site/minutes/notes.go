@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
@@ -88,27 +88,27 @@ func withoutHiddenNames(people doc.People, view *apiv1.SessionView) *apiv1.Sessi
 		return nil
 	}
 
-	var members []notetext.Person
+	var members []markedtext.Person
 	for _, participant := range people.ByID {
 		if participant.OrganisationKind() == "" && participant.MergedInto == "" {
-			members = append(members, notetext.Person{ID: participant.Participant, Name: participant.Name, Distance: 1})
+			members = append(members, markedtext.Person{ID: participant.Participant, Name: participant.Name, Distance: 1})
 		}
 	}
 	for _, seat := range view.GetSeats() {
 		if participant := people.ByID[seat.Participant]; participant != nil &&
 			participant.OrganisationKind() == "" && !seat.Absent {
-			members = append(members, notetext.Person{ID: seat.Participant, Name: participant.Name})
+			members = append(members, markedtext.Person{ID: seat.Participant, Name: participant.Name})
 		}
 	}
-	names := notetext.NewNames(members)
-	privacy := func(participant string) notetext.Privacy {
+	names := markedtext.NewNames(members)
+	privacy := func(participant string) markedtext.Privacy {
 		if people.HidesName(participant) {
-			return notetext.Anonymous
+			return markedtext.Anonymous
 		}
-		return notetext.Named
+		return markedtext.Named
 	}
 	hide := func(text *string) {
-		pieces := strings.Split(notetext.Plain(names.Show(names.Cut(*text), privacy)), notetext.Ellipsis)
+		pieces := strings.Split(names.MarkNotes(*text).Show(privacy).String(), markedtext.Ellipsis)
 		*text = pieces[0]
 		for _, piece := range pieces[1:] {
 			*text = appendSomebody(people.Locale, *text) + piece

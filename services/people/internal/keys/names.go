@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people/internal/valid"
@@ -125,7 +125,7 @@ func (c *cutText) join(nameByKey map[string]string) *peoplev1.OpenedWords {
 	for position, i := range c.Order {
 		name, start := c.Names[i], text.Len()
 		if typed := name.typed(nameByKey); typed == "" {
-			text.WriteString(notetext.Ellipsis)
+			text.WriteString(markedtext.Ellipsis)
 		} else {
 			text.WriteString(typed)
 			opened.Names = append(opened.Names, &peoplev1.NameInText{

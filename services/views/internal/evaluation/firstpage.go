@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
@@ -110,7 +110,7 @@ func addFirstPageWords(ctx context.Context, ws *store.Workspace, page *evidence.
 func omitWaitingQuotes(rows []*apiv1.MatterRow) {
 	for _, row := range rows {
 		for _, part := range row.Parts {
-			part.Latest = slices.DeleteFunc(part.Latest, func(q *apiv1.Quote) bool { return q.Wording == notetext.Ellipsis })
+			part.Latest = slices.DeleteFunc(part.Latest, func(q *apiv1.Quote) bool { return q.Wording == markedtext.Ellipsis })
 		}
 	}
 }

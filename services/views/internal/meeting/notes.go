@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
@@ -43,35 +43,35 @@ func getNotebook(ctx context.Context, ws *store.Workspace, req *apiv1.GetNoteboo
 	}
 
 	return view, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		view.Names = noteNames(group, notetext.Members(group, meeting, decrypt), req.StandIn != "")
+		view.Names = noteNames(group, markedtext.Members(group, meeting, decrypt), req.StandIn != "")
 		view.Paragraphs = nil
 		for _, p := range meeting.Notes {
 			if p.HasText() {
 				view.Paragraphs = append(view.Paragraphs, &apiv1.NotebookParagraph{
 					Id: p.ID, Item: p.Item, Version: p.Version, By: p.By, CopyOf: p.CopyOf,
-					Text: notetext.Open(p, group, decrypt).Typed(),
+					Text: markedtext.Open(p, group, decrypt).Typed(),
 				})
 			}
 		}
 	})
 }
 
-var nameInMinutes = map[notetext.Privacy]apiv1.NameInMinutes{
-	notetext.Named:     apiv1.NameInMinutes_NAME_IN_MINUTES_SHOWN,
-	notetext.Anonymous: apiv1.NameInMinutes_NAME_IN_MINUTES_ANONYMOUS,
-	notetext.Withheld:  apiv1.NameInMinutes_NAME_IN_MINUTES_SENTENCE_WITHHELD,
+var nameInMinutes = map[markedtext.Privacy]apiv1.NameInMinutes{
+	markedtext.Named:     apiv1.NameInMinutes_NAME_IN_MINUTES_SHOWN,
+	markedtext.Anonymous: apiv1.NameInMinutes_NAME_IN_MINUTES_ANONYMOUS,
+	markedtext.Withheld:  apiv1.NameInMinutes_NAME_IN_MINUTES_SENTENCE_WITHHELD,
 }
 
-func noteNames(group *initiative.State, people []notetext.Person, forStandIn bool) (names []*apiv1.NoteName) {
+func noteNames(group *initiative.State, people []markedtext.Person, forStandIn bool) (names []*apiv1.NoteName) {
 	if forStandIn {
-		people = slices.DeleteFunc(people, func(p notetext.Person) bool { return group.SaysNo(p.ID, initiative.NameInMinutes) })
+		people = slices.DeleteFunc(people, func(p markedtext.Person) bool { return group.SaysNo(p.ID, initiative.NameInMinutes) })
 	}
 
-	privacy := notetext.Consents(group, true)
-	for _, form := range notetext.NewNames(people).Forms() {
+	privacy := markedtext.Consents(group, true)
+	for _, form := range markedtext.NewNames(people).Forms() {
 		name := &apiv1.NoteName{Text: form.Text, Participants: form.People, NeedsCapital: form.NeedsCapital}
 		if !forStandIn {
-			name.InMinutes = nameInMinutes[notetext.Strictest(form.People, privacy)]
+			name.InMinutes = nameInMinutes[markedtext.Strictest(form.People, privacy)]
 		}
 		names = append(names, name)
 	}
@@ -93,13 +93,13 @@ func getNotes(ctx context.Context, ws *store.Workspace, req *apiv1.GetNotesReque
 	return view, err
 }
 
-var noteGaps = map[notetext.Privacy]apiv1.NoteGap{
-	notetext.Anonymous: apiv1.NoteGap_NOTE_GAP_NAME, notetext.Withheld: apiv1.NoteGap_NOTE_GAP_SENTENCE,
+var noteGaps = map[markedtext.Privacy]apiv1.NoteGap{
+	markedtext.Anonymous: apiv1.NoteGap_NOTE_GAP_NAME, markedtext.Withheld: apiv1.NoteGap_NOTE_GAP_SENTENCE,
 }
 
 func notesView(group *initiative.State, meeting *session.State, inMinutes bool, decrypt present.Decrypt) *apiv1.NotesView {
 	view := &apiv1.NotesView{}
-	for _, note := range notetext.Notes(group, meeting, inMinutes, decrypt) {
+	for _, note := range markedtext.Notes(group, meeting, inMinutes, decrypt) {
 		paragraph := &apiv1.NoteParagraph{Id: note.ID, Item: note.Item}
 		for _, part := range note.Parts {
 			paragraph.Parts = append(paragraph.Parts, &apiv1.NotePart{Text: part.Text, Gap: noteGaps[part.Gap]})
@@ -130,7 +130,7 @@ func listNamedPeople(ctx context.Context, ws *store.Workspace, req *apiv1.NamedP
 	resp := &apiv1.NamedPeople{}
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		resp.People = nil
-		for _, person := range notetext.Members(group.Initiative, meeting.Session, decrypt) {
+		for _, person := range markedtext.Members(group.Initiative, meeting.Session, decrypt) {
 			resp.People = append(resp.People,
 				&apiv1.NamedPerson{Participant: person.ID, Name: person.Name, Distance: uint32(person.Distance)})
 		}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -32,10 +32,10 @@ func listUncutNotes(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOf
 				continue
 			}
 
-			names := notetext.NewNames(notetext.Members(group.Initiative, meeting.Session, decrypt))
+			names := markedtext.NewNames(markedtext.Members(group.Initiative, meeting.Session, decrypt))
 			for _, p := range meeting.Session.Notes {
-				stored := notetext.Open(p, group.Initiative, decrypt)
-				cut := names.CutMore(stored)
+				stored := markedtext.Open(p, group.Initiative, decrypt)
+				cut := names.Mark(stored)
 				if countNames(cut, req.Participant) == countNames(stored, req.Participant) {
 					continue
 				}
@@ -50,8 +50,8 @@ func listUncutNotes(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOf
 	})
 }
 
-func countNames(p notetext.Paragraph, participant string) (count int) {
-	for _, name := range p.Names {
+func countNames(p markedtext.Text, participant string) (count int) {
+	for _, name := range p.Names() {
 		if slices.Contains(name.People, participant) {
 			count++
 		}

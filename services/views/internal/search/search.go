@@ -13,7 +13,7 @@ import (
 	"unicode/utf8"
 
 	"tavolo/internal/audience"
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -165,8 +165,8 @@ func (s *searcher) readDocument(document *jointdocument.State, decrypt present.D
 
 func (s *searcher) readNotes(meeting *session.State, decrypt present.Decrypt) []readableText {
 	var paragraphs []string
-	for _, note := range notetext.Notes(s.group, meeting, true, decrypt) {
-		paragraphs = append(paragraphs, notetext.Plain(note.Parts))
+	for _, note := range markedtext.Notes(s.group, meeting, true, decrypt) {
+		paragraphs = append(paragraphs, note.Parts.String())
 	}
 	return s.matchingTexts(paragraphs)
 }

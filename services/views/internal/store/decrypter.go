@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/initiative"
@@ -37,13 +37,13 @@ type Decrypter struct {
 	maxBytes     int // the total size beyond which further texts are truncated; 0 means no limit
 
 	namesAsInMinutes bool
-	privacyByGroup   map[string]func(participant string) notetext.Privacy
+	privacyByGroup   map[string]func(participant string) markedtext.Privacy
 
 	positions      map[textKey]int // the index of each text in encrypted and decrypted
 	encrypted      []*peoplev1.SealedWords
 	decrypted      []string // the plain texts so far; decrypted[i] belongs to encrypted[i]
 	decryptedBytes int
-	markedNames    []notetext.Person
+	markedNames    []markedtext.Person
 }
 
 // textKey identifies a sealed text. It includes the commit and the field, because a text can be decrypted only at the

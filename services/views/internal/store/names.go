@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
@@ -17,7 +17,7 @@ func (d *Decrypter) NamesAsInMinutes() *Decrypter {
 
 // MarkedNames returns the names within the texts of an unrestricted decrypter, as they were typed. The ID is empty if the
 // mark does not say whose name it is. Outsiders get none.
-func (d *Decrypter) MarkedNames() []notetext.Person { return d.markedNames }
+func (d *Decrypter) MarkedNames() []markedtext.Person { return d.markedNames }
 
 func (d *Decrypter) noteMarkedNames(opened *peoplev1.OpenedWords) {
 	if !d.unrestricted {
@@ -30,7 +30,7 @@ func (d *Decrypter) noteMarkedNames(opened *peoplev1.OpenedWords) {
 			owners = []string{""}
 		}
 		for _, owner := range owners {
-			if person := (notetext.Person{ID: owner, Name: opened.Text[name.Start:name.End]}); !slices.Contains(d.markedNames, person) {
+			if person := (markedtext.Person{ID: owner, Name: opened.Text[name.Start:name.End]}); !slices.Contains(d.markedNames, person) {
 				d.markedNames = append(d.markedNames, person)
 			}
 		}
@@ -55,10 +55,13 @@ func (d *Decrypter) withAllowedNames(ctx context.Context, opened *peoplev1.Opene
 		}
 
 		if d.privacyByGroup == nil {
-			d.privacyByGroup = map[string]func(string) notetext.Privacy{}
+			d.privacyByGroup = map[string]func(string) markedtext.Privacy{}
 		}
-		d.privacyByGroup[groupID] = notetext.Consents(group, !d.forGroup || d.namesAsInMinutes)
+		d.privacyByGroup[groupID] = markedtext.Consents(group, !d.forGroup || d.namesAsInMinutes)
 	}
 
-	return notetext.Hide(opened, d.privacyByGroup[groupID]), nil
+	isHidden := func(name markedtext.Run) bool {
+		return markedtext.Strictest(name.People, d.privacyByGroup[groupID]) != markedtext.Named
+	}
+	return markedtext.FromOffsets(opened).Hide(isHidden).String(), nil
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"tavolo/internal/audience"
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
@@ -26,7 +26,7 @@ const maxRosters = 1024
 // roster holds the names of a group's present and former members, as of the group's commit seq.
 type roster struct {
 	seq   int64
-	names *notetext.Names
+	names *markedtext.Names
 }
 
 // audienceFilter shows a batch of texts to the reader of one query.
@@ -137,7 +137,7 @@ func (w *Workspace) sourceOfReport(
 	return source, nil
 }
 
-func (w *Workspace) membersNames(ctx context.Context, groupID string) (*notetext.Names, error) {
+func (w *Workspace) membersNames(ctx context.Context, groupID string) (*markedtext.Names, error) {
 	key := aggregate.Key{Kind: aggregate.Initiative, ID: groupID}
 	_, seq, err := w.Locate(ctx, key)
 	if err != nil {
@@ -160,7 +160,7 @@ func (w *Workspace) membersNames(ctx context.Context, groupID string) (*notetext
 		return nil, err
 	}
 
-	names := notetext.NewNames(notetext.Members(group.Initiative, &session.State{}, decrypter.Text))
+	names := markedtext.NewNames(markedtext.Members(group.Initiative, &session.State{}, decrypter.Text))
 	w.database.rosters.Add(groupID, roster{seq: seq, names: names})
 	return names, nil
 }

@@ -1,10 +1,4 @@
-// Package notetext finds members' names in the notes of a meeting, and shows the notes as each member allows
-// (docs/rules/notes.md).
-//
-//	typed text ──Names.Cut──► Paragraph: a text with marks, and its names ──Paragraph.Show──► texts and gaps
-//
-// The text and each name are sealed with their own keys, so erasing a member destroys the name in every copy of the log.
-package notetext
+package markedtext
 
 import (
 	"cmp"
@@ -16,7 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Person is a member whose name the notes can contain.
+// Person is a member whose name a text can contain.
 type Person struct {
 	ID, Name string
 	// Distance ranks namesakes: a shared form means only the people with the lowest distance, such as those who attend.
@@ -58,7 +52,7 @@ func NewNames(people []Person) *Names {
 	return names
 }
 
-// Forms returns every form that Cut recognises. The caller must not modify them.
+// Forms returns every form that Mark recognises. The caller must not modify them.
 func (n *Names) Forms() []*Form { return n.forms }
 
 func (n *Names) add(form *Form, person Person) {

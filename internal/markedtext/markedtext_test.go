@@ -1,4 +1,4 @@
-package notetext_test
+package markedtext_test
 
 import (
 	"strings"
@@ -7,10 +7,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"tavolo/internal/notetext"
+	"tavolo/internal/markedtext"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-var group = []notetext.Person{
+var group = []markedtext.Person{
 	{ID: "ada", Name: "Ada"},
 	{ID: "mino", Name: "Mino Costa"},
 	{ID: "chiara", Name: "Chiara Della Valle"},
@@ -21,8 +22,8 @@ var group = []notetext.Person{
 	{ID: "li", Name: "Li"},
 }
 
-func TestCutRecognisesNamesAsPeopleTypeThem(t *testing.T) {
-	names := notetext.NewNames(group)
+func TestMarkRecognisesNamesAsPeopleTypeThem(t *testing.T) {
+	names := markedtext.NewNames(group)
 	for typed, want := range map[string]string{
 		"Ada propone il lago":                "Ada=ada",
 		"lo dice ada, e MINO pure":           "ada=ada MINO=mino",
@@ -40,55 +41,72 @@ func TestCutRecognisesNamesAsPeopleTypeThem(t *testing.T) {
 		"un segno \uFFFC incollato, poi Ada": "Ada=ada",
 	} {
 		var got []string
-		for _, name := range names.Cut(typed).Names {
+		for _, name := range names.MarkNotes(typed).Names() {
 			got = append(got, name.Typed+"="+strings.Join(name.People, "+"))
 		}
 		if d := cmp.Diff(want, strings.Join(got, " ")); d != "" {
-			t.Errorf("Cut(%q) (-want +got):\n%s", typed, d)
+			t.Errorf("MarkNotes(%q) (-want +got):\n%s", typed, d)
 		}
 	}
 }
 
 func TestShowObeysEachMembersPrivacy(t *testing.T) {
-	names := notetext.NewNames(group)
-	privacy := map[string]notetext.Privacy{"mino": notetext.Anonymous, "anna2": notetext.Withheld}
+	names := markedtext.NewNames(group)
+	privacy := map[string]markedtext.Privacy{"mino": markedtext.Anonymous, "anna2": markedtext.Withheld}
 	for typed, want := range map[string]string{
 		"Mino ne ha vista una. Ada no.":                        "[…] ne ha vista una. Ada no.",
 		"Piove. Anna B. sta male. Prende farmaci. Ada saluta.": "Piove. […] Ada saluta.",
 		"Anna dice che il dott. Costa sbaglia.":                "[…]",
 		"Anna Rossi porta il tè.":                              "Anna Rossi porta il tè.",
 	} {
-		parts := names.Show(names.Cut(typed), func(person string) notetext.Privacy { return privacy[person] })
-		if got := notetext.Plain(parts); got != want {
+		parts := names.MarkNotes(typed).Show(func(person string) markedtext.Privacy { return privacy[person] })
+		if got := parts.String(); got != want {
 			t.Errorf("Show(%q) = %q, want %q", typed, got, want)
 		}
 	}
 }
 
 func TestShowFollowsLaterNames(t *testing.T) {
-	written := notetext.NewNames(group).Cut("Mino accompagna Paola.")
-	later := notetext.NewNames([]notetext.Person{{ID: "mino", Name: "Gelso"}, {ID: "paola", Name: "Paola"}})
+	written := markedtext.NewNames(group).MarkNotes("Mino accompagna Paola.")
+	later := markedtext.NewNames([]markedtext.Person{{ID: "mino", Name: "Gelso"}, {ID: "paola", Name: "Paola"}})
 
-	parts := later.Show(written, func(person string) notetext.Privacy {
-		return map[string]notetext.Privacy{"paola": notetext.Anonymous}[person]
+	parts := later.Update(written).Show(func(person string) markedtext.Privacy {
+		return map[string]markedtext.Privacy{"paola": markedtext.Anonymous}[person]
 	})
-	if got, want := notetext.Plain(parts), "Gelso accompagna […]."; got != want {
+	if got, want := parts.String(), "Gelso accompagna […]."; got != want {
 		t.Errorf("Show = %q, want %q", got, want)
 	}
 }
 
-func TestCuttingLosesNoCharacter(t *testing.T) {
-	names := notetext.NewNames(group)
+func TestMarkFindsTheRestOfAMarkedName(t *testing.T) {
+	written := markedtext.NewNames([]markedtext.Person{{ID: "other", Name: "Mino"}}).MarkNotes("Viene mino costa, e costa poco.")
+
+	got := markedtext.NewNames(group).Mark(written).Hide(func(markedtext.Run) bool { return true }).String()
+	if want := "Viene […], e costa poco."; got != want {
+		t.Errorf("Hide = %q, want %q", got, want)
+	}
+}
+
+func TestMarkingLosesNoCharacter(t *testing.T) {
+	names := markedtext.NewNames(group)
 	pieces := rapid.SampledFrom([]string{"Ada", "anna", "Rossi", "Costa", " ", ". ", "! ", "è", "’", "\n", "👩‍🦽", "B", "«"})
 	rapid.Check(t, func(t *rapid.T) {
 		typed := strings.Join(rapid.SliceOf(pieces).Draw(t, "pieces"), "")
-		paragraph := names.Cut(typed)
+		paragraph := names.MarkNotes(typed)
 
 		if got := paragraph.Typed(); got != typed {
 			t.Fatalf("Typed = %q, want %q", got, typed)
 		}
-		if got := notetext.Plain(names.Show(paragraph, func(string) notetext.Privacy { return notetext.Named })); got != typed {
+		if got := paragraph.Show(func(string) markedtext.Privacy { return markedtext.Named }).String(); got != typed {
 			t.Fatalf("Show with every consent = %q, want %q", got, typed)
+		}
+
+		opened := &peoplev1.OpenedWords{Text: typed, Names: paragraph.Offsets("csm")}
+		if d := cmp.Diff(paragraph, markedtext.FromOffsets(opened)); d != "" {
+			t.Fatalf("after sealing with offsets (-want +got):\n%s", d)
+		}
+		if d := cmp.Diff(paragraph, names.Mark(paragraph)); d != "" {
+			t.Fatalf("after marking again (-want +got):\n%s", d)
 		}
 	})
 }

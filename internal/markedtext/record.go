@@ -1,4 +1,4 @@
-package notetext
+package markedtext
 
 import (
 	"slices"
@@ -35,29 +35,6 @@ func Members(group *initiative.State, meeting *session.State, decrypt func(decid
 	return people
 }
 
-// Open decrypts a paragraph and its names. A name that several members share is gone once one of them is erased.
-func Open(p session.Paragraph, group *initiative.State, decrypt func(decider.Words) string) Paragraph {
-	paragraph := Paragraph{Text: decrypt(p.Text)}
-	erased := map[uint32]bool{}
-	for _, sealed := range p.Names {
-		typed := decrypt(sealed.Name)
-		for _, position := range sealed.Positions {
-			for int(position) >= len(paragraph.Names) {
-				paragraph.Names = append(paragraph.Names, Name{})
-			}
-
-			name := &paragraph.Names[position]
-			name.Typed, name.People = typed, append(name.People, sealed.Participant)
-			erased[position] = erased[position] || typed == "" || group.IsErased(sealed.Participant)
-			if erased[position] {
-				name.Typed = ""
-			}
-		}
-	}
-
-	return paragraph
-}
-
 // Consents returns how much each member allows. In the minutes an unanswered consent hides the name; in the room,
 // which has heard it, only a refusal does.
 func Consents(group *initiative.State, inMinutes bool) func(participant string) Privacy {
@@ -84,7 +61,7 @@ func Consents(group *initiative.State, inMinutes bool) func(participant string) 
 type Note struct {
 	session.Paragraph
 	// Parts is empty if the paragraph was deleted.
-	Parts []Part
+	Parts Parts
 }
 
 // Notes returns the notes of a meeting without what their owners do not want shown.
@@ -99,7 +76,7 @@ func Notes(
 	privacy := Consents(group, inMinutes)
 	for _, p := range meeting.Notes {
 		if !p.Removed {
-			notes = append(notes, Note{Paragraph: p, Parts: names.Show(Open(p, group, decrypt), privacy)})
+			notes = append(notes, Note{Paragraph: p, Parts: names.Update(Open(p, group, decrypt)).Show(privacy)})
 		}
 	}
 
