@@ -165,7 +165,9 @@ type OwnAgreement struct {
 	// The caller's last answer. Absent: none.
 	Confirmed *bool `protobuf:"varint,7,opt,name=confirmed,proto3,oneof" json:"confirmed,omitempty"`
 	// Its kind and its matter, which the answer also confirms.
-	Summary       *v1.Summary `protobuf:"bytes,850,opt,name=summary,proto3" json:"summary,omitempty"`
+	Summary *v1.Summary `protobuf:"bytes,850,opt,name=summary,proto3" json:"summary,omitempty"`
+	// So few people are known to be able to answer that others may guess the caller's answer.
+	FewCanAnswer  bool `protobuf:"varint,940,opt,name=few_can_answer,json=fewCanAnswer,proto3" json:"few_can_answer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -254,6 +256,13 @@ func (x *OwnAgreement) GetSummary() *v1.Summary {
 		return x.Summary
 	}
 	return nil
+}
+
+func (x *OwnAgreement) GetFewCanAnswer() bool {
+	if x != nil {
+		return x.FewCanAnswer
+	}
+	return false
 }
 
 // PreviousAgreement is an agreement in the minutes that a session approves.
@@ -481,7 +490,7 @@ const file_tavolo_api_v1_agreement_proto_rawDesc = "" +
 	"\x19ListOwnAgreementsResponse\x12;\n" +
 	"\n" +
 	"agreements\x18\x01 \x03(\v2\x1b.tavolo.api.v1.OwnAgreementR\n" +
-	"agreements\"\xc9\x02\n" +
+	"agreements\"\xf0\x02\n" +
 	"\fOwnAgreement\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x18\n" +
 	"\awording\x18\x02 \x01(\tR\awording\x12\x1f\n" +
@@ -492,7 +501,8 @@ const file_tavolo_api_v1_agreement_proto_rawDesc = "" +
 	"decided_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\tdecidedAt\x12\x18\n" +
 	"\aversion\x18\x06 \x01(\x04R\aversion\x12!\n" +
 	"\tconfirmed\x18\a \x01(\bH\x00R\tconfirmed\x88\x01\x01\x122\n" +
-	"\asummary\x18\xd2\x06 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummaryB\f\n" +
+	"\asummary\x18\xd2\x06 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12%\n" +
+	"\x0efew_can_answer\x18\xac\a \x01(\bR\ffewCanAnswerB\f\n" +
 	"\n" +
 	"_confirmed\"\x98\x02\n" +
 	"\x11PreviousAgreement\x12\x1a\n" +

@@ -5821,7 +5821,9 @@ type BoxView struct {
 	// Receipts of the counted ballots, sorted.
 	Receipts []string `protobuf:"bytes,4,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// The progress of a blind vote. Absent: the vote is not blind.
-	Blind         *BlindView `protobuf:"bytes,5,opt,name=blind,proto3" json:"blind,omitempty"`
+	Blind *BlindView `protobuf:"bytes,5,opt,name=blind,proto3" json:"blind,omitempty"`
+	// Only while voting is open: so few people are known to be able to vote that the outcome may reveal a ballot.
+	FewCanVote    bool `protobuf:"varint,940,opt,name=few_can_vote,json=fewCanVote,proto3" json:"few_can_vote,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5889,6 +5891,13 @@ func (x *BoxView) GetBlind() *BlindView {
 		return x.Blind
 	}
 	return nil
+}
+
+func (x *BoxView) GetFewCanVote() bool {
+	if x != nil {
+		return x.FewCanVote
+	}
+	return false
 }
 
 // OptionView is one option of a decision, with its result after the vote has closed.
@@ -10246,13 +10255,15 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x04hash\x18\x01 \x01(\tR\x04hash\x12\x12\n" +
 	"\x04seed\x18\x02 \x01(\tR\x04seed\x12\x14\n" +
 	"\x05among\x18\x03 \x03(\tR\x05among\x12\x18\n" +
-	"\aawaited\x18\x04 \x01(\bR\aawaited\"\xc0\x01\n" +
+	"\aawaited\x18\x04 \x01(\bR\aawaited\"\xe3\x01\n" +
 	"\aBoxView\x12\x18\n" +
 	"\aballots\x18\x01 \x01(\rR\aballots\x122\n" +
 	"\atelling\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.TellingR\atelling\x12\x1b\n" +
 	"\ttook_part\x18\x03 \x03(\tR\btookPart\x12\x1a\n" +
 	"\breceipts\x18\x04 \x03(\tR\breceipts\x12.\n" +
-	"\x05blind\x18\x05 \x01(\v2\x18.tavolo.api.v1.BlindViewR\x05blind\"\x8c\x01\n" +
+	"\x05blind\x18\x05 \x01(\v2\x18.tavolo.api.v1.BlindViewR\x05blind\x12!\n" +
+	"\ffew_can_vote\x18\xac\a \x01(\bR\n" +
+	"fewCanVote\"\x8c\x01\n" +
 	"\n" +
 	"OptionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +

@@ -120,6 +120,13 @@ export declare type OwnAgreementJson = {
    * @generated from field: tavolo.feed.v1.Summary summary = 850;
    */
   summary?: SummaryJson;
+
+  /**
+   * So few people are known to be able to answer that others may guess the caller's answer.
+   *
+   * @generated from field: bool few_can_answer = 940;
+   */
+  fewCanAnswer?: boolean;
 };
 
 /**

@@ -3261,6 +3261,13 @@ export declare type BoxViewJson = {
    * @generated from field: tavolo.api.v1.BlindView blind = 5;
    */
   blind?: BlindViewJson;
+
+  /**
+   * Only while voting is open: so few people are known to be able to vote that the outcome may reveal a ballot.
+   *
+   * @generated from field: bool few_can_vote = 940;
+   */
+  fewCanVote?: boolean;
 };
 
 /**
