@@ -7382,7 +7382,9 @@ type OfOneResponse struct {
 	// Title of the initiative.
 	Title string `protobuf:"bytes,1,opt,name=title,proto3" json:"title,omitempty"`
 	// The events, oldest first.
-	Entries       []*OfOneEntry `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
+	Entries []*OfOneEntry `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
+	// The group's texts that name the participant, oldest first.
+	Mentions      []*OfOneMention `protobuf:"bytes,950,rep,name=mentions,proto3" json:"mentions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7431,6 +7433,95 @@ func (x *OfOneResponse) GetEntries() []*OfOneEntry {
 	return nil
 }
 
+func (x *OfOneResponse) GetMentions() []*OfOneMention {
+	if x != nil {
+		return x.Mentions
+	}
+	return nil
+}
+
+// OfOneMention is a text of the group that names a participant.
+type OfOneMention struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// What the text is: notes, meeting_title, item_title, wording or task.
+	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	// The text; of notes, only the sentences about the participant. "[…]" stands for what the minutes hide of others.
+	Text string `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
+	// Full id of the session. Empty: the text belongs to none.
+	Session string `protobuf:"bytes,3,opt,name=session,proto3" json:"session,omitempty"`
+	// Title of the session.
+	SessionTitle string `protobuf:"bytes,4,opt,name=session_title,json=sessionTitle,proto3" json:"session_title,omitempty"`
+	// When the session began or will begin; without a session, when the text was written. Unset: it has no day yet.
+	At            *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=at,proto3" json:"at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OfOneMention) Reset() {
+	*x = OfOneMention{}
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OfOneMention) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OfOneMention) ProtoMessage() {}
+
+func (x *OfOneMention) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OfOneMention.ProtoReflect.Descriptor instead.
+func (*OfOneMention) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
+}
+
+func (x *OfOneMention) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *OfOneMention) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *OfOneMention) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
+}
+
+func (x *OfOneMention) GetSessionTitle() string {
+	if x != nil {
+		return x.SessionTitle
+	}
+	return ""
+}
+
+func (x *OfOneMention) GetAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.At
+	}
+	return nil
+}
+
 // OfOneEntry is one event by a participant or about them.
 type OfOneEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -7454,7 +7545,7 @@ type OfOneEntry struct {
 
 func (x *OfOneEntry) Reset() {
 	*x = OfOneEntry{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7466,7 +7557,7 @@ func (x *OfOneEntry) String() string {
 func (*OfOneEntry) ProtoMessage() {}
 
 func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7479,7 +7570,7 @@ func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneEntry.ProtoReflect.Descriptor instead.
 func (*OfOneEntry) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *OfOneEntry) GetAt() *timestamppb.Timestamp {
@@ -7544,7 +7635,7 @@ type OfOneText struct {
 
 func (x *OfOneText) Reset() {
 	*x = OfOneText{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7556,7 +7647,7 @@ func (x *OfOneText) String() string {
 func (*OfOneText) ProtoMessage() {}
 
 func (x *OfOneText) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7569,7 +7660,7 @@ func (x *OfOneText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneText.ProtoReflect.Descriptor instead.
 func (*OfOneText) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *OfOneText) GetField() string {
@@ -7602,7 +7693,7 @@ type LotRequest struct {
 
 func (x *LotRequest) Reset() {
 	*x = LotRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7614,7 +7705,7 @@ func (x *LotRequest) String() string {
 func (*LotRequest) ProtoMessage() {}
 
 func (x *LotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7627,7 +7718,7 @@ func (x *LotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotRequest.ProtoReflect.Descriptor instead.
 func (*LotRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *LotRequest) GetWorkspace() string {
@@ -7662,7 +7753,7 @@ type LotResponse struct {
 
 func (x *LotResponse) Reset() {
 	*x = LotResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7674,7 +7765,7 @@ func (x *LotResponse) String() string {
 func (*LotResponse) ProtoMessage() {}
 
 func (x *LotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7687,7 +7778,7 @@ func (x *LotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotResponse.ProtoReflect.Descriptor instead.
 func (*LotResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *LotResponse) GetSeed() string {
@@ -7712,7 +7803,7 @@ type LeadsRequest struct {
 
 func (x *LeadsRequest) Reset() {
 	*x = LeadsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7724,7 +7815,7 @@ func (x *LeadsRequest) String() string {
 func (*LeadsRequest) ProtoMessage() {}
 
 func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7737,7 +7828,7 @@ func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsRequest.ProtoReflect.Descriptor instead.
 func (*LeadsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *LeadsRequest) GetWorkspace() string {
@@ -7774,7 +7865,7 @@ type LeadsResponse struct {
 
 func (x *LeadsResponse) Reset() {
 	*x = LeadsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7786,7 +7877,7 @@ func (x *LeadsResponse) String() string {
 func (*LeadsResponse) ProtoMessage() {}
 
 func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7799,7 +7890,7 @@ func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsResponse.ProtoReflect.Descriptor instead.
 func (*LeadsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *LeadsResponse) GetSessions() []string {
@@ -7840,7 +7931,7 @@ type RecordedRequest struct {
 
 func (x *RecordedRequest) Reset() {
 	*x = RecordedRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7852,7 +7943,7 @@ func (x *RecordedRequest) String() string {
 func (*RecordedRequest) ProtoMessage() {}
 
 func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7865,7 +7956,7 @@ func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedRequest.ProtoReflect.Descriptor instead.
 func (*RecordedRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *RecordedRequest) GetWorkspace() string {
@@ -7930,7 +8021,7 @@ type RecordedResponse struct {
 
 func (x *RecordedResponse) Reset() {
 	*x = RecordedResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7942,7 +8033,7 @@ func (x *RecordedResponse) String() string {
 func (*RecordedResponse) ProtoMessage() {}
 
 func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7955,7 +8046,7 @@ func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedResponse.ProtoReflect.Descriptor instead.
 func (*RecordedResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *RecordedResponse) GetRecorded() []byte {
@@ -8039,7 +8130,7 @@ type DecisionSummary struct {
 
 func (x *DecisionSummary) Reset() {
 	*x = DecisionSummary{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8051,7 +8142,7 @@ func (x *DecisionSummary) String() string {
 func (*DecisionSummary) ProtoMessage() {}
 
 func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8064,7 +8155,7 @@ func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionSummary.ProtoReflect.Descriptor instead.
 func (*DecisionSummary) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *DecisionSummary) GetId() string {
@@ -8280,7 +8371,7 @@ type LapsedProxy struct {
 
 func (x *LapsedProxy) Reset() {
 	*x = LapsedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8292,7 +8383,7 @@ func (x *LapsedProxy) String() string {
 func (*LapsedProxy) ProtoMessage() {}
 
 func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8305,7 +8396,7 @@ func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapsedProxy.ProtoReflect.Descriptor instead.
 func (*LapsedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *LapsedProxy) GetParticipant() string {
@@ -8349,7 +8440,7 @@ type RecordedProxy struct {
 
 func (x *RecordedProxy) Reset() {
 	*x = RecordedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8361,7 +8452,7 @@ func (x *RecordedProxy) String() string {
 func (*RecordedProxy) ProtoMessage() {}
 
 func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8374,7 +8465,7 @@ func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedProxy.ProtoReflect.Descriptor instead.
 func (*RecordedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *RecordedProxy) GetParticipant() string {
@@ -8404,7 +8495,7 @@ type WordingView struct {
 
 func (x *WordingView) Reset() {
 	*x = WordingView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8416,7 +8507,7 @@ func (x *WordingView) String() string {
 func (*WordingView) ProtoMessage() {}
 
 func (x *WordingView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8429,7 +8520,7 @@ func (x *WordingView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordingView.ProtoReflect.Descriptor instead.
 func (*WordingView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *WordingView) GetTitle() string {
@@ -8463,7 +8554,7 @@ type AttachmentView struct {
 
 func (x *AttachmentView) Reset() {
 	*x = AttachmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8475,7 +8566,7 @@ func (x *AttachmentView) String() string {
 func (*AttachmentView) ProtoMessage() {}
 
 func (x *AttachmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8488,7 +8579,7 @@ func (x *AttachmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachmentView.ProtoReflect.Descriptor instead.
 func (*AttachmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *AttachmentView) GetNumber() uint32 {
@@ -8536,7 +8627,7 @@ type CircleView struct {
 
 func (x *CircleView) Reset() {
 	*x = CircleView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8548,7 +8639,7 @@ func (x *CircleView) String() string {
 func (*CircleView) ProtoMessage() {}
 
 func (x *CircleView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8561,7 +8652,7 @@ func (x *CircleView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CircleView.ProtoReflect.Descriptor instead.
 func (*CircleView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *CircleView) GetForm() v1.CircleForm {
@@ -8613,7 +8704,7 @@ type FloorView struct {
 
 func (x *FloorView) Reset() {
 	*x = FloorView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8625,7 +8716,7 @@ func (x *FloorView) String() string {
 func (*FloorView) ProtoMessage() {}
 
 func (x *FloorView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8638,7 +8729,7 @@ func (x *FloorView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorView.ProtoReflect.Descriptor instead.
 func (*FloorView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *FloorView) GetSpeaking() string {
@@ -8695,7 +8786,7 @@ type TalkTime struct {
 
 func (x *TalkTime) Reset() {
 	*x = TalkTime{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8707,7 +8798,7 @@ func (x *TalkTime) String() string {
 func (*TalkTime) ProtoMessage() {}
 
 func (x *TalkTime) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8720,7 +8811,7 @@ func (x *TalkTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TalkTime.ProtoReflect.Descriptor instead.
 func (*TalkTime) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *TalkTime) GetWho() string {
@@ -8777,7 +8868,7 @@ type AmendmentView struct {
 
 func (x *AmendmentView) Reset() {
 	*x = AmendmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8789,7 +8880,7 @@ func (x *AmendmentView) String() string {
 func (*AmendmentView) ProtoMessage() {}
 
 func (x *AmendmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8802,7 +8893,7 @@ func (x *AmendmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendmentView.ProtoReflect.Descriptor instead.
 func (*AmendmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *AmendmentView) GetText() string {
@@ -8864,7 +8955,7 @@ type CountView struct {
 
 func (x *CountView) Reset() {
 	*x = CountView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8876,7 +8967,7 @@ func (x *CountView) String() string {
 func (*CountView) ProtoMessage() {}
 
 func (x *CountView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8889,7 +8980,7 @@ func (x *CountView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountView.ProtoReflect.Descriptor instead.
 func (*CountView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *CountView) GetQuorumNeeded() uint32 {
@@ -8956,7 +9047,7 @@ type QuorumView struct {
 
 func (x *QuorumView) Reset() {
 	*x = QuorumView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8968,7 +9059,7 @@ func (x *QuorumView) String() string {
 func (*QuorumView) ProtoMessage() {}
 
 func (x *QuorumView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8981,7 +9072,7 @@ func (x *QuorumView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumView.ProtoReflect.Descriptor instead.
 func (*QuorumView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *QuorumView) GetConstituency() string {
@@ -9021,7 +9112,7 @@ type QuorumNowView struct {
 
 func (x *QuorumNowView) Reset() {
 	*x = QuorumNowView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9033,7 +9124,7 @@ func (x *QuorumNowView) String() string {
 func (*QuorumNowView) ProtoMessage() {}
 
 func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9046,7 +9137,7 @@ func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumNowView.ProtoReflect.Descriptor instead.
 func (*QuorumNowView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *QuorumNowView) GetConstituency() string {
@@ -9094,7 +9185,7 @@ type ConditionView struct {
 
 func (x *ConditionView) Reset() {
 	*x = ConditionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9106,7 +9197,7 @@ func (x *ConditionView) String() string {
 func (*ConditionView) ProtoMessage() {}
 
 func (x *ConditionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9119,7 +9210,7 @@ func (x *ConditionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConditionView.ProtoReflect.Descriptor instead.
 func (*ConditionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ConditionView) GetOf() []string {
@@ -9193,7 +9284,7 @@ type GetTutoringRequest struct {
 
 func (x *GetTutoringRequest) Reset() {
 	*x = GetTutoringRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9205,7 +9296,7 @@ func (x *GetTutoringRequest) String() string {
 func (*GetTutoringRequest) ProtoMessage() {}
 
 func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9218,7 +9309,7 @@ func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringRequest.ProtoReflect.Descriptor instead.
 func (*GetTutoringRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *GetTutoringRequest) GetWorkspace() string {
@@ -9280,7 +9371,7 @@ type GetTutoringResponse struct {
 
 func (x *GetTutoringResponse) Reset() {
 	*x = GetTutoringResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9292,7 +9383,7 @@ func (x *GetTutoringResponse) String() string {
 func (*GetTutoringResponse) ProtoMessage() {}
 
 func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9305,7 +9396,7 @@ func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringResponse.ProtoReflect.Descriptor instead.
 func (*GetTutoringResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *GetTutoringResponse) GetTutor() string {
@@ -9354,7 +9445,7 @@ type GetOwnBallotsRequest struct {
 
 func (x *GetOwnBallotsRequest) Reset() {
 	*x = GetOwnBallotsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9366,7 +9457,7 @@ func (x *GetOwnBallotsRequest) String() string {
 func (*GetOwnBallotsRequest) ProtoMessage() {}
 
 func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9379,7 +9470,7 @@ func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsRequest.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *GetOwnBallotsRequest) GetWorkspace() string {
@@ -9427,7 +9518,7 @@ type GetOwnBallotsResponse struct {
 
 func (x *GetOwnBallotsResponse) Reset() {
 	*x = GetOwnBallotsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9439,7 +9530,7 @@ func (x *GetOwnBallotsResponse) String() string {
 func (*GetOwnBallotsResponse) ProtoMessage() {}
 
 func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9452,7 +9543,7 @@ func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsResponse.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *GetOwnBallotsResponse) GetBallots() []*OwnBallot {
@@ -9500,7 +9591,7 @@ type OwnLines struct {
 
 func (x *OwnLines) Reset() {
 	*x = OwnLines{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9512,7 +9603,7 @@ func (x *OwnLines) String() string {
 func (*OwnLines) ProtoMessage() {}
 
 func (x *OwnLines) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9525,7 +9616,7 @@ func (x *OwnLines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnLines.ProtoReflect.Descriptor instead.
 func (*OwnLines) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *OwnLines) GetDecision() string {
@@ -9596,7 +9687,7 @@ type OwnBallot struct {
 
 func (x *OwnBallot) Reset() {
 	*x = OwnBallot{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9608,7 +9699,7 @@ func (x *OwnBallot) String() string {
 func (*OwnBallot) ProtoMessage() {}
 
 func (x *OwnBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9621,7 +9712,7 @@ func (x *OwnBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnBallot.ProtoReflect.Descriptor instead.
 func (*OwnBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{91}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *OwnBallot) GetDecision() string {
@@ -10387,10 +10478,17 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12 \n" +
-	"\vparticipant\x18\x03 \x01(\tR\vparticipant\"Z\n" +
+	"\vparticipant\x18\x03 \x01(\tR\vparticipant\"\x94\x01\n" +
 	"\rOfOneResponse\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x123\n" +
-	"\aentries\x18\x02 \x03(\v2\x19.tavolo.api.v1.OfOneEntryR\aentries\"\xce\x01\n" +
+	"\aentries\x18\x02 \x03(\v2\x19.tavolo.api.v1.OfOneEntryR\aentries\x128\n" +
+	"\bmentions\x18\xb6\a \x03(\v2\x1b.tavolo.api.v1.OfOneMentionR\bmentions\"\xa1\x01\n" +
+	"\fOfOneMention\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04text\x18\x02 \x01(\tR\x04text\x12\x18\n" +
+	"\asession\x18\x03 \x01(\tR\asession\x12#\n" +
+	"\rsession_title\x18\x04 \x01(\tR\fsessionTitle\x12*\n" +
+	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xce\x01\n" +
 	"\n" +
 	"OfOneEntry\x12*\n" +
 	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x14\n" +
@@ -10640,7 +10738,7 @@ func file_tavolo_api_v1_record_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_api_v1_record_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 96)
+var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 97)
 var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(SessionPhase)(0),                 // 0: tavolo.api.v1.SessionPhase
 	(WaitingKind)(0),                  // 1: tavolo.api.v1.WaitingKind
@@ -10713,325 +10811,328 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(*WordsOfResponse)(nil),           // 68: tavolo.api.v1.WordsOfResponse
 	(*OfOneRequest)(nil),              // 69: tavolo.api.v1.OfOneRequest
 	(*OfOneResponse)(nil),             // 70: tavolo.api.v1.OfOneResponse
-	(*OfOneEntry)(nil),                // 71: tavolo.api.v1.OfOneEntry
-	(*OfOneText)(nil),                 // 72: tavolo.api.v1.OfOneText
-	(*LotRequest)(nil),                // 73: tavolo.api.v1.LotRequest
-	(*LotResponse)(nil),               // 74: tavolo.api.v1.LotResponse
-	(*LeadsRequest)(nil),              // 75: tavolo.api.v1.LeadsRequest
-	(*LeadsResponse)(nil),             // 76: tavolo.api.v1.LeadsResponse
-	(*RecordedRequest)(nil),           // 77: tavolo.api.v1.RecordedRequest
-	(*RecordedResponse)(nil),          // 78: tavolo.api.v1.RecordedResponse
-	(*DecisionSummary)(nil),           // 79: tavolo.api.v1.DecisionSummary
-	(*LapsedProxy)(nil),               // 80: tavolo.api.v1.LapsedProxy
-	(*RecordedProxy)(nil),             // 81: tavolo.api.v1.RecordedProxy
-	(*WordingView)(nil),               // 82: tavolo.api.v1.WordingView
-	(*AttachmentView)(nil),            // 83: tavolo.api.v1.AttachmentView
-	(*CircleView)(nil),                // 84: tavolo.api.v1.CircleView
-	(*FloorView)(nil),                 // 85: tavolo.api.v1.FloorView
-	(*TalkTime)(nil),                  // 86: tavolo.api.v1.TalkTime
-	(*AmendmentView)(nil),             // 87: tavolo.api.v1.AmendmentView
-	(*CountView)(nil),                 // 88: tavolo.api.v1.CountView
-	(*QuorumView)(nil),                // 89: tavolo.api.v1.QuorumView
-	(*QuorumNowView)(nil),             // 90: tavolo.api.v1.QuorumNowView
-	(*ConditionView)(nil),             // 91: tavolo.api.v1.ConditionView
-	(*GetTutoringRequest)(nil),        // 92: tavolo.api.v1.GetTutoringRequest
-	(*GetTutoringResponse)(nil),       // 93: tavolo.api.v1.GetTutoringResponse
-	(*GetOwnBallotsRequest)(nil),      // 94: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetOwnBallotsResponse)(nil),     // 95: tavolo.api.v1.GetOwnBallotsResponse
-	(*OwnLines)(nil),                  // 96: tavolo.api.v1.OwnLines
-	(*OwnBallot)(nil),                 // 97: tavolo.api.v1.OwnBallot
-	nil,                               // 98: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	nil,                               // 99: tavolo.api.v1.SessionView.UnnamedEntry
-	nil,                               // 100: tavolo.api.v1.DecisionView.UnnamedEntry
-	nil,                               // 101: tavolo.api.v1.RecordedRequest.KnownAsEntry
-	(*timestamppb.Timestamp)(nil),     // 102: google.protobuf.Timestamp
-	(v1.Scope)(0),                     // 103: tavolo.event.v1.Scope
-	(v1.Area)(0),                      // 104: tavolo.event.v1.Area
-	(v1.Stage)(0),                     // 105: tavolo.event.v1.Stage
-	(v1.TaskEnd)(0),                   // 106: tavolo.event.v1.TaskEnd
-	(*v1.Rule)(nil),                   // 107: tavolo.event.v1.Rule
-	(v1.LastWord)(0),                  // 108: tavolo.event.v1.LastWord
-	(v1.Office)(0),                    // 109: tavolo.event.v1.Office
-	(*v1.ConsentStated)(nil),          // 110: tavolo.event.v1.ConsentStated
-	(*MembershipEndView)(nil),         // 111: tavolo.api.v1.MembershipEndView
-	(*AnswerSource)(nil),              // 112: tavolo.api.v1.AnswerSource
-	(v1.SessionKind)(0),               // 113: tavolo.event.v1.SessionKind
-	(*MinutesView)(nil),               // 114: tavolo.api.v1.MinutesView
-	(*PreviousAgreement)(nil),         // 115: tavolo.api.v1.PreviousAgreement
-	(*ThemesView)(nil),                // 116: tavolo.api.v1.ThemesView
-	(*AttendanceCorrection)(nil),      // 117: tavolo.api.v1.AttendanceCorrection
-	(*ManagementView)(nil),            // 118: tavolo.api.v1.ManagementView
-	(v1.DocumentKind)(0),              // 119: tavolo.event.v1.DocumentKind
-	(v1.ItemPurpose)(0),               // 120: tavolo.event.v1.ItemPurpose
-	(*QuestionnaireView)(nil),         // 121: tavolo.api.v1.QuestionnaireView
-	(v1.ContributionKind)(0),          // 122: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                     // 123: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),                // 124: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),                // 125: tavolo.event.v1.Elector
-	(*v1.BallotCast)(nil),             // 126: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),            // 127: tavolo.event.v1.AdviceGiven
-	(v1.Outcome)(0),                   // 128: tavolo.event.v1.Outcome
-	(v1.OutcomeReason)(0),             // 129: tavolo.event.v1.OutcomeReason
-	(*v1.Tally)(nil),                  // 130: tavolo.event.v1.Tally
-	(v1.Round)(0),                     // 131: tavolo.event.v1.Round
-	(*v1.AgreementAnswers)(nil),       // 132: tavolo.event.v1.AgreementAnswers
-	(*ConfirmationView)(nil),          // 133: tavolo.api.v1.ConfirmationView
-	(*v11.Summary)(nil),               // 134: tavolo.feed.v1.Summary
-	(v1.Capacity)(0),                  // 135: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 136: tavolo.event.v1.Ratification
-	(v1.Matter)(0),                    // 137: tavolo.event.v1.Matter
-	(v1.Telling)(0),                   // 138: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 139: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 140: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 141: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 142: tavolo.event.v1.DisputeEnd
-	(OpenPointKind)(0),                // 143: tavolo.api.v1.OpenPointKind
-	(*ReportedStep)(nil),              // 144: tavolo.api.v1.ReportedStep
-	(*v1.ActRecorded)(nil),            // 145: tavolo.event.v1.ActRecorded
-	(v1.FollowUpStep)(0),              // 146: tavolo.event.v1.FollowUpStep
-	(v1.CircleForm)(0),                // 147: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 148: tavolo.event.v1.BallotOrigin
+	(*OfOneMention)(nil),              // 71: tavolo.api.v1.OfOneMention
+	(*OfOneEntry)(nil),                // 72: tavolo.api.v1.OfOneEntry
+	(*OfOneText)(nil),                 // 73: tavolo.api.v1.OfOneText
+	(*LotRequest)(nil),                // 74: tavolo.api.v1.LotRequest
+	(*LotResponse)(nil),               // 75: tavolo.api.v1.LotResponse
+	(*LeadsRequest)(nil),              // 76: tavolo.api.v1.LeadsRequest
+	(*LeadsResponse)(nil),             // 77: tavolo.api.v1.LeadsResponse
+	(*RecordedRequest)(nil),           // 78: tavolo.api.v1.RecordedRequest
+	(*RecordedResponse)(nil),          // 79: tavolo.api.v1.RecordedResponse
+	(*DecisionSummary)(nil),           // 80: tavolo.api.v1.DecisionSummary
+	(*LapsedProxy)(nil),               // 81: tavolo.api.v1.LapsedProxy
+	(*RecordedProxy)(nil),             // 82: tavolo.api.v1.RecordedProxy
+	(*WordingView)(nil),               // 83: tavolo.api.v1.WordingView
+	(*AttachmentView)(nil),            // 84: tavolo.api.v1.AttachmentView
+	(*CircleView)(nil),                // 85: tavolo.api.v1.CircleView
+	(*FloorView)(nil),                 // 86: tavolo.api.v1.FloorView
+	(*TalkTime)(nil),                  // 87: tavolo.api.v1.TalkTime
+	(*AmendmentView)(nil),             // 88: tavolo.api.v1.AmendmentView
+	(*CountView)(nil),                 // 89: tavolo.api.v1.CountView
+	(*QuorumView)(nil),                // 90: tavolo.api.v1.QuorumView
+	(*QuorumNowView)(nil),             // 91: tavolo.api.v1.QuorumNowView
+	(*ConditionView)(nil),             // 92: tavolo.api.v1.ConditionView
+	(*GetTutoringRequest)(nil),        // 93: tavolo.api.v1.GetTutoringRequest
+	(*GetTutoringResponse)(nil),       // 94: tavolo.api.v1.GetTutoringResponse
+	(*GetOwnBallotsRequest)(nil),      // 95: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetOwnBallotsResponse)(nil),     // 96: tavolo.api.v1.GetOwnBallotsResponse
+	(*OwnLines)(nil),                  // 97: tavolo.api.v1.OwnLines
+	(*OwnBallot)(nil),                 // 98: tavolo.api.v1.OwnBallot
+	nil,                               // 99: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	nil,                               // 100: tavolo.api.v1.SessionView.UnnamedEntry
+	nil,                               // 101: tavolo.api.v1.DecisionView.UnnamedEntry
+	nil,                               // 102: tavolo.api.v1.RecordedRequest.KnownAsEntry
+	(*timestamppb.Timestamp)(nil),     // 103: google.protobuf.Timestamp
+	(v1.Scope)(0),                     // 104: tavolo.event.v1.Scope
+	(v1.Area)(0),                      // 105: tavolo.event.v1.Area
+	(v1.Stage)(0),                     // 106: tavolo.event.v1.Stage
+	(v1.TaskEnd)(0),                   // 107: tavolo.event.v1.TaskEnd
+	(*v1.Rule)(nil),                   // 108: tavolo.event.v1.Rule
+	(v1.LastWord)(0),                  // 109: tavolo.event.v1.LastWord
+	(v1.Office)(0),                    // 110: tavolo.event.v1.Office
+	(*v1.ConsentStated)(nil),          // 111: tavolo.event.v1.ConsentStated
+	(*MembershipEndView)(nil),         // 112: tavolo.api.v1.MembershipEndView
+	(*AnswerSource)(nil),              // 113: tavolo.api.v1.AnswerSource
+	(v1.SessionKind)(0),               // 114: tavolo.event.v1.SessionKind
+	(*MinutesView)(nil),               // 115: tavolo.api.v1.MinutesView
+	(*PreviousAgreement)(nil),         // 116: tavolo.api.v1.PreviousAgreement
+	(*ThemesView)(nil),                // 117: tavolo.api.v1.ThemesView
+	(*AttendanceCorrection)(nil),      // 118: tavolo.api.v1.AttendanceCorrection
+	(*ManagementView)(nil),            // 119: tavolo.api.v1.ManagementView
+	(v1.DocumentKind)(0),              // 120: tavolo.event.v1.DocumentKind
+	(v1.ItemPurpose)(0),               // 121: tavolo.event.v1.ItemPurpose
+	(*QuestionnaireView)(nil),         // 122: tavolo.api.v1.QuestionnaireView
+	(v1.ContributionKind)(0),          // 123: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                     // 124: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),                // 125: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),                // 126: tavolo.event.v1.Elector
+	(*v1.BallotCast)(nil),             // 127: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),            // 128: tavolo.event.v1.AdviceGiven
+	(v1.Outcome)(0),                   // 129: tavolo.event.v1.Outcome
+	(v1.OutcomeReason)(0),             // 130: tavolo.event.v1.OutcomeReason
+	(*v1.Tally)(nil),                  // 131: tavolo.event.v1.Tally
+	(v1.Round)(0),                     // 132: tavolo.event.v1.Round
+	(*v1.AgreementAnswers)(nil),       // 133: tavolo.event.v1.AgreementAnswers
+	(*ConfirmationView)(nil),          // 134: tavolo.api.v1.ConfirmationView
+	(*v11.Summary)(nil),               // 135: tavolo.feed.v1.Summary
+	(v1.Capacity)(0),                  // 136: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 137: tavolo.event.v1.Ratification
+	(v1.Matter)(0),                    // 138: tavolo.event.v1.Matter
+	(v1.Telling)(0),                   // 139: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 140: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 141: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 142: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 143: tavolo.event.v1.DisputeEnd
+	(OpenPointKind)(0),                // 144: tavolo.api.v1.OpenPointKind
+	(*ReportedStep)(nil),              // 145: tavolo.api.v1.ReportedStep
+	(*v1.ActRecorded)(nil),            // 146: tavolo.event.v1.ActRecorded
+	(v1.FollowUpStep)(0),              // 147: tavolo.event.v1.FollowUpStep
+	(v1.CircleForm)(0),                // 148: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 149: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
-	102, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
-	102, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
+	103, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
+	103, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
 	10,  // 2: tavolo.api.v1.ListWorkspacesResponse.workspaces:type_name -> tavolo.api.v1.WorkspaceView
 	8,   // 3: tavolo.api.v1.ListWorkspacesResponse.partitions:type_name -> tavolo.api.v1.PartitionView
 	9,   // 4: tavolo.api.v1.PartitionView.areas:type_name -> tavolo.api.v1.MacroAreaView
 	14,  // 5: tavolo.api.v1.WorkspaceView.initiatives:type_name -> tavolo.api.v1.InitiativeSummary
-	102, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
-	102, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
-	102, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
+	103, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
+	103, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
+	103, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
 	13,  // 9: tavolo.api.v1.StandingResponse.standings:type_name -> tavolo.api.v1.Standing
-	102, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
-	103, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
-	104, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
-	105, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
-	102, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
+	103, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
+	104, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
+	105, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
+	106, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
+	103, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
 	14,  // 15: tavolo.api.v1.InitiativeView.initiative:type_name -> tavolo.api.v1.InitiativeSummary
 	21,  // 16: tavolo.api.v1.InitiativeView.participants:type_name -> tavolo.api.v1.ParticipantView
 	23,  // 17: tavolo.api.v1.InitiativeView.sessions:type_name -> tavolo.api.v1.SessionSummary
 	37,  // 18: tavolo.api.v1.InitiativeView.items:type_name -> tavolo.api.v1.ItemView
-	79,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
+	80,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
 	20,  // 20: tavolo.api.v1.InitiativeView.unlogged:type_name -> tavolo.api.v1.UnloggedView
 	19,  // 21: tavolo.api.v1.InitiativeView.sides:type_name -> tavolo.api.v1.SideView
 	18,  // 22: tavolo.api.v1.InitiativeView.standing_rules:type_name -> tavolo.api.v1.StandingRuleView
 	17,  // 23: tavolo.api.v1.InitiativeView.tasks:type_name -> tavolo.api.v1.TaskView
-	106, // 24: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
-	102, // 25: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
-	102, // 26: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
-	102, // 27: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
-	107, // 28: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
-	102, // 29: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
-	108, // 30: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
-	102, // 31: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
-	109, // 32: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
-	110, // 33: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
-	102, // 34: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
-	102, // 35: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
+	107, // 24: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
+	103, // 25: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
+	103, // 26: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
+	103, // 27: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
+	108, // 28: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
+	103, // 29: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
+	109, // 30: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
+	103, // 31: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
+	110, // 32: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
+	111, // 33: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
+	103, // 34: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
+	103, // 35: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
 	22,  // 36: tavolo.api.v1.ParticipantView.delegation:type_name -> tavolo.api.v1.DelegationView
-	102, // 37: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
-	111, // 38: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
-	112, // 39: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
-	98,  // 40: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	113, // 41: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
+	103, // 37: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
+	112, // 38: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
+	113, // 39: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
+	99,  // 40: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	114, // 41: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
 	0,   // 42: tavolo.api.v1.SessionSummary.phase:type_name -> tavolo.api.v1.SessionPhase
-	102, // 43: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
-	102, // 44: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
-	102, // 45: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	102, // 46: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
-	102, // 47: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
-	114, // 48: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
+	103, // 43: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
+	103, // 44: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
+	103, // 45: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	103, // 46: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
+	103, // 47: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
+	115, // 48: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
 	23,  // 49: tavolo.api.v1.MinutesFrame.next:type_name -> tavolo.api.v1.SessionSummary
 	17,  // 50: tavolo.api.v1.MinutesFrame.later_tasks:type_name -> tavolo.api.v1.TaskView
 	58,  // 51: tavolo.api.v1.MinutesFrame.outcomes_at_close:type_name -> tavolo.api.v1.OpenPoint
 	23,  // 52: tavolo.api.v1.SessionView.session:type_name -> tavolo.api.v1.SessionSummary
 	21,  // 53: tavolo.api.v1.SessionView.seats:type_name -> tavolo.api.v1.ParticipantView
 	37,  // 54: tavolo.api.v1.SessionView.items:type_name -> tavolo.api.v1.ItemView
-	85,  // 55: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
-	86,  // 56: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
+	86,  // 55: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
+	87,  // 56: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
 	19,  // 57: tavolo.api.v1.SessionView.sides:type_name -> tavolo.api.v1.SideView
 	33,  // 58: tavolo.api.v1.SessionView.lead:type_name -> tavolo.api.v1.LeadView
 	36,  // 59: tavolo.api.v1.SessionView.waiting:type_name -> tavolo.api.v1.Waiting
-	99,  // 60: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
+	100, // 60: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
 	17,  // 61: tavolo.api.v1.SessionView.tasks:type_name -> tavolo.api.v1.TaskView
-	84,  // 62: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
-	102, // 63: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
+	85,  // 62: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
+	103, // 63: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
 	30,  // 64: tavolo.api.v1.SessionView.writing:type_name -> tavolo.api.v1.WritingView
 	31,  // 65: tavolo.api.v1.SessionView.forms:type_name -> tavolo.api.v1.FormView
 	32,  // 66: tavolo.api.v1.SessionView.documents:type_name -> tavolo.api.v1.DocumentView
 	27,  // 67: tavolo.api.v1.SessionView.dates:type_name -> tavolo.api.v1.DatesView
 	23,  // 68: tavolo.api.v1.SessionView.previous_minutes:type_name -> tavolo.api.v1.SessionSummary
-	115, // 69: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
+	116, // 69: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
 	18,  // 70: tavolo.api.v1.SessionView.usual_rule:type_name -> tavolo.api.v1.StandingRuleView
 	38,  // 71: tavolo.api.v1.SessionView.questionnaires:type_name -> tavolo.api.v1.ItemSource
-	116, // 72: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
-	117, // 73: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
+	117, // 72: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
+	118, // 73: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
 	25,  // 74: tavolo.api.v1.SessionView.minutes_frame:type_name -> tavolo.api.v1.MinutesFrame
 	58,  // 75: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
 	23,  // 76: tavolo.api.v1.SessionView.earlier_minutes:type_name -> tavolo.api.v1.SessionSummary
-	118, // 77: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
+	119, // 77: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
 	28,  // 78: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
-	102, // 79: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
+	103, // 79: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
 	29,  // 80: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
-	102, // 81: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
-	102, // 82: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
-	102, // 83: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
-	102, // 84: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
-	119, // 85: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
-	102, // 86: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
+	103, // 81: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
+	103, // 82: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
+	103, // 83: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
+	103, // 84: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
+	120, // 85: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
+	103, // 86: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
 	3,   // 87: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
 	34,  // 88: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
 	35,  // 89: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
-	102, // 90: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
+	103, // 90: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
 	1,   // 91: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
-	102, // 92: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
+	103, // 92: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
 	2,   // 93: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
 	40,  // 94: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
 	44,  // 95: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
-	82,  // 96: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
-	83,  // 97: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
-	120, // 98: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	102, // 99: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
-	102, // 100: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
+	83,  // 96: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
+	84,  // 97: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
+	121, // 98: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	103, // 99: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
+	103, // 100: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
 	39,  // 101: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
 	38,  // 102: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
-	121, // 103: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
-	102, // 104: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
-	122, // 105: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
-	123, // 106: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
-	102, // 107: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
-	102, // 108: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
+	122, // 103: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
+	103, // 104: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
+	123, // 105: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
+	124, // 106: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
+	103, // 107: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
+	103, // 108: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
 	3,   // 109: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
 	40,  // 110: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
-	102, // 111: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
+	103, // 111: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
 	4,   // 112: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
-	124, // 113: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
-	125, // 114: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
-	126, // 115: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
-	127, // 116: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
-	128, // 117: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
-	129, // 118: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	130, // 119: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
-	102, // 120: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
-	102, // 121: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
-	102, // 122: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
+	125, // 113: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
+	126, // 114: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
+	127, // 115: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
+	128, // 116: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
+	129, // 117: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
+	130, // 118: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	131, // 119: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
+	103, // 120: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
+	103, // 121: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
+	103, // 122: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
 	59,  // 123: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
-	125, // 124: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
-	131, // 125: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
-	87,  // 126: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
-	88,  // 127: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
+	126, // 124: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
+	132, // 125: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
+	88,  // 126: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
+	89,  // 127: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
 	57,  // 128: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
 	54,  // 129: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
-	102, // 130: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
+	103, // 130: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
 	19,  // 131: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
 	18,  // 132: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	132, // 133: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	128, // 134: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	100, // 135: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
+	133, // 133: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
+	129, // 134: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	101, // 135: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
 	53,  // 136: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
 	51,  // 137: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
 	52,  // 138: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
 	50,  // 139: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
-	90,  // 140: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
+	91,  // 140: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
 	49,  // 141: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
 	56,  // 142: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
 	47,  // 143: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
 	45,  // 144: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
 	46,  // 145: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
-	133, // 146: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	80,  // 147: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
+	134, // 146: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	81,  // 147: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
 	38,  // 148: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
-	134, // 149: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
-	133, // 150: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
+	135, // 149: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
+	134, // 150: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
 	17,  // 151: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
 	59,  // 152: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
-	102, // 153: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	102, // 154: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	102, // 155: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	135, // 156: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	128, // 157: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	128, // 158: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	130, // 159: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	130, // 160: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	107, // 161: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	107, // 162: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	136, // 163: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	136, // 164: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	137, // 165: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	137, // 166: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	103, // 153: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	103, // 154: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	103, // 155: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	136, // 156: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	129, // 157: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	129, // 158: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	131, // 159: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	131, // 160: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	108, // 161: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	108, // 162: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	137, // 163: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	137, // 164: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	138, // 165: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	138, // 166: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
 	48,  // 167: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	102, // 168: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	138, // 169: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	139, // 170: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	102, // 171: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	102, // 172: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	102, // 173: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	103, // 168: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	139, // 169: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	140, // 170: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	103, // 171: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	103, // 172: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	103, // 173: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
 	55,  // 174: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	140, // 175: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	141, // 176: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	140, // 177: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	141, // 178: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	128, // 179: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	140, // 180: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	141, // 181: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	140, // 182: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	141, // 183: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	128, // 184: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	128, // 185: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	130, // 186: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	130, // 187: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	102, // 188: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	102, // 189: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	142, // 190: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	143, // 191: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	134, // 192: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	141, // 175: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	142, // 176: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	141, // 177: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	142, // 178: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	129, // 179: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	141, // 180: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	142, // 181: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	141, // 182: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	142, // 183: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	129, // 184: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	129, // 185: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	131, // 186: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	131, // 187: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	103, // 188: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	103, // 189: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	143, // 190: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	144, // 191: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	135, // 192: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
 	17,  // 193: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	144, // 194: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	145, // 195: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	102, // 196: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	146, // 197: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	119, // 198: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	145, // 194: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	146, // 195: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	103, // 196: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	147, // 197: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	120, // 198: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
 	23,  // 199: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
 	27,  // 200: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	71,  // 201: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	102, // 202: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	72,  // 203: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	101, // 204: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 205: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	128, // 206: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	102, // 207: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	102, // 208: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 209: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	102, // 210: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	102, // 211: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	81,  // 212: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	133, // 213: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	134, // 214: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	102, // 215: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	102, // 216: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	102, // 217: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	147, // 218: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	102, // 219: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	102, // 220: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	89,  // 221: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	91,  // 222: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	97,  // 223: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	96,  // 224: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	125, // 225: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	126, // 226: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	127, // 227: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	140, // 228: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	148, // 229: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	141, // 230: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	140, // 231: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	141, // 232: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	112, // 233: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	234, // [234:234] is the sub-list for method output_type
-	234, // [234:234] is the sub-list for method input_type
-	234, // [234:234] is the sub-list for extension type_name
-	234, // [234:234] is the sub-list for extension extendee
-	0,   // [0:234] is the sub-list for field type_name
+	72,  // 201: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	71,  // 202: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	103, // 203: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	103, // 204: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	73,  // 205: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	102, // 206: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 207: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	129, // 208: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	103, // 209: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	103, // 210: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 211: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	103, // 212: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	103, // 213: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	82,  // 214: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	134, // 215: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	135, // 216: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	103, // 217: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	103, // 218: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	103, // 219: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	148, // 220: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	103, // 221: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	103, // 222: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	90,  // 223: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	92,  // 224: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	98,  // 225: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	97,  // 226: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	126, // 227: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	127, // 228: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	128, // 229: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	141, // 230: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	149, // 231: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	142, // 232: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	141, // 233: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	142, // 234: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	113, // 235: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	236, // [236:236] is the sub-list for method output_type
+	236, // [236:236] is the sub-list for method input_type
+	236, // [236:236] is the sub-list for extension type_name
+	236, // [236:236] is the sub-list for extension extendee
+	0,   // [0:236] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }
@@ -11048,14 +11149,14 @@ func file_tavolo_api_v1_record_proto_init() {
 	file_tavolo_api_v1_themes_proto_init()
 	file_tavolo_api_v1_record_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_api_v1_record_proto_msgTypes[17].OneofWrappers = []any{}
-	file_tavolo_api_v1_record_proto_msgTypes[84].OneofWrappers = []any{}
+	file_tavolo_api_v1_record_proto_msgTypes[85].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_record_proto_rawDesc), len(file_tavolo_api_v1_record_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   96,
+			NumMessages:   97,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

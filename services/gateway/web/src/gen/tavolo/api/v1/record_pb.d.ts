@@ -4069,6 +4069,55 @@ export declare type OfOneResponseJson = {
    * @generated from field: repeated tavolo.api.v1.OfOneEntry entries = 2;
    */
   entries?: OfOneEntryJson[];
+
+  /**
+   * The group's texts that name the participant, oldest first.
+   *
+   * @generated from field: repeated tavolo.api.v1.OfOneMention mentions = 950;
+   */
+  mentions?: OfOneMentionJson[];
+};
+
+/**
+ * OfOneMention is a text of the group that names a participant.
+ *
+ * @generated from message tavolo.api.v1.OfOneMention
+ */
+export declare type OfOneMentionJson = {
+  /**
+   * What the text is: notes, meeting_title, item_title, wording or task.
+   *
+   * @generated from field: string kind = 1;
+   */
+  kind?: string;
+
+  /**
+   * The text; of notes, only the sentences about the participant. "[…]" stands for what the minutes hide of others.
+   *
+   * @generated from field: string text = 2;
+   */
+  text?: string;
+
+  /**
+   * Full id of the session. Empty: the text belongs to none.
+   *
+   * @generated from field: string session = 3;
+   */
+  session?: string;
+
+  /**
+   * Title of the session.
+   *
+   * @generated from field: string session_title = 4;
+   */
+  sessionTitle?: string;
+
+  /**
+   * When the session began or will begin; without a session, when the text was written. Unset: it has no day yet.
+   *
+   * @generated from field: google.protobuf.Timestamp at = 5;
+   */
+  at?: TimestampJson;
 };
 
 /**
