@@ -107,6 +107,9 @@ var GetHome = declareRPC[*v1.GetHomeRequest, *v1.HomeView]("GetHome")
 // GetHomeChange returns when an initiative last changed in a way that start pages may show.
 var GetHomeChange = declareRPC[*v1.GetHomeChangeRequest, *v1.HomeChange]("GetHomeChange")
 
+// ListWordings returns the wordings and titles that ForgetWording can delete.
+var ListWordings = declareRPC[*v1.ListWordingsRequest, *v1.ListWordingsResponse]("ListWordings")
+
 // GetOwnYear returns a participant's roles and proposals in one year.
 var GetOwnYear = declareRPC[*v1.GetOwnYearRequest, *v1.OwnYear]("GetOwnYear")
 

@@ -70,6 +70,7 @@ var sealedTexts = map[protoreflect.FullName]textRule{
 	"ContributionForgotten.reason": {ownedByActor, staysAsAccount},
 	"DocumentForgotten.reason":     {ownedByActor, staysAsAccount},
 	"NotesForgotten.reason":        {ownedByActor, staysAsAccount},
+	"WordingForgotten.reason":      {ownedByActor, staysAsAccount},
 
 	// Secrets of the server.
 	"DatesAsked.link":          {ownedByGroup, staysAsSecret},

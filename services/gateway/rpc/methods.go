@@ -112,6 +112,7 @@ var (
 
 	// ListUnloggedDecisions returns members' reports of decisions that were taken without being recorded in Tavolo.
 	ListUnloggedDecisions = apiQuery(query.ListUnloggedDecisions, noRedaction, logOutsiders(access.ReadOfGroup))
+	ListWordings          = apiQuery(query.ListWordings, noRedaction, logAdministrator(access.ReadOfGroup))
 	// ListOwnVisits returns what the caller recorded as an evaluator. logEvaluator("") keeps it out of the access log.
 	ListOwnVisits = apiQuery(query.ListOwnVisits, ownDataOnly, logEvaluator("")).preparedBy((*API).restrictToOwnVisits)
 )

@@ -2010,6 +2010,9 @@ type ListFindingsResponse struct {
 	// Only with other_machines: number of departments of other machines that the response does not count, because their
 	// files do not answer the request.
 	ReceivedLeftOut uint32 `protobuf:"varint,175,opt,name=received_left_out,json=receivedLeftOut,proto3" json:"received_left_out,omitempty"`
+	// How often an administrator has erased a wording or a title that was written in the period, on this machine. It is
+	// no finding.
+	WordingErasures uint32 `protobuf:"varint,900,opt,name=wording_erasures,json=wordingErasures,proto3" json:"wording_erasures,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -2082,6 +2085,13 @@ func (x *ListFindingsResponse) GetCounts() []*FindingCount {
 func (x *ListFindingsResponse) GetReceivedLeftOut() uint32 {
 	if x != nil {
 		return x.ReceivedLeftOut
+	}
+	return 0
+}
+
+func (x *ListFindingsResponse) GetWordingErasures() uint32 {
+	if x != nil {
+		return x.WordingErasures
 	}
 	return 0
 }
@@ -5037,14 +5047,15 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\acounted\x18\b \x01(\bR\acounted\x12\x17\n" +
 	"\x06latest\x18\xec\x04 \x01(\rR\x06latest\x12\x13\n" +
 	"\x04code\x18\xed\x04 \x01(\tR\x04code\x12&\n" +
-	"\x0ewith_questions\x18\xee\x04 \x01(\bR\rwithQuestions\"\xae\x02\n" +
+	"\x0ewith_questions\x18\xee\x04 \x01(\bR\rwithQuestions\"\xda\x02\n" +
 	"\x14ListFindingsResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x126\n" +
 	"\bfindings\x18\x03 \x03(\v2\x1a.tavolo.api.v1.FindingViewR\bfindings\x125\n" +
 	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x123\n" +
 	"\x06counts\x18\x05 \x03(\v2\x1b.tavolo.api.v1.FindingCountR\x06counts\x12+\n" +
-	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\"N\n" +
+	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\x12*\n" +
+	"\x10wording_erasures\x18\x84\a \x01(\rR\x0fwordingErasures\"N\n" +
 	"\fFindingCount\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\f\n" +

@@ -5226,9 +5226,9 @@ type CorrectionView struct {
 	Capacity v1.Capacity `protobuf:"varint,3,opt,name=capacity,proto3,enum=tavolo.event.v1.Capacity" json:"capacity,omitempty"`
 	// The reason given. Empty: none, or its words are gone.
 	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
-	// The question before.
+	// The question before. Empty outside the group.
 	QuestionBefore string `protobuf:"bytes,5,opt,name=question_before,json=questionBefore,proto3" json:"question_before,omitempty"`
-	// The question after.
+	// The question after. Empty outside the group.
 	QuestionAfter string `protobuf:"bytes,6,opt,name=question_after,json=questionAfter,proto3" json:"question_after,omitempty"`
 	// The outcome before.
 	OutcomeBefore v1.Outcome `protobuf:"varint,7,opt,name=outcome_before,json=outcomeBefore,proto3,enum=tavolo.event.v1.Outcome" json:"outcome_before,omitempty"`

@@ -153,6 +153,7 @@ type Command struct {
 	//	*Command_ForgetParticipant
 	//	*Command_ForgetContribution
 	//	*Command_ForgetDocument
+	//	*Command_ForgetWording
 	//	*Command_ReportRestore
 	//	*Command_StateRetention
 	//	*Command_ReportRetention
@@ -1231,6 +1232,15 @@ func (x *Command) GetForgetDocument() *ForgetDocument {
 	if x != nil {
 		if x, ok := x.Of.(*Command_ForgetDocument); ok {
 			return x.ForgetDocument
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetForgetWording() *ForgetWording {
+	if x != nil {
+		if x, ok := x.Of.(*Command_ForgetWording); ok {
+			return x.ForgetWording
 		}
 	}
 	return nil
@@ -2340,6 +2350,11 @@ type Command_ForgetDocument struct {
 	ForgetDocument *ForgetDocument `protobuf:"bytes,162,opt,name=forget_document,json=forgetDocument,proto3,oneof"`
 }
 
+type Command_ForgetWording struct {
+	// See ForgetWording.
+	ForgetWording *ForgetWording `protobuf:"bytes,900,opt,name=forget_wording,json=forgetWording,proto3,oneof"`
+}
+
 type Command_ReportRestore struct {
 	// See ReportRestore.
 	ReportRestore *ReportRestore `protobuf:"bytes,180,opt,name=report_restore,json=reportRestore,proto3,oneof"`
@@ -2870,6 +2885,8 @@ func (*Command_ForgetParticipant) isCommand_Of() {}
 func (*Command_ForgetContribution) isCommand_Of() {}
 
 func (*Command_ForgetDocument) isCommand_Of() {}
+
+func (*Command_ForgetWording) isCommand_Of() {}
 
 func (*Command_ReportRestore) isCommand_Of() {}
 
@@ -12224,7 +12241,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xeag\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xb6h\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -12356,6 +12373,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x12forget_participant\x18\xa0\x01 \x01(\v2$.tavolo.command.v1.ForgetParticipantH\x00R\x11forgetParticipant\x12Y\n" +
 	"\x13forget_contribution\x18\xa1\x01 \x01(\v2%.tavolo.command.v1.ForgetContributionH\x00R\x12forgetContribution\x12M\n" +
 	"\x0fforget_document\x18\xa2\x01 \x01(\v2!.tavolo.command.v1.ForgetDocumentH\x00R\x0eforgetDocument\x12J\n" +
+	"\x0eforget_wording\x18\x84\a \x01(\v2 .tavolo.command.v1.ForgetWordingH\x00R\rforgetWording\x12J\n" +
 	"\x0ereport_restore\x18\xb4\x01 \x01(\v2 .tavolo.command.v1.ReportRestoreH\x00R\rreportRestore\x12M\n" +
 	"\x0fstate_retention\x18\xc8\x01 \x01(\v2!.tavolo.command.v1.StateRetentionH\x00R\x0estateRetention\x12P\n" +
 	"\x10report_retention\x18\xc9\x01 \x01(\v2\".tavolo.command.v1.ReportRetentionH\x00R\x0freportRetention\x12K\n" +
@@ -13312,88 +13330,89 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*TakeBackOutcome)(nil),        // 134: tavolo.command.v1.TakeBackOutcome
 	(*AnswerAgreement)(nil),        // 135: tavolo.command.v1.AnswerAgreement
 	(*CountAgreementAnswers)(nil),  // 136: tavolo.command.v1.CountAgreementAnswers
-	(*PublishContact)(nil),         // 137: tavolo.command.v1.PublishContact
-	(*TakeBallotPaper)(nil),        // 138: tavolo.command.v1.TakeBallotPaper
-	(*UnlockBox)(nil),              // 139: tavolo.command.v1.UnlockBox
-	(*OpenQuestionnaire)(nil),      // 140: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 141: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 142: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 143: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 144: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 145: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 146: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 147: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 148: tavolo.command.v1.MoveClosingTime
-	(*CorrectWording)(nil),         // 149: tavolo.command.v1.CorrectWording
-	(*RemindRespondents)(nil),      // 150: tavolo.command.v1.RemindRespondents
-	(*MovePassage)(nil),            // 151: tavolo.command.v1.MovePassage
-	(*OpenInfluencePeriod)(nil),    // 152: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 153: tavolo.command.v1.CloseInfluencePeriod
-	(*SwitchInfluence)(nil),        // 154: tavolo.command.v1.SwitchInfluence
-	(*SubmitInfluence)(nil),        // 155: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 156: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 157: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 158: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 159: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 160: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 161: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 162: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 163: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 164: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 165: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 166: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 167: tavolo.command.v1.StateEndorsement
-	(*MarkItem)(nil),               // 168: tavolo.command.v1.MarkItem
-	(*AnswerCaution)(nil),          // 169: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 170: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 171: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 172: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 173: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 174: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 175: tavolo.command.v1.RecordFollowUp
-	(*NameManagement)(nil),         // 176: tavolo.command.v1.NameManagement
-	(*ChangeTask)(nil),             // 177: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 178: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 179: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 180: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 181: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 182: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 183: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 184: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 185: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 186: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 187: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 188: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 189: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 190: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 191: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 192: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 193: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 194: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 195: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 196: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 197: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 198: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 199: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 200: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 201: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 202: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 203: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 204: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 205: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 206: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 207: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 208: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 209: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 210: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 211: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 212: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 213: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 214: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 215: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 216: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 217: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 218: tavolo.event.v1.Round
+	(*ForgetWording)(nil),          // 137: tavolo.command.v1.ForgetWording
+	(*PublishContact)(nil),         // 138: tavolo.command.v1.PublishContact
+	(*TakeBallotPaper)(nil),        // 139: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 140: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 141: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 142: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 143: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 144: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 145: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 146: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 147: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 148: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 149: tavolo.command.v1.MoveClosingTime
+	(*CorrectWording)(nil),         // 150: tavolo.command.v1.CorrectWording
+	(*RemindRespondents)(nil),      // 151: tavolo.command.v1.RemindRespondents
+	(*MovePassage)(nil),            // 152: tavolo.command.v1.MovePassage
+	(*OpenInfluencePeriod)(nil),    // 153: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 154: tavolo.command.v1.CloseInfluencePeriod
+	(*SwitchInfluence)(nil),        // 155: tavolo.command.v1.SwitchInfluence
+	(*SubmitInfluence)(nil),        // 156: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 157: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 158: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 159: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 160: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 161: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 162: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 163: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 164: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 165: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 166: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 167: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 168: tavolo.command.v1.StateEndorsement
+	(*MarkItem)(nil),               // 169: tavolo.command.v1.MarkItem
+	(*AnswerCaution)(nil),          // 170: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 171: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 172: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 173: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 174: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 175: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 176: tavolo.command.v1.RecordFollowUp
+	(*NameManagement)(nil),         // 177: tavolo.command.v1.NameManagement
+	(*ChangeTask)(nil),             // 178: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 179: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 180: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 181: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 182: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 183: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 184: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 185: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 186: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 187: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 188: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 189: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 190: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 191: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 192: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 193: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 194: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 195: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 196: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 197: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 198: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 199: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 200: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 201: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 202: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 203: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 204: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 205: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 206: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 207: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 208: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 209: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 210: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 211: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 212: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 213: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 214: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 215: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 216: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 217: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 218: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 219: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	126, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -13502,201 +13521,202 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	118, // 103: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
 	119, // 104: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
 	120, // 105: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
-	10,  // 106: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
-	12,  // 107: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
-	13,  // 108: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
-	14,  // 109: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
-	137, // 110: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
-	11,  // 111: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
-	67,  // 112: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
-	68,  // 113: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
-	138, // 114: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
-	139, // 115: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
-	28,  // 116: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
-	29,  // 117: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	103, // 118: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	140, // 119: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	141, // 120: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	142, // 121: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	143, // 122: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	144, // 123: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	145, // 124: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	146, // 125: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	147, // 126: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	148, // 127: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	149, // 128: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
-	150, // 129: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
-	151, // 130: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
-	107, // 131: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	152, // 132: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	153, // 133: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	154, // 134: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
-	155, // 135: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	156, // 136: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	157, // 137: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	158, // 138: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	159, // 139: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	160, // 140: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	161, // 141: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	162, // 142: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	163, // 143: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	164, // 144: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	165, // 145: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	166, // 146: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	167, // 147: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	168, // 148: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
-	169, // 149: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	170, // 150: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
-	21,  // 151: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	171, // 152: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	172, // 153: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	173, // 154: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	174, // 155: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	175, // 156: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	176, // 157: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	177, // 158: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	178, // 159: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	179, // 160: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	180, // 161: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	181, // 162: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	182, // 163: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	183, // 164: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	184, // 165: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	185, // 166: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	74,  // 167: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	75,  // 168: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	24,  // 169: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	25,  // 170: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 171: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 172: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 173: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 174: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	121, // 175: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	186, // 176: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	6,   // 177: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	187, // 178: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	188, // 179: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	7,   // 180: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	189, // 181: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	122, // 182: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	190, // 183: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	191, // 184: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	192, // 185: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	192, // 186: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	127, // 187: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	193, // 188: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	194, // 189: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	192, // 190: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	194, // 191: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	192, // 192: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	195, // 193: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	196, // 194: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	197, // 195: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	192, // 196: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	195, // 197: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	196, // 198: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	197, // 199: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	18,  // 200: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	192, // 201: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	192, // 202: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	198, // 203: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	192, // 204: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	199, // 205: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	192, // 206: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	127, // 207: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	200, // 208: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	192, // 209: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	201, // 210: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	127, // 211: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	192, // 212: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	123, // 213: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	202, // 214: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	127, // 215: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	192, // 216: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	192, // 217: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	201, // 218: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	127, // 219: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	127, // 220: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	202, // 221: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	124, // 222: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	192, // 223: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	203, // 224: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	192, // 225: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	204, // 226: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	192, // 227: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	192, // 228: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	192, // 229: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	204, // 230: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	57,  // 231: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	57,  // 232: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	205, // 233: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	192, // 234: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	206, // 235: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	192, // 236: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	207, // 237: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	208, // 238: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	192, // 239: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	61,  // 240: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	192, // 241: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	192, // 242: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	208, // 243: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	127, // 244: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	125, // 245: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	209, // 246: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	210, // 247: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	190, // 248: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	191, // 249: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	211, // 250: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	212, // 251: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	213, // 252: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	213, // 253: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	214, // 254: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	192, // 255: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	192, // 256: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	192, // 257: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	192, // 258: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 259: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	192, // 260: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	192, // 261: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	192, // 262: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	215, // 263: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	192, // 264: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	192, // 265: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	192, // 266: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	198, // 267: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	192, // 268: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	192, // 269: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	216, // 270: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	192, // 271: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	201, // 272: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	127, // 273: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	192, // 274: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	192, // 275: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	217, // 276: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	192, // 277: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	192, // 278: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	127, // 279: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	192, // 280: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	192, // 281: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	127, // 282: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	127, // 283: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	192, // 284: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	192, // 285: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	205, // 286: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	192, // 287: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	192, // 288: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	205, // 289: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	192, // 290: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	218, // 291: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	192, // 292: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	192, // 293: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	192, // 294: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	192, // 295: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	296, // [296:296] is the sub-list for method output_type
-	296, // [296:296] is the sub-list for method input_type
-	296, // [296:296] is the sub-list for extension type_name
-	296, // [296:296] is the sub-list for extension extendee
-	0,   // [0:296] is the sub-list for field type_name
+	137, // 106: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
+	10,  // 107: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
+	12,  // 108: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
+	13,  // 109: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
+	14,  // 110: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
+	138, // 111: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
+	11,  // 112: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
+	67,  // 113: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
+	68,  // 114: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
+	139, // 115: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	140, // 116: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	28,  // 117: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
+	29,  // 118: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
+	103, // 119: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	141, // 120: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	142, // 121: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	143, // 122: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	144, // 123: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	145, // 124: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	146, // 125: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	147, // 126: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	148, // 127: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	149, // 128: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	150, // 129: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
+	151, // 130: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
+	152, // 131: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
+	107, // 132: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	153, // 133: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	154, // 134: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	155, // 135: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
+	156, // 136: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	157, // 137: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	158, // 138: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	159, // 139: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	160, // 140: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	161, // 141: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	162, // 142: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	163, // 143: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	164, // 144: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	165, // 145: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	166, // 146: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	167, // 147: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	168, // 148: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	169, // 149: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
+	170, // 150: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	171, // 151: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	21,  // 152: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	172, // 153: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	173, // 154: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	174, // 155: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	175, // 156: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	176, // 157: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	177, // 158: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	178, // 159: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	179, // 160: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	180, // 161: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	181, // 162: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	182, // 163: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	183, // 164: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	184, // 165: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	185, // 166: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	186, // 167: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	74,  // 168: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	75,  // 169: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	24,  // 170: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	25,  // 171: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 172: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 173: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 174: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 175: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	121, // 176: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	187, // 177: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	6,   // 178: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	188, // 179: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	189, // 180: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	7,   // 181: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	190, // 182: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	122, // 183: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	191, // 184: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	192, // 185: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	193, // 186: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	193, // 187: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	127, // 188: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	194, // 189: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	195, // 190: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	193, // 191: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	195, // 192: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	193, // 193: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	196, // 194: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	197, // 195: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	198, // 196: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	193, // 197: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	196, // 198: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	197, // 199: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	198, // 200: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	18,  // 201: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	193, // 202: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	193, // 203: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	199, // 204: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	193, // 205: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	200, // 206: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	193, // 207: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	127, // 208: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	201, // 209: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	193, // 210: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	202, // 211: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	127, // 212: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	193, // 213: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	123, // 214: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	203, // 215: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	127, // 216: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	193, // 217: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	193, // 218: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	202, // 219: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	127, // 220: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	127, // 221: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	203, // 222: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	124, // 223: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	193, // 224: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	204, // 225: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	193, // 226: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	205, // 227: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	193, // 228: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	193, // 229: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	193, // 230: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	205, // 231: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	57,  // 232: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	57,  // 233: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	206, // 234: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	193, // 235: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	207, // 236: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	193, // 237: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	208, // 238: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	209, // 239: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	193, // 240: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	61,  // 241: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	193, // 242: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	193, // 243: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	209, // 244: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	127, // 245: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	125, // 246: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	210, // 247: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	211, // 248: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	191, // 249: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	192, // 250: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	212, // 251: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	213, // 252: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	214, // 253: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	214, // 254: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	215, // 255: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	193, // 256: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	193, // 257: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	193, // 258: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	193, // 259: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 260: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	193, // 261: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	193, // 262: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	193, // 263: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	216, // 264: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	193, // 265: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	193, // 266: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	193, // 267: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	199, // 268: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	193, // 269: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	193, // 270: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	217, // 271: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	193, // 272: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	202, // 273: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	127, // 274: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	193, // 275: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	193, // 276: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	218, // 277: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	193, // 278: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	193, // 279: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	127, // 280: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	193, // 281: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	193, // 282: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	127, // 283: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	127, // 284: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	193, // 285: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	193, // 286: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	206, // 287: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	193, // 288: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	193, // 289: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	206, // 290: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	193, // 291: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	219, // 292: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	193, // 293: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	193, // 294: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	193, // 295: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	193, // 296: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	297, // [297:297] is the sub-list for method output_type
+	297, // [297:297] is the sub-list for method input_type
+	297, // [297:297] is the sub-list for extension type_name
+	297, // [297:297] is the sub-list for extension extendee
+	0,   // [0:297] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -13718,6 +13738,7 @@ func file_tavolo_command_v1_command_proto_init() {
 	file_tavolo_command_v1_source_proto_init()
 	file_tavolo_command_v1_text_proto_init()
 	file_tavolo_command_v1_visit_proto_init()
+	file_tavolo_command_v1_wording_proto_init()
 	file_tavolo_command_v1_command_proto_msgTypes[0].OneofWrappers = []any{
 		(*Command_FoundWorkspace)(nil),
 		(*Command_DescribeWorkspace)(nil),
@@ -13822,6 +13843,7 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_ForgetParticipant)(nil),
 		(*Command_ForgetContribution)(nil),
 		(*Command_ForgetDocument)(nil),
+		(*Command_ForgetWording)(nil),
 		(*Command_ReportRestore)(nil),
 		(*Command_StateRetention)(nil),
 		(*Command_ReportRetention)(nil),

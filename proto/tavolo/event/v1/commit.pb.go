@@ -410,6 +410,7 @@ type Event struct {
 	//	*Event_ParticipantForgotten
 	//	*Event_ContributionForgotten
 	//	*Event_DocumentForgotten
+	//	*Event_WordingForgotten
 	//	*Event_RestoreReported
 	//	*Event_RetentionStated
 	//	*Event_RetentionReported
@@ -1474,6 +1475,15 @@ func (x *Event) GetDocumentForgotten() *DocumentForgotten {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_DocumentForgotten); ok {
 			return x.DocumentForgotten
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetWordingForgotten() *WordingForgotten {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_WordingForgotten); ok {
+			return x.WordingForgotten
 		}
 	}
 	return nil
@@ -2608,6 +2618,11 @@ type Event_DocumentForgotten struct {
 	DocumentForgotten *DocumentForgotten `protobuf:"bytes,162,opt,name=document_forgotten,json=documentForgotten,proto3,oneof"`
 }
 
+type Event_WordingForgotten struct {
+	// See WordingForgotten.
+	WordingForgotten *WordingForgotten `protobuf:"bytes,900,opt,name=wording_forgotten,json=wordingForgotten,proto3,oneof"`
+}
+
 type Event_RestoreReported struct {
 	// See RestoreReported.
 	RestoreReported *RestoreReported `protobuf:"bytes,180,opt,name=restore_reported,json=restoreReported,proto3,oneof"`
@@ -3150,6 +3165,8 @@ func (*Event_ContributionForgotten) isEvent_Fact() {}
 
 func (*Event_DocumentForgotten) isEvent_Fact() {}
 
+func (*Event_WordingForgotten) isEvent_Fact() {}
+
 func (*Event_RestoreReported) isEvent_Fact() {}
 
 func (*Event_RetentionStated) isEvent_Fact() {}
@@ -3286,7 +3303,7 @@ var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1btavolo/event/v1/notes.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1btavolo/event/v1/notes.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -3304,7 +3321,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\x8aj\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\xddj\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12P\n" +
@@ -3429,7 +3446,8 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x0fdocument_hidden\x18z \x01(\v2\x1f.tavolo.event.v1.DocumentHiddenH\x00R\x0edocumentHidden\x12]\n" +
 	"\x15participant_forgotten\x18\xa0\x01 \x01(\v2%.tavolo.event.v1.ParticipantForgottenH\x00R\x14participantForgotten\x12`\n" +
 	"\x16contribution_forgotten\x18\xa1\x01 \x01(\v2&.tavolo.event.v1.ContributionForgottenH\x00R\x15contributionForgotten\x12T\n" +
-	"\x12document_forgotten\x18\xa2\x01 \x01(\v2\".tavolo.event.v1.DocumentForgottenH\x00R\x11documentForgotten\x12N\n" +
+	"\x12document_forgotten\x18\xa2\x01 \x01(\v2\".tavolo.event.v1.DocumentForgottenH\x00R\x11documentForgotten\x12Q\n" +
+	"\x11wording_forgotten\x18\x84\a \x01(\v2!.tavolo.event.v1.WordingForgottenH\x00R\x10wordingForgotten\x12N\n" +
 	"\x10restore_reported\x18\xb4\x01 \x01(\v2 .tavolo.event.v1.RestoreReportedH\x00R\x0frestoreReported\x12N\n" +
 	"\x10retention_stated\x18\xc8\x01 \x01(\v2 .tavolo.event.v1.RetentionStatedH\x00R\x0fretentionStated\x12T\n" +
 	"\x12retention_reported\x18\xc9\x01 \x01(\v2\".tavolo.event.v1.RetentionReportedH\x00R\x11retentionReported\x12I\n" +
@@ -3634,72 +3652,73 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*ParticipantForgotten)(nil),     // 108: tavolo.event.v1.ParticipantForgotten
 	(*ContributionForgotten)(nil),    // 109: tavolo.event.v1.ContributionForgotten
 	(*DocumentForgotten)(nil),        // 110: tavolo.event.v1.DocumentForgotten
-	(*RestoreReported)(nil),          // 111: tavolo.event.v1.RestoreReported
-	(*RetentionStated)(nil),          // 112: tavolo.event.v1.RetentionStated
-	(*RetentionReported)(nil),        // 113: tavolo.event.v1.RetentionReported
-	(*SmallCellsSet)(nil),            // 114: tavolo.event.v1.SmallCellsSet
-	(*ContactPublished)(nil),         // 115: tavolo.event.v1.ContactPublished
-	(*PaperCodeGiven)(nil),           // 116: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),       // 117: tavolo.event.v1.PaperCodeTakenBack
-	(*BallotPaperTaken)(nil),         // 118: tavolo.event.v1.BallotPaperTaken
-	(*BoxUnlocked)(nil),              // 119: tavolo.event.v1.BoxUnlocked
-	(*BallotClaimAnswered)(nil),      // 120: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),          // 121: tavolo.event.v1.BallotCorrected
-	(*SeatsMerged)(nil),              // 122: tavolo.event.v1.SeatsMerged
-	(*SeatsSplit)(nil),               // 123: tavolo.event.v1.SeatsSplit
-	(*ElectorMerged)(nil),            // 124: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),             // 125: tavolo.event.v1.ElectorSplit
-	(*DatesAnswerMerged)(nil),        // 126: tavolo.event.v1.DatesAnswerMerged
-	(*QuestionnaireCreated)(nil),     // 127: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),             // 128: tavolo.event.v1.QuestionsSet
-	(*QuestionnaireOpened)(nil),      // 129: tavolo.event.v1.QuestionnaireOpened
-	(*AnswersSubmitted)(nil),         // 130: tavolo.event.v1.AnswersSubmitted
-	(*AnswersWithdrawn)(nil),         // 131: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),      // 132: tavolo.event.v1.QuestionnaireClosed
-	(*QuestionnaireCancelled)(nil),   // 133: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),           // 134: tavolo.event.v1.ReplyPublished
-	(*RecipientsAdded)(nil),          // 135: tavolo.event.v1.RecipientsAdded
-	(*AnswerCodesGiven)(nil),         // 136: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),         // 137: tavolo.event.v1.ClosingTimeMoved
-	(*WordingCorrected)(nil),         // 138: tavolo.event.v1.WordingCorrected
-	(*ReminderRequested)(nil),        // 139: tavolo.event.v1.ReminderRequested
-	(*PassageMoved)(nil),             // 140: tavolo.event.v1.PassageMoved
-	(*ItemMarked)(nil),               // 141: tavolo.event.v1.ItemMarked
-	(*CautionAnswered)(nil),          // 142: tavolo.event.v1.CautionAnswered
-	(*PlacesPublished)(nil),          // 143: tavolo.event.v1.PlacesPublished
-	(*SourceLinked)(nil),             // 144: tavolo.event.v1.SourceLinked
-	(*SourcesConsulted)(nil),         // 145: tavolo.event.v1.SourcesConsulted
-	(*InfluencePeriodOpened)(nil),    // 146: tavolo.event.v1.InfluencePeriodOpened
-	(*InfluencePeriodClosed)(nil),    // 147: tavolo.event.v1.InfluencePeriodClosed
-	(*InfluenceSwitched)(nil),        // 148: tavolo.event.v1.InfluenceSwitched
-	(*ThemesRecorded)(nil),           // 149: tavolo.event.v1.ThemesRecorded
-	(*AnswerBoxReplaced)(nil),        // 150: tavolo.event.v1.AnswerBoxReplaced
-	(*SourcesStated)(nil),            // 151: tavolo.event.v1.SourcesStated
-	(*AnswerTextDeleted)(nil),        // 152: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),         // 153: tavolo.event.v1.AnswersForgotten
-	(*JointDocumentCreated)(nil),     // 154: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 155: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 156: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 157: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 158: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 159: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 160: tavolo.event.v1.DelegationSet
-	(*ConfirmationRequested)(nil),    // 161: tavolo.event.v1.ConfirmationRequested
-	(*DeadlineMissed)(nil),           // 162: tavolo.event.v1.DeadlineMissed
-	(*MemberAsked)(nil),              // 163: tavolo.event.v1.MemberAsked
-	(*ActTakenBack)(nil),             // 164: tavolo.event.v1.ActTakenBack
-	(*ManagementNamed)(nil),          // 165: tavolo.event.v1.ManagementNamed
-	(*TaskReviewed)(nil),             // 166: tavolo.event.v1.TaskReviewed
-	(*VisitRecorded)(nil),            // 167: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil),           // 168: tavolo.event.v1.VisitWithdrawn
-	(*MinutesAdopted)(nil),           // 169: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 170: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 171: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 172: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 173: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 174: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 175: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 176: tavolo.event.v1.WorkingGroupsAssigned
+	(*WordingForgotten)(nil),         // 111: tavolo.event.v1.WordingForgotten
+	(*RestoreReported)(nil),          // 112: tavolo.event.v1.RestoreReported
+	(*RetentionStated)(nil),          // 113: tavolo.event.v1.RetentionStated
+	(*RetentionReported)(nil),        // 114: tavolo.event.v1.RetentionReported
+	(*SmallCellsSet)(nil),            // 115: tavolo.event.v1.SmallCellsSet
+	(*ContactPublished)(nil),         // 116: tavolo.event.v1.ContactPublished
+	(*PaperCodeGiven)(nil),           // 117: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),       // 118: tavolo.event.v1.PaperCodeTakenBack
+	(*BallotPaperTaken)(nil),         // 119: tavolo.event.v1.BallotPaperTaken
+	(*BoxUnlocked)(nil),              // 120: tavolo.event.v1.BoxUnlocked
+	(*BallotClaimAnswered)(nil),      // 121: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),          // 122: tavolo.event.v1.BallotCorrected
+	(*SeatsMerged)(nil),              // 123: tavolo.event.v1.SeatsMerged
+	(*SeatsSplit)(nil),               // 124: tavolo.event.v1.SeatsSplit
+	(*ElectorMerged)(nil),            // 125: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),             // 126: tavolo.event.v1.ElectorSplit
+	(*DatesAnswerMerged)(nil),        // 127: tavolo.event.v1.DatesAnswerMerged
+	(*QuestionnaireCreated)(nil),     // 128: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),             // 129: tavolo.event.v1.QuestionsSet
+	(*QuestionnaireOpened)(nil),      // 130: tavolo.event.v1.QuestionnaireOpened
+	(*AnswersSubmitted)(nil),         // 131: tavolo.event.v1.AnswersSubmitted
+	(*AnswersWithdrawn)(nil),         // 132: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),      // 133: tavolo.event.v1.QuestionnaireClosed
+	(*QuestionnaireCancelled)(nil),   // 134: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),           // 135: tavolo.event.v1.ReplyPublished
+	(*RecipientsAdded)(nil),          // 136: tavolo.event.v1.RecipientsAdded
+	(*AnswerCodesGiven)(nil),         // 137: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),         // 138: tavolo.event.v1.ClosingTimeMoved
+	(*WordingCorrected)(nil),         // 139: tavolo.event.v1.WordingCorrected
+	(*ReminderRequested)(nil),        // 140: tavolo.event.v1.ReminderRequested
+	(*PassageMoved)(nil),             // 141: tavolo.event.v1.PassageMoved
+	(*ItemMarked)(nil),               // 142: tavolo.event.v1.ItemMarked
+	(*CautionAnswered)(nil),          // 143: tavolo.event.v1.CautionAnswered
+	(*PlacesPublished)(nil),          // 144: tavolo.event.v1.PlacesPublished
+	(*SourceLinked)(nil),             // 145: tavolo.event.v1.SourceLinked
+	(*SourcesConsulted)(nil),         // 146: tavolo.event.v1.SourcesConsulted
+	(*InfluencePeriodOpened)(nil),    // 147: tavolo.event.v1.InfluencePeriodOpened
+	(*InfluencePeriodClosed)(nil),    // 148: tavolo.event.v1.InfluencePeriodClosed
+	(*InfluenceSwitched)(nil),        // 149: tavolo.event.v1.InfluenceSwitched
+	(*ThemesRecorded)(nil),           // 150: tavolo.event.v1.ThemesRecorded
+	(*AnswerBoxReplaced)(nil),        // 151: tavolo.event.v1.AnswerBoxReplaced
+	(*SourcesStated)(nil),            // 152: tavolo.event.v1.SourcesStated
+	(*AnswerTextDeleted)(nil),        // 153: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),         // 154: tavolo.event.v1.AnswersForgotten
+	(*JointDocumentCreated)(nil),     // 155: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 156: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 157: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 158: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 159: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 160: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 161: tavolo.event.v1.DelegationSet
+	(*ConfirmationRequested)(nil),    // 162: tavolo.event.v1.ConfirmationRequested
+	(*DeadlineMissed)(nil),           // 163: tavolo.event.v1.DeadlineMissed
+	(*MemberAsked)(nil),              // 164: tavolo.event.v1.MemberAsked
+	(*ActTakenBack)(nil),             // 165: tavolo.event.v1.ActTakenBack
+	(*ManagementNamed)(nil),          // 166: tavolo.event.v1.ManagementNamed
+	(*TaskReviewed)(nil),             // 167: tavolo.event.v1.TaskReviewed
+	(*VisitRecorded)(nil),            // 168: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 169: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 170: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 171: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 172: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 173: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 174: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 175: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 176: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 177: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -3813,77 +3832,78 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	108, // 108: tavolo.event.v1.Event.participant_forgotten:type_name -> tavolo.event.v1.ParticipantForgotten
 	109, // 109: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
 	110, // 110: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
-	111, // 111: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
-	112, // 112: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
-	113, // 113: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
-	114, // 114: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
-	115, // 115: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
-	116, // 116: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
-	117, // 117: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
-	118, // 118: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
-	119, // 119: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
-	120, // 120: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
-	121, // 121: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
-	122, // 122: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
-	123, // 123: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
-	124, // 124: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
-	125, // 125: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	126, // 126: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	127, // 127: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	128, // 128: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	129, // 129: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	130, // 130: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	131, // 131: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	132, // 132: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	133, // 133: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	134, // 134: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	135, // 135: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	136, // 136: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	137, // 137: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	138, // 138: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
-	139, // 139: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
-	140, // 140: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
-	141, // 141: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
-	142, // 142: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
-	143, // 143: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
-	144, // 144: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	145, // 145: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	146, // 146: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	147, // 147: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	148, // 148: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
-	149, // 149: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	150, // 150: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	151, // 151: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	152, // 152: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
-	153, // 153: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
-	154, // 154: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	155, // 155: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	156, // 156: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	157, // 157: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	158, // 158: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	159, // 159: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	160, // 160: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	161, // 161: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
-	162, // 162: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	163, // 163: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
-	164, // 164: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
-	165, // 165: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
-	166, // 166: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	167, // 167: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	168, // 168: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	169, // 169: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	170, // 170: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	171, // 171: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	172, // 172: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	173, // 173: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	174, // 174: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	175, // 175: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	176, // 176: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	177, // [177:177] is the sub-list for method output_type
-	177, // [177:177] is the sub-list for method input_type
-	177, // [177:177] is the sub-list for extension type_name
-	177, // [177:177] is the sub-list for extension extendee
-	0,   // [0:177] is the sub-list for field type_name
+	111, // 111: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
+	112, // 112: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
+	113, // 113: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
+	114, // 114: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
+	115, // 115: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
+	116, // 116: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
+	117, // 117: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
+	118, // 118: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
+	119, // 119: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
+	120, // 120: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
+	121, // 121: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
+	122, // 122: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
+	123, // 123: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
+	124, // 124: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
+	125, // 125: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
+	126, // 126: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
+	127, // 127: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	128, // 128: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	129, // 129: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	130, // 130: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	131, // 131: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	132, // 132: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	133, // 133: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	134, // 134: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	135, // 135: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	136, // 136: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	137, // 137: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	138, // 138: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	139, // 139: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
+	140, // 140: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
+	141, // 141: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
+	142, // 142: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
+	143, // 143: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
+	144, // 144: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
+	145, // 145: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	146, // 146: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	147, // 147: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	148, // 148: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	149, // 149: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
+	150, // 150: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	151, // 151: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	152, // 152: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	153, // 153: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	154, // 154: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	155, // 155: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	156, // 156: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	157, // 157: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	158, // 158: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	159, // 159: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	160, // 160: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	161, // 161: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	162, // 162: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
+	163, // 163: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
+	164, // 164: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	165, // 165: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	166, // 166: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	167, // 167: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	168, // 168: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	169, // 169: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	170, // 170: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	171, // 171: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	172, // 172: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	173, // 173: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	174, // 174: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	175, // 175: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	176, // 176: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	177, // 177: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	178, // [178:178] is the sub-list for method output_type
+	178, // [178:178] is the sub-list for method input_type
+	178, // [178:178] is the sub-list for extension type_name
+	178, // [178:178] is the sub-list for extension extendee
+	0,   // [0:178] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -3908,6 +3928,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 	file_tavolo_event_v1_session_proto_init()
 	file_tavolo_event_v1_source_proto_init()
 	file_tavolo_event_v1_visit_proto_init()
+	file_tavolo_event_v1_wording_proto_init()
 	file_tavolo_event_v1_workspace_proto_init()
 	file_tavolo_event_v1_commit_proto_msgTypes[2].OneofWrappers = []any{
 		(*Event_WorkspaceFounded)(nil),
@@ -4016,6 +4037,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_ParticipantForgotten)(nil),
 		(*Event_ContributionForgotten)(nil),
 		(*Event_DocumentForgotten)(nil),
+		(*Event_WordingForgotten)(nil),
 		(*Event_RestoreReported)(nil),
 		(*Event_RetentionStated)(nil),
 		(*Event_RetentionReported)(nil),

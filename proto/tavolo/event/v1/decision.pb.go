@@ -2908,7 +2908,8 @@ type DecisionStruck struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The reason.
 	Reason *Sealed `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
-	// The note-taker undid or replaced an outcome during its meeting. There is no reason, and no finding.
+	// The note-taker undid or replaced an outcome during its meeting. There is no reason, and no finding. The keys of
+	// its wording and of its steps' reasons are destroyed.
 	TakenBack bool `protobuf:"varint,100,opt,name=taken_back,json=takenBack,proto3" json:"taken_back,omitempty"`
 	// Ids of the keys of the members' answers, which are destroyed.
 	DestroyedKeys [][]byte `protobuf:"bytes,101,rep,name=destroyed_keys,json=destroyedKeys,proto3" json:"destroyed_keys,omitempty"`

@@ -87,6 +87,8 @@ func (e *Event) DestroyedKeys() [][]byte {
 		return fact.ParagraphRemoved.GetDestroyedKeys()
 	case *Event_NotesForgotten:
 		return fact.NotesForgotten.GetDestroyedKeys()
+	case *Event_WordingForgotten:
+		return fact.WordingForgotten.GetDestroyedKeys()
 	}
 
 	return nil

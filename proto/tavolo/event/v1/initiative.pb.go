@@ -1428,7 +1428,9 @@ type TaskEnded struct {
 	// How the task ended.
 	End TaskEnd `protobuf:"varint,2,opt,name=end,proto3,enum=tavolo.event.v1.TaskEnd" json:"end,omitempty"`
 	// Only with TASK_END_GIVEN_BACK: pseudonym of the one participant who leaves a task of several. Empty: all do.
-	GivenBackBy   string `protobuf:"bytes,800,opt,name=given_back_by,json=givenBackBy,proto3" json:"given_back_by,omitempty"`
+	GivenBackBy string `protobuf:"bytes,800,opt,name=given_back_by,json=givenBackBy,proto3" json:"given_back_by,omitempty"`
+	// The task is dropped because its outcome was taken back. Its text, which often repeats the wording, is destroyed.
+	TakenBack     bool `protobuf:"varint,900,opt,name=taken_back,json=takenBack,proto3" json:"taken_back,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1482,6 +1484,13 @@ func (x *TaskEnded) GetGivenBackBy() string {
 		return x.GivenBackBy
 	}
 	return ""
+}
+
+func (x *TaskEnded) GetTakenBack() bool {
+	if x != nil {
+		return x.TakenBack
+	}
+	return false
 }
 
 // DelegationSet sets who represents an organisation in the initiative. It replaces the earlier delegation.
@@ -1633,11 +1642,13 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"\x04item\x18\x06 \x01(\tR\x04item\x12\x17\n" +
 	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
 	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\x12\x1c\n" +
-	"\tkeeps_end\x18\xa2\x06 \x01(\bR\bkeepsEnd\"t\n" +
+	"\tkeeps_end\x18\xa2\x06 \x01(\bR\bkeepsEnd\"\x94\x01\n" +
 	"\tTaskEnded\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12*\n" +
 	"\x03end\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.TaskEndR\x03end\x12#\n" +
-	"\rgiven_back_by\x18\xa0\x06 \x01(\tR\vgivenBackBy\"g\n" +
+	"\rgiven_back_by\x18\xa0\x06 \x01(\tR\vgivenBackBy\x12\x1e\n" +
+	"\n" +
+	"taken_back\x18\x84\a \x01(\bR\ttakenBack\"g\n" +
 	"\rDelegationSet\x12\"\n" +
 	"\forganisation\x18\x01 \x01(\tR\forganisation\x12\x14\n" +
 	"\x05seats\x18\x02 \x01(\rR\x05seats\x12\x1c\n" +

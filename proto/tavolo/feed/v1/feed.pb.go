@@ -109,8 +109,8 @@ func (EntryKind) EnumDescriptor() ([]byte, []int) {
 	return file_tavolo_feed_v1_feed_proto_rawDescGZIP(), []int{0}
 }
 
-// Entry reports one commit of a decision, with everything that was true when the commit was recorded. It never
-// changes: later events produce new entries.
+// Entry reports one commit of a decision, with everything that was true when the commit was recorded. Later events
+// produce new entries. Only its texts change: they are always those that stand now.
 type Entry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Permanent id, <workspace>:<sequence>, or <workspace>:<line>:<sequence> after the record was restored from a backup.
@@ -138,7 +138,8 @@ type Entry struct {
 	OccurredAt *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=occurred_at,json=occurredAt,proto3" json:"occurred_at,omitempty"`
 	// When the log accepted the commit.
 	RecordedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=recorded_at,json=recordedAt,proto3" json:"recorded_at,omitempty"`
-	// The question, in the group's words. Empty: not recorded, deleted, or the decision is not valid any more.
+	// The question, in the group's words as they stand now, or a note in brackets that it was withdrawn or erased. Empty:
+	// not recorded, or the entry says that the decision is not valid any more.
 	Question string `protobuf:"bytes,13,opt,name=question,proto3" json:"question,omitempty"`
 	// The rule in structured form. Absent: no rule was recorded before the vote, or the decision is not valid any more.
 	Rule *DecisionRule `protobuf:"bytes,14,opt,name=rule,proto3" json:"rule,omitempty"`

@@ -612,8 +612,10 @@ type FeedEntriesRequest struct {
 	// Returns the entries with these sequence numbers, in this order, and ignores the position and the limit.
 	Sequences []uint64 `protobuf:"varint,5,rep,packed,name=sequences,proto3" json:"sequences,omitempty"`
 	// Sequence numbers of entries that the caller has cached. The response only contains those of them that are
-	// withheld now.
-	Cached        []uint64 `protobuf:"varint,6,rep,packed,name=cached,proto3" json:"cached,omitempty"`
+	// withheld now, or whose texts have changed after `cached_as_of`.
+	Cached []uint64 `protobuf:"varint,6,rep,packed,name=cached,proto3" json:"cached,omitempty"`
+	// The lowest FeedEntriesResponse.sequence of the responses from which the cached entries come.
+	CachedAsOf    uint64 `protobuf:"varint,900,opt,name=cached_as_of,json=cachedAsOf,proto3" json:"cached_as_of,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -688,6 +690,13 @@ func (x *FeedEntriesRequest) GetCached() []uint64 {
 		return x.Cached
 	}
 	return nil
+}
+
+func (x *FeedEntriesRequest) GetCachedAsOf() uint64 {
+	if x != nil {
+		return x.CachedAsOf
+	}
+	return 0
 }
 
 // FeedEntriesResponse holds entries in the order of publication.
@@ -1900,14 +1909,16 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\x01n\x18\x01 \x01(\x04R\x01n\x12\x14\n" +
 	"\x05entry\x18\x02 \x01(\tR\x05entry\x12\x16\n" +
 	"\x06status\x18\x03 \x01(\rR\x06status\x12*\n" +
-	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xcc\x01\n" +
+	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xef\x01\n" +
 	"\x12FeedEntriesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12%\n" +
 	"\x0eafter_released\x18\x02 \x01(\x04R\rafterReleased\x12%\n" +
 	"\x0eafter_sequence\x18\x03 \x01(\x04R\rafterSequence\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x1c\n" +
 	"\tsequences\x18\x05 \x03(\x04R\tsequences\x12\x16\n" +
-	"\x06cached\x18\x06 \x03(\x04R\x06cached\"\xeb\x01\n" +
+	"\x06cached\x18\x06 \x03(\x04R\x06cached\x12!\n" +
+	"\fcached_as_of\x18\x84\a \x01(\x04R\n" +
+	"cachedAsOf\"\xeb\x01\n" +
 	"\x13FeedEntriesResponse\x127\n" +
 	"\aentries\x18\x01 \x03(\v2\x1d.tavolo.feed.v1.ReleasedEntryR\aentries\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12E\n" +

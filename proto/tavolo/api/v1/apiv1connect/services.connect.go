@@ -143,6 +143,12 @@ const (
 	// InitiativeServiceEndTaskProcedure is the fully-qualified name of the InitiativeService's EndTask
 	// RPC.
 	InitiativeServiceEndTaskProcedure = "/tavolo.api.v1.InitiativeService/EndTask"
+	// InitiativeServiceListWordingsProcedure is the fully-qualified name of the InitiativeService's
+	// ListWordings RPC.
+	InitiativeServiceListWordingsProcedure = "/tavolo.api.v1.InitiativeService/ListWordings"
+	// InitiativeServiceForgetWordingProcedure is the fully-qualified name of the InitiativeService's
+	// ForgetWording RPC.
+	InitiativeServiceForgetWordingProcedure = "/tavolo.api.v1.InitiativeService/ForgetWording"
 	// InitiativeServiceGetOwnYearProcedure is the fully-qualified name of the InitiativeService's
 	// GetOwnYear RPC.
 	InitiativeServiceGetOwnYearProcedure = "/tavolo.api.v1.InitiativeService/GetOwnYear"
@@ -912,6 +918,10 @@ type InitiativeServiceClient interface {
 	NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error)
 	// EndTask ends a task, or makes it unassigned again.
 	EndTask(context.Context, *v1.EndTask) (*v1.Receipt, error)
+	// ListWordings returns the wordings and titles that ForgetWording can delete.
+	ListWordings(context.Context, *v11.ListWordingsRequest) (*v11.ListWordingsResponse, error)
+	// ForgetWording deletes wordings or titles that harm a person, also from approved minutes. This cannot be undone.
+	ForgetWording(context.Context, *v1.ForgetWording) (*v1.Receipt, error)
 	// GetOwnYear returns a participant's roles and proposals in one year.
 	GetOwnYear(context.Context, *v11.GetOwnYearRequest) (*v11.OwnYear, error)
 	// GetTutoring returns the caller's tutor, and the participants whose tutor the caller is.
@@ -1062,6 +1072,19 @@ func NewInitiativeServiceClient(httpClient connect.HTTPClient, baseURL string, o
 			connect.WithSchema(initiativeServiceMethods.ByName("EndTask")),
 			connect.WithClientOptions(opts...),
 		),
+		listWordings: connect.NewClient[v11.ListWordingsRequest, v11.ListWordingsResponse](
+			httpClient,
+			baseURL+InitiativeServiceListWordingsProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("ListWordings")),
+			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+			connect.WithClientOptions(opts...),
+		),
+		forgetWording: connect.NewClient[v1.ForgetWording, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceForgetWordingProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("ForgetWording")),
+			connect.WithClientOptions(opts...),
+		),
 		getOwnYear: connect.NewClient[v11.GetOwnYearRequest, v11.OwnYear](
 			httpClient,
 			baseURL+InitiativeServiceGetOwnYearProcedure,
@@ -1121,6 +1144,8 @@ type initiativeServiceClient struct {
 	reviewTask             *connect.Client[v1.ReviewTask, v1.Receipt]
 	nameManagement         *connect.Client[v1.NameManagement, v1.Receipt]
 	endTask                *connect.Client[v1.EndTask, v1.Receipt]
+	listWordings           *connect.Client[v11.ListWordingsRequest, v11.ListWordingsResponse]
+	forgetWording          *connect.Client[v1.ForgetWording, v1.Receipt]
 	getOwnYear             *connect.Client[v11.GetOwnYearRequest, v11.OwnYear]
 	getTutoring            *connect.Client[v11.GetTutoringRequest, v11.GetTutoringResponse]
 	getInitiative          *connect.Client[v11.GetInitiativeRequest, v11.InitiativeView]
@@ -1317,6 +1342,24 @@ func (c *initiativeServiceClient) EndTask(ctx context.Context, req *v1.EndTask) 
 	return nil, err
 }
 
+// ListWordings calls tavolo.api.v1.InitiativeService.ListWordings.
+func (c *initiativeServiceClient) ListWordings(ctx context.Context, req *v11.ListWordingsRequest) (*v11.ListWordingsResponse, error) {
+	response, err := c.listWordings.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// ForgetWording calls tavolo.api.v1.InitiativeService.ForgetWording.
+func (c *initiativeServiceClient) ForgetWording(ctx context.Context, req *v1.ForgetWording) (*v1.Receipt, error) {
+	response, err := c.forgetWording.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
 // GetOwnYear calls tavolo.api.v1.InitiativeService.GetOwnYear.
 func (c *initiativeServiceClient) GetOwnYear(ctx context.Context, req *v11.GetOwnYearRequest) (*v11.OwnYear, error) {
 	response, err := c.getOwnYear.CallUnary(ctx, connect.NewRequest(req))
@@ -1406,6 +1449,10 @@ type InitiativeServiceHandler interface {
 	NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error)
 	// EndTask ends a task, or makes it unassigned again.
 	EndTask(context.Context, *v1.EndTask) (*v1.Receipt, error)
+	// ListWordings returns the wordings and titles that ForgetWording can delete.
+	ListWordings(context.Context, *v11.ListWordingsRequest) (*v11.ListWordingsResponse, error)
+	// ForgetWording deletes wordings or titles that harm a person, also from approved minutes. This cannot be undone.
+	ForgetWording(context.Context, *v1.ForgetWording) (*v1.Receipt, error)
 	// GetOwnYear returns a participant's roles and proposals in one year.
 	GetOwnYear(context.Context, *v11.GetOwnYearRequest) (*v11.OwnYear, error)
 	// GetTutoring returns the caller's tutor, and the participants whose tutor the caller is.
@@ -1552,6 +1599,19 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 		connect.WithSchema(initiativeServiceMethods.ByName("EndTask")),
 		connect.WithHandlerOptions(opts...),
 	)
+	initiativeServiceListWordingsHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceListWordingsProcedure,
+		svc.ListWordings,
+		connect.WithSchema(initiativeServiceMethods.ByName("ListWordings")),
+		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceForgetWordingHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceForgetWordingProcedure,
+		svc.ForgetWording,
+		connect.WithSchema(initiativeServiceMethods.ByName("ForgetWording")),
+		connect.WithHandlerOptions(opts...),
+	)
 	initiativeServiceGetOwnYearHandler := connect.NewUnaryHandlerSimple(
 		InitiativeServiceGetOwnYearProcedure,
 		svc.GetOwnYear,
@@ -1629,6 +1689,10 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 			initiativeServiceNameManagementHandler.ServeHTTP(w, r)
 		case InitiativeServiceEndTaskProcedure:
 			initiativeServiceEndTaskHandler.ServeHTTP(w, r)
+		case InitiativeServiceListWordingsProcedure:
+			initiativeServiceListWordingsHandler.ServeHTTP(w, r)
+		case InitiativeServiceForgetWordingProcedure:
+			initiativeServiceForgetWordingHandler.ServeHTTP(w, r)
 		case InitiativeServiceGetOwnYearProcedure:
 			initiativeServiceGetOwnYearHandler.ServeHTTP(w, r)
 		case InitiativeServiceGetTutoringProcedure:
@@ -1730,6 +1794,14 @@ func (UnimplementedInitiativeServiceHandler) NameManagement(context.Context, *v1
 
 func (UnimplementedInitiativeServiceHandler) EndTask(context.Context, *v1.EndTask) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.EndTask is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) ListWordings(context.Context, *v11.ListWordingsRequest) (*v11.ListWordingsResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.ListWordings is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) ForgetWording(context.Context, *v1.ForgetWording) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.ForgetWording is not implemented"))
 }
 
 func (UnimplementedInitiativeServiceHandler) GetOwnYear(context.Context, *v11.GetOwnYearRequest) (*v11.OwnYear, error) {

@@ -1170,6 +1170,14 @@ export declare type ListFindingsResponseJson = {
    * @generated from field: uint32 received_left_out = 175;
    */
   receivedLeftOut?: number;
+
+  /**
+   * How often an administrator has erased a wording or a title that was written in the period, on this machine. It is
+   * no finding.
+   *
+   * @generated from field: uint32 wording_erasures = 900;
+   */
+  wordingErasures?: number;
 };
 
 /**

@@ -2924,14 +2924,14 @@ export declare type CorrectionViewJson = {
   reason?: string;
 
   /**
-   * The question before.
+   * The question before. Empty outside the group.
    *
    * @generated from field: string question_before = 5;
    */
   questionBefore?: string;
 
   /**
-   * The question after.
+   * The question after. Empty outside the group.
    *
    * @generated from field: string question_after = 6;
    */

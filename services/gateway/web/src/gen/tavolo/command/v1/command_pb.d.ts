@@ -10,6 +10,7 @@ import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { CorrectAttendanceJson } from "./attendance_pb";
 import type { ForgetNotesJson, PostponeItemJson, TakeNotesJson } from "./notes_pb";
 import type { AnswerAgreementJson, CountAgreementAnswersJson, RecordAgreementJson, RecordOutsideDecisionJson, TakeBackOutcomeJson } from "./agreement_pb";
+import type { ForgetWordingJson } from "./wording_pb";
 import type { AnswerCautionJson, MarkItemJson, PublishContactJson, PublishPlacesJson } from "./headline_pb";
 import type { TakeBallotPaperJson, UnlockBoxJson } from "./blind_pb";
 import type { AddRecipientsJson, CancelQuestionnaireJson, CloseQuestionnaireJson, CorrectWordingJson, DeleteAnswerTextJson, DrawnAnswersJson, ForgetAnswersJson, GiveAnswerCodesJson, MoveClosingTimeJson, OpenQuestionnaireJson, PublishReplyJson, RecordGroupThemesJson, RecordThemesJson, RemindRespondentsJson, ReplaceAnswerBoxJson, SubmitAnswersJson, SubmitSecretAnswersJson } from "./questionnaire_pb";
@@ -807,6 +808,13 @@ export declare type CommandJson = {
    * @generated from field: tavolo.command.v1.ForgetDocument forget_document = 162;
    */
   forgetDocument?: ForgetDocumentJson;
+
+  /**
+   * See ForgetWording.
+   *
+   * @generated from field: tavolo.command.v1.ForgetWording forget_wording = 900;
+   */
+  forgetWording?: ForgetWordingJson;
 
   /**
    * See ReportRestore.

@@ -14,6 +14,7 @@ import type { ApprovalEndedJson, ItemPostponedJson, NotesForgottenJson, Paragrap
 import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgottenJson, ContributionHiddenJson, ContributionRecordedJson, ContributionsCorrectedJson, ContributionWithdrawnJson, ContributionWordedJson, FloorGivenJson, FloorReturnedJson, HandLoweredJson, HandRaisedJson, ItemAdmittedJson, ItemDescribedJson, ItemProposedJson, ItemRefusedJson, ItemWithdrawnJson, SourceLinkedJson } from "./item_pb";
 import type { AgreementAnsweredJson, AgreementAnswersCountedJson, SpokeInRoundJson } from "./agreement_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimAnsweredJson, BallotCorrectedJson, CharterWrittenJson, ConsensusClaimedJson, DecisionCorrectedJson, DecisionPosedJson, DecisionStruckJson, DisputeSettledJson, ElectorJoinedJson, ElectorMergedJson, ElectorSplitJson, InquiryAnsweredJson, InquiryMadeJson, LotDrawnJson, MinutesContestedJson, PaperCodeGivenJson, PaperCodeTakenBackJson, PresenceNotedJson, ProposalAmendedJson, ProxyGivenJson, ProxyTakenBackJson, RoundBegunJson, SettlementDeclinedJson, SettlementProposedJson, StandingRuleAppliedJson, TallyReportedJson, VotingCancelledJson, VotingClosedJson, VotingOpenedJson, VotingResumedJson, VotingStoppedJson } from "./decision_pb";
+import type { WordingForgottenJson } from "./wording_pb";
 import type { BallotPaperTakenJson, BoxUnlockedJson } from "./blind_pb";
 import type { AnswerBoxReplacedJson, AnswerCodesGivenJson, AnswersForgottenJson, AnswersSubmittedJson, AnswersWithdrawnJson, AnswerTextDeletedJson, ClosingTimeMovedJson, QuestionnaireCancelledJson, QuestionnaireClosedJson, QuestionnaireCreatedJson, QuestionnaireOpenedJson, QuestionsSetJson, RecipientsAddedJson, ReminderRequestedJson, ReplyPublishedJson, SourcesConsultedJson, ThemesRecordedJson, WordingCorrectedJson } from "./questionnaire_pb";
 import type { EndorsementStatedJson, JointDocumentCreatedJson, PassageMovedJson, PassageRemovedJson, PassageTabledJson, PassageWrittenJson, VersionPublishedJson } from "./jointdocument_pb";
@@ -893,6 +894,13 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.DocumentForgotten document_forgotten = 162;
    */
   documentForgotten?: DocumentForgottenJson;
+
+  /**
+   * See WordingForgotten.
+   *
+   * @generated from field: tavolo.event.v1.WordingForgotten wording_forgotten = 900;
+   */
+  wordingForgotten?: WordingForgottenJson;
 
   /**
    * See RestoreReported.

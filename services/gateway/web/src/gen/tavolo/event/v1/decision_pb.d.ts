@@ -799,7 +799,8 @@ export declare type DecisionStruckJson = {
   reason?: SealedJson;
 
   /**
-   * The note-taker undid or replaced an outcome during its meeting. There is no reason, and no finding.
+   * The note-taker undid or replaced an outcome during its meeting. There is no reason, and no finding. The keys of
+   * its wording and of its steps' reasons are destroyed.
    *
    * @generated from field: bool taken_back = 100;
    */

@@ -592,6 +592,13 @@ export declare type TaskEndedJson = {
    * @generated from field: string given_back_by = 800;
    */
   givenBackBy?: string;
+
+  /**
+   * The task is dropped because its outcome was taken back. Its text, which often repeats the wording, is destroyed.
+   *
+   * @generated from field: bool taken_back = 900;
+   */
+  takenBack?: boolean;
 };
 
 /**

@@ -12,8 +12,8 @@ import type { ActKindJson, BaseJson, ConstituencyRuleJson, MethodJson, OutcomeJs
 import type { SummaryJson } from "./summary_pb";
 
 /**
- * Entry reports one commit of a decision, with everything that was true when the commit was recorded. It never
- * changes: later events produce new entries.
+ * Entry reports one commit of a decision, with everything that was true when the commit was recorded. Later events
+ * produce new entries. Only its texts change: they are always those that stand now.
  *
  * @generated from message tavolo.feed.v1.Entry
  */
@@ -104,7 +104,8 @@ export declare type EntryJson = {
   recordedAt?: TimestampJson;
 
   /**
-   * The question, in the group's words. Empty: not recorded, deleted, or the decision is not valid any more.
+   * The question, in the group's words as they stand now, or a note in brackets that it was withdrawn or erased. Empty:
+   * not recorded, or the entry says that the decision is not valid any more.
    *
    * @generated from field: string question = 13;
    */

@@ -321,11 +321,18 @@ export declare type FeedEntriesRequestJson = {
 
   /**
    * Sequence numbers of entries that the caller has cached. The response only contains those of them that are
-   * withheld now.
+   * withheld now, or whose texts have changed after `cached_as_of`.
    *
    * @generated from field: repeated uint64 cached = 6;
    */
   cached?: string[];
+
+  /**
+   * The lowest FeedEntriesResponse.sequence of the responses from which the cached entries come.
+   *
+   * @generated from field: uint64 cached_as_of = 900;
+   */
+  cachedAsOf?: string;
 };
 
 /**
