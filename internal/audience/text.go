@@ -2,9 +2,9 @@ package audience
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
+	"tavolo/internal/gaptext"
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -12,8 +12,8 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// candidatePrefix is the same in every language, because responses are shared between languages.
-const candidatePrefix = "candidate "
+// mask fills the bytes of a name in a passage. It occurs in no text, because it is not valid in UTF-8.
+const mask = "\xff"
 
 // Source says where in a group's record a text stands.
 type Source struct {
@@ -49,19 +49,40 @@ func (a Audience) Show(text *peoplev1.OpenedWords, source Source, members *marke
 	case text.Text == "" || isPersonsName:
 		return ""
 	case source.Waits && !a.IsAddressee():
-		return markedtext.Ellipsis
+		return gaptext.Waiting
 	}
 
 	// The marks know names that their owners no longer have. The search finds names that got no mark.
-	parts := members.Mark(markedtext.FromOffsets(text)).Hide(func(markedtext.Run) bool { return true })
+	marked := members.Mark(markedtext.FromOffsets(text))
+	if source.Kind == aggregate.JointDocument && source.Field == "text" {
+		return maskNames(marked)
+	}
+
+	parts := marked.Hide(func(markedtext.Run) bool { return true })
 	first := slices.IndexFunc(parts, func(part markedtext.Part) bool { return part.Gap == markedtext.Anonymous })
 	if source.Option > 0 && first >= 0 {
-		parts[first] = markedtext.Part{Text: candidatePrefix + strconv.Itoa(source.Option)}
+		parts[first] = markedtext.Part{Text: gaptext.Candidate(source.Option)}
 	}
 	return parts.String()
 }
 
+// maskNames keeps the length of each name, because later revisions of a passage refer to its words by their offsets.
+func maskNames(text markedtext.Text) string {
+	var masked strings.Builder
+	for _, run := range text {
+		if run.IsName {
+			masked.WriteString(strings.Repeat(mask, len(run.String())))
+		} else {
+			masked.WriteString(run.Typed)
+		}
+	}
+	return masked.String()
+}
+
+// FinishPassage returns a passage that was put together from the results of Show, with a gap for each name.
+func FinishPassage(text string) string { return strings.ToValidUTF8(text, markedtext.Ellipsis) }
+
 // HasGap reports whether a name may have been taken out of a text.
 func HasGap(shown string) bool {
-	return strings.Contains(shown, markedtext.Ellipsis) || strings.Contains(shown, candidatePrefix)
+	return strings.Contains(shown, markedtext.Ellipsis) || gaptext.HasCandidate(shown)
 }

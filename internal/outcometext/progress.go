@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"time"
 
-	"tavolo/internal/markedtext"
+	"tavolo/internal/gaptext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -15,7 +15,7 @@ import (
 func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
 	words := Of(lang, summary, Names{})
 	words.Whose, words.Reason = "", typed.Isolate(words.Reason)
-	if words.Reason == markedtext.Ellipsis { // it waits for the close of the meeting that wrote it down
+	if gaptext.IsWaiting(words.Reason) { // it waits for the close of the meeting that wrote it down
 		words.Reason = ""
 	}
 

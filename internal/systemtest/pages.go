@@ -1,6 +1,10 @@
 package systemtest
 
 import (
+	"errors"
+	"image"
+	"image/png"
+	"mime/multipart"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -31,6 +35,30 @@ func (b *Browser) ExpectPage(address string, form url.Values, wantStatus int, te
 	}
 	ExpectTexts(b.Server.T, address, body, texts...)
 	return body
+}
+
+// UploadPhoto adds a small picture to the documents of a meeting.
+func (b *Browser) UploadPhoto(workspace, session, title string) {
+	t := b.Server.T
+	t.Helper()
+
+	var body strings.Builder
+	form := multipart.NewWriter(&body)
+	file, err := form.CreateFormFile("file", "foto.png")
+	if err == nil {
+		err = errors.Join(png.Encode(file, image.NewGray(image.Rect(0, 0, 8, 8))),
+			form.WriteField("command", NewID()), form.WriteField("text", title), form.Close())
+	}
+	if err != nil {
+		t.Fatalf("write the form of a photo: %v", err)
+	}
+
+	address := b.Server.URL() + "/v1/workspaces/" + workspace + "/sessions/" + session + "/documents"
+	response, data := MustSend(t, b.Client, http.MethodPost, address, body.String(),
+		"Origin", b.Server.URL(), "Content-Type", form.FormDataContentType())
+	if response.StatusCode != http.StatusOK {
+		t.Fatalf("upload a photo: status %d, want 200: %s", response.StatusCode, data)
+	}
 }
 
 // Evaluator admits a person who may read the department but is a member of no group.

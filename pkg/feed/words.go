@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/gaptext"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
@@ -64,7 +65,11 @@ var optionMethods = []eventv1.Method{
 func (l translator) result(e *feedv1.Entry) string {
 	summary := Summary(e)
 	label := outcometext.Of(string(l), summary, outcometext.Names{}).Label
-	chosen := typed.Isolate(strings.Join(e.Chosen, ", "))
+	titles := make([]string, len(e.Chosen))
+	for i, title := range e.Chosen {
+		titles[i] = gaptext.Option(string(l), title)
+	}
+	chosen := typed.Isolate(strings.Join(titles, ", "))
 
 	switch {
 	case len(e.Chosen) > 0 && decision.Label(summary.Label) == decision.LabelDecided:

@@ -186,7 +186,8 @@ var unmarkedMessages = []protoreflect.Name{
 
 func needsMarks(field protoreflect.FieldDescriptor) bool {
 	name := storedName(field)
-	return name != "name" && name != "ref" && !audience.IsVerbatim(name) &&
+	isPersonsName := name == "name" && field.ContainingMessage().Name() != "NewOrganisation"
+	return !isPersonsName && name != "ref" && !audience.IsVerbatim(name) &&
 		!slices.Contains(unmarkedMessages, field.ContainingMessage().Name())
 }
 

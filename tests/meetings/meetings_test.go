@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/everycheck"
+	"tavolo/internal/gaptext"
 	"tavolo/internal/markedtext"
 	. "tavolo/internal/systemtest"
 	"tavolo/pkg/minutes"
@@ -471,7 +472,7 @@ func (m *randomMeeting) checkExportedTexts(file []byte) {
 
 	for _, w := range words {
 		isTypedWithNames := func(typed string) bool { return markedtext.Fills(typed, w) }
-		if w != "" && w != markedtext.Ellipsis && !slices.ContainsFunc(slices.Collect(maps.Keys(m.typed)), isTypedWithNames) {
+		if w != "" && w != markedtext.Ellipsis && w != gaptext.Waiting && !slices.ContainsFunc(slices.Collect(maps.Keys(m.typed)), isTypedWithNames) {
 			t.Errorf("%s: the file has %q, which no participant typed", m.initiative, w)
 		}
 	}

@@ -151,7 +151,7 @@ func (g *drawnGroup) startCopy(t *testing.T, sides []string) *drawnServer {
 	srv.insider = srv.Operator()
 	srv.awaitViews()
 
-	topics := topicsFor(g.parameters())
+	topics := TopicsFor(g.parameters())
 	memberBrowser := &Browser{Server: srv.Browser().Server, Client: g.devices["member"]}
 	srv.socket = WatchTopicIn(t, memberBrowser, exchangeWorkspace, "home:casa")
 	srv.unfollowed = slices.DeleteFunc(topics, func(topic string) bool { return topic == "home:casa" })
@@ -321,7 +321,7 @@ func (x *exchange) allSources() (sources []source) {
 
 func (x *exchange) requestsWith(parameters map[string][]string) (requests []source) {
 	for _, method := range APIMethods() {
-		for _, request := range requestsFor(method.Descriptor.Input(), parameters) {
+		for _, request := range RequestsFor(method.Descriptor.Input(), parameters) {
 			if method.ReadOnly() {
 				requests = append(requests, source{method: http.MethodPost, path: method.Procedure, body: protojson.Format(request)})
 			}
@@ -329,8 +329,8 @@ func (x *exchange) requestsWith(parameters map[string][]string) (requests []sour
 	}
 
 	paths := slices.Clone(x.links)
-	for _, pattern := range readableRoutes() {
-		paths = append(paths, pathsFor(pattern, parameters)...)
+	for _, pattern := range ReadableRoutes() {
+		paths = append(paths, PathsFor(pattern, parameters)...)
 	}
 	for _, path := range paths {
 		requests = append(requests, source{method: http.MethodGet, path: path})

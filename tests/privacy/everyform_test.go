@@ -62,7 +62,7 @@ func (srv *exchangeServer) checkForms(pattern string, parameters map[string][]st
 		query += "&of=q1"
 	}
 
-	for _, path := range pathsFor(pattern, parameters) {
+	for _, path := range PathsFor(pattern, parameters) {
 		for _, reader := range []string{"facilitator", "member", "administrator", "evaluator"} {
 			open := func() *Tab { return OpenTab(srv.T, srv.group.readers[reader], srv.URL+path+query) }
 			page := open()

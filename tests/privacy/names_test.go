@@ -1,9 +1,7 @@
 package privacy
 
 import (
-	"io"
-	"net/http"
-	"net/http/httptest"
+	"maps"
 	"net/url"
 	"regexp"
 	"slices"
@@ -13,28 +11,22 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/gaptext"
 	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// The test of docs/rules/names.md. namesrecord_test.go holds the meeting, and exchangeread_test.go reads everything.
+// The test of docs/rules/names.md. namesrecord_test.go holds the meeting, and package systemtest reads everything.
 
-// fieldsWithoutProse hold a person's own name, a secret, or a text of the department or an evaluator and not of a group.
-var fieldsWithoutProse = strings.Fields(`Enrolment.ref Enrolment.name NameParticipant.name NameInParagraph.name
-	AnswerDates.name WriteCharter.lot AskDates.link OpenQuestionnaire.link AnswerAgreement.answer
-	FoundWorkspace.name DescribeWorkspace.name StateRetention.basis AnswerCaution.text PublishContact.contact
-	RecordVisit.organisation`)
+var anyName = AnyWordOf(append(slices.Clone(typedNames), newName)...)
 
-// fieldsLeftOut belong to commands that the meeting does not send: they found or end a group, rewrite or erase what the
-// test reads, or need an upload, a minutes file or a survey of organisations.
-var fieldsLeftOut = strings.Fields(`OpenInitiative.title EndInitiative.reason CorrectSession.title CorrectSession.place
-	CorrectDecision.reason ForgetNotes.reason HideDocument.reason ForgetDocument.reason NewSource.title NewReply.text
-	NewOrganisation.name`)
+var (
+	isForPeople = regexp.MustCompile(`<html|<w:document|<office:document|<feed|BEGIN:VCALENDAR|^200 # `)
+	stableGap   = regexp.MustCompile(`candidate \d|` + regexp.QuoteMeta(gaptext.Waiting))
+)
 
-var anyName = regexp.MustCompile(
-	`(?i)` + strings.Join(strings.Fields(strings.Join(typedNames, " ")+" "+newName), "|"))
+const waitsInItalian = "Il testo si vede quando"
 
 func TestNoNameLeavesTheGroup(t *testing.T) {
 	t.Parallel()
@@ -43,17 +35,24 @@ func TestNoNameLeavesTheGroup(t *testing.T) {
 	inbox, mailServer := OpenInbox(t)
 	options, later := group.options, group.options.Clock().Add(time.Minute)
 	options.AllowLoopback, options.Clock = true, func() time.Time { return later }
-	record := &namingRecord{startFromCopy(t, options), map[string]string{}, map[protoreflect.FullName]bool{}}
+	record := &namingRecord{
+		exchangeServer: startFromCopy(t, options), names: slices.Clone(typedNames),
+		idOf: map[string]string{}, filled: map[protoreflect.FullName]bool{},
+	}
 	record.group = group
 
 	record.prepareMeeting()
 	record.talk()
 	record.ask()
 	record.decide()
+	record.voteOnPassage()
+	record.shareDocuments()
+	record.endOtherGroup()
 	record.changeMembers()
 
-	for _, reader := range []string{"public", "association", "evaluator"} {
-		expectNone(t, reader+" during the meeting", record.readAll(reader), regexp.MustCompile(inDecisions+"|"+anyName.String()))
+	for reader, words := range map[string][]string{"public": nil, "association": nil, "evaluator": {waitsInItalian}} {
+		sources := record.readInItalian(reader)
+		ExpectHidden(t, reader+" during the meeting", sources, regexp.MustCompile(inDecisions+"|"+anyName.String()), words...)
 	}
 	_, page := record.Get("", "/confirm/"+exchangeWorkspace+"/"+exchangeDecisions[0]+"/"+managementLink)
 	expectNoName(t, "management", map[string]string{"its link": string(page)}, inDecisions)
@@ -66,13 +65,15 @@ func TestNoNameLeavesTheGroup(t *testing.T) {
 		&commandv1.CloseSession{Session: exchangeSession},
 		&commandv1.CorrectAttendance{Session: exchangeSession, Present: []string{record.idOf[consenting]}},
 	)
+	record.correct()
 	record.expectAllTextFieldsFilled()
 
 	// The member goes first, so that a cache which readers share would hold her texts.
 	ExpectTexts(t, "a member's pages", joinAll(record.readAll("member")), consenting, neverAsked, renamed, latecomer)
 	expectNoName(t, "webhook", record.webhookDeliveries(), inDecisions, "candidate 2")
-	expectNoName(t, "public", record.readAll("public"), inDecisions, inOtherTexts, "candidate 1", "candidate 2")
-	expectNoName(t, "evaluator", record.readAll("evaluator"), inDecisions, inOtherTexts, "candidate 1", "candidate 2")
+	words := []string{inDecisions, inOtherTexts, "candidate 2", "candidatura 1", "candidatura 2"}
+	expectNoName(t, "public", record.readInItalian("public"), words...)
+	expectNoName(t, "evaluator", record.readInItalian("evaluator"), append(words, passageOutside)...)
 	expectNoName(t, "association", record.readAll("association"), inDecisions)
 	expectNoName(t, "feeds token", record.readAll("feeds token"), inDecisions)
 	expectNoName(t, "figures token", record.readAll("figures token"))
@@ -81,7 +82,23 @@ func TestNoNameLeavesTheGroup(t *testing.T) {
 	record.Stop()
 	record.Options.Mail, record.Options.Clock = mailServer, func() time.Time { return later.Add(time.Minute) }
 	record.Start()
-	expectNoName(t, "follower", record.summaryByMail(inbox), inDecisions)
+	confirmation, summary := record.Browser().FollowOnce(inbox, exchangeWorkspace, "it")
+	expectNoName(t, "follower", map[string]string{"confirmation": confirmation, "summary": summary},
+		inDecisions, "candidatura 2")
+}
+
+// readInItalian also checks that nothing that people read has a gap in its stable, English form.
+func (r *namingRecord) readInItalian(reader string) map[string]string {
+	inOtherGroup := map[string][]string{"workspace": {exchangeWorkspace}, "initiative": {otherGroup}}
+	parameters := r.group.parameters()
+	parameters["decision"] = append(slices.Clone(exchangeDecisions), passageVote, correctedDecision)
+	parameters["questionnaire"] = append(slices.Clone(exchangeQuestionnaires), surveyOfOrganisations)
+	sources := r.ReadEverything(r.group.readers[reader], "it", parameters, inOtherGroup)
+
+	forPeople := maps.Clone(sources)
+	maps.DeleteFunc(forPeople, func(_, text string) bool { return !isForPeople.MatchString(text) })
+	ExpectHidden(r.T, reader+" in Italian", forPeople, stableGap)
+	return sources
 }
 
 func joinAll(sources map[string]string) string {
@@ -92,30 +109,9 @@ func joinAll(sources map[string]string) string {
 	return all.String()
 }
 
-// expectNoName also expects some words, without which the search would prove nothing.
 func expectNoName(t *testing.T, reader string, sources map[string]string, words ...string) {
 	t.Helper()
-
-	expectNone(t, reader, sources, anyName)
-	all := joinAll(sources)
-	for _, word := range words {
-		if !strings.Contains(all, word) {
-			t.Errorf("%s: none of %d responses has %q, want at least one", reader, len(sources), word)
-		}
-	}
-}
-
-func expectNone(t *testing.T, reader string, sources map[string]string, forbidden *regexp.Regexp) {
-	t.Helper()
-
-	for source, text := range sources {
-		text = strings.ReplaceAll(text, "\r\n ", "") // calendars fold their lines
-		if at := forbidden.FindStringIndex(text); at != nil {
-			t.Errorf("%s, %s: got %q, want no %q",
-				reader, source, text[max(0, at[0]-80):min(len(text), at[1]+40)], text[at[0]:at[1]])
-		}
-	}
-	t.Logf("%s: %d responses", reader, len(sources))
+	ExpectHidden(t, reader, sources, anyName, words...)
 }
 
 func (r *namingRecord) expectAllTextFieldsFilled() {
@@ -129,9 +125,8 @@ func (r *namingRecord) expectAllTextFieldsFilled() {
 
 		for i := range message.Fields().Len() {
 			field := message.Fields().Get(i)
-			isExempt := slices.Contains(slices.Concat(fieldsWithoutProse, fieldsLeftOut), shortName(field))
-			if isText(field) && !r.filled[field.FullName()] && !isExempt {
-				r.T.Errorf("%s holds no name, want its command in namesrecord_test.go", shortName(field))
+			if IsProse(field) && !r.filled[field.FullName()] {
+				r.T.Errorf("%s holds no name, want its command in namesrecord_test.go", FieldName(field))
 			}
 			visit(field.Message())
 		}
@@ -162,34 +157,10 @@ func (r *namingRecord) expectSearchFindsNoName() {
 }
 
 func (r *namingRecord) webhookDeliveries() map[string]string {
-	var received LogBuffer
-	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
-		_, _ = io.Copy(&received, request.Body)
-	}))
-	defer receiver.Close()
-
-	MustCallAs[feedv1.WebhookAdded](r.Operator(),
-		&apiv1.AddWebhookRequest{Subscription: r.Subscribe(`{}`).Subscription.ID, Url: receiver.URL})
+	received := r.ReceiveWebhooks()
 	Until(r.T, "the webhook has every decision", func() bool {
 		return !slices.ContainsFunc(exchangeDecisions, func(id string) bool { return !received.Has(id) })
 	})
 
 	return map[string]string{"deliveries": received.String()}
-}
-
-func (r *namingRecord) summaryByMail(inbox Inbox) map[string]string {
-	link := regexp.MustCompile(`/summaries/[\w-]+`)
-	nextWithLink := func() (text string) {
-		for !link.MatchString(text) { // members' notices arrive here too
-			text = inbox.Next(r.T)
-		}
-		return text
-	}
-
-	visitor := r.Browser()
-	visitor.ExpectPage("/summaries?department="+exchangeWorkspace, url.Values{"address": {"ada@example.it"}}, http.StatusOK)
-	confirmation := nextWithLink()
-	visitor.ExpectPage(link.FindString(confirmation), url.Values{"do": {"news-confirm"}}, http.StatusOK)
-
-	return map[string]string{"confirmation": confirmation, "summary": nextWithLink()}
 }

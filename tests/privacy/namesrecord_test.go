@@ -2,6 +2,7 @@ package privacy
 
 import (
 	"crypto/sha256"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -28,6 +29,11 @@ const (
 	inDecisions, inOtherTexts = "Delibera", "Appunto"
 
 	managementLink = "segreto-della-direzione"
+
+	otherGroup, surveyOfOrganisations = "altro", "casa:enti"
+	passageVote, correctedDecision    = exchangeSession + ":passo", exchangeSession + ":corretto"
+	// passageOutside is what outsiders read of a passage that was revised.
+	passageOutside = inDecisions + ": […] cura l’orto con […], ogni lunedì."
 )
 
 var typedNames = []string{consenting, neverAsked, former, renamed, merged, latecomer}
@@ -35,6 +41,8 @@ var typedNames = []string{consenting, neverAsked, former, renamed, merged, latec
 // namingRecord sends commands through the gateway, with names in all their texts.
 type namingRecord struct {
 	*exchangeServer
+	// names go into each text.
+	names  []string
 	idOf   map[string]string
 	filled map[protoreflect.FullName]bool
 }
@@ -52,7 +60,7 @@ func (r *namingRecord) send(sender string, commands ...proto.Message) {
 			word = inDecisions
 		}
 		message.Set(message.Descriptor().Fields().ByName("workspace"), protoreflect.ValueOfString(exchangeWorkspace))
-		r.fillTexts(message, word+" per "+strings.Join(typedNames, ", "))
+		r.fillTexts(message, word+" per "+strings.Join(r.names, ", "))
 
 		if code := r.device(sender).Call(command, &commandv1.Receipt{}); code != "" {
 			r.T.Errorf("%T from the %s was refused with %s, want success", command, sender, code)
@@ -61,34 +69,20 @@ func (r *namingRecord) send(sender string, commands ...proto.Message) {
 	}
 }
 
-// fillTexts puts text into the empty text fields of a message and of those nested in it.
-func (r *namingRecord) fillTexts(message protoreflect.Message, text string) {
-	fields := message.Descriptor().Fields()
-	for i := range fields.Len() {
-		switch field := fields.Get(i); {
-		case isText(field) && !message.Has(field) && !slices.Contains(fieldsWithoutProse, shortName(field)):
-			if field.Name() == "url" {
-				text = "https://example.org/" + strings.ReplaceAll(consenting, " ", "-")
-			}
-			message.Set(field, protoreflect.ValueOfMessage(ClearText(text).ProtoReflect()))
-			r.filled[field.FullName()] = true
-		case field.Message() == nil || field.IsMap() || !message.Has(field):
-		case field.IsList():
-			for n := range message.Get(field).List().Len() {
-				r.fillTexts(message.Get(field).List().Get(n).Message(), text)
-			}
-		default:
-			r.fillTexts(message.Get(field).Message(), text)
+// fillTexts puts text into the empty prose fields of a command.
+func (r *namingRecord) fillTexts(command protoreflect.Message, text string) {
+	EachProseField(command, func(message protoreflect.Message, field protoreflect.FieldDescriptor) {
+		if message.Has(field) {
+			return
 		}
-	}
-}
 
-func isText(field protoreflect.FieldDescriptor) bool {
-	return field.Message() != nil && field.Message().FullName() == "tavolo.command.v1.Text"
-}
-
-func shortName(field protoreflect.FieldDescriptor) string {
-	return string(field.ContainingMessage().Name() + "." + field.Name())
+		value := ClearText(text)
+		if field.Name() == "url" {
+			value = ClearText("https://example.org/" + strings.ReplaceAll(consenting, " ", "-"))
+		}
+		message.Set(field, protoreflect.ValueOfMessage(value.ProtoReflect()))
+		r.filled[field.FullName()] = true
+	})
 }
 
 func (r *namingRecord) readGroup() *apiv1.InitiativeView {
@@ -97,10 +91,10 @@ func (r *namingRecord) readGroup() *apiv1.InitiativeView {
 	})
 }
 
-func (r *namingRecord) enrol(names ...string) {
+func (r *namingRecord) enrol(group string, names ...string) {
 	for _, name := range names {
-		r.send("facilitator", &commandv1.EnrolParticipants{
-			Initiative: exchangeGroup, ByName: true,
+		r.send("administrator", &commandv1.EnrolParticipants{
+			Initiative: group, ByName: true,
 			Enrolments: []*commandv1.Enrolment{{Name: ClearText(name), Constituency: "user"}},
 		})
 	}
@@ -114,7 +108,7 @@ func (r *namingRecord) prepareMeeting() {
 	const meeting = eventv1.SessionKind_SESSION_KIND_MEETING
 	tomorrow := timestamppb.New(r.Options.Clock().Add(20 * time.Hour))
 
-	r.enrol(consenting, neverAsked, former, renamed, merged)
+	r.enrol(group, consenting, neverAsked, former, renamed, merged)
 	for _, consent := range []string{"name_in_minutes", "words_in_minutes"} {
 		r.as(r.idOf[consenting], &commandv1.StateConsents{
 			Workspace: exchangeWorkspace, Initiative: group, Participant: r.idOf[consenting],
@@ -168,6 +162,13 @@ func (r *namingRecord) talk() {
 		&commandv1.TakeTask{Initiative: group, Participant: ada, Session: session, Item: item},
 		&commandv1.ChangeTask{Initiative: group, Number: 1},
 		&commandv1.CreateJointDocument{Jointdocument: document},
+		&commandv1.StateSources{Item: item, Session: session, Sources: []*commandv1.NewSource{{
+			People: &eventv1.ConsultedSource{
+				Questionnaire: "casa:carta", FromMinutes: true, Answered: 7,
+				Asked: []*eventv1.ConstituencyCount{{Constituency: "user", People: 9}},
+			},
+			Reply: &commandv1.NewReply{Reply: eventv1.AnswerReply(1)},
+		}}},
 	)
 	r.send("administrator", &commandv1.ForgetContribution{Item: item, Session: session, Number: 2})
 	r.send("member",
@@ -188,6 +189,13 @@ func (r *namingRecord) ask() {
 			},
 		})
 	}
+
+	r.send("facilitator", &commandv1.OpenQuestionnaire{
+		Questionnaire: surveyOfOrganisations, Anonymity: eventv1.Anonymity_ANONYMITY_NAMED,
+		Respondents: eventv1.Respondents_RESPONDENTS_LISTED, ClosesAt: timestamppb.New(r.Options.Clock().Add(time.Hour)),
+		Questions:  []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_NUMBER}},
+		Recipients: &commandv1.NewRecipients{Organisations: []*commandv1.NewOrganisation{{}}},
+	})
 
 	ada := r.idOf["Ada"]
 	r.send("facilitator", &commandv1.CorrectWording{Questionnaire: answered, Question: "q1"})
@@ -253,6 +261,7 @@ func (r *namingRecord) decide() {
 		&commandv1.PoseDecision{Decision: exchangeSession + ":annullato", Item: item},
 		&commandv1.OpenVoting{Decision: exchangeSession + ":annullato", Electors: []*eventv1.Elector{BindingElector(ada)}},
 		&commandv1.CancelVoting{Decision: exchangeSession + ":annullato"},
+		&commandv1.PoseDecision{Decision: correctedDecision, Item: item},
 		&commandv1.PoseDecision{Decision: exchangeSession + ":tolto", Item: item},
 		&commandv1.StrikeDecision{Decision: exchangeSession + ":tolto"},
 	)
@@ -268,9 +277,65 @@ func (r *namingRecord) decide() {
 		&commandv1.AnswerSettlement{Decision: vote, By: ada}, &commandv1.WithdrawDispute{Decision: vote, By: ada})
 }
 
+// voteOnPassage adopts a passage whose second revision reuses words of the first, before and after its names.
+func (r *namingRecord) voteOnPassage() {
+	const item, document = "casa:passo", "casa:testo"
+	ada := r.idOf["Ada"]
+	passage := func(verb, day string) *commandv1.Text {
+		return ClearText(fmt.Sprintf("%s: %s %s l’orto con %s, ogni %s.", inDecisions, consenting, verb, renamed, day))
+	}
+
+	r.send("facilitator", &commandv1.ProposeItem{Item: item, ProposedBy: ada},
+		&commandv1.SetAgenda{Session: exchangeSession, Items: []string{item}, Append: true})
+	r.send("member",
+		&commandv1.WritePassage{Jointdocument: document, By: ada, Text: passage("zappa", "sabato")},
+		&commandv1.WritePassage{Jointdocument: document, By: ada, Passage: 2, Replaces: []uint32{2}, Text: passage("cura", "lunedì")},
+		&commandv1.TablePassage{Jointdocument: document, Passage: 2, Item: item, By: ada},
+	)
+	r.send("facilitator",
+		&commandv1.PoseDecision{Decision: passageVote, Item: item},
+		&commandv1.OpenVoting{Decision: passageVote, Electors: []*eventv1.Elector{BindingElector(ada)}},
+		&commandv1.CloseVoting{Decision: passageVote},
+	)
+}
+
+// shareDocuments leaves one photo shown, one hidden and one erased.
+func (r *namingRecord) shareDocuments() {
+	for range 3 {
+		r.device("member").UploadPhoto(exchangeWorkspace, exchangeSession, inOtherTexts+" per "+strings.Join(typedNames, ", "))
+	}
+	r.send("facilitator", &commandv1.HideDocument{Session: exchangeSession, Number: 2})
+	r.send("administrator", &commandv1.ForgetDocument{Session: exchangeSession, Number: 3})
+}
+
+// endOtherGroup founds a group whose title names its members, who join afterwards.
+func (r *namingRecord) endOtherGroup() {
+	r.send("administrator", &commandv1.OpenInitiative{Initiative: otherGroup})
+	r.enrol(otherGroup, typedNames...)
+	r.send("administrator",
+		&commandv1.SetPublication{Initiative: otherGroup, Public: true}, &commandv1.EndInitiative{Initiative: otherGroup})
+}
+
+// correct runs after the meeting.
+func (r *namingRecord) correct() {
+	now := timestamppb.New(r.Options.Clock())
+	pose := &commandv1.PoseDecision{Workspace: exchangeWorkspace, Decision: correctedDecision, Item: exchangeItem}
+
+	r.send("facilitator",
+		&commandv1.PrepareSession{Session: "casa:prima"},
+		&commandv1.OpenSession{Session: "casa:prima"},
+		&commandv1.CloseSession{Session: "casa:prima"},
+		&commandv1.CorrectDecision{Decision: correctedDecision, Steps: []*commandv1.Command{commandv1.NewCommand(pose)}},
+		&commandv1.CorrectSession{
+			Session: "casa:prima", Kind: eventv1.SessionKind_SESSION_KIND_MEETING, OpenedAt: now, ClosedAt: now,
+		},
+	)
+	r.send("administrator", &commandv1.ForgetNotes{Session: exchangeSession, Paragraphs: []string{"p1"}})
+}
+
 // changeMembers runs after the texts are written.
 func (r *namingRecord) changeMembers() {
-	r.enrol(latecomer)
+	r.enrol(exchangeGroup, latecomer)
 	r.send("facilitator", &commandv1.EndMembership{Initiative: exchangeGroup, Participant: r.idOf[former]})
 	r.asFacilitator(
 		&commandv1.NameParticipant{
@@ -280,5 +345,6 @@ func (r *namingRecord) changeMembers() {
 			Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: r.idOf[merged], With: r.idOf[neverAsked],
 		},
 	)
+	r.names[slices.Index(r.names, renamed)] = newName
 	r.readGroup()
 }

@@ -167,7 +167,7 @@ func (rc *reconstruction) enter() {
 }
 
 // requests returns the requests of an evaluator about a department, by method. A method that is not listed here gets
-// the requests that requestsFor derives from the contract.
+// the requests that RequestsFor derives from the contract.
 func (rc *reconstruction) requests(department string) map[string][]proto.Message {
 	decisions := []string{"maggioranza", "lati", "scelta", "quasi-tutti", "consenso", "parere"}
 
@@ -252,7 +252,7 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 	}
 	for _, method := range APIMethods() {
 		if method.ReadOnly() && byProcedure[method.Procedure] == nil {
-			byProcedure[method.Procedure] = requestsFor(method.Descriptor.Input(), parameters)
+			byProcedure[method.Procedure] = RequestsFor(method.Descriptor.Input(), parameters)
 		}
 	}
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/markedtext"
+	"tavolo/internal/gaptext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -26,7 +26,7 @@ func MajorityCount(rule *eventv1.Rule) int {
 
 // WordingWaits reports whether the views keep the wording of a decision from an outsider until its meeting has closed.
 func WordingWaits(decision *apiv1.DecisionView, meeting *apiv1.SessionSummary) bool {
-	return meeting.GetClosedAt() == nil && decision.GetQuestion() == markedtext.Ellipsis
+	return meeting.GetClosedAt() == nil && gaptext.IsWaiting(decision.GetQuestion())
 }
 
 // PublicRoles returns copies of the assessed roles (Judgements) in a decision that may be published. Only stakeholder

@@ -74,7 +74,7 @@ func cachedQuery[Req, Resp proto.Message](
 
 	key := newPublicContentKey(fmt.Sprintf("%T %s", req, encodedRequest), logPositions.String(), time.Now())
 	encodedResponse, err := cache.getOrBuild(key, func() ([]byte, error) {
-		uncachedResponse, err := query.Unredacted(ctx, fl.API, req)
+		uncachedResponse, err := query.Unredacted(rpc.ForCache(ctx), fl.API, req)
 		if err != nil {
 			return nil, err
 		}
@@ -85,5 +85,7 @@ func cachedQuery[Req, Resp proto.Message](
 	}
 
 	resp = resp.ProtoReflect().New().Interface().(Resp)
-	return resp, proto.Unmarshal(encodedResponse, resp)
+	err = proto.Unmarshal(encodedResponse, resp)
+	rpc.TranslateGaps(ctx, resp)
+	return resp, err
 }

@@ -97,7 +97,11 @@ type InternalQuery[Req, Resp proto.Message] struct{ method call.Method[Req, Resp
 // it only for public pages, for readers who are already authorized, or for data that a page uses but does not show.
 // Its texts are those for outsiders, unless ctx comes from access.AsCaller or package audience.
 func (q InternalQuery[Req, Resp]) Unredacted(ctx context.Context, api *API, req Req) (Resp, error) {
-	return bus.Call(ctx, api.Conn, q.method, req)
+	response, err := bus.Call(ctx, api.Conn, q.method, req)
+	if err == nil {
+		TranslateGaps(ctx, response)
+	}
+	return response, err
 }
 
 // declare panics if the table already has an entry for the request type.

@@ -114,6 +114,7 @@ func (api *API) sendAndRedact(
 		beforeRedact(response)
 	}
 	method.redact(reader, response)
+	TranslateGaps(ctx, response)
 
 	return response, nil
 }

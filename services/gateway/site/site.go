@@ -8,6 +8,7 @@ package site
 
 import (
 	"net/http"
+	"sync"
 
 	"github.com/nats-io/nats.go"
 
@@ -105,6 +106,9 @@ func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) 
 
 	serve := http.HandlerFunc(func(w http.ResponseWriter, httpRequest *http.Request) {
 		r := &Request{Request: httpRequest, Site: s, Writer: w}
+		language := sync.OnceValue(func() string { return string(r.Locale()) }) // a page's queries can run in parallel
+		r.Request = r.WithContext(rpc.ForPage(r.Context(), language))
+
 		var err error
 		if kind == PageRoute || kind == FileRoute {
 			err = r.Authenticate()

@@ -12,7 +12,7 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 const most = {
   frame: 13,
   audit: 61.4, decision: 62.6, enter: 54.3, following: 53.6, home: 60.4, settings: 61.5, me: 61.2, nowhere: 47, past: 80, projector: 61.6, session: 58.9,
-  table3: 60.1, territory: 62.5, "session with preparing": 76.1, "session with charter": 78.7,
+  table3: 60.1, territory: 62.5, "session with preparing": 76.1, "session with charter": 78.9,
 };
 
 const out = "dist", assets = join(out, "assets");

@@ -8,8 +8,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/gaptext"
 	"tavolo/internal/italy"
-	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
@@ -110,7 +110,7 @@ func addFirstPageWords(ctx context.Context, ws *store.Workspace, page *evidence.
 func omitWaitingQuotes(rows []*apiv1.MatterRow) {
 	for _, row := range rows {
 		for _, part := range row.Parts {
-			part.Latest = slices.DeleteFunc(part.Latest, func(q *apiv1.Quote) bool { return q.Wording == markedtext.Ellipsis })
+			part.Latest = slices.DeleteFunc(part.Latest, func(q *apiv1.Quote) bool { return q.Wording == gaptext.Waiting })
 		}
 	}
 }

@@ -76,7 +76,7 @@ func readSession(ctx context.Context, ws *store.Workspace, id string, forMinutes
 	var errs [7]error
 	r.privacyThreshold, errs[0] = ws.PrivacyThreshold(ctx, r.group.ID)
 	r.decisions, errs[1] = ws.List(ctx, aggregate.Decision, id)
-	r.jointDocuments, errs[2] = ws.Linked(ctx, tables.DocumentToItem, r.meeting.Session.Items...)
+	r.jointDocuments, errs[2] = ws.DocumentsVotedOn(ctx, id, r.meeting.Session.Items...)
 	r.sources, errs[3] = survey.ReadSources(ctx, ws, r.group.Initiative, id, r.items)
 	if r.meeting.Session.Phase != session.Closed {
 		r.proposals, errs[4] = ws.UndecidedProposals(ctx, r.group.ID)

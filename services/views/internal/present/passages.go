@@ -1,6 +1,7 @@
 package present
 
 import (
+	"tavolo/internal/audience"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/jointdocument"
 )
@@ -10,10 +11,13 @@ import (
 func PassageWording(
 	document *jointdocument.State, group *initiative.State, number uint32, decrypt Decrypt,
 ) jointdocument.FullText {
-	return document.FullText(number, func(text jointdocument.Text) string {
+	wording := document.FullText(number, func(text jointdocument.Text) string {
 		if group.IsErased(text.By) {
 			return ""
 		}
 		return decrypt(text.Words)
 	})
+
+	wording.Text = audience.FinishPassage(wording.Text)
+	return wording
 }

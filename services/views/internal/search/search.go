@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"tavolo/internal/audience"
+	"tavolo/internal/gaptext"
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -143,6 +144,9 @@ type readableText struct {
 func (s *searcher) readEntry(e *entry, decrypt present.Decrypt) (texts []readableText) {
 	for _, t := range s.relevantTexts(e) {
 		plaintext := t.decryptWith(decrypt)
+		if plaintext == gaptext.Waiting {
+			continue
+		}
 		if audience.HasGap(plaintext) { // the index also has the names that are hidden now
 			t.terms = stemmer{}.termsOf(plaintext)
 		}

@@ -14,7 +14,6 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
-	"tavolo/services/views/internal/tables"
 )
 
 // Endpoints returns the bus endpoints of this package's queries.
@@ -38,7 +37,8 @@ func getDecision(ctx context.Context, ws *store.Workspace, req *apiv1.GetDecisio
 	}
 
 	// The vote may be about passages of jointly written documents that were put ("tabled") on its agenda item.
-	documents, err := ws.Linked(ctx, tables.DocumentToItem, vote.Decision.Item)
+	_, sessionID, _ := decision.Split(vote.ID)
+	documents, err := ws.DocumentsVotedOn(ctx, sessionID, vote.Decision.Item)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 // The ledger: who had which role in which decision, page by page, the latest first; behind each cell its proof.
 import { useState } from "preact/hooks";
 import { ask } from "../api";
+import { wordingInLanguage } from "../gaps";
 import type { LedgerRowJson } from "../gen/tavolo/api/v1/evidence_pb";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { DecisionRolesJson, JudgementJson } from "../gen/tavolo/api/v1/roles_pb";
@@ -84,7 +85,7 @@ function Rows({ departments, rows, persons, at }: { departments: WorkspaceViewJs
         return [
           <Row key={key}>
             <Head>
-              <A id={`question-${n}`} href={address.decision(workspace, id)}>{d.summary?.wording || id}</A>
+              <A id={`question-${n}`} href={address.decision(workspace, id)}>{wordingInLanguage(d.summary?.wording) || id}</A>
               <span class="note d-block">{departments && `${departments.find((w) => w.id === workspace)?.name || workspace}. `}{d.closedAt && day(d.closedAt)} <Came d={d} /></span>
             </Head>
             <Cell of={columns[1]!}>{or(group("users:strict"))}</Cell>

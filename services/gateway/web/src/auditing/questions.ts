@@ -1,12 +1,13 @@
 // The questions of decisions and the titles of items, by their full ids: what findings and figures point at is an id.
 import { ask } from "../api";
+import { wordingInLanguage } from "../gaps";
 import type { EvidencePeriodJson, GetFiguresResponseJson, ListRoleLedgerRequestJson } from "../gen/tavolo/api/v1/evidence_pb";
 import { initiativeOf } from "../route";
 
 // A few of them at a time would be more requests than all of them at once; what is not there is said by its id.
 export async function questions(workspace: string, then: Pick<EvidencePeriodJson, "asOf" | "knownAt">, signal: AbortSignal): Promise<Map<string, string>> {
   const { decisions = [] } = await ask("RoleService/ListRoles", { workspace, who: "users:strict", ...then }, signal);
-  return new Map(decisions.map((d) => [`${d.initiative}:${d.session}:${d.id}`, d.summary?.wording ?? ""]));
+  return new Map(decisions.map((d) => [`${d.initiative}:${d.session}:${d.id}`, wordingInLanguage(d.summary?.wording)]));
 }
 
 // hasVotes tells whether anyone voted. Agreements also have a power, so without ballots only the decisions can tell.

@@ -1,4 +1,5 @@
 // The marks of a ballot among several options, before and after it is sent. Pure functions.
+import { optionInLanguage } from "../gaps";
 import type { DecisionViewJson, OptionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { MarkJson, RuleJson, SelectionJson } from "../gen/tavolo/event/v1/decision_pb";
 import { list, t } from "../words";
@@ -9,7 +10,7 @@ export const none = "none";
 export type Marks = Record<string, number>;
 
 export const titleOf = (o: OptionViewJson | undefined): string =>
-  o?.id === none ? t("web/none-of-these") : o?.title || o?.id || "";
+  o?.id === none ? t("web/none-of-these") : optionInLanguage(o?.title) || o?.id || "";
 
 export const titled = (d: DecisionViewJson, id: string | undefined): string =>
   titleOf(d.options?.find((o) => o.id === id) ?? { id: id ?? "" });

@@ -1,4 +1,5 @@
 // What the room must know during a vote: its rule, who has the last word, and the objections that stand.
+import { optionInLanguage } from "../gaps";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
 import { aboutWords } from "../parts/about";
@@ -32,7 +33,7 @@ const isLastWordOpen = ({ phase, charter }: DecisionViewJson): boolean =>
 
 // Announced is a vote that has not opened, on a phone.
 export function Announced({ d, all }: { d: DecisionViewJson; all: People }) {
-  const options = (d.options ?? []).filter((o) => o.id !== "none").map((o) => own(o.title ?? ""));
+  const options = (d.options ?? []).filter((o) => o.id !== "none").map((o) => own(optionInLanguage(o.title)));
   return (
     <div role="status">
       {options.length > 0 && <p>{options.join(" · ")}</p>}

@@ -71,7 +71,9 @@ const short = 110; // characters: three lines on a phone
 function Text({ item, d }: { item: ItemViewJson | undefined; d: DecisionViewJson | undefined }) {
   const [whole, show] = useState(""),
     text =
-      (d?.proposal === (d && asks(d)) ? "" : d?.proposal) || standing(item?.contributions ?? []).at(-1)?.text || "";
+      (d?.proposal === d?.summary?.wording ? "" : d?.proposal) ||
+      standing(item?.contributions ?? []).at(-1)?.text ||
+      "";
   return (
     <>
       {d && asks(d) !== text && <p class="asks">{own(asks(d))}</p>}

@@ -1,6 +1,7 @@
 // Small words with a look of their own. The look never says more than the word.
 import { own } from "../typed";
 import { isAdopted, outcomeLabel } from "./outcomelabel";
+import { optionInLanguage } from "../gaps";
 import type { Summarized } from "./summary";
 import { label, list, t } from "../words";
 
@@ -45,7 +46,7 @@ interface Listed extends Summarized {
 }
 
 // named gives titles, and the id where the words are gone.
-const named = (ids: string[] = [], titles: string[] = []): string => list(ids.map((id, i) => own(titles[i] || id)));
+const named = (ids: string[] = [], titles: string[] = []): string => list(ids.map((id, i) => own(optionInLanguage(titles[i]) || id)));
 
 // chosen says in words what was chosen; "" where nothing was, or people answered yes and no.
 export const chosen = (d: Listed): string => named(d.winners, d.winnerTitles);

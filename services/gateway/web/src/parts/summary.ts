@@ -1,4 +1,5 @@
 // Reads the summary of a decision, which the server computes (docs/rules/decision-rules.md).
+import { wordingInLanguage } from "../gaps";
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { own } from "../typed";
@@ -11,7 +12,7 @@ export interface Summarized {
 }
 
 // asks returns the current wording, or a note that the text was deleted.
-export const asks = (d: Summarized): string => d.summary?.wording || t("web/text-gone");
+export const asks = (d: Summarized): string => wordingInLanguage(d.summary?.wording) || t("web/text-gone");
 
 // titleOf returns the title of an item, a meeting or a group, or a note that it was deleted.
 export const titleOf = ({ title }: { title?: string | undefined }): string => own(title || t("web/text-gone"));

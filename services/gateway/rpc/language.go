@@ -1,0 +1,29 @@
+package rpc
+
+import (
+	"context"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/audience"
+	"tavolo/internal/gaptext"
+)
+
+type languageKey struct{}
+
+// ForPage returns a context whose responses have their gaps in the page's language (package gaptext). lang is called
+// only when a response has a gap.
+func ForPage(ctx context.Context, lang func() string) context.Context {
+	return context.WithValue(ctx, languageKey{}, lang)
+}
+
+// ForCache undoes ForPage, for a response that readers of all languages share.
+func ForCache(ctx context.Context) context.Context { return context.WithValue(ctx, languageKey{}, nil) }
+
+// TranslateGaps translates a response if ctx comes from ForPage. Only a response from a cache needs this call.
+func TranslateGaps(ctx context.Context, response proto.Message) {
+	lang, isPage := ctx.Value(languageKey{}).(func() string)
+	if isPage && !audience.From(ctx).IsInside(audience.Everywhere) {
+		gaptext.Translate(response.ProtoReflect(), lang)
+	}
+}
