@@ -1,7 +1,7 @@
 // Package audience decides what a reader gets of a group's texts, from the reader's place alone
 // (docs/rules/names.md).
 //
-//	gateway: the caller's place ──context, over the bus──► views: Decrypter ──Show──► the text for that place
+//	gateway: the caller's place ──context, over the bus──► views: Decrypter ──► the text for that place
 //
 // A context without a place belongs to an outsider, so a new query or page hides names until it is told who reads.
 package audience
@@ -22,48 +22,99 @@ var Everywhere = Group{}
 
 func (g Group) String() string { return g.Workspace + "/" + g.Initiative }
 
-// On the bus, a place is one of these words, or the groups in which the reader is, separated by spaces.
-const outsider, addressee = "outsider", "addressee"
+// Place says where a text is read. The first five are inside the groups that the reader belongs to.
+type Place string
 
-// ForMembers returns a context whose reader is inside these groups, and outside all others. It has no effect after
-// ForOutsiders or ForAddressee.
+const (
+	// Room is the group's screens and its projector.
+	Room Place = "room"
+	// Minutes is what the group prints and passes on: minutes, figures, calendars and tables. Search follows it.
+	Minutes Place = "minutes"
+	// MinutesFile is an export that can be imported again.
+	MinutesFile Place = "minutes-file"
+	// OwnData is a person's download of her own data.
+	OwnData Place = "own-data"
+	// Program is for texts that the program compares or indexes, and shows to no one but their author.
+	Program Place = "program"
+
+	// Outside is everyone else, and a page for the notice board even if a member asks for it.
+	Outside Place = "outsider"
+	// Addressee is an outsider to whom the group has handed a link, such as the management.
+	Addressee Place = "addressee"
+)
+
+func (p Place) isOutside() bool { return p == Outside || p == Addressee }
+
+// Audience is the place of a reader, and the groups that she is inside. The zero value is an outsider.
+type Audience struct {
+	place  Place
+	groups []string
+}
+
+// From returns the audience of a context. On the bus it is the place and the groups, separated by spaces.
+func From(ctx context.Context) Audience {
+	words := strings.Fields(bus.Audience(ctx))
+	if len(words) == 0 {
+		return Audience{}
+	}
+	return Audience{place: Place(words[0]), groups: words[1:]}
+}
+
+func (a Audience) into(ctx context.Context) context.Context {
+	return bus.WithAudience(ctx, string(a.place)+" "+strings.Join(a.groups, " "))
+}
+
+// ForMembers returns a context whose reader is inside these groups, and outside all others. She is in the Room, unless
+// ctx has a place that shows less.
 func ForMembers(ctx context.Context, groups ...Group) context.Context {
-	if place := bus.Audience(ctx); place == outsider || place == addressee {
+	reader := Audience{place: From(ctx).place}
+	switch {
+	case reader.place.isOutside():
+		return ctx
+	case reader.place == "" || reader.place == Program:
+		reader.place = Room
+	}
+
+	for _, group := range groups {
+		reader.groups = append(reader.groups, group.String())
+	}
+	return reader.into(ctx)
+}
+
+// In returns a context whose reader is in another place inside her groups. It lets no outsider in.
+func In(ctx context.Context, place Place) context.Context {
+	reader := From(ctx)
+	if reader.place.isOutside() {
 		return ctx
 	}
 
-	words := make([]string, len(groups))
-	for i, group := range groups {
-		words[i] = group.String()
-	}
-	return bus.WithAudience(ctx, strings.Join(words, " "))
+	reader.place = place
+	return reader.into(ctx)
 }
 
-// ForOutsiders returns a context whose texts are fit to leave the group, whoever the caller is. A page for the notice
-// board uses it, in the gateway or in its query.
-func ForOutsiders(ctx context.Context) context.Context { return bus.WithAudience(ctx, outsider) }
+// ForMinutes is In for the place Minutes.
+func ForMinutes(ctx context.Context) context.Context { return In(ctx, Minutes) }
 
-// ForAddressee is ForOutsiders for a reader to whom the group has handed a link, such as the management. The wording
-// does not wait for the close of the meeting, because the group has chosen to send it.
-func ForAddressee(ctx context.Context) context.Context { return bus.WithAudience(ctx, addressee) }
+// ForOutsiders returns a context whose texts are fit to leave the group, whoever the caller is.
+func ForOutsiders(ctx context.Context) context.Context { return Audience{place: Outside}.into(ctx) }
 
-// ForProgram returns a context whose texts keep their names, whoever the caller is. It is for texts that the program
-// compares or indexes, and does not show.
+// ForAddressee is ForOutsiders, but the wording does not wait for the close of the meeting, because the group has
+// chosen to send it.
+func ForAddressee(ctx context.Context) context.Context { return Audience{place: Addressee}.into(ctx) }
+
+// ForProgram returns a context whose texts are as they were typed, whoever the caller is.
 func ForProgram(ctx context.Context) context.Context {
-	return bus.WithAudience(ctx, Everywhere.String())
+	return Audience{place: Program, groups: []string{Everywhere.String()}}.into(ctx)
 }
-
-// Audience is the place of a reader. The zero value is an outsider.
-type Audience struct{ places []string }
-
-// From returns the audience of a context.
-func From(ctx context.Context) Audience { return Audience{strings.Fields(bus.Audience(ctx))} }
 
 // IsInside reports whether the reader is inside a group.
 func (a Audience) IsInside(group Group) bool {
-	return slices.Contains(a.places, Everywhere.String()) || slices.Contains(a.places, group.String()) ||
-		slices.Contains(a.places, Group{Workspace: group.Workspace}.String())
+	return slices.Contains(a.groups, Everywhere.String()) || slices.Contains(a.groups, group.String()) ||
+		slices.Contains(a.groups, Group{Workspace: group.Workspace}.String())
 }
 
 // IsAddressee reports whether the reader holds a link that the group has handed out.
-func (a Audience) IsAddressee() bool { return slices.Contains(a.places, addressee) }
+func (a Audience) IsAddressee() bool { return a.place == Addressee }
+
+// IsProgram reports whether the texts go to the program itself.
+func (a Audience) IsProgram() bool { return a.place == Program }

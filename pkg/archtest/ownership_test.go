@@ -45,8 +45,8 @@ var ownershipTests = []struct{ rule, tests string }{
 	{"**An outcome can no longer", "TestAnOutcomeThatPeopleActedOnStays"},
 
 	{"The speaker can correct or withdraw", "TestSpeakerCorrectsTextAndDestroysTheEarlierOne TestOnlyTheTypistCorrectsATypedText TestWithdrawnTextKeepsSpeakerAndDuration TestApprovedMinutes_OnlyTheSpeakerCorrectsAText TestWordsTakenBackStayAwayWhateverAFileSays TestCorrectedWordsOutliveAnOlderFile"},
-	{"A newcomer gives only a name", "TestUnaskedConsentCountsAsRefusedUntilAnswered TestDeclareCapacity_AppliesAtOnceUntilThePersonVotes TestAConsentThatIsWithdrawnTakesEffectWhereverWordsAreShown"},
-	{"A withdrawn consent applies", "TestAConsentThatIsWithdrawnTakesEffectWhereverWordsAreShown"},
+	{"A newcomer gives only a name", "TestUnaskedConsentCountsAsRefusedUntilAnswered TestDeclareCapacity_AppliesAtOnceUntilThePersonVotes TestPlaceDecidesNamesAndQuotations"},
+	{"A withdrawn consent applies", "TestPlaceDecidesNamesAndQuotations"},
 	{"The facilitator can hide words", "TestTextIsHiddenWithAReasonAndShownAgain"},
 	{"They can write from the moment", "TestMembersWriteBeforehandUntilTheMeetingReachesTheItem"},
 	{"The words are their contribution", "TestMemberWritesOnAnItemBeforehand"},

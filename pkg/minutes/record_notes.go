@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/typed"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -32,7 +33,7 @@ func (r *Record) paragraphs(decrypt Open) (byItem map[string][]RecordedParagraph
 	}
 
 	names := markedtext.NewNames(markedtext.Members(r.Initiative, r.Session, decrypt))
-	privacy := markedtext.Consents(r.Initiative, true)
+	privacy := audience.MinutesFile.Privacy(r.Initiative)
 	for _, p := range r.Session.Notes {
 		opened := markedtext.Open(p, r.Initiative, decrypt)
 		appendToMap(&byItem, localIDOf(p.Item), RecordedParagraph{

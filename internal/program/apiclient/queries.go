@@ -50,7 +50,7 @@ type natsQueries struct{ nc *nats.Conn }
 
 // asOperator gives the same texts as the operator's token gets over HTTP.
 func asOperator(ctx context.Context) context.Context {
-	return audience.ForMembers(ctx, audience.Everywhere)
+	return audience.ForMinutes(audience.ForMembers(ctx, audience.Everywhere))
 }
 
 func (q natsQueries) ListRoleLedger(

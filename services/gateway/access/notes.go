@@ -9,13 +9,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// RedactNotes removes all notes for an evaluator. The views have applied the members' consents.
-func (r Reader) RedactNotes(view *apiv1.NotesView) {
-	if r.IsEvaluator {
-		view.Paragraphs, view.WrittenBy = nil, nil
-	}
-}
-
 // StandIn returns the caller's participant id, or "" if the caller is a facilitator by a right of their own.
 func (r *Request) StandIn() string {
 	if r.sender.Facilitates(r.Target()) {

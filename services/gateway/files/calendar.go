@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
@@ -36,7 +37,7 @@ func (fl *Files) CalendarOr(next http.Handler) http.Handler {
 func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 	initiativeRef := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: r.PathValue("initiative")}
 	participant := access.CallerFrom(r.Context()).ParticipantIn(initiativeRef)
-	initiative, err := rpc.GetInitiative.Call(r.Context(), fl.API, &apiv1.GetInitiativeRequest{
+	initiative, err := rpc.GetInitiative.Call(audience.ForMinutes(r.Context()), fl.API, &apiv1.GetInitiativeRequest{
 		Workspace: initiativeRef.Workspace, Initiative: initiativeRef.Initiative, Recent: true,
 	})
 	if err != nil {
@@ -54,7 +55,7 @@ func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (fl *Files) serveCalendar(w http.ResponseWriter, r *http.Request, workspace, sessionID string) error {
-	view, err := rpc.GetSession.Call(r.Context(), fl.API, &apiv1.GetSessionRequest{
+	view, err := rpc.GetSession.Call(audience.ForMinutes(r.Context()), fl.API, &apiv1.GetSessionRequest{
 		Workspace: workspace, Session: sessionID,
 	})
 	if err != nil {

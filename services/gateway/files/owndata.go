@@ -135,7 +135,7 @@ func (fl *Files) collectGroupData(
 		Workspace: workspace, Initiative: membership.Initiative, Files: map[int]owndata.File{},
 	}
 	ctx = audience.ForMembers(ctx, audience.Group{Workspace: workspace, Initiative: membership.Initiative})
-	groupData.Events, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{
+	groupData.Events, err = rpc.PersonalRecord.Unredacted(audience.In(ctx, audience.OwnData), fl.API, &apiv1.OfOneRequest{
 		Workspace: workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 	})
 	if err != nil || fl.Documents == nil {

@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
@@ -77,7 +78,7 @@ func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest)
 		return nil, err
 	}
 
-	decision, err := GetDecision.Unredacted(request.WithAudience(ctx), q.API, req)
+	decision, err := GetDecision.Unredacted(audience.ForMinutes(request.WithAudience(ctx)), q.API, req)
 	if err != nil || !request.Reader().IsEvaluator {
 		return decision, err
 	}

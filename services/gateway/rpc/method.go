@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -35,6 +36,8 @@ type methodPipeline struct {
 	acceptsOffline bool
 	// byEvaluator marks a command whose prepare hook checks that an evaluator sends it.
 	byEvaluator bool
+	// place is where a member reads the response, if that is not the room.
+	place audience.Place
 	// accessLogTiming says when the call is written to the access log.
 	accessLogTiming logTiming
 
@@ -254,6 +257,11 @@ func allowAnonymousAttendees(c *methodConfig) {
 func allowTempLeader(c *methodConfig) { c.AllowsTempLeader = func(proto.Message) bool { return true } }
 
 func limitsMembers(c *methodConfig) { c.LimitsMembers = true }
+
+// asInMinutes marks a query whose texts are printed and passed on.
+func asInMinutes(c *methodConfig) { c.place = audience.Minutes }
+
+func asMinutesFile(c *methodConfig) { c.place = audience.MinutesFile }
 
 func allowStatisticsToken(c *methodConfig) { c.TokenRight = apiv1.TokenRight_TOKEN_RIGHT_FIGURES }
 

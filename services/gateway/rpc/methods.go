@@ -30,12 +30,12 @@ var (
 			restrictedBy(access.RestrictSession)
 	GetNotebook = apiQuery(query.GetNotebook, noRedaction, allowTempLeader, logAdministrator(access.ReadOfMeeting)).
 			preparedBy((*API).nameStandIn)
-	GetNotes = apiQuery(query.GetNotes, access.Reader.RedactNotes, logOutsiders(access.ReadOfMeeting))
+	GetNotes = apiQuery(query.GetNotes, noRedaction, logOutsiders(access.ReadOfMeeting))
 	// ListWorkingGroups returns the breakout groups of a meeting.
 	ListWorkingGroups = apiQuery(query.ListWorkingGroups, noRedaction, allowParticipants)
 	ListContributions = apiQuery(query.ListContributions, access.Reader.RedactContributions,
 		logOutsiders(access.ReadOfMeeting))
-	ExportMinutes = apiQuery(query.ExportMinutes, noRedaction, logAdministrator(access.ReadOfMeeting)).
+	ExportMinutes = apiQuery(query.ExportMinutes, noRedaction, asMinutesFile, logAdministrator(access.ReadOfMeeting)).
 			preparedBy((*API).restrictMinutes)
 
 	GetDecision       = apiQuery(query.GetDecision, access.Reader.RedactDecision, logOutsiders(access.ReadOfDecision))
@@ -47,23 +47,23 @@ var (
 	Power = apiQuery(query.Power, noRedaction, withoutTarget).fetchedBy((*API).queryPower).
 		preparedBy((*API).checkPlannedVote)
 
-	ListRoles = apiQuery(query.ListRoles, access.Reader.RedactRoles).restrictedBy(access.RestrictRoles)
+	ListRoles = apiQuery(query.ListRoles, access.Reader.RedactRoles, asInMinutes).restrictedBy(access.RestrictRoles)
 	// Why explains why a person or group had a certain role in a decision.
-	Why = apiQuery(query.Why, access.Reader.RedactRoleExplanation, logEvaluator(access.ReadOfDecision)).
+	Why = apiQuery(query.Why, access.Reader.RedactRoleExplanation, logEvaluator(access.ReadOfDecision), asInMinutes).
 		preparedBy((*API).checkRoleExplanation)
 	// ListPersonRoles counts each person's roles, and how they are spread among service users.
-	ListPersonRoles = apiQuery(query.ListPersonRoles, access.Reader.RedactPersonRoles)
+	ListPersonRoles = apiQuery(query.ListPersonRoles, access.Reader.RedactPersonRoles, asInMinutes)
 	// SummariseRoles returns the median level of influence (role) over many decisions.
 	SummariseRoles = apiQuery(query.SummariseRoles, noRedaction)
 	// ListRoleLedger returns a table of who had how much influence (which role) in each decision.
-	ListRoleLedger = apiQuery(query.ListRoleLedger, access.Reader.RedactRoleLedger)
-	ListFindings   = apiQuery(query.ListFindings, access.Reader.RedactFindings, logEvaluator(access.ReadOfFindings)).
+	ListRoleLedger = apiQuery(query.ListRoleLedger, access.Reader.RedactRoleLedger, asInMinutes)
+	ListFindings   = apiQuery(query.ListFindings, access.Reader.RedactFindings, logEvaluator(access.ReadOfFindings), asInMinutes).
 			restrictedBy(access.RestrictFindings)
-	ListEvents    = apiQuery(query.ListEvents, access.Reader.RedactEvents)
-	ListRevisions = apiQuery(query.ListRevisions, noRedaction)
+	ListEvents    = apiQuery(query.ListEvents, access.Reader.RedactEvents, asInMinutes)
+	ListRevisions = apiQuery(query.ListRevisions, noRedaction, asInMinutes)
 
 	// ListHeadlines returns a report's key figures. API tokens for statistics may call it.
-	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, allowStatisticsToken).
+	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, allowStatisticsToken, asInMinutes).
 			restrictedBy(access.RestrictHeadlines)
 	// GetOwnMark reports whether the caller marked an agenda item as important.
 	GetOwnMark = apiQuery(query.GetOwnMark, ownDataOnly, onBehalfOf("participant"), selfOnly)
@@ -107,7 +107,7 @@ var (
 	ListGroupTasks     = apiQuery(query.ListGroupTasks, access.Reader.RedactTasks, logOutsiders(access.ReadOfGroup))
 	ListGroupDocuments = apiQuery(query.ListGroupDocuments, noRedaction, logOutsiders(access.ReadOfGroup)).
 				restrictedBy(access.RestrictDocuments)
-	SearchGroup = apiQuery(query.SearchGroup, noRedaction, logOutsiders(access.ReadOfGroup)).
+	SearchGroup = apiQuery(query.SearchGroup, noRedaction, asInMinutes, logOutsiders(access.ReadOfGroup)).
 			restrictedBy(access.RestrictSearch)
 
 	// ListUnloggedDecisions returns members' reports of decisions that were taken without being recorded in Tavolo.

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -104,6 +105,9 @@ func (api *API) sendAndRedact(
 	if method.isQuery {
 		ctx = reader.HideSides(ctx)
 	}
+	if method.place != "" {
+		ctx = audience.In(ctx, method.place)
+	}
 
 	response, err := method.send(api, ctx, message)
 	if err != nil {
@@ -184,10 +188,10 @@ func (api *API) AuthorizeSubscription(ctx context.Context, caller access.Caller,
 // ReadFor runs a query once for an audience: the live subscribers who have the same rights. It redacts the response for
 // those rights, but does no authorization. If beforeRedact is not nil, it is called with the unredacted response first.
 func (api *API) ReadFor(
-	ctx context.Context, audience access.Audience, query proto.Message, beforeRedact func(proto.Message),
+	ctx context.Context, subscribers access.Audience, query proto.Message, beforeRedact func(proto.Message),
 ) (proto.Message, error) {
-	ctx = audience.WithAudience(ctx)
-	return api.sendAndRedact(ctx, api.method(query), access.Reader{Audience: audience}, query, beforeRedact)
+	ctx = subscribers.WithAudience(ctx)
+	return api.sendAndRedact(ctx, api.method(query), access.Reader{Audience: subscribers}, query, beforeRedact)
 }
 
 func findUnknownField(message protoreflect.Message) string {

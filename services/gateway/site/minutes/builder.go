@@ -34,6 +34,6 @@ func newBuilder(loc doc.Locale, input Input) builder {
 	people := doc.NewPeople(loc, input.Initiative.GetParticipants())
 	people.Unnamed, people.WithoutAliases = input.Initiative.GetMinutesWithoutNames(), true
 
-	input.Session, input.Current = withoutHiddenNames(people, input.Session), withoutHiddenNames(people, input.Current)
+	input.Session, input.Current = withSomebody(loc, input.Session), withSomebody(loc, input.Current)
 	return builder{People: people, input: input}
 }

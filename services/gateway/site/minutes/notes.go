@@ -81,80 +81,60 @@ func removeLastSentence(paragraphs []string, sentence string) {
 	}
 }
 
-// withoutHiddenNames returns a copy of view whose titles, outcomes, reasons and tasks say "a person" for everyone whom
-// the minutes hide. The view lacks only the names that the room may not read, and only those that were sealed apart.
-func withoutHiddenNames(people doc.People, view *apiv1.SessionView) *apiv1.SessionView {
+// withSomebody returns a copy of view whose titles, outcomes, reasons and tasks say "a person" in place of each gap.
+func withSomebody(loc doc.Locale, view *apiv1.SessionView) *apiv1.SessionView {
 	if view == nil {
 		return nil
 	}
 
-	var members []markedtext.Person
-	for _, participant := range people.ByID {
-		if participant.OrganisationKind() == "" && participant.MergedInto == "" {
-			members = append(members, markedtext.Person{ID: participant.Participant, Name: participant.Name, Distance: 1})
-		}
-	}
-	for _, seat := range view.GetSeats() {
-		if participant := people.ByID[seat.Participant]; participant != nil &&
-			participant.OrganisationKind() == "" && !seat.Absent {
-			members = append(members, markedtext.Person{ID: seat.Participant, Name: participant.Name})
-		}
-	}
-	names := markedtext.NewNames(members)
-	privacy := func(participant string) markedtext.Privacy {
-		if people.HidesName(participant) {
-			return markedtext.Anonymous
-		}
-		return markedtext.Named
-	}
-	hide := func(text *string) {
-		pieces := strings.Split(names.MarkNotes(*text).Show(privacy).String(), markedtext.Ellipsis)
+	fill := func(text *string) {
+		pieces := strings.Split(*text, markedtext.Ellipsis)
 		*text = pieces[0]
 		for _, piece := range pieces[1:] {
-			*text = appendSomebody(people.Locale, *text) + piece
+			*text = appendSomebody(loc, *text) + piece
 		}
 	}
 
-	hideInSummary := func(summary *feedv1.Summary) {
+	fillSummary := func(summary *feedv1.Summary) {
 		if summary != nil {
-			hide(&summary.Wording)
+			fill(&summary.Wording)
 		}
 		if request := summary.GetRequest(); request != nil {
-			hide(&request.Body)
-			hide(&request.Reason)
+			fill(&request.Body)
+			fill(&request.Reason)
 		}
 	}
 
 	view = proto.CloneOf(view)
 	if view.Session != nil {
-		hide(&view.Session.Title)
+		fill(&view.Session.Title)
 	}
 	for _, task := range slices.Concat(view.Tasks, view.MinutesFrame.GetLaterTasks()) {
-		hide(&task.Text)
+		fill(&task.Text)
 	}
 	for _, item := range view.Items {
-		hide(&item.Title)
+		fill(&item.Title)
 		for _, decision := range item.Decisions {
-			hide(&decision.Question)
-			hide(&decision.Proposal)
-			hideInSummary(decision.Summary)
+			fill(&decision.Question)
+			fill(&decision.Proposal)
+			fillSummary(decision.Summary)
 			for _, act := range decision.Acts {
-				hide(&act.Reason)
+				fill(&act.Reason)
 			}
 			for _, request := range []*apiv1.ConfirmationView{decision.Request, decision.Confirmation} {
 				if request != nil {
-					hide(&request.Reason)
+					fill(&request.Reason)
 				}
 			}
 		}
 	}
 	for _, point := range slices.Concat(view.OpenPoints, view.MinutesFrame.GetOutcomesAtClose()) {
-		hideInSummary(point.Summary)
+		fillSummary(point.Summary)
 		if point.Task != nil {
-			hide(&point.Task.Text)
+			fill(&point.Task.Text)
 		}
 		for _, step := range point.Steps {
-			hide(&step.Reason)
+			fill(&step.Reason)
 		}
 	}
 

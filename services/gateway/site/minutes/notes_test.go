@@ -27,14 +27,13 @@ func TestMinutes_SayADecidedSentenceOnce(t *testing.T) {
 	}
 }
 
-// Bruno refuses to be named.
-func TestMinutes_HideANameInNotesDecisionsAndTasks(t *testing.T) {
+func TestMinutes_SayAPersonInNotesDecisionsAndTasks(t *testing.T) {
 	t.Parallel()
 
 	input := demoInput(t)
 	item := input.Session.Items[0]
-	item.Decisions[0].Question, item.Decisions[0].Proposal = "Bruno compra la macchina.", ""
-	input.Session.Tasks = []*apiv1.TaskView{{Item: item.Id, Text: "Telefonare a Bruno"}}
+	item.Decisions[0].Question, item.Decisions[0].Proposal = "[…] compra la macchina.", ""
+	input.Session.Tasks = []*apiv1.TaskView{{Item: item.Id, Text: "Telefonare a […]"}}
 	input.Notes = &apiv1.NotesView{Paragraphs: []*apiv1.NoteParagraph{
 		{Item: item.Id, Parts: []*apiv1.NotePart{
 			{Text: "È rotta. "}, {Gap: apiv1.NoteGap_NOTE_GAP_NAME}, {Text: " compra la macchina."},
@@ -44,7 +43,7 @@ func TestMinutes_HideANameInNotesDecisionsAndTasks(t *testing.T) {
 
 	page := doctest.HTML(t, "it", minutesPage("it", input, false))
 	doctest.WantTexts(t, "minutes", page, ">È rotta.<", "Telefonare a una persona.", "Ada saluta. (parole non riportate)")
-	doctest.WantNoTexts(t, "minutes with the annex", doctest.Markdown(t, buildMinutes("it", input)), "Bruno")
+	doctest.WantNoTexts(t, "minutes with the annex", doctest.Markdown(t, buildMinutes("it", input)), "…")
 	doctest.Want(t, "times that the decision is printed", strings.Count(page, "Una persona compra la macchina."), 1)
 }
 

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
@@ -33,6 +34,7 @@ var Routes = []site.Route{
 
 func loadInput(r *site.Request) (input Input, err error) {
 	r.ReadAs(access.AsCaller)
+	r.ReadAs(audience.ForMinutes)
 	ctx, group := r.Context(), r.InitiativeOf(r.PathValue("session"))
 	if r.Caller().Evaluates(group) { // the caller is an outside evaluator, who may not see names, words or votes
 		return input, decider.Refuse("evidence/minutes-of-the-group")

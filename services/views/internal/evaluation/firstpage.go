@@ -174,7 +174,7 @@ func listedProposals(
 		}
 
 		var message *apiv1.OwnProposal
-		err = ws.Decrypter().WithConsents(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+		err = ws.Decrypter().In(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 			message = present.ProposalWithoutReasons(item, decisions, ws.Now(), decrypt)
 		})
 		if err != nil {

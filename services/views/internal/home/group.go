@@ -76,7 +76,7 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 		}
 	}
 
-	err = member.ws.Decrypter().ForGroupWithLimit(p.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	err = member.ws.Decrypter().In(p.group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		for _, setText := range p.textFillers {
 			setText(decrypt)
 		}

@@ -41,7 +41,7 @@ func (r decisionLister) list(
 	}
 
 	now := ws.Now()
-	return resp, ws.Decrypter().ForGroupWithLimit(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(page.group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		for i, row := range page.rows {
 			listing := present.NewListing(row.ID, row.Decision)
 			listing.Summary.Awaited = nil // who has yet to vote depends on attendance, which lists do not load
@@ -134,7 +134,7 @@ func getDecisionOrigin(
 		origin.Speakers = uint32(len(speakers))
 	}
 
-	return origin, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return origin, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		origin.Session = meeting.SessionSummary(session, ws.Now(), decrypt)
 	})
 }

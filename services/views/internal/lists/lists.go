@@ -52,7 +52,7 @@ func getGroup(ctx context.Context, ws *store.Workspace, req *apiv1.GetGroupReque
 		return nil, err
 	}
 
-	return view, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return view, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		view.Group = meeting.Outline(group, decrypt)
 		view.Group.Sequence = seq
 	})

@@ -75,7 +75,7 @@ func listMeetings(
 		resp.Meetings = append(resp.Meetings, entry)
 	}
 
-	return resp, ws.Decrypter().ForGroupWithLimit(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(page.group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		for i, row := range page.rows {
 			hasContestedDecision := slices.ContainsFunc(contestedDecisions, func(vote *aggregate.Aggregate) bool {
 				return strings.HasPrefix(vote.ID, row.ID+":") // a decision's id starts with its session's id
@@ -109,7 +109,7 @@ func listItems(
 		resp.Items = append(resp.Items, entry)
 	}
 
-	return resp, ws.Decrypter().ForGroupWithLimit(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(page.group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		for i, row := range page.rows {
 			resp.Items[i].Item = &apiv1.ItemView{
 				Id: row.ID, Title: decrypt(row.Item.Title), ProposedBy: row.Item.ProposedBy,
@@ -143,7 +143,7 @@ func listDocuments(
 	}
 
 	resp := &apiv1.ListGroupDocumentsResponse{Extent: page.pagination}
-	return resp, ws.Decrypter().ForGroupWithLimit(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(page.group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Documents = nil // Build calls this function twice
 		for _, row := range page.rows {
 			entry := &apiv1.GroupDocument{Id: row.ID, State: row.state, At: present.Time(row.at)}

@@ -47,7 +47,7 @@ func listOutcomes(
 	}
 
 	resp, now := &apiv1.ListOutcomesResponse{Management: present.Management(group.Initiative)}, ws.Now()
-	return resp, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		// The summary has the reason, if it may leave the group.
 		omitReason := func(decider.Words) string { return "" }
 

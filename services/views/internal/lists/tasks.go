@@ -49,7 +49,7 @@ func listTasks(
 		return task.EndedAt
 	})
 
-	return resp, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Tasks = present.Tasks(group.Initiative, tasks, decrypt)
 	})
 }
@@ -68,7 +68,7 @@ func listOutsideDecisions(
 	resp := &apiv1.ListUnloggedDecisionsResponse{}
 	reports, resp.Extent = paginate(reports, req.Page, func(report initiative.Unlogged) time.Time { return report.At })
 
-	return resp, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Reports = nil // Build runs this twice: to collect the encrypted texts, then to fill them in
 		for _, report := range reports {
 			resp.Reports = append(resp.Reports, &apiv1.UnloggedView{

@@ -238,7 +238,7 @@ func listContributions(
 		page = append(page, &contribution{Contribution: c})
 	}
 
-	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		resp.Contributions = nil // Build runs this twice: to collect the encrypted texts, then to use them
 		for _, c := range page {
 			resp.Contributions = append(resp.Contributions, c.view(group.Initiative, decrypt))

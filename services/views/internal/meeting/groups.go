@@ -26,7 +26,7 @@ func listWorkingGroups(
 	}
 
 	resp, now := &apiv1.ListWorkingGroupsResponse{}, ws.Now()
-	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		resp.Groups = nil // Build calls this function twice
 		for _, workingGroup := range workingGroups {
 			id, state := workingGroup.ID, workingGroup.Session

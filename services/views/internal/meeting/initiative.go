@@ -45,7 +45,7 @@ func getInitiative(
 
 	if onlyPeople := len(req.People) > 0 && !req.Recent; onlyPeople {
 		view := &apiv1.InitiativeView{Sequence: seq, MinutesWithoutNames: group.MinutesWithoutNames}
-		return view, ws.Decrypter().ForGroupWithLimit(group).Build(ctx, func(decrypt present.Decrypt) {
+		return view, ws.Decrypter().In(group).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 			view.Participants = participantViews(decrypt)
 		})
 	}
@@ -62,7 +62,7 @@ func getInitiative(
 
 	var view *apiv1.InitiativeView
 	now := ws.Now()
-	err = ws.Decrypter().ForGroupWithLimit(group).Build(ctx, func(decrypt present.Decrypt) {
+	err = ws.Decrypter().In(group).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		view = &apiv1.InitiativeView{
 			Initiative: initiativeSummary(agg.ID, group, decrypt), Sequence: seq, Public: group.Public,
 			MinutesWithoutNames: group.MinutesWithoutNames, Sides: membersBySide(agg, nil),

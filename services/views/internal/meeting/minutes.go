@@ -40,7 +40,7 @@ func exportMinutes(
 	}
 
 	var file *minutes.File
-	err = ws.Decrypter().WithConsents(record.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	err = ws.Decrypter().In(record.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		file = record.File(decrypt)
 	})
 	if err != nil {
@@ -92,7 +92,7 @@ func getRecorded(
 		return nil, err
 	}
 
-	decrypter := ws.Decrypter().Unrestricted()
+	decrypter := ws.Decrypter()
 	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		existing = aggregates.Recorded(decrypt)
 		if approved != nil {

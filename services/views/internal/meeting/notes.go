@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
@@ -67,7 +68,7 @@ func noteNames(group *initiative.State, people []markedtext.Person, forStandIn b
 		people = slices.DeleteFunc(people, func(p markedtext.Person) bool { return group.SaysNo(p.ID, initiative.NameInMinutes) })
 	}
 
-	privacy := markedtext.Consents(group, true)
+	privacy := audience.Minutes.Privacy(group)
 	for _, form := range markedtext.NewNames(people).Forms() {
 		name := &apiv1.NoteName{Text: form.Text, Participants: form.People, NeedsCapital: form.NeedsCapital}
 		if !forStandIn {
@@ -85,9 +86,14 @@ func getNotes(ctx context.Context, ws *store.Workspace, req *apiv1.GetNotesReque
 		return nil, err
 	}
 
+	reader, id := audience.From(ctx), audience.Group{Workspace: ws.ID, Initiative: tables.InitiativeID(req.Session)}
+	if req.ForMinutes {
+		reader = audience.From(audience.ForMinutes(ctx))
+	}
+
 	var view *apiv1.NotesView
 	err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		view = notesView(group, meeting, req.ForMinutes || meeting.HasEnded(), decrypt)
+		view = notesView(group, reader.Notes(id, group, meeting, decrypt))
 		view.Sequence = seq
 	})
 	return view, err
@@ -97,9 +103,9 @@ var noteGaps = map[markedtext.Privacy]apiv1.NoteGap{
 	markedtext.Anonymous: apiv1.NoteGap_NOTE_GAP_NAME, markedtext.Withheld: apiv1.NoteGap_NOTE_GAP_SENTENCE,
 }
 
-func notesView(group *initiative.State, meeting *session.State, inMinutes bool, decrypt present.Decrypt) *apiv1.NotesView {
+func notesView(group *initiative.State, notes []audience.Note) *apiv1.NotesView {
 	view := &apiv1.NotesView{}
-	for _, note := range markedtext.Notes(group, meeting, inMinutes, decrypt) {
+	for _, note := range notes {
 		paragraph := &apiv1.NoteParagraph{Id: note.ID, Item: note.Item}
 		for _, part := range note.Parts {
 			paragraph.Parts = append(paragraph.Parts, &apiv1.NotePart{Text: part.Text, Gap: noteGaps[part.Gap]})

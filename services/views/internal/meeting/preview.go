@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -103,7 +104,9 @@ func importSteps(ctx context.Context, ws *store.Workspace, file *minutes.File) (
 	}
 
 	var recorded *minutes.Recorded
-	err = ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) { recorded = record.Recorded(decrypt) })
+	err = ws.Decrypter().Build(audience.ForProgram(ctx), func(decrypt present.Decrypt) {
+		recorded = record.Recorded(decrypt)
+	})
 	if err != nil {
 		return nil, err
 	}

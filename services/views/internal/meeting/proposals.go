@@ -44,7 +44,7 @@ func listProposals(
 
 	view := &apiv1.ProposalsView{Sequence: seq}
 	authors := authorsOf(slices.Concat(onAgenda, waiting, accepted, discussed, refused))
-	return view, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return view, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		viewsUnlessOnAgenda := func(items []*aggregate.Aggregate) (views []*apiv1.ItemView) {
 			for _, agg := range items {
 				if !slices.Contains(meeting.Session.Items, agg.ID) {

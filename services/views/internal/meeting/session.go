@@ -124,7 +124,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	abridgedAttendees := shortAttendanceList(meeting, req.SeatOf)
 	view.SeatsOmitted = abridgedAttendees != nil
 
-	err = ws.Decrypter().ForGroupWithLimit(group).Build(ctx, func(decrypt present.Decrypt) {
+	err = ws.Decrypter().In(group).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		view.Session = summaryWithApproval(record.meeting, record.contestedSessionIDs, decrypt, now)
 		if record.previousSession != nil {
 			view.PreviousMinutes = summaryWithApproval(record.previousSession, record.contestedSessionIDs, decrypt, now)

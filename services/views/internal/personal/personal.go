@@ -96,7 +96,7 @@ func getPersonalRecord(
 	slices.SortStableFunc(entries, func(a, b personalEntry) int { return cmp.Compare(a.seq, b.seq) })
 
 	resp := &apiv1.OfOneResponse{}
-	return resp, ws.Decrypter().Unrestricted().NamesAsInMinutes().Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Title = decrypt(group.Initiative.Title)
 		resp.Entries = nil // Build runs this twice: to collect the encrypted texts, then to fill them in
 		for _, entry := range entries {

@@ -77,7 +77,7 @@ func addSummaries(ctx context.Context, ws *store.Workspace, group *initiative.St
 		return err
 	}
 
-	return ws.Decrypter().ForGroupWithLimit(group).Build(ctx, func(decrypt present.Decrypt) {
+	return ws.Decrypter().In(group).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		for _, d := range decisions {
 			byID[d.ID].Summary = present.Summary(d.Decision, ws.Now(), decrypt)
 		}
@@ -129,7 +129,7 @@ func ownProposals(
 	}
 
 	inYear := func(t time.Time) bool { return !t.Before(from) && t.Before(to) }
-	err = ws.Decrypter().ForGroupWithLimit(group).Build(ctx, func(decrypt present.Decrypt) {
+	err = ws.Decrypter().In(group).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		proposals = nil // Build calls this function twice
 		for _, proposed := range items {
 			proposal := present.Proposal(proposed, decisions, ws.Now(), decrypt)

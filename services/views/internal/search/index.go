@@ -114,7 +114,7 @@ func (g *groupIndex) addTerms(ctx context.Context, ws *store.Workspace, changed 
 
 	// Index texts regardless of consent, which an author can give at any time. Each search checks the current consent,
 	// and the place of its own reader.
-	decrypter := ws.Decrypter().Unrestricted()
+	decrypter := ws.Decrypter()
 	var unindexed []*indexedText
 
 	for id, entries := range changed {

@@ -14,7 +14,6 @@ import (
 
 	"tavolo/internal/audience"
 	"tavolo/internal/gaptext"
-	"tavolo/internal/markedtext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -34,7 +33,9 @@ const (
 // searcher holds the state of one search in one group.
 type searcher struct {
 	ws         *store.Workspace
+	groupID    audience.Group
 	group      *initiative.State
+	reader     audience.Audience
 	queryWords []wordTerms
 	candidates []*entry
 }
@@ -58,7 +59,10 @@ func (x *Index) startSearch(
 		return nil, err
 	}
 
-	s := &searcher{ws: ws, group: group.Initiative, queryWords: parseQuery(query)}
+	s := &searcher{
+		ws: ws, groupID: audience.Group{Workspace: ws.ID, Initiative: initiativeID}, group: group.Initiative,
+		reader: audience.From(ctx), queryWords: parseQuery(query),
+	}
 	if len(s.queryWords) == 0 {
 		return s, nil
 	}
@@ -106,7 +110,7 @@ func (s *searcher) isWithheld(e *entry, author string) bool {
 // or have withdrawn their consent. It returns the candidates that still contain all the search words.
 func (s *searcher) recheckCandidates(ctx context.Context, candidates []*entry) (matches []match, err error) {
 	textsByCandidate := make([][]readableText, len(candidates))
-	err = s.ws.Decrypter().ForGroup(s.group).NamesAsInMinutes().Build(ctx, func(decrypt present.Decrypt) {
+	err = s.ws.Decrypter().In(s.group).Build(ctx, func(decrypt present.Decrypt) {
 		for i, e := range candidates {
 			switch {
 			case e.document != nil:
@@ -169,7 +173,7 @@ func (s *searcher) readDocument(document *jointdocument.State, decrypt present.D
 
 func (s *searcher) readNotes(meeting *session.State, decrypt present.Decrypt) []readableText {
 	var paragraphs []string
-	for _, note := range markedtext.Notes(s.group, meeting, true, decrypt) {
+	for _, note := range s.reader.Notes(s.groupID, s.group, meeting, decrypt) {
 		paragraphs = append(paragraphs, note.Parts.String())
 	}
 	return s.matchingTexts(paragraphs)
@@ -276,7 +280,7 @@ func (s *searcher) buildResults(ctx context.Context, matches []match) (results [
 	}
 
 	results = make([]*apiv1.SearchResult, len(matches))
-	err = s.ws.Decrypter().ForGroup(s.group).NamesAsInMinutes().Build(ctx, func(decrypt present.Decrypt) {
+	err = s.ws.Decrypter().In(s.group).Build(ctx, func(decrypt present.Decrypt) {
 		for i, m := range matches {
 			result := &apiv1.SearchResult{Kind: m.kind, Id: m.id, At: present.Time(m.date)}
 			switch m.kind {

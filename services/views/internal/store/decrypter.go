@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/bus"
@@ -27,18 +28,16 @@ const (
 
 // Decrypter decrypts the names and texts of one response. It first collects the encrypted ("sealed") texts, and then
 // sends them to the people service in as few requests as possible. Every text that the views service returns passes
-// through a Decrypter, which omits texts that their authors do not consent to show (see isWithheld). Whatever its
-// options, a reader outside a text's group gets only what package audience allows.
+// through a Decrypter, and is what package audience allows the reader in the context of Build or Fetch.
 type Decrypter struct {
-	ws           *Workspace
-	group        *initiative.State // records who consents to having their texts shown; may be nil
-	forGroup     bool
-	unrestricted bool
-	maxBytes     int // the total size beyond which further texts are truncated; 0 means no limit
+	ws       *Workspace
+	group    *initiative.State // has the authors' consents; may be nil
+	reader   audience.Audience
+	maxBytes int // the total size beyond which further texts are truncated; 0 means no limit
 
-	namesAsInMinutes bool
-	privacyByGroup   map[string]func(participant string) markedtext.Privacy
+	showByGroup map[string]func(markedtext.Text) string
 
+	queued         []decider.Words
 	positions      map[textKey]int // the index of each text in encrypted and decrypted
 	encrypted      []*peoplev1.SealedWords
 	decrypted      []string // the plain texts so far; decrypted[i] belongs to encrypted[i]
@@ -57,32 +56,15 @@ func newTextKey(text decider.Words) textKey {
 // Decrypter returns a decrypter for one response.
 func (w *Workspace) Decrypter() *Decrypter { return &Decrypter{ws: w, positions: map[textKey]int{}} }
 
-// WithConsents makes the decrypter show a text only if its author has consented to that in the given group.
-func (d *Decrypter) WithConsents(group *initiative.State) *Decrypter {
+// In tells d the group of its texts. Without the group's consents, no text that has an author is shown.
+func (d *Decrypter) In(group *initiative.State) *Decrypter {
 	d.group = group
 	return d
 }
 
-// ForGroup configures d for a response that only group members read, and returns d. It hides a text only if the author
-// has explicitly refused consent. Authors who were not asked yet are shown, because the group has already heard them
-// speak. Minutes, files and feeds omit their texts.
-func (d *Decrypter) ForGroup(group *initiative.State) *Decrypter {
-	d.forGroup = true
-	return d.WithConsents(group)
-}
-
-// ForGroupWithLimit configures d for an unpaginated response that only group members read, and returns d. It hides the
-// texts of authors who refused consent, and shortens texts once the response exceeds maxResponseTextBytes.
-func (d *Decrypter) ForGroupWithLimit(group *initiative.State) *Decrypter {
+// Truncating makes d shorten texts once the response exceeds maxResponseTextBytes. It is for responses without pages.
+func (d *Decrypter) Truncating() *Decrypter {
 	d.maxBytes = maxResponseTextBytes
-	return d.ForGroup(group)
-}
-
-// Unrestricted makes the decrypter show all texts, even those that are hidden or lack their author's consent. It is
-// used to show people their own words, and to compare the stored data with an imported file. Outsiders still get no
-// names.
-func (d *Decrypter) Unrestricted() *Decrypter {
-	d.unrestricted = true
 	return d
 }
 
@@ -102,45 +84,34 @@ func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) erro
 	return nil
 }
 
-// isWithheld reports whether a text must not be shown, because its author does not consent or the facilitator has
-// hidden it. If the decrypter has no consents, every text that has an author is withheld.
-func (d *Decrypter) isWithheld(text decider.Words) bool {
-	author := text.Author()
-	switch {
-	case d.unrestricted:
-		return false
-	case text.Hidden:
-		return true
-	case author == "":
-		return false
-	case d.group == nil:
-		return true
-		// WordsInMinutes is the consent to being quoted.
-	case d.forGroup: // SaysNo is true only after an explicit refusal
-		return d.group.SaysNo(author, initiative.WordsInMinutes)
-	default: // Refuses is also true if the author has not been asked yet
-		return d.group.Refuses(author, initiative.WordsInMinutes)
+// Add queues encrypted texts for the next Fetch.
+func (d *Decrypter) Add(texts ...decider.Words) {
+	for _, text := range texts {
+		if text.Sealed != nil {
+			d.queued = append(d.queued, text)
+		}
 	}
 }
 
-// Add queues encrypted texts for the next Fetch. It ignores duplicates, empty texts, and texts that must not be shown.
-func (d *Decrypter) Add(texts ...decider.Words) {
-	for _, text := range texts {
-		if text.Sealed == nil || d.isWithheld(text) {
-			continue
-		}
+// admitQueued drops duplicates, and the texts that the reader does not get.
+func (d *Decrypter) admitQueued() {
+	for _, text := range d.queued {
 		key := newTextKey(text)
-		if _, isQueued := d.positions[key]; !isQueued {
+		if _, isAdmitted := d.positions[key]; !isAdmitted && !d.reader.Withholds(text, d.group) {
 			d.positions[key] = len(d.encrypted)
 			d.encrypted = append(d.encrypted,
 				&peoplev1.SealedWords{Commit: text.Commit, Field: text.Field, Sealed: text.Sealed})
 		}
 	}
+	d.queued = nil
 }
 
 // Fetch asks the people service, which holds the keys, to decrypt ("open") the texts that were added since the last
 // call.
 func (d *Decrypter) Fetch(ctx context.Context) error {
+	d.reader = audience.From(ctx)
+	d.admitQueued()
+
 	for len(d.decrypted) < len(d.encrypted) {
 		pending := d.encrypted[len(d.decrypted):]
 		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: pending[:countFitting(pending)]}
@@ -153,17 +124,13 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 			return decider.Refuse("people/answer-incomplete")
 		}
 
-		filter, err := d.ws.newAudienceFilter(ctx, req.Words)
+		origins, err := d.findOrigins(ctx, req.Words)
 		if err != nil {
 			return err
 		}
 
 		for i, words := range resp.Words {
-			if words, err = filter.show(ctx, req.Words[i], words); err != nil {
-				return err
-			}
-			d.noteMarkedNames(words)
-			text, err := d.withAllowedNames(ctx, words)
+			text, err := d.show(ctx, req.Words[i], words, origins)
 			if err != nil {
 				return err
 			}
@@ -203,7 +170,7 @@ func (d *Decrypter) truncate(text string) string {
 // Text returns the plain text of an encrypted text, once Fetch has decrypted it. It returns "" if the text is empty,
 // was not fetched, must not be shown, or was erased.
 func (d *Decrypter) Text(text decider.Words) string {
-	if text.Sealed == nil || d.isWithheld(text) {
+	if text.Sealed == nil || d.reader.Withholds(text, d.group) {
 		return ""
 	}
 	if i, isQueued := d.positions[newTextKey(text)]; isQueued && i < len(d.decrypted) {

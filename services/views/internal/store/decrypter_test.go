@@ -9,48 +9,13 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
-	"tavolo/pkg/domain/initiative"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// Pages, files, feeds and live updates all decrypt words in the same way. So a withdrawn consent takes effect
-// everywhere at once.
-func TestAConsentThatIsWithdrawnTakesEffectWhereverWordsAreShown(t *testing.T) {
+func TestOnlyTheDecrypterDecrypts(t *testing.T) {
 	t.Parallel()
-
-	group := &initiative.State{}
-	given := func(facts ...proto.Message) {
-		for _, fact := range facts {
-			initiative.Evolve(group, decider.Fact{Event: decidertest.At(decidertest.Now, fact)})
-		}
-	}
-	title := decider.Words{Sealed: &eventv1.Sealed{}}
-	check := func(what string, decrypter *Decrypter, text decider.Words, want bool) {
-		if got := decrypter.isWithheld(text); got != want {
-			t.Errorf("%s: got withheld %v, want %v", what, got, want)
-		}
-	}
-	forFiles, forGroup := &Decrypter{group: group}, &Decrypter{group: group, forGroup: true}
-
-	given(&eventv1.InitiativeOpened{}, &eventv1.ParticipantEnrolled{Participant: "u1"},
-		&eventv1.ConsentStated{Participant: "u1", Consent: initiative.WordsInMinutes, Given: true})
-	check("words with consent", forFiles, title.By("u1"), false)
-
-	given(&eventv1.ConsentStated{Participant: "u1", Consent: initiative.WordsInMinutes})
-	check("words after the withdrawal, in files", forFiles, title.By("u1"), true)
-	check("words after the withdrawal, for the group", forGroup, title.By("u1"), true)
-	check("words without the consents", &Decrypter{}, title.By("u1"), true)
-
-	given(&eventv1.ParticipantEnrolled{Participant: "u2"},
-		&eventv1.ConsentStated{Participant: "u2", Consent: initiative.WordsInMinutes, Unasked: true})
-	check("words before the question of consent, in files", forFiles, title.By("u2"), true)
-	check("words before the question of consent, for the group", forGroup, title.By("u2"), false)
-	check("a title, which has no owner", forFiles, title, false)
 
 	err := filepath.WalkDir("../..", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.Contains(path, "test") || entry.Name() == "decrypter.go" {

@@ -6,45 +6,36 @@ import (
 
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
-	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// NamesAsInMinutes makes any decrypter hide the names within texts that the minutes hide.
-func (d *Decrypter) NamesAsInMinutes() *Decrypter {
-	d.namesAsInMinutes = true
-	return d
-}
-
-// MarkedNames returns the names within the texts of an unrestricted decrypter, as they were typed. The ID is empty if the
-// mark does not say whose name it is. Outsiders get none.
+// MarkedNames returns the names within the texts that were decrypted for the program, as they were typed. The ID is
+// empty if the mark does not say whose name it is.
 func (d *Decrypter) MarkedNames() []markedtext.Person { return d.markedNames }
 
-func (d *Decrypter) noteMarkedNames(opened *peoplev1.OpenedWords) {
-	if !d.unrestricted {
-		return
-	}
-
-	for _, name := range opened.Names {
-		owners := name.Participants
+func (d *Decrypter) noteMarkedNames(names []markedtext.Run) {
+	for _, name := range names {
+		owners := name.People
 		if len(owners) == 0 {
 			owners = []string{""}
 		}
 		for _, owner := range owners {
-			if person := (markedtext.Person{ID: owner, Name: opened.Text[name.Start:name.End]}); !slices.Contains(d.markedNames, person) {
+			if person := (markedtext.Person{ID: owner, Name: name.Typed}); !slices.Contains(d.markedNames, person) {
 				d.markedNames = append(d.markedNames, person)
 			}
 		}
 	}
 }
 
-// withAllowedNames returns a text without the names that their owners do not allow (docs/rules/notes.md).
-func (d *Decrypter) withAllowedNames(ctx context.Context, opened *peoplev1.OpenedWords) (string, error) {
-	if len(opened.Names) == 0 || d.unrestricted && !d.namesAsInMinutes {
-		return opened.Text, nil
+func (d *Decrypter) showInside(ctx context.Context, text markedtext.Text, groupID string) (string, error) {
+	names := text.Names()
+	if d.reader.IsProgram() {
+		d.noteMarkedNames(names)
+	}
+	if len(names) == 0 || d.reader.IsProgram() {
+		return text.Typed(), nil
 	}
 
-	groupID := opened.Names[0].Initiative
-	if d.privacyByGroup[groupID] == nil {
+	if d.showByGroup[groupID] == nil {
 		group := d.group
 		if group == nil || d.ws.Reader.IsPast() { // a consent that is withdrawn today also hides a name in earlier states
 			current, err := d.ws.Current().Get(ctx, aggregate.Initiative, groupID)
@@ -54,14 +45,11 @@ func (d *Decrypter) withAllowedNames(ctx context.Context, opened *peoplev1.Opene
 			group = current.Initiative
 		}
 
-		if d.privacyByGroup == nil {
-			d.privacyByGroup = map[string]func(string) markedtext.Privacy{}
+		if d.showByGroup == nil {
+			d.showByGroup = map[string]func(markedtext.Text) string{}
 		}
-		d.privacyByGroup[groupID] = markedtext.Consents(group, !d.forGroup || d.namesAsInMinutes)
+		d.showByGroup[groupID] = d.reader.ShowInside(group)
 	}
 
-	isHidden := func(name markedtext.Run) bool {
-		return markedtext.Strictest(name.People, d.privacyByGroup[groupID]) != markedtext.Named
-	}
-	return markedtext.FromOffsets(opened).Hide(isHidden).String(), nil
+	return d.showByGroup[groupID](text), nil
 }

@@ -49,7 +49,7 @@ func listQuestionnaires(
 
 	views := make([]*apiv1.QuestionnaireView, len(aggregates))
 	now := ws.Now()
-	err = ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	err = ws.Decrypter().In(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, agg := range aggregates {
 			views[i] = questionnaireView(agg.ID, agg.Questionnaire, req.Respondent, decrypt, now)
 			if released := agg.Release(); released != nil {
@@ -213,7 +213,7 @@ func getOwnAnswers(
 	answers := deduplicated.Answers[respondent]
 
 	resp := &apiv1.OwnAnswersResponse{Unfinished: deduplicated.HasDraft(respondent)}
-	return resp, ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Answers = nil // Build calls this function twice
 		for _, answer := range answers {
 			resp.Answers = append(resp.Answers, &commandv1.SecretAnswer{

@@ -26,7 +26,7 @@ func listOwnAgreements(
 	}
 
 	resp := &apiv1.ListOwnAgreementsResponse{}
-	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		resp.Agreements = nil
 		for _, agg := range decisions {
 			if present.AwaitsAnswerOf(agg.Decision, group.Initiative, req.Participant) {

@@ -52,7 +52,7 @@ func listJointDocuments(
 	}
 
 	resp := &apiv1.ListJointDocumentsResponse{Documents: make([]*apiv1.JointDocumentView, len(documents))}
-	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().In(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, agg := range documents {
 			resp.Documents[i] = documentView(agg.ID, agg.JointDocument, decrypt)
 		}

@@ -50,7 +50,7 @@ func getDecision(ctx context.Context, ws *store.Workspace, req *apiv1.GetDecisio
 
 	var view *apiv1.DecisionView
 	viewInput := Prepare(vote, group.Initiative, documents, ws.Now())
-	err = ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	err = ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		view = viewInput.View(Complete, seq, decrypt)
 		for _, source := range sources {
 			view.Sources = append(view.Sources, source.view(decrypt))

@@ -9,7 +9,6 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/session"
-	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
 // mask fills the bytes of a name in a passage. It occurs in no text, because it is not valid in UTF-8.
@@ -42,18 +41,18 @@ func WordingWaits(vote *decision.State, meeting *session.State) bool {
 	return meeting.Phase != session.Closed && !isImported
 }
 
-// Show returns what a reader outside a group gets of one of its texts. members are its present and former members.
-func (a Audience) Show(text *peoplev1.OpenedWords, source Source, members *markedtext.Names) string {
+// ShowOutside returns what a reader outside a group gets of one of its texts. members are its present and former members.
+func (a Audience) ShowOutside(text markedtext.Text, source Source, members *markedtext.Names) string {
 	isPersonsName := source.Field == "name" && source.Kind != aggregate.Questionnaire // there it names an organisation
 	switch {
-	case text.Text == "" || isPersonsName:
+	case len(text) == 0 || isPersonsName:
 		return ""
 	case source.Waits && !a.IsAddressee():
 		return gaptext.Waiting
 	}
 
 	// The marks know names that their owners no longer have. The search finds names that got no mark.
-	marked := members.Mark(markedtext.FromOffsets(text))
+	marked := members.Mark(text)
 	if source.Kind == aggregate.JointDocument && source.Field == "text" {
 		return maskNames(marked)
 	}
@@ -79,7 +78,7 @@ func maskNames(text markedtext.Text) string {
 	return masked.String()
 }
 
-// FinishPassage returns a passage that was put together from the results of Show, with a gap for each name.
+// FinishPassage returns a passage that was put together from the results of ShowOutside, with a gap for each name.
 func FinishPassage(text string) string { return strings.ToValidUTF8(text, markedtext.Ellipsis) }
 
 // HasGap reports whether a name may have been taken out of a text.

@@ -16,7 +16,7 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// This file finds the facts that package audience needs to show a text outside its group. They come from the current
+// This file finds the facts that package audience needs to show a text. They come from the current
 // tables, also for a query about the past, and never from the query.
 
 // maxRosters is the number of groups of a workspace whose members' names stay in memory. Without them, each public list
@@ -29,68 +29,74 @@ type roster struct {
 	names *markedtext.Names
 }
 
-// audienceFilter shows a batch of texts to the reader of one query.
-type audienceFilter struct {
-	ws     *Workspace
-	reader audience.Audience
-	// origins has the aggregates of each commit id. An id has several only if a client reused it. origins is nil if the
-	// reader is inside all groups.
-	origins map[string][]aggregate.Key
-}
+// origins has the aggregates of each commit id. An id has several only if a client reused it.
+type origins map[string][]aggregate.Key
 
-func (w *Workspace) newAudienceFilter(ctx context.Context, texts []*peoplev1.SealedWords) (*audienceFilter, error) {
-	filter := &audienceFilter{ws: w.Current(), reader: audience.From(ctx)}
-	if filter.reader.IsInside(audience.Group{Workspace: w.ID}) {
-		return filter, nil
+// findOrigins returns nil if the marks in the texts say all that their reader needs.
+func (d *Decrypter) findOrigins(ctx context.Context, texts []*peoplev1.SealedWords) (origins, error) {
+	if d.reader.IsInside(audience.Group{Workspace: d.ws.ID}) && !d.reader.SearchesNames() {
+		return nil, nil
 	}
 
 	commitIDs := make([]string, len(texts))
 	for i, text := range texts {
 		commitIDs[i] = text.Commit
 	}
-	query := sqlq.On(ctx, filter.ws.DB).Query(`SELECT commit_id, kind, key FROM origin
+	query := sqlq.On(ctx, d.ws.Current().DB).Query(`SELECT commit_id, kind, key FROM origin
 		JOIN aggregate ON aggregate.id = origin.aggregate WHERE commit_id IN (SELECT value FROM json_each(?))`,
 		jsonList(commitIDs))
 
 	var commitID string
 	var key aggregate.Key
-	filter.origins = map[string][]aggregate.Key{}
-	return filter, query.EachInto([]any{&commitID, &key.Kind, &key.ID}, func() error {
-		filter.origins[commitID] = append(filter.origins[commitID], key)
+	found := origins{}
+	return found, query.EachInto([]any{&commitID, &key.Kind, &key.ID}, func() error {
+		found[commitID] = append(found[commitID], key)
 		return nil
 	})
 }
 
-// show returns opened itself if the reader is inside the text's group. A text of unknown origin is empty.
-func (f *audienceFilter) show(
-	ctx context.Context, sealed *peoplev1.SealedWords, opened *peoplev1.OpenedWords,
-) (*peoplev1.OpenedWords, error) {
+// show returns a text as the reader gets it. For an outsider, a text of unknown origin is empty.
+func (d *Decrypter) show(
+	ctx context.Context, sealed *peoplev1.SealedWords, opened *peoplev1.OpenedWords, origins origins,
+) (string, error) {
 	switch {
-	case f.origins == nil || audience.IsVerbatim(sealed.Field):
-		return opened, nil
-	case len(f.origins[sealed.Commit]) == 0:
-		return &peoplev1.OpenedWords{}, nil
+	case audience.IsVerbatim(sealed.Field), origins == nil && len(opened.Names) == 0:
+		return opened.Text, nil
+	case len(origins[sealed.Commit]) == 0 && !d.reader.IsInside(audience.Group{Workspace: d.ws.ID}):
+		return "", nil
 	}
 
-	ctx = bus.WithAllSides(ctx) // no side is read, and removing them would copy each aggregate
-	for _, key := range f.origins[sealed.Commit] {
-		group := audience.Group{Workspace: f.ws.ID, Initiative: tables.InitiativeID(key.ID)}
-		if key.Kind == aggregate.Workspace || f.reader.IsInside(group) {
+	text, groupID := markedtext.FromOffsets(opened), ""
+	if len(opened.Names) > 0 {
+		groupID = opened.Names[0].Initiative
+	}
+
+	for _, key := range origins[sealed.Commit] {
+		group := audience.Group{Workspace: d.ws.ID, Initiative: tables.InitiativeID(key.ID)}
+		isInside := d.reader.IsInside(group)
+		isSearched := d.reader.SearchesNames() && audience.IsSearched(key.Kind, sealed.Field)
+		if key.Kind == aggregate.Workspace || isInside && !isSearched {
 			continue
 		}
 
-		source, err := f.ws.sourceOf(ctx, key, sealed)
+		ctx, today := bus.WithAllSides(ctx), d.ws.Current() // no side is read, and removing them would copy each aggregate
+		members, err := today.membersNames(ctx, group.Initiative)
 		if err != nil {
-			return nil, err
+			return "", err
 		}
-		members, err := f.ws.membersNames(ctx, group.Initiative)
+		if isInside {
+			text, groupID = audience.MarkAll(text, members), group.Initiative
+			continue
+		}
+
+		source, err := today.sourceOf(ctx, key, sealed)
 		if err != nil {
-			return nil, err
+			return "", err
 		}
-		opened = &peoplev1.OpenedWords{Text: f.reader.Show(opened, source, members)}
+		text = markedtext.Plain(d.reader.ShowOutside(text, source, members))
 	}
 
-	return opened, nil
+	return d.showInside(ctx, text, groupID)
 }
 
 func (w *Workspace) sourceOf(

@@ -1,0 +1,120 @@
+package audience
+
+import (
+	"slices"
+
+	"tavolo/internal/markedtext"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/session"
+)
+
+// This file applies the members' consents to readers inside the group (docs/rules/notes.md).
+
+// Withholds reports whether the reader does not get a text, because a facilitator has hidden it or its author does not
+// want to be quoted. group can be nil; a text with an author is then withheld.
+func (a Audience) Withholds(text decider.Words, group *initiative.State) bool {
+	switch author := text.Author(); {
+	case a.place == Program || a.place == OwnData:
+		return false
+	case text.Hidden:
+		return true
+	case author == "":
+		return false
+	case group == nil:
+		return true
+	case a.place == MinutesFile:
+		return group.Refuses(author, initiative.WordsInMinutes)
+	default: // the group has heard a person who was not asked yet
+		return group.SaysNo(author, initiative.WordsInMinutes)
+	}
+}
+
+// Privacy returns how much of each member is shown in a place inside the group. In the room, which has heard the name,
+// only a refusal hides it. Elsewhere an unanswered consent does too.
+func (p Place) Privacy(group *initiative.State) func(participant string) markedtext.Privacy {
+	if p == Program {
+		return func(string) markedtext.Privacy { return markedtext.Named }
+	}
+
+	needsConsent := p != Room
+	byID := map[string]markedtext.Privacy{}
+	for i := range group.Members {
+		m := &group.Members[i]
+		// Erasure alone hides only the name, because the sentence is the group's. An earlier refusal still holds.
+		answers := initiative.Member{Consents: m.Consents}
+		switch {
+		case answers.SaysNo(initiative.WordsInMinutes):
+			byID[m.Participant] = markedtext.Withheld
+		case m.SaysNo(initiative.NameInMinutes), needsConsent && group.MinutesWithoutNames,
+			needsConsent && (m.Refuses(initiative.NameInMinutes) || m.Refuses(initiative.WordsInMinutes)):
+			byID[m.Participant] = markedtext.Anonymous
+		}
+	}
+
+	return func(participant string) markedtext.Privacy {
+		return max(byID[participant], byID[group.CanonicalID(participant)])
+	}
+}
+
+// ShowInside returns a function that gives a title, a wording or a task without the names that their owners do not
+// allow.
+func (a Audience) ShowInside(group *initiative.State) func(markedtext.Text) string {
+	privacy := a.place.Privacy(group)
+	isHidden := func(name markedtext.Run) bool { return markedtext.Strictest(name.People, privacy) != markedtext.Named }
+	return func(text markedtext.Text) string { return text.Hide(isHidden).String() }
+}
+
+// searchedFields hold what the group as a whole wrote, apart from the options of a vote, where names are candidates.
+var searchedFields = map[aggregate.Kind][]string{
+	aggregate.Initiative: {"text"},
+	aggregate.Session:    {"title"},
+	aggregate.Item:       {"title"},
+	aggregate.Decision:   {"question", "text", "ratifier", "reason"},
+}
+
+// SearchesNames reports whether the reader's texts are searched for names without a mark. A MinutesFile is not, because
+// importing it again would write the gaps into the record.
+func (a Audience) SearchesNames() bool { return a.place == Minutes }
+
+// IsSearched reports whether SearchesNames applies to the texts of a field.
+func IsSearched(kind aggregate.Kind, field string) bool {
+	return slices.Contains(searchedFields[kind], field)
+}
+
+// MarkAll also finds the owners of the names that were marked only for outsiders.
+func MarkAll(text markedtext.Text, members *markedtext.Names) markedtext.Text {
+	return members.Mark(text.Unmark(func(name markedtext.Run) bool { return len(name.People) == 0 }))
+}
+
+// Note is a paragraph as a reader gets it.
+type Note struct {
+	session.Paragraph
+	// Parts is empty if the paragraph was deleted.
+	Parts markedtext.Parts
+}
+
+// Notes returns what the reader gets of the notes of a meeting in a group. An outsider gets none. Once the meeting has
+// ended, the room reads them as in the minutes.
+func (a Audience) Notes(
+	id Group, group *initiative.State, meeting *session.State, decrypt func(decider.Words) string,
+) (notes []Note) {
+	if len(meeting.Notes) == 0 || !a.IsInside(id) {
+		return nil
+	}
+
+	place := a.place
+	if place == Room && meeting.HasEnded() {
+		place = Minutes
+	}
+
+	names, privacy := markedtext.NewNames(markedtext.Members(group, meeting, decrypt)), place.Privacy(group)
+	for _, p := range meeting.Notes {
+		if !p.Removed {
+			notes = append(notes, Note{Paragraph: p, Parts: names.Update(markedtext.Open(p, group, decrypt)).Show(privacy)})
+		}
+	}
+
+	return notes
+}

@@ -1,0 +1,36 @@
+package markedtext
+
+import (
+	"slices"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/session"
+)
+
+// Members returns the people whose names the notes of a meeting can contain.
+func Members(group *initiative.State, meeting *session.State, decrypt func(decider.Words) string) (people []Person) {
+	const listed, member, former = 0, 1, 2
+
+	isListed := map[string]bool{}
+	for _, seat := range meeting.Seats {
+		isListed[group.CanonicalID(seat.Participant)] = !seat.Absent
+	}
+
+	for _, m := range group.Members {
+		person := Person{ID: group.CanonicalID(m.Participant), Name: decrypt(m.Name), Distance: member}
+		switch {
+		case person.Name == "" || m.OrganisationKind() != "":
+			continue
+		case isListed[person.ID]:
+			person.Distance = listed
+		case group.IsFormer(person.ID):
+			person.Distance = former
+		}
+		people = append(people, person)
+	}
+
+	// The last name of an id is its current one, so a duplicate's name goes first.
+	slices.Reverse(people)
+	return people
+}
