@@ -173,7 +173,12 @@ type MeView struct {
 	// The language that this person chose: it, en or it-x-facile (easy Italian). Empty: none yet.
 	Language string `protobuf:"bytes,600,opt,name=language,proto3" json:"language,omitempty"`
 	// This person's personal card. Absent: there is none, or the person has replaced its words.
-	Card          *CardView `protobuf:"bytes,120,opt,name=card,proto3" json:"card,omitempty"`
+	Card *CardView `protobuf:"bytes,120,opt,name=card,proto3" json:"card,omitempty"`
+	// Another person let this device in. It holds only `memberships`, and reads only the secrets that it entered itself.
+	// Absent: it is the person's own device.
+	Admitted *Admission `protobuf:"bytes,930,opt,name=admitted,proto3" json:"admitted,omitempty"`
+	// The other cards and confirmations for this person's seats that the person has not dismissed, the oldest first.
+	Admissions    []*Admission `protobuf:"bytes,931,rep,name=admissions,proto3" json:"admissions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -337,6 +342,20 @@ func (x *MeView) GetLanguage() string {
 func (x *MeView) GetCard() *CardView {
 	if x != nil {
 		return x.Card
+	}
+	return nil
+}
+
+func (x *MeView) GetAdmitted() *Admission {
+	if x != nil {
+		return x.Admitted
+	}
+	return nil
+}
+
+func (x *MeView) GetAdmissions() []*Admission {
+	if x != nil {
+		return x.Admissions
 	}
 	return nil
 }
@@ -683,7 +702,7 @@ type ConfirmReturnRequest struct {
 	ReturnId string `protobuf:"bytes,3,opt,name=return_id,json=returnId,proto3" json:"return_id,omitempty"`
 	// Pseudonym of the participant. Empty: the person is unknown.
 	Participant string `protobuf:"bytes,4,opt,name=participant,proto3" json:"participant,omitempty"`
-	// Full id of the session that the caller leads in place of the facilitators. Empty: the caller is a facilitator.
+	// Ignored: a member who leads a session in place of the facilitators cannot confirm a person.
 	Session       string `protobuf:"bytes,5,opt,name=session,proto3" json:"session,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -803,7 +822,9 @@ type MergedSeat struct {
 	// Name of the other participant.
 	Name string `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`
 	// The other participant joined first, so only that account can confirm the merge.
-	First         bool `protobuf:"varint,5,opt,name=first,proto3" json:"first,omitempty"`
+	First bool `protobuf:"varint,5,opt,name=first,proto3" json:"first,omitempty"`
+	// Name of the facilitator who merged the two. Empty: not known.
+	MergedBy      string `protobuf:"bytes,930,opt,name=merged_by,json=mergedBy,proto3" json:"merged_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -871,6 +892,13 @@ func (x *MergedSeat) GetFirst() bool {
 		return x.First
 	}
 	return false
+}
+
+func (x *MergedSeat) GetMergedBy() string {
+	if x != nil {
+		return x.MergedBy
+	}
+	return ""
 }
 
 // MergeSeatsRequest merges two participants who are one person.
@@ -1120,6 +1148,134 @@ func (x *KnowSeatRequest) GetParticipant() string {
 	return ""
 }
 
+// Admission is an act by which one person let a device in as another: a printed card, or a confirmed return.
+type Admission struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the admission.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// RETURNED_BY_CARD or RETURNED_CONFIRMED.
+	How Returned `protobuf:"varint,2,opt,name=how,proto3,enum=tavolo.api.v1.Returned" json:"how,omitempty"`
+	// Name of the person who did it. Empty: the operator, a person whose data was deleted, or not known.
+	By string `protobuf:"bytes,3,opt,name=by,proto3" json:"by,omitempty"`
+	// The operator did it.
+	ByOperator bool `protobuf:"varint,4,opt,name=by_operator,json=byOperator,proto3" json:"by_operator,omitempty"`
+	// When it was done.
+	At            *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=at,proto3" json:"at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Admission) Reset() {
+	*x = Admission{}
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Admission) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Admission) ProtoMessage() {}
+
+func (x *Admission) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Admission.ProtoReflect.Descriptor instead.
+func (*Admission) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *Admission) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Admission) GetHow() Returned {
+	if x != nil {
+		return x.How
+	}
+	return Returned_RETURNED_UNSPECIFIED
+}
+
+func (x *Admission) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+func (x *Admission) GetByOperator() bool {
+	if x != nil {
+		return x.ByOperator
+	}
+	return false
+}
+
+func (x *Admission) GetAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.At
+	}
+	return nil
+}
+
+// DismissAdmissionRequest ends the notice about an admission.
+type DismissAdmissionRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the admission.
+	Admission     string `protobuf:"bytes,1,opt,name=admission,proto3" json:"admission,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DismissAdmissionRequest) Reset() {
+	*x = DismissAdmissionRequest{}
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DismissAdmissionRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DismissAdmissionRequest) ProtoMessage() {}
+
+func (x *DismissAdmissionRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DismissAdmissionRequest.ProtoReflect.Descriptor instead.
+func (*DismissAdmissionRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *DismissAdmissionRequest) GetAdmission() string {
+	if x != nil {
+		return x.Admission
+	}
+	return ""
+}
+
 // KnowDeviceRequest confirms a new device.
 type KnowDeviceRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1131,7 +1287,7 @@ type KnowDeviceRequest struct {
 
 func (x *KnowDeviceRequest) Reset() {
 	*x = KnowDeviceRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[15]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1143,7 +1299,7 @@ func (x *KnowDeviceRequest) String() string {
 func (*KnowDeviceRequest) ProtoMessage() {}
 
 func (x *KnowDeviceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[15]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1156,7 +1312,7 @@ func (x *KnowDeviceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnowDeviceRequest.ProtoReflect.Descriptor instead.
 func (*KnowDeviceRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *KnowDeviceRequest) GetDevice() string {
@@ -1184,14 +1340,19 @@ type Membership struct {
 	// then, this account cannot replace a ballot cast by the earlier participant.
 	Unconfirmed bool `protobuf:"varint,141,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
 	// When the permission ends. Absent: it has no last day.
-	EndsAt        *timestamppb.Timestamp `protobuf:"bytes,142,opt,name=ends_at,json=endsAt,proto3" json:"ends_at,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	EndsAt *timestamppb.Timestamp `protobuf:"bytes,142,opt,name=ends_at,json=endsAt,proto3" json:"ends_at,omitempty"`
+	// This device holds the seat on another person's word, so it reads only the secrets that it entered itself.
+	SecretsWithheld bool `protobuf:"varint,930,opt,name=secrets_withheld,json=secretsWithheld,proto3" json:"secrets_withheld,omitempty"`
+	// A later participant was merged into this one, and their account has not agreed. This account does not read that
+	// participant's secrets.
+	SecondWithheld bool `protobuf:"varint,931,opt,name=second_withheld,json=secondWithheld,proto3" json:"second_withheld,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Membership) Reset() {
 	*x = Membership{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[16]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1203,7 +1364,7 @@ func (x *Membership) String() string {
 func (*Membership) ProtoMessage() {}
 
 func (x *Membership) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[16]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1216,7 +1377,7 @@ func (x *Membership) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Membership.ProtoReflect.Descriptor instead.
 func (*Membership) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Membership) GetWorkspace() string {
@@ -1268,6 +1429,20 @@ func (x *Membership) GetEndsAt() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *Membership) GetSecretsWithheld() bool {
+	if x != nil {
+		return x.SecretsWithheld
+	}
+	return false
+}
+
+func (x *Membership) GetSecondWithheld() bool {
+	if x != nil {
+		return x.SecondWithheld
+	}
+	return false
+}
+
 // DevicePerson is one of the people of a shared device.
 type DevicePerson struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1281,7 +1456,7 @@ type DevicePerson struct {
 
 func (x *DevicePerson) Reset() {
 	*x = DevicePerson{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[17]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1293,7 +1468,7 @@ func (x *DevicePerson) String() string {
 func (*DevicePerson) ProtoMessage() {}
 
 func (x *DevicePerson) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[17]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1306,7 +1481,7 @@ func (x *DevicePerson) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DevicePerson.ProtoReflect.Descriptor instead.
 func (*DevicePerson) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *DevicePerson) GetAccount() string {
@@ -1334,7 +1509,7 @@ type LookAtInvitationRequest struct {
 
 func (x *LookAtInvitationRequest) Reset() {
 	*x = LookAtInvitationRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[18]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1346,7 +1521,7 @@ func (x *LookAtInvitationRequest) String() string {
 func (*LookAtInvitationRequest) ProtoMessage() {}
 
 func (x *LookAtInvitationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[18]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1359,7 +1534,7 @@ func (x *LookAtInvitationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LookAtInvitationRequest.ProtoReflect.Descriptor instead.
 func (*LookAtInvitationRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *LookAtInvitationRequest) GetSecret() string {
@@ -1400,7 +1575,7 @@ type InvitationView struct {
 
 func (x *InvitationView) Reset() {
 	*x = InvitationView{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[19]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1412,7 +1587,7 @@ func (x *InvitationView) String() string {
 func (*InvitationView) ProtoMessage() {}
 
 func (x *InvitationView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[19]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1425,7 +1600,7 @@ func (x *InvitationView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationView.ProtoReflect.Descriptor instead.
 func (*InvitationView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{19}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *InvitationView) GetWorkspace() string {
@@ -1538,7 +1713,7 @@ type EnterRequest struct {
 
 func (x *EnterRequest) Reset() {
 	*x = EnterRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[20]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1550,7 +1725,7 @@ func (x *EnterRequest) String() string {
 func (*EnterRequest) ProtoMessage() {}
 
 func (x *EnterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[20]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1563,7 +1738,7 @@ func (x *EnterRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnterRequest.ProtoReflect.Descriptor instead.
 func (*EnterRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{20}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *EnterRequest) GetSecret() string {
@@ -1668,7 +1843,7 @@ type BecomeParticipantRequest struct {
 
 func (x *BecomeParticipantRequest) Reset() {
 	*x = BecomeParticipantRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[21]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1680,7 +1855,7 @@ func (x *BecomeParticipantRequest) String() string {
 func (*BecomeParticipantRequest) ProtoMessage() {}
 
 func (x *BecomeParticipantRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[21]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1693,7 +1868,7 @@ func (x *BecomeParticipantRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BecomeParticipantRequest.ProtoReflect.Descriptor instead.
 func (*BecomeParticipantRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{21}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *BecomeParticipantRequest) GetWorkspace() string {
@@ -1763,7 +1938,7 @@ type RenameRequest struct {
 
 func (x *RenameRequest) Reset() {
 	*x = RenameRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[22]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1775,7 +1950,7 @@ func (x *RenameRequest) String() string {
 func (*RenameRequest) ProtoMessage() {}
 
 func (x *RenameRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[22]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1788,7 +1963,7 @@ func (x *RenameRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenameRequest.ProtoReflect.Descriptor instead.
 func (*RenameRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *RenameRequest) GetName() string {
@@ -1809,7 +1984,7 @@ type SetLanguageRequest struct {
 
 func (x *SetLanguageRequest) Reset() {
 	*x = SetLanguageRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[23]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1821,7 +1996,7 @@ func (x *SetLanguageRequest) String() string {
 func (*SetLanguageRequest) ProtoMessage() {}
 
 func (x *SetLanguageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[23]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1834,7 +2009,7 @@ func (x *SetLanguageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLanguageRequest.ProtoReflect.Descriptor instead.
 func (*SetLanguageRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *SetLanguageRequest) GetLanguage() string {
@@ -1855,7 +2030,7 @@ type SwitchPersonRequest struct {
 
 func (x *SwitchPersonRequest) Reset() {
 	*x = SwitchPersonRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[24]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1867,7 +2042,7 @@ func (x *SwitchPersonRequest) String() string {
 func (*SwitchPersonRequest) ProtoMessage() {}
 
 func (x *SwitchPersonRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[24]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1880,7 +2055,7 @@ func (x *SwitchPersonRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SwitchPersonRequest.ProtoReflect.Descriptor instead.
 func (*SwitchPersonRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SwitchPersonRequest) GetAccount() string {
@@ -1903,7 +2078,7 @@ type SignOutRequest struct {
 
 func (x *SignOutRequest) Reset() {
 	*x = SignOutRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[25]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1915,7 +2090,7 @@ func (x *SignOutRequest) String() string {
 func (*SignOutRequest) ProtoMessage() {}
 
 func (x *SignOutRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[25]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1928,7 +2103,7 @@ func (x *SignOutRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignOutRequest.ProtoReflect.Descriptor instead.
 func (*SignOutRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SignOutRequest) GetDevice() string {
@@ -1956,7 +2131,7 @@ type ListDevicesRequest struct {
 
 func (x *ListDevicesRequest) Reset() {
 	*x = ListDevicesRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[26]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1968,7 +2143,7 @@ func (x *ListDevicesRequest) String() string {
 func (*ListDevicesRequest) ProtoMessage() {}
 
 func (x *ListDevicesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[26]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1981,7 +2156,7 @@ func (x *ListDevicesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDevicesRequest.ProtoReflect.Descriptor instead.
 func (*ListDevicesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ListDevicesRequest) GetAccount() string {
@@ -2002,7 +2177,7 @@ type ListDevicesResponse struct {
 
 func (x *ListDevicesResponse) Reset() {
 	*x = ListDevicesResponse{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[27]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2014,7 +2189,7 @@ func (x *ListDevicesResponse) String() string {
 func (*ListDevicesResponse) ProtoMessage() {}
 
 func (x *ListDevicesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[27]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2027,7 +2202,7 @@ func (x *ListDevicesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDevicesResponse.ProtoReflect.Descriptor instead.
 func (*ListDevicesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ListDevicesResponse) GetDevices() []*Device {
@@ -2053,14 +2228,16 @@ type Device struct {
 	// When it was last used, rounded to the hour.
 	SeenAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=seen_at,json=seenAt,proto3" json:"seen_at,omitempty"`
 	// How the account was recovered on this device. Unset: the person signed in with an invitation.
-	Returned      Returned `protobuf:"varint,11,opt,name=returned,proto3,enum=tavolo.api.v1.Returned" json:"returned,omitempty"`
+	Returned Returned `protobuf:"varint,11,opt,name=returned,proto3,enum=tavolo.api.v1.Returned" json:"returned,omitempty"`
+	// Id of the Admission that limits this device. Empty: it is the person's own device.
+	Admission     string `protobuf:"bytes,930,opt,name=admission,proto3" json:"admission,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[28]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2072,7 +2249,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[28]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2085,7 +2262,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Device) GetId() string {
@@ -2137,6 +2314,13 @@ func (x *Device) GetReturned() Returned {
 	return Returned_RETURNED_UNSPECIFIED
 }
 
+func (x *Device) GetAdmission() string {
+	if x != nil {
+		return x.Admission
+	}
+	return ""
+}
+
 // InviteRequest creates an invitation.
 type InviteRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2165,7 +2349,7 @@ type InviteRequest struct {
 
 func (x *InviteRequest) Reset() {
 	*x = InviteRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[29]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2177,7 +2361,7 @@ func (x *InviteRequest) String() string {
 func (*InviteRequest) ProtoMessage() {}
 
 func (x *InviteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[29]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2190,7 +2374,7 @@ func (x *InviteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteRequest.ProtoReflect.Descriptor instead.
 func (*InviteRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{29}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *InviteRequest) GetWorkspace() string {
@@ -2281,7 +2465,7 @@ type InvitationMade struct {
 
 func (x *InvitationMade) Reset() {
 	*x = InvitationMade{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[30]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2293,7 +2477,7 @@ func (x *InvitationMade) String() string {
 func (*InvitationMade) ProtoMessage() {}
 
 func (x *InvitationMade) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[30]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2306,7 +2490,7 @@ func (x *InvitationMade) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMade.ProtoReflect.Descriptor instead.
 func (*InvitationMade) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{30}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *InvitationMade) GetId() string {
@@ -2378,7 +2562,7 @@ type ListInvitationsRequest struct {
 
 func (x *ListInvitationsRequest) Reset() {
 	*x = ListInvitationsRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[31]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2390,7 +2574,7 @@ func (x *ListInvitationsRequest) String() string {
 func (*ListInvitationsRequest) ProtoMessage() {}
 
 func (x *ListInvitationsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[31]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2403,7 +2587,7 @@ func (x *ListInvitationsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListInvitationsRequest.ProtoReflect.Descriptor instead.
 func (*ListInvitationsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{31}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ListInvitationsRequest) GetWorkspace() string {
@@ -2431,7 +2615,7 @@ type ListInvitationsResponse struct {
 
 func (x *ListInvitationsResponse) Reset() {
 	*x = ListInvitationsResponse{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[32]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2443,7 +2627,7 @@ func (x *ListInvitationsResponse) String() string {
 func (*ListInvitationsResponse) ProtoMessage() {}
 
 func (x *ListInvitationsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[32]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2456,7 +2640,7 @@ func (x *ListInvitationsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListInvitationsResponse.ProtoReflect.Descriptor instead.
 func (*ListInvitationsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{32}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ListInvitationsResponse) GetInvitations() []*Invitation {
@@ -2489,7 +2673,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[33]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2501,7 +2685,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[33]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2514,7 +2698,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{33}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Invitation) GetId() string {
@@ -2581,7 +2765,7 @@ type RevokeInvitationRequest struct {
 
 func (x *RevokeInvitationRequest) Reset() {
 	*x = RevokeInvitationRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[34]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2593,7 +2777,7 @@ func (x *RevokeInvitationRequest) String() string {
 func (*RevokeInvitationRequest) ProtoMessage() {}
 
 func (x *RevokeInvitationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[34]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2606,7 +2790,7 @@ func (x *RevokeInvitationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeInvitationRequest.ProtoReflect.Descriptor instead.
 func (*RevokeInvitationRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{34}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RevokeInvitationRequest) GetWorkspace() string {
@@ -2643,7 +2827,7 @@ type ListGrantsRequest struct {
 
 func (x *ListGrantsRequest) Reset() {
 	*x = ListGrantsRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[35]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2655,7 +2839,7 @@ func (x *ListGrantsRequest) String() string {
 func (*ListGrantsRequest) ProtoMessage() {}
 
 func (x *ListGrantsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[35]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2668,7 +2852,7 @@ func (x *ListGrantsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListGrantsRequest.ProtoReflect.Descriptor instead.
 func (*ListGrantsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{35}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListGrantsRequest) GetWorkspace() string {
@@ -2698,7 +2882,7 @@ type ListGrantsResponse struct {
 
 func (x *ListGrantsResponse) Reset() {
 	*x = ListGrantsResponse{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[36]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2710,7 +2894,7 @@ func (x *ListGrantsResponse) String() string {
 func (*ListGrantsResponse) ProtoMessage() {}
 
 func (x *ListGrantsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[36]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2723,7 +2907,7 @@ func (x *ListGrantsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListGrantsResponse.ProtoReflect.Descriptor instead.
 func (*ListGrantsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{36}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListGrantsResponse) GetGrants() []*GrantLine {
@@ -2755,7 +2939,7 @@ type Returning struct {
 
 func (x *Returning) Reset() {
 	*x = Returning{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[37]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2767,7 +2951,7 @@ func (x *Returning) String() string {
 func (*Returning) ProtoMessage() {}
 
 func (x *Returning) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[37]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2780,7 +2964,7 @@ func (x *Returning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Returning.ProtoReflect.Descriptor instead.
 func (*Returning) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{37}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Returning) GetReturnId() string {
@@ -2827,7 +3011,7 @@ type GrantLine struct {
 
 func (x *GrantLine) Reset() {
 	*x = GrantLine{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[38]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2839,7 +3023,7 @@ func (x *GrantLine) String() string {
 func (*GrantLine) ProtoMessage() {}
 
 func (x *GrantLine) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[38]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2852,7 +3036,7 @@ func (x *GrantLine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GrantLine.ProtoReflect.Descriptor instead.
 func (*GrantLine) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *GrantLine) GetAccount() string {
@@ -2921,7 +3105,7 @@ type SetGrantRequest struct {
 
 func (x *SetGrantRequest) Reset() {
 	*x = SetGrantRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[39]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2933,7 +3117,7 @@ func (x *SetGrantRequest) String() string {
 func (*SetGrantRequest) ProtoMessage() {}
 
 func (x *SetGrantRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[39]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2946,7 +3130,7 @@ func (x *SetGrantRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetGrantRequest.ProtoReflect.Descriptor instead.
 func (*SetGrantRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *SetGrantRequest) GetWorkspace() string {
@@ -2986,7 +3170,7 @@ type GetNewsRequest struct {
 
 func (x *GetNewsRequest) Reset() {
 	*x = GetNewsRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[40]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2998,7 +3182,7 @@ func (x *GetNewsRequest) String() string {
 func (*GetNewsRequest) ProtoMessage() {}
 
 func (x *GetNewsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[40]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3011,7 +3195,7 @@ func (x *GetNewsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetNewsRequest.ProtoReflect.Descriptor instead.
 func (*GetNewsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{42}
 }
 
 // NewsView lists where a person gets notifications, and which ways this server supports.
@@ -3029,7 +3213,7 @@ type NewsView struct {
 
 func (x *NewsView) Reset() {
 	*x = NewsView{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[41]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3041,7 +3225,7 @@ func (x *NewsView) String() string {
 func (*NewsView) ProtoMessage() {}
 
 func (x *NewsView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[41]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3054,7 +3238,7 @@ func (x *NewsView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewsView.ProtoReflect.Descriptor instead.
 func (*NewsView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{41}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *NewsView) GetWays() []*NewsWay {
@@ -3095,7 +3279,7 @@ type NewsWay struct {
 
 func (x *NewsWay) Reset() {
 	*x = NewsWay{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[42]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3107,7 +3291,7 @@ func (x *NewsWay) String() string {
 func (*NewsWay) ProtoMessage() {}
 
 func (x *NewsWay) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[42]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3120,7 +3304,7 @@ func (x *NewsWay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewsWay.ProtoReflect.Descriptor instead.
 func (*NewsWay) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{42}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *NewsWay) GetId() string {
@@ -3170,7 +3354,7 @@ type AskForNewsRequest struct {
 
 func (x *AskForNewsRequest) Reset() {
 	*x = AskForNewsRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[43]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3182,7 +3366,7 @@ func (x *AskForNewsRequest) String() string {
 func (*AskForNewsRequest) ProtoMessage() {}
 
 func (x *AskForNewsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[43]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3195,7 +3379,7 @@ func (x *AskForNewsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskForNewsRequest.ProtoReflect.Descriptor instead.
 func (*AskForNewsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{43}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *AskForNewsRequest) GetMail() string {
@@ -3243,7 +3427,7 @@ type PushBrowser struct {
 
 func (x *PushBrowser) Reset() {
 	*x = PushBrowser{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[44]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3255,7 +3439,7 @@ func (x *PushBrowser) String() string {
 func (*PushBrowser) ProtoMessage() {}
 
 func (x *PushBrowser) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[44]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3268,7 +3452,7 @@ func (x *PushBrowser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushBrowser.ProtoReflect.Descriptor instead.
 func (*PushBrowser) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{44}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *PushBrowser) GetEndpoint() string {
@@ -3310,7 +3494,7 @@ type StopNewsRequest struct {
 
 func (x *StopNewsRequest) Reset() {
 	*x = StopNewsRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[45]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3322,7 +3506,7 @@ func (x *StopNewsRequest) String() string {
 func (*StopNewsRequest) ProtoMessage() {}
 
 func (x *StopNewsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[45]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3335,7 +3519,7 @@ func (x *StopNewsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopNewsRequest.ProtoReflect.Descriptor instead.
 func (*StopNewsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *StopNewsRequest) GetId() string {
@@ -3354,7 +3538,7 @@ type AskToBeForgottenRequest struct {
 
 func (x *AskToBeForgottenRequest) Reset() {
 	*x = AskToBeForgottenRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[46]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3366,7 +3550,7 @@ func (x *AskToBeForgottenRequest) String() string {
 func (*AskToBeForgottenRequest) ProtoMessage() {}
 
 func (x *AskToBeForgottenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[46]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3379,7 +3563,7 @@ func (x *AskToBeForgottenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskToBeForgottenRequest.ProtoReflect.Descriptor instead.
 func (*AskToBeForgottenRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{48}
 }
 
 // StayRequest cancels the scheduled deletion.
@@ -3391,7 +3575,7 @@ type StayRequest struct {
 
 func (x *StayRequest) Reset() {
 	*x = StayRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[47]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3403,7 +3587,7 @@ func (x *StayRequest) String() string {
 func (*StayRequest) ProtoMessage() {}
 
 func (x *StayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[47]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3416,7 +3600,7 @@ func (x *StayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StayRequest.ProtoReflect.Descriptor instead.
 func (*StayRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{49}
 }
 
 // ForgetPersonRequest schedules the deletion of a person's data, identified by one of their participations.
@@ -3440,7 +3624,7 @@ type ForgetPersonRequest struct {
 
 func (x *ForgetPersonRequest) Reset() {
 	*x = ForgetPersonRequest{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[48]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3452,7 +3636,7 @@ func (x *ForgetPersonRequest) String() string {
 func (*ForgetPersonRequest) ProtoMessage() {}
 
 func (x *ForgetPersonRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[48]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3465,7 +3649,7 @@ func (x *ForgetPersonRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetPersonRequest.ProtoReflect.Descriptor instead.
 func (*ForgetPersonRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ForgetPersonRequest) GetWorkspace() string {
@@ -3514,7 +3698,7 @@ type ForgetPersonResponse struct {
 
 func (x *ForgetPersonResponse) Reset() {
 	*x = ForgetPersonResponse{}
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[49]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3526,7 +3710,7 @@ func (x *ForgetPersonResponse) String() string {
 func (*ForgetPersonResponse) ProtoMessage() {}
 
 func (x *ForgetPersonResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_account_proto_msgTypes[49]
+	mi := &file_tavolo_api_v1_account_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3539,7 +3723,7 @@ func (x *ForgetPersonResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetPersonResponse.ProtoReflect.Descriptor instead.
 func (*ForgetPersonResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ForgetPersonResponse) GetDueAt() *timestamppb.Timestamp {
@@ -3554,7 +3738,7 @@ var File_tavolo_api_v1_account_proto protoreflect.FileDescriptor
 const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
 	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
-	"\fGetMeRequest\"\xcc\x06\n" +
+	"\fGetMeRequest\"\xbe\a\n" +
 	"\x06MeView\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12;\n" +
@@ -3578,7 +3762,11 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\vblind_votes\x18\xdc\x01 \x01(\bR\n" +
 	"blindVotes\x12\x1b\n" +
 	"\blanguage\x18\xd8\x04 \x01(\tR\blanguage\x12+\n" +
-	"\x04card\x18x \x01(\v2\x17.tavolo.api.v1.CardViewR\x04card\"c\n" +
+	"\x04card\x18x \x01(\v2\x17.tavolo.api.v1.CardViewR\x04card\x125\n" +
+	"\badmitted\x18\xa2\a \x01(\v2\x18.tavolo.api.v1.AdmissionR\badmitted\x129\n" +
+	"\n" +
+	"admissions\x18\xa3\a \x03(\v2\x18.tavolo.api.v1.AdmissionR\n" +
+	"admissions\"c\n" +
 	"\tAskedBack\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3607,7 +3795,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\treturn_id\x18\x03 \x01(\tR\breturnId\x12 \n" +
 	"\vparticipant\x18\x04 \x01(\tR\vparticipant\x12\x18\n" +
 	"\asession\x18\x05 \x01(\tR\asession\"\x17\n" +
-	"\x15ConfirmReturnResponse\"\x96\x01\n" +
+	"\x15ConfirmReturnResponse\"\xb4\x01\n" +
 	"\n" +
 	"MergedSeat\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
@@ -3616,7 +3804,8 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"initiative\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x12\n" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12\x14\n" +
-	"\x05first\x18\x05 \x01(\bR\x05first\"\x87\x01\n" +
+	"\x05first\x18\x05 \x01(\bR\x05first\x12\x1c\n" +
+	"\tmerged_by\x18\xa2\a \x01(\tR\bmergedBy\"\x87\x01\n" +
 	"\x11MergeSeatsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3637,9 +3826,18 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12 \n" +
-	"\vparticipant\x18\x03 \x01(\tR\vparticipant\"+\n" +
+	"\vparticipant\x18\x03 \x01(\tR\vparticipant\"\xa3\x01\n" +
+	"\tAdmission\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12)\n" +
+	"\x03how\x18\x02 \x01(\x0e2\x17.tavolo.api.v1.ReturnedR\x03how\x12\x0e\n" +
+	"\x02by\x18\x03 \x01(\tR\x02by\x12\x1f\n" +
+	"\vby_operator\x18\x04 \x01(\bR\n" +
+	"byOperator\x12*\n" +
+	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"7\n" +
+	"\x17DismissAdmissionRequest\x12\x1c\n" +
+	"\tadmission\x18\x01 \x01(\tR\tadmission\"+\n" +
 	"\x11KnowDeviceRequest\x12\x16\n" +
-	"\x06device\x18\x01 \x01(\tR\x06device\"\x8a\x02\n" +
+	"\x06device\x18\x01 \x01(\tR\x06device\"\xe0\x02\n" +
 	"\n" +
 	"Membership\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
@@ -3650,7 +3848,9 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x05grant\x18\x04 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x05grant\x12\x17\n" +
 	"\x06second\x18\x8c\x01 \x01(\tR\x06second\x12!\n" +
 	"\vunconfirmed\x18\x8d\x01 \x01(\bR\vunconfirmed\x124\n" +
-	"\aends_at\x18\x8e\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06endsAt\"<\n" +
+	"\aends_at\x18\x8e\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06endsAt\x12*\n" +
+	"\x10secrets_withheld\x18\xa2\a \x01(\bR\x0fsecretsWithheld\x12(\n" +
+	"\x0fsecond_withheld\x18\xa3\a \x01(\bR\x0esecondWithheld\"<\n" +
 	"\fDevicePerson\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"1\n" +
@@ -3711,7 +3911,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x12ListDevicesRequest\x12\x19\n" +
 	"\aaccount\x18\xdc\x01 \x01(\tR\aaccount\"F\n" +
 	"\x13ListDevicesResponse\x12/\n" +
-	"\adevices\x18\x01 \x03(\v2\x15.tavolo.api.v1.DeviceR\adevices\"\xf4\x01\n" +
+	"\adevices\x18\x01 \x03(\v2\x15.tavolo.api.v1.DeviceR\adevices\"\x93\x02\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04here\x18\x02 \x01(\bR\x04here\x12\x12\n" +
@@ -3719,7 +3919,8 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x06shared\x18\x04 \x01(\bR\x06shared\x120\n" +
 	"\x05since\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x123\n" +
 	"\aseen_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x06seenAt\x123\n" +
-	"\breturned\x18\v \x01(\x0e2\x17.tavolo.api.v1.ReturnedR\breturned\"\xbf\x02\n" +
+	"\breturned\x18\v \x01(\x0e2\x17.tavolo.api.v1.ReturnedR\breturned\x12\x1d\n" +
+	"\tadmission\x18\xa2\a \x01(\tR\tadmission\"\xbf\x02\n" +
 	"\rInviteRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3834,7 +4035,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x10RETURNED_BY_ICON\x10\x03\x12\x17\n" +
 	"\x13RETURNED_BY_PASSKEY\x10\x04\x12\x15\n" +
 	"\x11RETURNED_BY_LOGIN\x10\x05\x12\x14\n" +
-	"\x10RETURNED_BY_CARD\x10x2\x86\x1d\n" +
+	"\x10RETURNED_BY_CARD\x10x2\xe1\x1d\n" +
 	"\x0eAccountService\x12C\n" +
 	"\x05GetMe\x12\x1b.tavolo.api.v1.GetMeRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12a\n" +
 	"\x10LookAtInvitation\x12&.tavolo.api.v1.LookAtInvitationRequest\x1a\x1d.tavolo.api.v1.InvitationView\"\x06\xea\xf9\x18\x02\x10\x01\x12C\n" +
@@ -3852,6 +4053,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\rConfirmReturn\x12#.tavolo.api.v1.ConfirmReturnRequest\x1a$.tavolo.api.v1.ConfirmReturnResponse\"\x06\xea\xf9\x18\x02\b\x03\x12M\n" +
 	"\n" +
 	"KnowDevice\x12 .tavolo.api.v1.KnowDeviceRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12Y\n" +
+	"\x10DismissAdmission\x12&.tavolo.api.v1.DismissAdmissionRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12Y\n" +
 	"\n" +
 	"MergeSeats\x12 .tavolo.api.v1.MergeSeatsRequest\x1a!.tavolo.api.v1.MergeSeatsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\n" +
@@ -3903,7 +4105,7 @@ func file_tavolo_api_v1_account_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_api_v1_account_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_tavolo_api_v1_account_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
+var file_tavolo_api_v1_account_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
 var file_tavolo_api_v1_account_proto_goTypes = []any{
 	(Returned)(0),                    // 0: tavolo.api.v1.Returned
 	(*GetMeRequest)(nil),             // 1: tavolo.api.v1.GetMeRequest
@@ -3921,195 +4123,203 @@ var file_tavolo_api_v1_account_proto_goTypes = []any{
 	(*MergeSeatsResponse)(nil),       // 13: tavolo.api.v1.MergeSeatsResponse
 	(*SplitSeatsRequest)(nil),        // 14: tavolo.api.v1.SplitSeatsRequest
 	(*KnowSeatRequest)(nil),          // 15: tavolo.api.v1.KnowSeatRequest
-	(*KnowDeviceRequest)(nil),        // 16: tavolo.api.v1.KnowDeviceRequest
-	(*Membership)(nil),               // 17: tavolo.api.v1.Membership
-	(*DevicePerson)(nil),             // 18: tavolo.api.v1.DevicePerson
-	(*LookAtInvitationRequest)(nil),  // 19: tavolo.api.v1.LookAtInvitationRequest
-	(*InvitationView)(nil),           // 20: tavolo.api.v1.InvitationView
-	(*EnterRequest)(nil),             // 21: tavolo.api.v1.EnterRequest
-	(*BecomeParticipantRequest)(nil), // 22: tavolo.api.v1.BecomeParticipantRequest
-	(*RenameRequest)(nil),            // 23: tavolo.api.v1.RenameRequest
-	(*SetLanguageRequest)(nil),       // 24: tavolo.api.v1.SetLanguageRequest
-	(*SwitchPersonRequest)(nil),      // 25: tavolo.api.v1.SwitchPersonRequest
-	(*SignOutRequest)(nil),           // 26: tavolo.api.v1.SignOutRequest
-	(*ListDevicesRequest)(nil),       // 27: tavolo.api.v1.ListDevicesRequest
-	(*ListDevicesResponse)(nil),      // 28: tavolo.api.v1.ListDevicesResponse
-	(*Device)(nil),                   // 29: tavolo.api.v1.Device
-	(*InviteRequest)(nil),            // 30: tavolo.api.v1.InviteRequest
-	(*InvitationMade)(nil),           // 31: tavolo.api.v1.InvitationMade
-	(*ListInvitationsRequest)(nil),   // 32: tavolo.api.v1.ListInvitationsRequest
-	(*ListInvitationsResponse)(nil),  // 33: tavolo.api.v1.ListInvitationsResponse
-	(*Invitation)(nil),               // 34: tavolo.api.v1.Invitation
-	(*RevokeInvitationRequest)(nil),  // 35: tavolo.api.v1.RevokeInvitationRequest
-	(*ListGrantsRequest)(nil),        // 36: tavolo.api.v1.ListGrantsRequest
-	(*ListGrantsResponse)(nil),       // 37: tavolo.api.v1.ListGrantsResponse
-	(*Returning)(nil),                // 38: tavolo.api.v1.Returning
-	(*GrantLine)(nil),                // 39: tavolo.api.v1.GrantLine
-	(*SetGrantRequest)(nil),          // 40: tavolo.api.v1.SetGrantRequest
-	(*GetNewsRequest)(nil),           // 41: tavolo.api.v1.GetNewsRequest
-	(*NewsView)(nil),                 // 42: tavolo.api.v1.NewsView
-	(*NewsWay)(nil),                  // 43: tavolo.api.v1.NewsWay
-	(*AskForNewsRequest)(nil),        // 44: tavolo.api.v1.AskForNewsRequest
-	(*PushBrowser)(nil),              // 45: tavolo.api.v1.PushBrowser
-	(*StopNewsRequest)(nil),          // 46: tavolo.api.v1.StopNewsRequest
-	(*AskToBeForgottenRequest)(nil),  // 47: tavolo.api.v1.AskToBeForgottenRequest
-	(*StayRequest)(nil),              // 48: tavolo.api.v1.StayRequest
-	(*ForgetPersonRequest)(nil),      // 49: tavolo.api.v1.ForgetPersonRequest
-	(*ForgetPersonResponse)(nil),     // 50: tavolo.api.v1.ForgetPersonResponse
-	(*timestamppb.Timestamp)(nil),    // 51: google.protobuf.Timestamp
-	(*LoginView)(nil),                // 52: tavolo.api.v1.LoginView
-	(*CardView)(nil),                 // 53: tavolo.api.v1.CardView
-	(Grant)(0),                       // 54: tavolo.api.v1.Grant
-	(*MakeCardRequest)(nil),          // 55: tavolo.api.v1.MakeCardRequest
-	(*ListRightsRequest)(nil),        // 56: tavolo.api.v1.ListRightsRequest
-	(*WithdrawRightRequest)(nil),     // 57: tavolo.api.v1.WithdrawRightRequest
-	(*RenewRightRequest)(nil),        // 58: tavolo.api.v1.RenewRightRequest
-	(*CreateTokenRequest)(nil),       // 59: tavolo.api.v1.CreateTokenRequest
-	(*ListTokensRequest)(nil),        // 60: tavolo.api.v1.ListTokensRequest
-	(*WithdrawTokenRequest)(nil),     // 61: tavolo.api.v1.WithdrawTokenRequest
-	(*AskPasskeyRequest)(nil),        // 62: tavolo.api.v1.AskPasskeyRequest
-	(*UsePasskeyRequest)(nil),        // 63: tavolo.api.v1.UsePasskeyRequest
-	(*ListPasskeysRequest)(nil),      // 64: tavolo.api.v1.ListPasskeysRequest
-	(*RemovePasskeyRequest)(nil),     // 65: tavolo.api.v1.RemovePasskeyRequest
-	(*RequirePasskeysRequest)(nil),   // 66: tavolo.api.v1.RequirePasskeysRequest
-	(*AskLoginRequest)(nil),          // 67: tavolo.api.v1.AskLoginRequest
-	(*UseLoginRequest)(nil),          // 68: tavolo.api.v1.UseLoginRequest
-	(*RemoveLoginRequest)(nil),       // 69: tavolo.api.v1.RemoveLoginRequest
-	(*ListRightsResponse)(nil),       // 70: tavolo.api.v1.ListRightsResponse
-	(*CreateTokenResponse)(nil),      // 71: tavolo.api.v1.CreateTokenResponse
-	(*ListTokensResponse)(nil),       // 72: tavolo.api.v1.ListTokensResponse
-	(*PasskeyChallenge)(nil),         // 73: tavolo.api.v1.PasskeyChallenge
-	(*ListPasskeysResponse)(nil),     // 74: tavolo.api.v1.ListPasskeysResponse
-	(*AskLoginResponse)(nil),         // 75: tavolo.api.v1.AskLoginResponse
+	(*Admission)(nil),                // 16: tavolo.api.v1.Admission
+	(*DismissAdmissionRequest)(nil),  // 17: tavolo.api.v1.DismissAdmissionRequest
+	(*KnowDeviceRequest)(nil),        // 18: tavolo.api.v1.KnowDeviceRequest
+	(*Membership)(nil),               // 19: tavolo.api.v1.Membership
+	(*DevicePerson)(nil),             // 20: tavolo.api.v1.DevicePerson
+	(*LookAtInvitationRequest)(nil),  // 21: tavolo.api.v1.LookAtInvitationRequest
+	(*InvitationView)(nil),           // 22: tavolo.api.v1.InvitationView
+	(*EnterRequest)(nil),             // 23: tavolo.api.v1.EnterRequest
+	(*BecomeParticipantRequest)(nil), // 24: tavolo.api.v1.BecomeParticipantRequest
+	(*RenameRequest)(nil),            // 25: tavolo.api.v1.RenameRequest
+	(*SetLanguageRequest)(nil),       // 26: tavolo.api.v1.SetLanguageRequest
+	(*SwitchPersonRequest)(nil),      // 27: tavolo.api.v1.SwitchPersonRequest
+	(*SignOutRequest)(nil),           // 28: tavolo.api.v1.SignOutRequest
+	(*ListDevicesRequest)(nil),       // 29: tavolo.api.v1.ListDevicesRequest
+	(*ListDevicesResponse)(nil),      // 30: tavolo.api.v1.ListDevicesResponse
+	(*Device)(nil),                   // 31: tavolo.api.v1.Device
+	(*InviteRequest)(nil),            // 32: tavolo.api.v1.InviteRequest
+	(*InvitationMade)(nil),           // 33: tavolo.api.v1.InvitationMade
+	(*ListInvitationsRequest)(nil),   // 34: tavolo.api.v1.ListInvitationsRequest
+	(*ListInvitationsResponse)(nil),  // 35: tavolo.api.v1.ListInvitationsResponse
+	(*Invitation)(nil),               // 36: tavolo.api.v1.Invitation
+	(*RevokeInvitationRequest)(nil),  // 37: tavolo.api.v1.RevokeInvitationRequest
+	(*ListGrantsRequest)(nil),        // 38: tavolo.api.v1.ListGrantsRequest
+	(*ListGrantsResponse)(nil),       // 39: tavolo.api.v1.ListGrantsResponse
+	(*Returning)(nil),                // 40: tavolo.api.v1.Returning
+	(*GrantLine)(nil),                // 41: tavolo.api.v1.GrantLine
+	(*SetGrantRequest)(nil),          // 42: tavolo.api.v1.SetGrantRequest
+	(*GetNewsRequest)(nil),           // 43: tavolo.api.v1.GetNewsRequest
+	(*NewsView)(nil),                 // 44: tavolo.api.v1.NewsView
+	(*NewsWay)(nil),                  // 45: tavolo.api.v1.NewsWay
+	(*AskForNewsRequest)(nil),        // 46: tavolo.api.v1.AskForNewsRequest
+	(*PushBrowser)(nil),              // 47: tavolo.api.v1.PushBrowser
+	(*StopNewsRequest)(nil),          // 48: tavolo.api.v1.StopNewsRequest
+	(*AskToBeForgottenRequest)(nil),  // 49: tavolo.api.v1.AskToBeForgottenRequest
+	(*StayRequest)(nil),              // 50: tavolo.api.v1.StayRequest
+	(*ForgetPersonRequest)(nil),      // 51: tavolo.api.v1.ForgetPersonRequest
+	(*ForgetPersonResponse)(nil),     // 52: tavolo.api.v1.ForgetPersonResponse
+	(*timestamppb.Timestamp)(nil),    // 53: google.protobuf.Timestamp
+	(*LoginView)(nil),                // 54: tavolo.api.v1.LoginView
+	(*CardView)(nil),                 // 55: tavolo.api.v1.CardView
+	(Grant)(0),                       // 56: tavolo.api.v1.Grant
+	(*MakeCardRequest)(nil),          // 57: tavolo.api.v1.MakeCardRequest
+	(*ListRightsRequest)(nil),        // 58: tavolo.api.v1.ListRightsRequest
+	(*WithdrawRightRequest)(nil),     // 59: tavolo.api.v1.WithdrawRightRequest
+	(*RenewRightRequest)(nil),        // 60: tavolo.api.v1.RenewRightRequest
+	(*CreateTokenRequest)(nil),       // 61: tavolo.api.v1.CreateTokenRequest
+	(*ListTokensRequest)(nil),        // 62: tavolo.api.v1.ListTokensRequest
+	(*WithdrawTokenRequest)(nil),     // 63: tavolo.api.v1.WithdrawTokenRequest
+	(*AskPasskeyRequest)(nil),        // 64: tavolo.api.v1.AskPasskeyRequest
+	(*UsePasskeyRequest)(nil),        // 65: tavolo.api.v1.UsePasskeyRequest
+	(*ListPasskeysRequest)(nil),      // 66: tavolo.api.v1.ListPasskeysRequest
+	(*RemovePasskeyRequest)(nil),     // 67: tavolo.api.v1.RemovePasskeyRequest
+	(*RequirePasskeysRequest)(nil),   // 68: tavolo.api.v1.RequirePasskeysRequest
+	(*AskLoginRequest)(nil),          // 69: tavolo.api.v1.AskLoginRequest
+	(*UseLoginRequest)(nil),          // 70: tavolo.api.v1.UseLoginRequest
+	(*RemoveLoginRequest)(nil),       // 71: tavolo.api.v1.RemoveLoginRequest
+	(*ListRightsResponse)(nil),       // 72: tavolo.api.v1.ListRightsResponse
+	(*CreateTokenResponse)(nil),      // 73: tavolo.api.v1.CreateTokenResponse
+	(*ListTokensResponse)(nil),       // 74: tavolo.api.v1.ListTokensResponse
+	(*PasskeyChallenge)(nil),         // 75: tavolo.api.v1.PasskeyChallenge
+	(*ListPasskeysResponse)(nil),     // 76: tavolo.api.v1.ListPasskeysResponse
+	(*AskLoginResponse)(nil),         // 77: tavolo.api.v1.AskLoginResponse
 }
 var file_tavolo_api_v1_account_proto_depIdxs = []int32{
-	17, // 0: tavolo.api.v1.MeView.memberships:type_name -> tavolo.api.v1.Membership
-	17, // 1: tavolo.api.v1.MeView.former_memberships:type_name -> tavolo.api.v1.Membership
-	18, // 2: tavolo.api.v1.MeView.people:type_name -> tavolo.api.v1.DevicePerson
-	29, // 3: tavolo.api.v1.MeView.new_devices:type_name -> tavolo.api.v1.Device
+	19, // 0: tavolo.api.v1.MeView.memberships:type_name -> tavolo.api.v1.Membership
+	19, // 1: tavolo.api.v1.MeView.former_memberships:type_name -> tavolo.api.v1.Membership
+	20, // 2: tavolo.api.v1.MeView.people:type_name -> tavolo.api.v1.DevicePerson
+	31, // 3: tavolo.api.v1.MeView.new_devices:type_name -> tavolo.api.v1.Device
 	3,  // 4: tavolo.api.v1.MeView.asked_back:type_name -> tavolo.api.v1.AskedBack
 	11, // 5: tavolo.api.v1.MeView.merged_seats:type_name -> tavolo.api.v1.MergedSeat
-	51, // 6: tavolo.api.v1.MeView.forgotten_at:type_name -> google.protobuf.Timestamp
-	52, // 7: tavolo.api.v1.MeView.login:type_name -> tavolo.api.v1.LoginView
-	53, // 8: tavolo.api.v1.MeView.card:type_name -> tavolo.api.v1.CardView
-	6,  // 9: tavolo.api.v1.WayBack.words:type_name -> tavolo.api.v1.WayBackWord
-	54, // 10: tavolo.api.v1.Membership.grant:type_name -> tavolo.api.v1.Grant
-	51, // 11: tavolo.api.v1.Membership.ends_at:type_name -> google.protobuf.Timestamp
-	54, // 12: tavolo.api.v1.InvitationView.grant:type_name -> tavolo.api.v1.Grant
-	51, // 13: tavolo.api.v1.InvitationView.expires_at:type_name -> google.protobuf.Timestamp
-	51, // 14: tavolo.api.v1.InvitationView.right_ends_at:type_name -> google.protobuf.Timestamp
-	29, // 15: tavolo.api.v1.ListDevicesResponse.devices:type_name -> tavolo.api.v1.Device
-	51, // 16: tavolo.api.v1.Device.since:type_name -> google.protobuf.Timestamp
-	51, // 17: tavolo.api.v1.Device.seen_at:type_name -> google.protobuf.Timestamp
-	0,  // 18: tavolo.api.v1.Device.returned:type_name -> tavolo.api.v1.Returned
-	54, // 19: tavolo.api.v1.InviteRequest.grant:type_name -> tavolo.api.v1.Grant
-	51, // 20: tavolo.api.v1.InviteRequest.right_ends_at:type_name -> google.protobuf.Timestamp
-	51, // 21: tavolo.api.v1.InvitationMade.expires_at:type_name -> google.protobuf.Timestamp
-	51, // 22: tavolo.api.v1.InvitationMade.code_expires_at:type_name -> google.protobuf.Timestamp
-	34, // 23: tavolo.api.v1.ListInvitationsResponse.invitations:type_name -> tavolo.api.v1.Invitation
-	54, // 24: tavolo.api.v1.Invitation.grant:type_name -> tavolo.api.v1.Grant
-	51, // 25: tavolo.api.v1.Invitation.expires_at:type_name -> google.protobuf.Timestamp
-	39, // 26: tavolo.api.v1.ListGrantsResponse.grants:type_name -> tavolo.api.v1.GrantLine
-	38, // 27: tavolo.api.v1.ListGrantsResponse.returning:type_name -> tavolo.api.v1.Returning
-	51, // 28: tavolo.api.v1.Returning.at:type_name -> google.protobuf.Timestamp
-	54, // 29: tavolo.api.v1.GrantLine.grant:type_name -> tavolo.api.v1.Grant
-	51, // 30: tavolo.api.v1.GrantLine.card_printed_at:type_name -> google.protobuf.Timestamp
-	54, // 31: tavolo.api.v1.SetGrantRequest.grant:type_name -> tavolo.api.v1.Grant
-	43, // 32: tavolo.api.v1.NewsView.ways:type_name -> tavolo.api.v1.NewsWay
-	51, // 33: tavolo.api.v1.NewsWay.since:type_name -> google.protobuf.Timestamp
-	45, // 34: tavolo.api.v1.AskForNewsRequest.browser:type_name -> tavolo.api.v1.PushBrowser
-	51, // 35: tavolo.api.v1.ForgetPersonResponse.due_at:type_name -> google.protobuf.Timestamp
-	1,  // 36: tavolo.api.v1.AccountService.GetMe:input_type -> tavolo.api.v1.GetMeRequest
-	19, // 37: tavolo.api.v1.AccountService.LookAtInvitation:input_type -> tavolo.api.v1.LookAtInvitationRequest
-	21, // 38: tavolo.api.v1.AccountService.Enter:input_type -> tavolo.api.v1.EnterRequest
-	22, // 39: tavolo.api.v1.AccountService.BecomeParticipant:input_type -> tavolo.api.v1.BecomeParticipantRequest
-	23, // 40: tavolo.api.v1.AccountService.Rename:input_type -> tavolo.api.v1.RenameRequest
-	24, // 41: tavolo.api.v1.AccountService.SetLanguage:input_type -> tavolo.api.v1.SetLanguageRequest
-	25, // 42: tavolo.api.v1.AccountService.SwitchPerson:input_type -> tavolo.api.v1.SwitchPersonRequest
-	26, // 43: tavolo.api.v1.AccountService.SignOut:input_type -> tavolo.api.v1.SignOutRequest
-	27, // 44: tavolo.api.v1.AccountService.ListDevices:input_type -> tavolo.api.v1.ListDevicesRequest
-	4,  // 45: tavolo.api.v1.AccountService.MakeWayBack:input_type -> tavolo.api.v1.MakeWayBackRequest
-	55, // 46: tavolo.api.v1.AccountService.MakeCard:input_type -> tavolo.api.v1.MakeCardRequest
-	7,  // 47: tavolo.api.v1.AccountService.ComeBack:input_type -> tavolo.api.v1.ComeBackRequest
-	8,  // 48: tavolo.api.v1.AccountService.AskBack:input_type -> tavolo.api.v1.AskBackRequest
-	9,  // 49: tavolo.api.v1.AccountService.ConfirmReturn:input_type -> tavolo.api.v1.ConfirmReturnRequest
-	16, // 50: tavolo.api.v1.AccountService.KnowDevice:input_type -> tavolo.api.v1.KnowDeviceRequest
-	12, // 51: tavolo.api.v1.AccountService.MergeSeats:input_type -> tavolo.api.v1.MergeSeatsRequest
-	14, // 52: tavolo.api.v1.AccountService.SplitSeats:input_type -> tavolo.api.v1.SplitSeatsRequest
-	15, // 53: tavolo.api.v1.AccountService.KnowSeat:input_type -> tavolo.api.v1.KnowSeatRequest
-	41, // 54: tavolo.api.v1.AccountService.GetNews:input_type -> tavolo.api.v1.GetNewsRequest
-	44, // 55: tavolo.api.v1.AccountService.AskForNews:input_type -> tavolo.api.v1.AskForNewsRequest
-	46, // 56: tavolo.api.v1.AccountService.StopNews:input_type -> tavolo.api.v1.StopNewsRequest
-	47, // 57: tavolo.api.v1.AccountService.AskToBeForgotten:input_type -> tavolo.api.v1.AskToBeForgottenRequest
-	48, // 58: tavolo.api.v1.AccountService.Stay:input_type -> tavolo.api.v1.StayRequest
-	49, // 59: tavolo.api.v1.AccountService.ForgetPerson:input_type -> tavolo.api.v1.ForgetPersonRequest
-	30, // 60: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
-	32, // 61: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
-	35, // 62: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
-	36, // 63: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
-	40, // 64: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
-	56, // 65: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
-	57, // 66: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
-	58, // 67: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
-	59, // 68: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
-	60, // 69: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
-	61, // 70: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
-	62, // 71: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
-	63, // 72: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
-	64, // 73: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
-	65, // 74: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
-	66, // 75: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
-	67, // 76: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
-	68, // 77: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
-	69, // 78: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
-	2,  // 79: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
-	20, // 80: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
-	2,  // 81: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
-	2,  // 82: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
-	2,  // 83: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
-	2,  // 84: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
-	2,  // 85: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
-	2,  // 86: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
-	28, // 87: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
-	5,  // 88: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
-	5,  // 89: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
-	2,  // 90: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
-	2,  // 91: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
-	10, // 92: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
-	2,  // 93: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
-	13, // 94: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	13, // 95: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	2,  // 96: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
-	42, // 97: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
-	42, // 98: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
-	42, // 99: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
-	2,  // 100: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
-	2,  // 101: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
-	50, // 102: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
-	31, // 103: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
-	33, // 104: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
-	33, // 105: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
-	37, // 106: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
-	37, // 107: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
-	70, // 108: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
-	70, // 109: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
-	70, // 110: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
-	71, // 111: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
-	72, // 112: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
-	72, // 113: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
-	73, // 114: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
-	2,  // 115: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
-	74, // 116: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	74, // 117: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
-	74, // 118: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	75, // 119: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
-	2,  // 120: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
-	2,  // 121: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
-	79, // [79:122] is the sub-list for method output_type
-	36, // [36:79] is the sub-list for method input_type
-	36, // [36:36] is the sub-list for extension type_name
-	36, // [36:36] is the sub-list for extension extendee
-	0,  // [0:36] is the sub-list for field type_name
+	53, // 6: tavolo.api.v1.MeView.forgotten_at:type_name -> google.protobuf.Timestamp
+	54, // 7: tavolo.api.v1.MeView.login:type_name -> tavolo.api.v1.LoginView
+	55, // 8: tavolo.api.v1.MeView.card:type_name -> tavolo.api.v1.CardView
+	16, // 9: tavolo.api.v1.MeView.admitted:type_name -> tavolo.api.v1.Admission
+	16, // 10: tavolo.api.v1.MeView.admissions:type_name -> tavolo.api.v1.Admission
+	6,  // 11: tavolo.api.v1.WayBack.words:type_name -> tavolo.api.v1.WayBackWord
+	0,  // 12: tavolo.api.v1.Admission.how:type_name -> tavolo.api.v1.Returned
+	53, // 13: tavolo.api.v1.Admission.at:type_name -> google.protobuf.Timestamp
+	56, // 14: tavolo.api.v1.Membership.grant:type_name -> tavolo.api.v1.Grant
+	53, // 15: tavolo.api.v1.Membership.ends_at:type_name -> google.protobuf.Timestamp
+	56, // 16: tavolo.api.v1.InvitationView.grant:type_name -> tavolo.api.v1.Grant
+	53, // 17: tavolo.api.v1.InvitationView.expires_at:type_name -> google.protobuf.Timestamp
+	53, // 18: tavolo.api.v1.InvitationView.right_ends_at:type_name -> google.protobuf.Timestamp
+	31, // 19: tavolo.api.v1.ListDevicesResponse.devices:type_name -> tavolo.api.v1.Device
+	53, // 20: tavolo.api.v1.Device.since:type_name -> google.protobuf.Timestamp
+	53, // 21: tavolo.api.v1.Device.seen_at:type_name -> google.protobuf.Timestamp
+	0,  // 22: tavolo.api.v1.Device.returned:type_name -> tavolo.api.v1.Returned
+	56, // 23: tavolo.api.v1.InviteRequest.grant:type_name -> tavolo.api.v1.Grant
+	53, // 24: tavolo.api.v1.InviteRequest.right_ends_at:type_name -> google.protobuf.Timestamp
+	53, // 25: tavolo.api.v1.InvitationMade.expires_at:type_name -> google.protobuf.Timestamp
+	53, // 26: tavolo.api.v1.InvitationMade.code_expires_at:type_name -> google.protobuf.Timestamp
+	36, // 27: tavolo.api.v1.ListInvitationsResponse.invitations:type_name -> tavolo.api.v1.Invitation
+	56, // 28: tavolo.api.v1.Invitation.grant:type_name -> tavolo.api.v1.Grant
+	53, // 29: tavolo.api.v1.Invitation.expires_at:type_name -> google.protobuf.Timestamp
+	41, // 30: tavolo.api.v1.ListGrantsResponse.grants:type_name -> tavolo.api.v1.GrantLine
+	40, // 31: tavolo.api.v1.ListGrantsResponse.returning:type_name -> tavolo.api.v1.Returning
+	53, // 32: tavolo.api.v1.Returning.at:type_name -> google.protobuf.Timestamp
+	56, // 33: tavolo.api.v1.GrantLine.grant:type_name -> tavolo.api.v1.Grant
+	53, // 34: tavolo.api.v1.GrantLine.card_printed_at:type_name -> google.protobuf.Timestamp
+	56, // 35: tavolo.api.v1.SetGrantRequest.grant:type_name -> tavolo.api.v1.Grant
+	45, // 36: tavolo.api.v1.NewsView.ways:type_name -> tavolo.api.v1.NewsWay
+	53, // 37: tavolo.api.v1.NewsWay.since:type_name -> google.protobuf.Timestamp
+	47, // 38: tavolo.api.v1.AskForNewsRequest.browser:type_name -> tavolo.api.v1.PushBrowser
+	53, // 39: tavolo.api.v1.ForgetPersonResponse.due_at:type_name -> google.protobuf.Timestamp
+	1,  // 40: tavolo.api.v1.AccountService.GetMe:input_type -> tavolo.api.v1.GetMeRequest
+	21, // 41: tavolo.api.v1.AccountService.LookAtInvitation:input_type -> tavolo.api.v1.LookAtInvitationRequest
+	23, // 42: tavolo.api.v1.AccountService.Enter:input_type -> tavolo.api.v1.EnterRequest
+	24, // 43: tavolo.api.v1.AccountService.BecomeParticipant:input_type -> tavolo.api.v1.BecomeParticipantRequest
+	25, // 44: tavolo.api.v1.AccountService.Rename:input_type -> tavolo.api.v1.RenameRequest
+	26, // 45: tavolo.api.v1.AccountService.SetLanguage:input_type -> tavolo.api.v1.SetLanguageRequest
+	27, // 46: tavolo.api.v1.AccountService.SwitchPerson:input_type -> tavolo.api.v1.SwitchPersonRequest
+	28, // 47: tavolo.api.v1.AccountService.SignOut:input_type -> tavolo.api.v1.SignOutRequest
+	29, // 48: tavolo.api.v1.AccountService.ListDevices:input_type -> tavolo.api.v1.ListDevicesRequest
+	4,  // 49: tavolo.api.v1.AccountService.MakeWayBack:input_type -> tavolo.api.v1.MakeWayBackRequest
+	57, // 50: tavolo.api.v1.AccountService.MakeCard:input_type -> tavolo.api.v1.MakeCardRequest
+	7,  // 51: tavolo.api.v1.AccountService.ComeBack:input_type -> tavolo.api.v1.ComeBackRequest
+	8,  // 52: tavolo.api.v1.AccountService.AskBack:input_type -> tavolo.api.v1.AskBackRequest
+	9,  // 53: tavolo.api.v1.AccountService.ConfirmReturn:input_type -> tavolo.api.v1.ConfirmReturnRequest
+	18, // 54: tavolo.api.v1.AccountService.KnowDevice:input_type -> tavolo.api.v1.KnowDeviceRequest
+	17, // 55: tavolo.api.v1.AccountService.DismissAdmission:input_type -> tavolo.api.v1.DismissAdmissionRequest
+	12, // 56: tavolo.api.v1.AccountService.MergeSeats:input_type -> tavolo.api.v1.MergeSeatsRequest
+	14, // 57: tavolo.api.v1.AccountService.SplitSeats:input_type -> tavolo.api.v1.SplitSeatsRequest
+	15, // 58: tavolo.api.v1.AccountService.KnowSeat:input_type -> tavolo.api.v1.KnowSeatRequest
+	43, // 59: tavolo.api.v1.AccountService.GetNews:input_type -> tavolo.api.v1.GetNewsRequest
+	46, // 60: tavolo.api.v1.AccountService.AskForNews:input_type -> tavolo.api.v1.AskForNewsRequest
+	48, // 61: tavolo.api.v1.AccountService.StopNews:input_type -> tavolo.api.v1.StopNewsRequest
+	49, // 62: tavolo.api.v1.AccountService.AskToBeForgotten:input_type -> tavolo.api.v1.AskToBeForgottenRequest
+	50, // 63: tavolo.api.v1.AccountService.Stay:input_type -> tavolo.api.v1.StayRequest
+	51, // 64: tavolo.api.v1.AccountService.ForgetPerson:input_type -> tavolo.api.v1.ForgetPersonRequest
+	32, // 65: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
+	34, // 66: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
+	37, // 67: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
+	38, // 68: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
+	42, // 69: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
+	58, // 70: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
+	59, // 71: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
+	60, // 72: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
+	61, // 73: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
+	62, // 74: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
+	63, // 75: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
+	64, // 76: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
+	65, // 77: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
+	66, // 78: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
+	67, // 79: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
+	68, // 80: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
+	69, // 81: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
+	70, // 82: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
+	71, // 83: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
+	2,  // 84: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
+	22, // 85: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
+	2,  // 86: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
+	2,  // 87: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
+	2,  // 88: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
+	2,  // 89: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
+	2,  // 90: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
+	2,  // 91: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
+	30, // 92: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
+	5,  // 93: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
+	5,  // 94: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
+	2,  // 95: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
+	2,  // 96: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
+	10, // 97: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
+	2,  // 98: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
+	2,  // 99: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
+	13, // 100: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	13, // 101: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	2,  // 102: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
+	44, // 103: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
+	44, // 104: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
+	44, // 105: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
+	2,  // 106: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
+	2,  // 107: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
+	52, // 108: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
+	33, // 109: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
+	35, // 110: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
+	35, // 111: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
+	39, // 112: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
+	39, // 113: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
+	72, // 114: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
+	72, // 115: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
+	72, // 116: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
+	73, // 117: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
+	74, // 118: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
+	74, // 119: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
+	75, // 120: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
+	2,  // 121: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
+	76, // 122: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	76, // 123: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
+	76, // 124: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	77, // 125: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
+	2,  // 126: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
+	2,  // 127: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
+	84, // [84:128] is the sub-list for method output_type
+	40, // [40:84] is the sub-list for method input_type
+	40, // [40:40] is the sub-list for extension type_name
+	40, // [40:40] is the sub-list for extension extendee
+	0,  // [0:40] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_account_proto_init() }
@@ -4129,7 +4339,7 @@ func file_tavolo_api_v1_account_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_account_proto_rawDesc), len(file_tavolo_api_v1_account_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   50,
+			NumMessages:   52,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -2677,7 +2677,7 @@ type GetFiguresResponse struct {
 	// Share of decisions in which other votes of the users would have changed the outcome, among those where this is
 	// known.
 	Pivotal *TableShare `protobuf:"bytes,30,opt,name=pivotal,proto3" json:"pivotal,omitempty"`
-	// Median of the users' power, from 0 to 1, over the decisions in which it is defined.
+	// Median of the users' power, from 0 to 1, over the votes in which it is defined. See sides_withheld.
 	MedianPower float64 `protobuf:"fixed64,31,opt,name=median_power,json=medianPower,proto3" json:"median_power,omitempty"`
 	// Number of decisions in which the users' power is defined.
 	WithPower uint32 `protobuf:"varint,32,opt,name=with_power,json=withPower,proto3" json:"with_power,omitempty"`
@@ -2708,7 +2708,8 @@ type GetFiguresResponse struct {
 	SuccessWithheld bool `protobuf:"varint,585,opt,name=success_withheld,json=successWithheld,proto3" json:"success_withheld,omitempty"`
 	// Conditional success as bands, for the withheld quarters.
 	ConditionalBands []*BallotSpan `protobuf:"bytes,586,rep,name=conditional_bands,json=conditionalBands,proto3" json:"conditional_bands,omitempty"`
-	// The figures on what users proposed and said are withheld, because the reader knows who did.
+	// The users' power and the figures on what they proposed and said are withheld, because the reader knows who took
+	// part.
 	SidesWithheld bool `protobuf:"varint,587,opt,name=sides_withheld,json=sidesWithheld,proto3" json:"sides_withheld,omitempty"`
 	// Share of the people whose constituency another person wrote down, among those who attended in the period and have
 	// one.

@@ -1822,6 +1822,9 @@ type ParticipantView struct {
 	// Number of questions that the participant has not answered: their constituency, and their name in the minutes. Only
 	// for facilitators and the participant.
 	OpenQuestions uint32 `protobuf:"varint,122,opt,name=open_questions,json=openQuestions,proto3" json:"open_questions,omitempty"`
+	// Only for the caller: "side" and the codes of the answered consents that this device does not read
+	// (Membership.secrets_withheld).
+	Withheld      []string `protobuf:"bytes,930,rep,name=withheld,proto3" json:"withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2043,6 +2046,13 @@ func (x *ParticipantView) GetOpenQuestions() uint32 {
 		return x.OpenQuestions
 	}
 	return 0
+}
+
+func (x *ParticipantView) GetWithheld() []string {
+	if x != nil {
+		return x.Withheld
+	}
+	return nil
 }
 
 // DelegationView lists who represents an organisation.
@@ -2505,19 +2515,19 @@ type SessionView struct {
 	ApprovedBy []string `protobuf:"bytes,7,rep,name=approved_by,json=approvedBy,proto3" json:"approved_by,omitempty"`
 	// The speaker and the raised hands, for the current item.
 	Floor *FloorView `protobuf:"bytes,8,opt,name=floor,proto3" json:"floor,omitempty"`
-	// Speaking time of each participant who spoke, then of each constituency in the room. Members get the
-	// constituencies only after the end, and only if enough people of each spoke.
+	// Speaking time of each participant who spoke, then of each constituency in the room. Members do not get the
+	// constituencies.
 	Talk []*TalkTime `protobuf:"bytes,9,rep,name=talk,proto3" json:"talk,omitempty"`
 	// Sequence number of the last commit that changed the minutes. Approvals before it no longer count.
 	MinutesSequence uint64 `protobuf:"varint,10,opt,name=minutes_sequence,json=minutesSequence,proto3" json:"minutes_sequence,omitempty"`
-	// Number of participants who attended, by constituency. Empty for members until the session has ended.
+	// Number of participants who attended, by constituency. Empty for members.
 	Sides []*SideView `protobuf:"bytes,11,rep,name=sides,proto3" json:"sides,omitempty"`
 	// The participant who leads this session in place of the facilitators, and those who ask to.
 	Lead *LeadView `protobuf:"bytes,21,opt,name=lead,proto3" json:"lead,omitempty"`
 	// Requests that need the facilitator's attention, oldest first within each kind.
 	Waiting []*Waiting `protobuf:"bytes,22,rep,name=waiting,proto3" json:"waiting,omitempty"`
 	// Number of people who attended and are not named, by constituency code. The empty code counts people whose
-	// constituency is unknown.
+	// constituency is unknown, and for members all of them.
 	Unnamed map[string]uint32 `protobuf:"bytes,60,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// Tasks agreed in this session. Until it ends, also open tasks from before.
 	Tasks []*TaskView `protobuf:"bytes,24,rep,name=tasks,proto3" json:"tasks,omitempty"`
@@ -4559,7 +4569,7 @@ type DecisionView struct {
 	Repeats string `protobuf:"bytes,34,opt,name=repeats,proto3" json:"repeats,omitempty"`
 	// Pseudonyms of the participants who arrived while voting is open and can vote now, in the order of the electorate.
 	Arrived []string `protobuf:"bytes,40,rep,name=arrived,proto3" json:"arrived,omitempty"`
-	// Number of voters by constituency. Empty for members until voting has closed.
+	// Number of voters by constituency. Members get it only for a closed vote whose rule counts constituencies.
 	Sides []*SideView `protobuf:"bytes,50,rep,name=sides,proto3" json:"sides,omitempty"`
 	// The group's standing rule, if the decision uses it. Absent: it does not.
 	StandingRule *StandingRuleView `protobuf:"bytes,51,opt,name=standing_rule,json=standingRule,proto3" json:"standing_rule,omitempty"`
@@ -4570,7 +4580,7 @@ type DecisionView struct {
 	// The outcome that imported minutes state. Unset: they state none.
 	StatedOutcome v1.Outcome `protobuf:"varint,60,opt,name=stated_outcome,json=statedOutcome,proto3,enum=tavolo.event.v1.Outcome" json:"stated_outcome,omitempty"`
 	// Number of voters who are not named, by constituency code. The empty code counts voters whose constituency is
-	// unknown.
+	// unknown, and for a reader who does not get `sides` all of them.
 	Unnamed map[string]uint32 `protobuf:"bytes,61,rep,name=unnamed,proto3" json:"unnamed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// The options in the order in which Tavolo displays them, "none of these" last. Empty: a yes-or-no question.
 	Options []*OptionView `protobuf:"bytes,70,rep,name=options,proto3" json:"options,omitempty"`
@@ -9680,7 +9690,9 @@ type OwnBallot struct {
 	// `participant`.
 	CastAs string `protobuf:"bytes,143,opt,name=cast_as,json=castAs,proto3" json:"cast_as,omitempty"`
 	// Only in a blind vote: the ballot paper of this voter was taken. Tavolo does not know whether it was cast.
-	PaperTaken    bool `protobuf:"varint,144,opt,name=paper_taken,json=paperTaken,proto3" json:"paper_taken,omitempty"`
+	PaperTaken bool `protobuf:"varint,144,opt,name=paper_taken,json=paperTaken,proto3" json:"paper_taken,omitempty"`
+	// The ballot was cast, but this device does not read its choice (Membership.secrets_withheld).
+	Withheld      bool `protobuf:"varint,930,opt,name=withheld,proto3" json:"withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9802,6 +9814,13 @@ func (x *OwnBallot) GetCastAs() string {
 func (x *OwnBallot) GetPaperTaken() bool {
 	if x != nil {
 		return x.PaperTaken
+	}
+	return false
+}
+
+func (x *OwnBallot) GetWithheld() bool {
+	if x != nil {
+		return x.Withheld
 	}
 	return false
 }
@@ -9931,7 +9950,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x19\n" +
 	"\btaken_on\x18\x03 \x01(\tR\atakenOn\x12*\n" +
-	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xcf\t\n" +
+	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xec\t\n" +
 	"\x0fParticipantView\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x10\n" +
 	"\x03ref\x18\x02 \x01(\tR\x03ref\x12\x12\n" +
@@ -9964,7 +9983,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\vside_source\x18x \x01(\v2\x1b.tavolo.api.v1.AnswerSourceR\n" +
 	"sideSource\x12[\n" +
 	"\x0fconsent_sources\x18y \x03(\v22.tavolo.api.v1.ParticipantView.ConsentSourcesEntryR\x0econsentSources\x12%\n" +
-	"\x0eopen_questions\x18z \x01(\rR\ropenQuestions\x1a^\n" +
+	"\x0eopen_questions\x18z \x01(\rR\ropenQuestions\x12\x1b\n" +
+	"\bwithheld\x18\xa2\a \x03(\tR\bwithheld\x1a^\n" +
 	"\x13ConsentSourcesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x121\n" +
 	"\x05value\x18\x02 \x01(\v2\x1b.tavolo.api.v1.AnswerSourceR\x05value:\x028\x01\"D\n" +
@@ -10663,7 +10683,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x124\n" +
 	"\belectors\x18\x02 \x03(\v2\x18.tavolo.event.v1.ElectorR\belectors\x125\n" +
 	"\aballots\x18\x03 \x03(\v2\x1b.tavolo.event.v1.BallotCastR\aballots\x124\n" +
-	"\x06advice\x18\x04 \x03(\v2\x1c.tavolo.event.v1.AdviceGivenR\x06advice\"\x97\x04\n" +
+	"\x06advice\x18\x04 \x03(\v2\x1c.tavolo.event.v1.AdviceGivenR\x06advice\"\xb4\x04\n" +
 	"\tOwnBallot\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x12/\n" +
@@ -10680,7 +10700,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"was_merged\x18\x8e\x01 \x01(\bR\twasMerged\x12\x18\n" +
 	"\acast_as\x18\x8f\x01 \x01(\tR\x06castAs\x12 \n" +
 	"\vpaper_taken\x18\x90\x01 \x01(\bR\n" +
-	"paperTaken*\x99\x01\n" +
+	"paperTaken\x12\x1b\n" +
+	"\bwithheld\x18\xa2\a \x01(\bR\bwithheld*\x99\x01\n" +
 	"\fSessionPhase\x12\x1d\n" +
 	"\x19SESSION_PHASE_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16SESSION_PHASE_PREPARED\x10\x01\x12\x16\n" +

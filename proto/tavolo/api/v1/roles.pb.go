@@ -129,7 +129,9 @@ type ListRolesRequest struct {
 	// With the full id of a `session` whose minutes are approved: returns the roles at the time of the approval.
 	ForMinutes bool `protobuf:"varint,105,opt,name=for_minutes,json=forMinutes,proto3" json:"for_minutes,omitempty"`
 	// Only decisions on this matter, stated or assumed. Unset: all.
-	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	// As in EvidencePeriod. Agreements then have the power figures with which they were cited.
+	BeforeMatters bool `protobuf:"varint,910,opt,name=before_matters,json=beforeMatters,proto3" json:"before_matters,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -316,6 +318,13 @@ func (x *ListRolesRequest) GetMatter() v1.Matter {
 		return x.Matter
 	}
 	return v1.Matter(0)
+}
+
+func (x *ListRolesRequest) GetBeforeMatters() bool {
+	if x != nil {
+		return x.BeforeMatters
+	}
+	return false
 }
 
 // ListRolesResponse lists decisions with their roles, in the order in which voting closed.
@@ -617,7 +626,9 @@ func (x *DecisionRoles) GetMatter() v1.Matter {
 	return v1.Matter(0)
 }
 
-// Judgement is the role of one participant or group in a decision, by docs/rules/roles.md.
+// Judgement is the role of one participant or group in a decision, by docs/rules/roles.md. A decision without a vote
+// has no power figures. Members get those of a group, and the flags that follow from its size, only for a vote whose
+// rule counts constituencies.
 type Judgement struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Short id of a participant, or a group. users:strict: people who use the services and whom the department does not
@@ -909,12 +920,13 @@ type WhyResponse struct {
 	Obstacles []*Obstacle `protobuf:"bytes,4,rep,name=obstacles,proto3" json:"obstacles,omitempty"`
 	// Without these obstacles the role would have been decisive.
 	DecisiveWithout bool `protobuf:"varint,5,opt,name=decisive_without,json=decisiveWithout,proto3" json:"decisive_without,omitempty"`
-	// Figures about the participant or group in this decision. They never change the role.
+	// Figures about the participant or group in this decision. They never change the role. Absent: the caller is a
+	// member who asks about a group, and the decision is no vote whose rule counts constituencies.
 	Strength *Strength `protobuf:"bytes,6,opt,name=strength,proto3" json:"strength,omitempty"`
 	// The group's standing rule, if the decision uses it. Absent: it does not.
 	StandingRule *StandingRuleView `protobuf:"bytes,7,opt,name=standing_rule,json=standingRule,proto3" json:"standing_rule,omitempty"`
-	// The votes that a group had and that were needed, one for each threshold of the rule. Empty for a person, and if no
-	// number of votes decides.
+	// The votes that a group had and that were needed, one for each threshold of the rule. Empty for a person, if no
+	// number of votes decides, and if `strength` is absent.
 	Calculations []*Calculation `protobuf:"bytes,8,rep,name=calculations,proto3" json:"calculations,omitempty"`
 	// When the rule was recorded, whatever day it is dated. Unset: there is none.
 	RuleRecordedAt *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=rule_recorded_at,json=ruleRecordedAt,proto3" json:"rule_recorded_at,omitempty"`
@@ -1426,7 +1438,8 @@ type PowerRequest struct {
 	// The electorate, with the constituencies.
 	Electors []*v1.Elector `protobuf:"bytes,2,rep,name=electors,proto3" json:"electors,omitempty"`
 	// A recorded decision, whose rule and electorate are used instead of `rule` and `electors`. The response then has
-	// only groups, not single voters.
+	// only groups, not single voters. It is empty for a decision without a vote, and for members unless the vote has
+	// closed and its rule counts constituencies.
 	Recorded *GetDecisionRequest `protobuf:"bytes,3,opt,name=recorded,proto3" json:"recorded,omitempty"`
 	// A vote that is not posed yet, whose rule and electorate the server builds as it would at the opening. Only for the
 	// leader of the session. The response then has only groups.
@@ -2009,7 +2022,7 @@ var File_tavolo_api_v1_roles_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xef\x06\n" +
+	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/api/v1/commitments.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\x97\a\n" +
 	"\x10ListRolesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -2037,7 +2050,8 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\rearlier_roles\x18d \x01(\bR\fearlierRoles\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
 	"forMinutes\x120\n" +
-	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xcd\x01\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12&\n" +
+	"\x0ebefore_matters\x18\x8e\a \x01(\bR\rbeforeMatters\"\xcd\x01\n" +
 	"\x11ListRolesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12:\n" +

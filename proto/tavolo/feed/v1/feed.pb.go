@@ -660,7 +660,8 @@ type GroupRole struct {
 	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The role when voting closed, without later events such as a reversal.
 	RoleAtDecision string `protobuf:"bytes,5,opt,name=role_at_decision,json=roleAtDecision,proto3" json:"role_at_decision,omitempty"`
-	// Absolute Banzhaf power as an exact fraction, such as 5/16. Empty: not defined.
+	// Absolute Banzhaf power as an exact fraction, such as 5/16. Empty: not defined, cannot be published, or the
+	// decision is no vote whose rule counts constituencies.
 	Power string `protobuf:"bytes,6,opt,name=power,proto3" json:"power,omitempty"`
 	// Further observations about the rule and later events, as stable codes. They never reveal how a person voted.
 	Flags         []string `protobuf:"bytes,7,rep,name=flags,proto3" json:"flags,omitempty"`
@@ -753,11 +754,11 @@ type Figures struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Number of voters. Absent: cannot be published.
 	Voters *uint32 `protobuf:"varint,1,opt,name=voters,proto3,oneof" json:"voters,omitempty"`
-	// Number of voters by constituency code.
+	// Number of voters by constituency code. Only for a vote whose rule counts constituencies.
 	VotersByConstituency map[string]uint32 `protobuf:"bytes,2,rep,name=voters_by_constituency,json=votersByConstituency,proto3" json:"voters_by_constituency,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// Totals of the ballots. Absent: cannot be published.
 	Tally *v1.Tally `protobuf:"bytes,3,opt,name=tally,proto3" json:"tally,omitempty"`
-	// Totals of the ballots by constituency code.
+	// Totals of the ballots by constituency code. Only for a vote whose rule counts constituencies.
 	TallyByConstituency map[string]*v1.Tally `protobuf:"bytes,4,rep,name=tally_by_constituency,json=tallyByConstituency,proto3" json:"tally_by_constituency,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache

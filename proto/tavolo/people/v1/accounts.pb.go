@@ -100,7 +100,9 @@ type IdentifyResponse struct {
 	// Only one person uses the device. A gateway can reuse the response until an announcement on left.*.
 	Personal bool `protobuf:"varint,12,opt,name=personal,proto3" json:"personal,omitempty"`
 	// The device was signed in with a personal card whose words the person has not replaced. `let_in` is then set too.
-	HoldsCard     bool `protobuf:"varint,120,opt,name=holds_card,json=holdsCard,proto3" json:"holds_card,omitempty"`
+	HoldsCard bool `protobuf:"varint,120,opt,name=holds_card,json=holdsCard,proto3" json:"holds_card,omitempty"`
+	// Another person has let a device into one of the person's seats, so the gateway must send NoteSecretsRequest.
+	NotesSecrets  bool `protobuf:"varint,930,opt,name=notes_secrets,json=notesSecrets,proto3" json:"notes_secrets,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -180,6 +182,13 @@ func (x *IdentifyResponse) GetPersonal() bool {
 func (x *IdentifyResponse) GetHoldsCard() bool {
 	if x != nil {
 		return x.HoldsCard
+	}
+	return false
+}
+
+func (x *IdentifyResponse) GetNotesSecrets() bool {
+	if x != nil {
+		return x.NotesSecrets
 	}
 	return false
 }
@@ -861,7 +870,9 @@ type BecomeRequest struct {
 	// Id of the account.
 	Account string `protobuf:"bytes,1,opt,name=account,proto3" json:"account,omitempty"`
 	// The person's request.
-	Seat          *v1.BecomeParticipantRequest `protobuf:"bytes,2,opt,name=seat,proto3" json:"seat,omitempty"`
+	Seat *v1.BecomeParticipantRequest `protobuf:"bytes,2,opt,name=seat,proto3" json:"seat,omitempty"`
+	// Id of the device that sends the request.
+	Here          string `protobuf:"bytes,930,opt,name=here,proto3" json:"here,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -908,6 +919,13 @@ func (x *BecomeRequest) GetSeat() *v1.BecomeParticipantRequest {
 		return x.Seat
 	}
 	return nil
+}
+
+func (x *BecomeRequest) GetHere() string {
+	if x != nil {
+		return x.Here
+	}
+	return ""
 }
 
 // BecomeResponse is empty.
@@ -2426,7 +2444,9 @@ type SetMergedRequest struct {
 	// list.
 	Merged map[string]string `protobuf:"bytes,3,rep,name=merged,proto3" json:"merged,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Pseudonyms of the later participants whose merge the person proved with recovery words.
-	Proved        []string `protobuf:"bytes,4,rep,name=proved,proto3" json:"proved,omitempty"`
+	Proved []string `protobuf:"bytes,4,rep,name=proved,proto3" json:"proved,omitempty"`
+	// Id of the account that made the new merges. Empty: the operator.
+	By            string `protobuf:"bytes,930,opt,name=by,proto3" json:"by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2487,6 +2507,13 @@ func (x *SetMergedRequest) GetProved() []string {
 		return x.Proved
 	}
 	return nil
+}
+
+func (x *SetMergedRequest) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
 }
 
 // SetMergedResponse is empty.
@@ -2738,7 +2765,9 @@ type NewsRequest struct {
 	// Id of the NewsWay to end. Empty: none.
 	Stop string `protobuf:"bytes,3,opt,name=stop,proto3" json:"stop,omitempty"`
 	// Returns e-mail addresses unmasked, for the export of the person's own data.
-	Whole         bool `protobuf:"varint,4,opt,name=whole,proto3" json:"whole,omitempty"`
+	Whole bool `protobuf:"varint,4,opt,name=whole,proto3" json:"whole,omitempty"`
+	// Id of the device that sends the request.
+	Here          string `protobuf:"bytes,930,opt,name=here,proto3" json:"here,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2799,6 +2828,13 @@ func (x *NewsRequest) GetWhole() bool {
 		return x.Whole
 	}
 	return false
+}
+
+func (x *NewsRequest) GetHere() string {
+	if x != nil {
+		return x.Here
+	}
+	return ""
 }
 
 // NewsLinkRequest is sent when a person follows the link in a notification e-mail. The link only allows them to
@@ -3623,7 +3659,7 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\x1ftavolo/people/v1/accounts.proto\x12\x10tavolo.people.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/account.proto\x1a\x1ctavolo/event/v1/commit.proto\";\n" +
 	"\x0fIdentifyRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\fR\x05token\x12\x12\n" +
-	"\x04acts\x18\x02 \x01(\bR\x04acts\"\xf5\x01\n" +
+	"\x04acts\x18\x02 \x01(\bR\x04acts\"\x9b\x02\n" +
 	"\x10IdentifyResponse\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12\x18\n" +
 	"\aaccount\x18\x02 \x01(\tR\aaccount\x12 \n" +
@@ -3632,7 +3668,8 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\x06let_in\x18\v \x01(\bR\x05letIn\x12\x1a\n" +
 	"\bpersonal\x18\f \x01(\bR\bpersonal\x12\x1d\n" +
 	"\n" +
-	"holds_card\x18x \x01(\bR\tholdsCard\"#\n" +
+	"holds_card\x18x \x01(\bR\tholdsCard\x12$\n" +
+	"\rnotes_secrets\x18\xa2\a \x01(\bR\fnotesSecrets\"#\n" +
 	"\tMeRequest\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\"_\n" +
 	"\n" +
@@ -3681,10 +3718,11 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\rEnterResponse\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12 \n" +
 	"\ftoken_is_new\x18\x02 \x01(\bR\n" +
-	"tokenIsNew\"f\n" +
+	"tokenIsNew\"{\n" +
 	"\rBecomeRequest\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12;\n" +
-	"\x04seat\x18\x02 \x01(\v2'.tavolo.api.v1.BecomeParticipantRequestR\x04seat\"\x10\n" +
+	"\x04seat\x18\x02 \x01(\v2'.tavolo.api.v1.BecomeParticipantRequestR\x04seat\x12\x13\n" +
+	"\x04here\x18\xa2\a \x01(\tR\x04here\"\x10\n" +
 	"\x0eBecomeResponse\"=\n" +
 	"\rRenameRequest\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
@@ -3777,14 +3815,15 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\tonly_look\x18\x03 \x01(\bR\bonlyLook\"M\n" +
 	"\x0fConfirmResponse\x12:\n" +
 	"\vleft_behind\x18\x01 \x03(\v2\x19.tavolo.api.v1.MembershipR\n" +
-	"leftBehind\"\xeb\x01\n" +
+	"leftBehind\"\xfc\x01\n" +
 	"\x10SetMergedRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12F\n" +
 	"\x06merged\x18\x03 \x03(\v2..tavolo.people.v1.SetMergedRequest.MergedEntryR\x06merged\x12\x16\n" +
-	"\x06proved\x18\x04 \x03(\tR\x06proved\x1a9\n" +
+	"\x06proved\x18\x04 \x03(\tR\x06proved\x12\x0f\n" +
+	"\x02by\x18\xa2\a \x01(\tR\x02by\x1a9\n" +
 	"\vMergedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x13\n" +
@@ -3798,12 +3837,13 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
 	"\x04here\x18\x02 \x01(\tR\x04here\x12\x16\n" +
 	"\x06device\x18\x03 \x01(\tR\x06device\"\x0e\n" +
-	"\fKnowResponse\"\x85\x01\n" +
+	"\fKnowResponse\"\x9a\x01\n" +
 	"\vNewsRequest\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x122\n" +
 	"\x03ask\x18\x02 \x01(\v2 .tavolo.api.v1.AskForNewsRequestR\x03ask\x12\x12\n" +
 	"\x04stop\x18\x03 \x01(\tR\x04stop\x12\x14\n" +
-	"\x05whole\x18\x04 \x01(\bR\x05whole\"U\n" +
+	"\x05whole\x18\x04 \x01(\bR\x05whole\x12\x13\n" +
+	"\x04here\x18\xa2\a \x01(\tR\x04here\"U\n" +
 	"\x0fNewsLinkRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x18\n" +
 	"\aconfirm\x18\x02 \x01(\bR\aconfirm\x12\x12\n" +

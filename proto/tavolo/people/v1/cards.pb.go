@@ -143,6 +143,300 @@ func (*KeepCardResponse) Descriptor() ([]byte, []int) {
 	return file_tavolo_people_v1_cards_proto_rawDescGZIP(), []int{1}
 }
 
+// DismissRequest ends the notice about an admission.
+type DismissRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the account.
+	Account string `protobuf:"bytes,1,opt,name=account,proto3" json:"account,omitempty"`
+	// Id of the device that sends the request.
+	Here string `protobuf:"bytes,2,opt,name=here,proto3" json:"here,omitempty"`
+	// Id of the admission.
+	Admission     string `protobuf:"bytes,3,opt,name=admission,proto3" json:"admission,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DismissRequest) Reset() {
+	*x = DismissRequest{}
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DismissRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DismissRequest) ProtoMessage() {}
+
+func (x *DismissRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DismissRequest.ProtoReflect.Descriptor instead.
+func (*DismissRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_cards_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *DismissRequest) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
+}
+
+func (x *DismissRequest) GetHere() string {
+	if x != nil {
+		return x.Here
+	}
+	return ""
+}
+
+func (x *DismissRequest) GetAdmission() string {
+	if x != nil {
+		return x.Admission
+	}
+	return ""
+}
+
+// DismissResponse is empty.
+type DismissResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DismissResponse) Reset() {
+	*x = DismissResponse{}
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DismissResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DismissResponse) ProtoMessage() {}
+
+func (x *DismissResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DismissResponse.ProtoReflect.Descriptor instead.
+func (*DismissResponse) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_cards_proto_rawDescGZIP(), []int{3}
+}
+
+// NoteSecretsRequest stores which device entered some of a person's secrets last.
+type NoteSecretsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Names of the secrets, without their values.
+	Secrets []string `protobuf:"bytes,1,rep,name=secrets,proto3" json:"secrets,omitempty"`
+	// Id of the device. Empty: none that needs the note.
+	Device        string `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NoteSecretsRequest) Reset() {
+	*x = NoteSecretsRequest{}
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NoteSecretsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NoteSecretsRequest) ProtoMessage() {}
+
+func (x *NoteSecretsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NoteSecretsRequest.ProtoReflect.Descriptor instead.
+func (*NoteSecretsRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_cards_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *NoteSecretsRequest) GetSecrets() []string {
+	if x != nil {
+		return x.Secrets
+	}
+	return nil
+}
+
+func (x *NoteSecretsRequest) GetDevice() string {
+	if x != nil {
+		return x.Device
+	}
+	return ""
+}
+
+// NoteSecretsResponse is empty.
+type NoteSecretsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NoteSecretsResponse) Reset() {
+	*x = NoteSecretsResponse{}
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NoteSecretsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NoteSecretsResponse) ProtoMessage() {}
+
+func (x *NoteSecretsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NoteSecretsResponse.ProtoReflect.Descriptor instead.
+func (*NoteSecretsResponse) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_cards_proto_rawDescGZIP(), []int{5}
+}
+
+// EnteredSecretsRequest asks which of some secrets a device entered last.
+type EnteredSecretsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Names of the secrets.
+	Secrets []string `protobuf:"bytes,1,rep,name=secrets,proto3" json:"secrets,omitempty"`
+	// Id of the device.
+	Device        string `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EnteredSecretsRequest) Reset() {
+	*x = EnteredSecretsRequest{}
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EnteredSecretsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EnteredSecretsRequest) ProtoMessage() {}
+
+func (x *EnteredSecretsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EnteredSecretsRequest.ProtoReflect.Descriptor instead.
+func (*EnteredSecretsRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_cards_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *EnteredSecretsRequest) GetSecrets() []string {
+	if x != nil {
+		return x.Secrets
+	}
+	return nil
+}
+
+func (x *EnteredSecretsRequest) GetDevice() string {
+	if x != nil {
+		return x.Device
+	}
+	return ""
+}
+
+// EnteredSecretsResponse lists them.
+type EnteredSecretsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Names of the secrets.
+	Secrets       []string `protobuf:"bytes,1,rep,name=secrets,proto3" json:"secrets,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EnteredSecretsResponse) Reset() {
+	*x = EnteredSecretsResponse{}
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EnteredSecretsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EnteredSecretsResponse) ProtoMessage() {}
+
+func (x *EnteredSecretsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_cards_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EnteredSecretsResponse.ProtoReflect.Descriptor instead.
+func (*EnteredSecretsResponse) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_cards_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *EnteredSecretsResponse) GetSecrets() []string {
+	if x != nil {
+		return x.Secrets
+	}
+	return nil
+}
+
 var File_tavolo_people_v1_cards_proto protoreflect.FileDescriptor
 
 const file_tavolo_people_v1_cards_proto_rawDesc = "" +
@@ -154,7 +448,21 @@ const file_tavolo_people_v1_cards_proto_rawDesc = "" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12\x16\n" +
 	"\x06secret\x18\x04 \x01(\fR\x06secret\x12\x1b\n" +
 	"\tonly_look\x18\x05 \x01(\bR\bonlyLook\"\x12\n" +
-	"\x10KeepCardResponseB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
+	"\x10KeepCardResponse\"\\\n" +
+	"\x0eDismissRequest\x12\x18\n" +
+	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
+	"\x04here\x18\x02 \x01(\tR\x04here\x12\x1c\n" +
+	"\tadmission\x18\x03 \x01(\tR\tadmission\"\x11\n" +
+	"\x0fDismissResponse\"F\n" +
+	"\x12NoteSecretsRequest\x12\x18\n" +
+	"\asecrets\x18\x01 \x03(\tR\asecrets\x12\x16\n" +
+	"\x06device\x18\x02 \x01(\tR\x06device\"\x15\n" +
+	"\x13NoteSecretsResponse\"I\n" +
+	"\x15EnteredSecretsRequest\x12\x18\n" +
+	"\asecrets\x18\x01 \x03(\tR\asecrets\x12\x16\n" +
+	"\x06device\x18\x02 \x01(\tR\x06device\"2\n" +
+	"\x16EnteredSecretsResponse\x12\x18\n" +
+	"\asecrets\x18\x01 \x03(\tR\asecretsB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
 
 var (
 	file_tavolo_people_v1_cards_proto_rawDescOnce sync.Once
@@ -168,14 +476,20 @@ func file_tavolo_people_v1_cards_proto_rawDescGZIP() []byte {
 	return file_tavolo_people_v1_cards_proto_rawDescData
 }
 
-var file_tavolo_people_v1_cards_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_tavolo_people_v1_cards_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_tavolo_people_v1_cards_proto_goTypes = []any{
-	(*KeepCardRequest)(nil),    // 0: tavolo.people.v1.KeepCardRequest
-	(*KeepCardResponse)(nil),   // 1: tavolo.people.v1.KeepCardResponse
-	(*v1.MakeCardRequest)(nil), // 2: tavolo.api.v1.MakeCardRequest
+	(*KeepCardRequest)(nil),        // 0: tavolo.people.v1.KeepCardRequest
+	(*KeepCardResponse)(nil),       // 1: tavolo.people.v1.KeepCardResponse
+	(*DismissRequest)(nil),         // 2: tavolo.people.v1.DismissRequest
+	(*DismissResponse)(nil),        // 3: tavolo.people.v1.DismissResponse
+	(*NoteSecretsRequest)(nil),     // 4: tavolo.people.v1.NoteSecretsRequest
+	(*NoteSecretsResponse)(nil),    // 5: tavolo.people.v1.NoteSecretsResponse
+	(*EnteredSecretsRequest)(nil),  // 6: tavolo.people.v1.EnteredSecretsRequest
+	(*EnteredSecretsResponse)(nil), // 7: tavolo.people.v1.EnteredSecretsResponse
+	(*v1.MakeCardRequest)(nil),     // 8: tavolo.api.v1.MakeCardRequest
 }
 var file_tavolo_people_v1_cards_proto_depIdxs = []int32{
-	2, // 0: tavolo.people.v1.KeepCardRequest.card:type_name -> tavolo.api.v1.MakeCardRequest
+	8, // 0: tavolo.people.v1.KeepCardRequest.card:type_name -> tavolo.api.v1.MakeCardRequest
 	1, // [1:1] is the sub-list for method output_type
 	1, // [1:1] is the sub-list for method input_type
 	1, // [1:1] is the sub-list for extension type_name
@@ -194,7 +508,7 @@ func file_tavolo_people_v1_cards_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_people_v1_cards_proto_rawDesc), len(file_tavolo_people_v1_cards_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

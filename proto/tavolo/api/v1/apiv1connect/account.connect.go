@@ -74,6 +74,9 @@ const (
 	// AccountServiceKnowDeviceProcedure is the fully-qualified name of the AccountService's KnowDevice
 	// RPC.
 	AccountServiceKnowDeviceProcedure = "/tavolo.api.v1.AccountService/KnowDevice"
+	// AccountServiceDismissAdmissionProcedure is the fully-qualified name of the AccountService's
+	// DismissAdmission RPC.
+	AccountServiceDismissAdmissionProcedure = "/tavolo.api.v1.AccountService/DismissAdmission"
 	// AccountServiceMergeSeatsProcedure is the fully-qualified name of the AccountService's MergeSeats
 	// RPC.
 	AccountServiceMergeSeatsProcedure = "/tavolo.api.v1.AccountService/MergeSeats"
@@ -188,6 +191,9 @@ type AccountServiceClient interface {
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
 	// KnowDevice confirms that a new device, on which the caller's account was recovered, belongs to the caller.
 	KnowDevice(context.Context, *v1.KnowDeviceRequest) (*v1.MeView, error)
+	// DismissAdmission ends the notice about a card or a confirmation. On a device that another person let in, it ends
+	// the notice only there.
+	DismissAdmission(context.Context, *v1.DismissAdmissionRequest) (*v1.MeView, error)
 	// MergeSeats says that two participants of an initiative are one person, who joined twice. Both accounts are
 	// informed, and each can undo it (SplitSeats).
 	MergeSeats(context.Context, *v1.MergeSeatsRequest) (*v1.MergeSeatsResponse, error)
@@ -352,6 +358,12 @@ func NewAccountServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			httpClient,
 			baseURL+AccountServiceKnowDeviceProcedure,
 			connect.WithSchema(accountServiceMethods.ByName("KnowDevice")),
+			connect.WithClientOptions(opts...),
+		),
+		dismissAdmission: connect.NewClient[v1.DismissAdmissionRequest, v1.MeView](
+			httpClient,
+			baseURL+AccountServiceDismissAdmissionProcedure,
+			connect.WithSchema(accountServiceMethods.ByName("DismissAdmission")),
 			connect.WithClientOptions(opts...),
 		),
 		mergeSeats: connect.NewClient[v1.MergeSeatsRequest, v1.MergeSeatsResponse](
@@ -542,6 +554,7 @@ type accountServiceClient struct {
 	askBack           *connect.Client[v1.AskBackRequest, v1.MeView]
 	confirmReturn     *connect.Client[v1.ConfirmReturnRequest, v1.ConfirmReturnResponse]
 	knowDevice        *connect.Client[v1.KnowDeviceRequest, v1.MeView]
+	dismissAdmission  *connect.Client[v1.DismissAdmissionRequest, v1.MeView]
 	mergeSeats        *connect.Client[v1.MergeSeatsRequest, v1.MergeSeatsResponse]
 	splitSeats        *connect.Client[v1.SplitSeatsRequest, v1.MergeSeatsResponse]
 	knowSeat          *connect.Client[v1.KnowSeatRequest, v1.MeView]
@@ -701,6 +714,15 @@ func (c *accountServiceClient) ConfirmReturn(ctx context.Context, req *v1.Confir
 // KnowDevice calls tavolo.api.v1.AccountService.KnowDevice.
 func (c *accountServiceClient) KnowDevice(ctx context.Context, req *v1.KnowDeviceRequest) (*v1.MeView, error) {
 	response, err := c.knowDevice.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// DismissAdmission calls tavolo.api.v1.AccountService.DismissAdmission.
+func (c *accountServiceClient) DismissAdmission(ctx context.Context, req *v1.DismissAdmissionRequest) (*v1.MeView, error) {
+	response, err := c.dismissAdmission.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -995,6 +1017,9 @@ type AccountServiceHandler interface {
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
 	// KnowDevice confirms that a new device, on which the caller's account was recovered, belongs to the caller.
 	KnowDevice(context.Context, *v1.KnowDeviceRequest) (*v1.MeView, error)
+	// DismissAdmission ends the notice about a card or a confirmation. On a device that another person let in, it ends
+	// the notice only there.
+	DismissAdmission(context.Context, *v1.DismissAdmissionRequest) (*v1.MeView, error)
 	// MergeSeats says that two participants of an initiative are one person, who joined twice. Both accounts are
 	// informed, and each can undo it (SplitSeats).
 	MergeSeats(context.Context, *v1.MergeSeatsRequest) (*v1.MergeSeatsResponse, error)
@@ -1155,6 +1180,12 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 		AccountServiceKnowDeviceProcedure,
 		svc.KnowDevice,
 		connect.WithSchema(accountServiceMethods.ByName("KnowDevice")),
+		connect.WithHandlerOptions(opts...),
+	)
+	accountServiceDismissAdmissionHandler := connect.NewUnaryHandlerSimple(
+		AccountServiceDismissAdmissionProcedure,
+		svc.DismissAdmission,
+		connect.WithSchema(accountServiceMethods.ByName("DismissAdmission")),
 		connect.WithHandlerOptions(opts...),
 	)
 	accountServiceMergeSeatsHandler := connect.NewUnaryHandlerSimple(
@@ -1357,6 +1388,8 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 			accountServiceConfirmReturnHandler.ServeHTTP(w, r)
 		case AccountServiceKnowDeviceProcedure:
 			accountServiceKnowDeviceHandler.ServeHTTP(w, r)
+		case AccountServiceDismissAdmissionProcedure:
+			accountServiceDismissAdmissionHandler.ServeHTTP(w, r)
 		case AccountServiceMergeSeatsProcedure:
 			accountServiceMergeSeatsHandler.ServeHTTP(w, r)
 		case AccountServiceSplitSeatsProcedure:
@@ -1480,6 +1513,10 @@ func (UnimplementedAccountServiceHandler) ConfirmReturn(context.Context, *v1.Con
 
 func (UnimplementedAccountServiceHandler) KnowDevice(context.Context, *v1.KnowDeviceRequest) (*v1.MeView, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.KnowDevice is not implemented"))
+}
+
+func (UnimplementedAccountServiceHandler) DismissAdmission(context.Context, *v1.DismissAdmissionRequest) (*v1.MeView, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.DismissAdmission is not implemented"))
 }
 
 func (UnimplementedAccountServiceHandler) MergeSeats(context.Context, *v1.MergeSeatsRequest) (*v1.MergeSeatsResponse, error) {

@@ -158,6 +158,21 @@ export declare type MeViewJson = {
    * @generated from field: tavolo.api.v1.CardView card = 120;
    */
   card?: CardViewJson;
+
+  /**
+   * Another person let this device in. It holds only `memberships`, and reads only the secrets that it entered itself.
+   * Absent: it is the person's own device.
+   *
+   * @generated from field: tavolo.api.v1.Admission admitted = 930;
+   */
+  admitted?: AdmissionJson;
+
+  /**
+   * The other cards and confirmations for this person's seats that the person has not dismissed, the oldest first.
+   *
+   * @generated from field: repeated tavolo.api.v1.Admission admissions = 931;
+   */
+  admissions?: AdmissionJson[];
 };
 
 /**
@@ -323,7 +338,7 @@ export declare type ConfirmReturnRequestJson = {
   participant?: string;
 
   /**
-   * Full id of the session that the caller leads in place of the facilitators. Empty: the caller is a facilitator.
+   * Ignored: a member who leads a session in place of the facilitators cannot confirm a person.
    *
    * @generated from field: string session = 5;
    */
@@ -378,6 +393,13 @@ export declare type MergedSeatJson = {
    * @generated from field: bool first = 5;
    */
   first?: boolean;
+
+  /**
+   * Name of the facilitator who merged the two. Empty: not known.
+   *
+   * @generated from field: string merged_by = 930;
+   */
+  mergedBy?: string;
 };
 
 /**
@@ -487,6 +509,62 @@ export declare type KnowSeatRequestJson = {
 };
 
 /**
+ * Admission is an act by which one person let a device in as another: a printed card, or a confirmed return.
+ *
+ * @generated from message tavolo.api.v1.Admission
+ */
+export declare type AdmissionJson = {
+  /**
+   * Id of the admission.
+   *
+   * @generated from field: string id = 1;
+   */
+  id?: string;
+
+  /**
+   * RETURNED_BY_CARD or RETURNED_CONFIRMED.
+   *
+   * @generated from field: tavolo.api.v1.Returned how = 2;
+   */
+  how?: ReturnedJson;
+
+  /**
+   * Name of the person who did it. Empty: the operator, a person whose data was deleted, or not known.
+   *
+   * @generated from field: string by = 3;
+   */
+  by?: string;
+
+  /**
+   * The operator did it.
+   *
+   * @generated from field: bool by_operator = 4;
+   */
+  byOperator?: boolean;
+
+  /**
+   * When it was done.
+   *
+   * @generated from field: google.protobuf.Timestamp at = 5;
+   */
+  at?: TimestampJson;
+};
+
+/**
+ * DismissAdmissionRequest ends the notice about an admission.
+ *
+ * @generated from message tavolo.api.v1.DismissAdmissionRequest
+ */
+export declare type DismissAdmissionRequestJson = {
+  /**
+   * Id of the admission.
+   *
+   * @generated from field: string admission = 1;
+   */
+  admission?: string;
+};
+
+/**
  * KnowDeviceRequest confirms a new device.
  *
  * @generated from message tavolo.api.v1.KnowDeviceRequest
@@ -556,6 +634,21 @@ export declare type MembershipJson = {
    * @generated from field: google.protobuf.Timestamp ends_at = 142;
    */
   endsAt?: TimestampJson;
+
+  /**
+   * This device holds the seat on another person's word, so it reads only the secrets that it entered itself.
+   *
+   * @generated from field: bool secrets_withheld = 930;
+   */
+  secretsWithheld?: boolean;
+
+  /**
+   * A later participant was merged into this one, and their account has not agreed. This account does not read that
+   * participant's secrets.
+   *
+   * @generated from field: bool second_withheld = 931;
+   */
+  secondWithheld?: boolean;
 };
 
 /**
@@ -971,6 +1064,13 @@ export declare type DeviceJson = {
    * @generated from field: tavolo.api.v1.Returned returned = 11;
    */
   returned?: ReturnedJson;
+
+  /**
+   * Id of the Admission that limits this device. Empty: it is the person's own device.
+   *
+   * @generated from field: string admission = 930;
+   */
+  admission?: string;
 };
 
 /**
@@ -1783,6 +1883,17 @@ export declare const AccountService: GenService<{
   knowDevice: {
     methodKind: "unary";
     input: typeof KnowDeviceRequestSchema;
+    output: typeof MeViewSchema;
+  },
+  /**
+   * DismissAdmission ends the notice about a card or a confirmation. On a device that another person let in, it ends
+   * the notice only there.
+   *
+   * @generated from rpc tavolo.api.v1.AccountService.DismissAdmission
+   */
+  dismissAdmission: {
+    methodKind: "unary";
+    input: typeof DismissAdmissionRequestSchema;
     output: typeof MeViewSchema;
   },
   /**

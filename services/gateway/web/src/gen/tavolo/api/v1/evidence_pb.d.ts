@@ -1685,7 +1685,7 @@ export declare type GetFiguresResponseJson = {
   pivotal?: TableShareJson;
 
   /**
-   * Median of the users' power, from 0 to 1, over the decisions in which it is defined.
+   * Median of the users' power, from 0 to 1, over the votes in which it is defined. See sides_withheld.
    *
    * @generated from field: double median_power = 31;
    */
@@ -1791,7 +1791,8 @@ export declare type GetFiguresResponseJson = {
   conditionalBands?: BallotSpanJson[];
 
   /**
-   * The figures on what users proposed and said are withheld, because the reader knows who did.
+   * The users' power and the figures on what they proposed and said are withheld, because the reader knows who took
+   * part.
    *
    * @generated from field: bool sides_withheld = 587;
    */

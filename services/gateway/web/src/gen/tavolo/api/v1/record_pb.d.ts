@@ -939,6 +939,14 @@ export declare type ParticipantViewJson = {
    * @generated from field: uint32 open_questions = 122;
    */
   openQuestions?: number;
+
+  /**
+   * Only for the caller: "side" and the codes of the answered consents that this device does not read
+   * (Membership.secrets_withheld).
+   *
+   * @generated from field: repeated string withheld = 930;
+   */
+  withheld?: string[];
 };
 
 /**
@@ -1261,8 +1269,8 @@ export declare type SessionViewJson = {
   floor?: FloorViewJson;
 
   /**
-   * Speaking time of each participant who spoke, then of each constituency in the room. Members get the
-   * constituencies only after the end, and only if enough people of each spoke.
+   * Speaking time of each participant who spoke, then of each constituency in the room. Members do not get the
+   * constituencies.
    *
    * @generated from field: repeated tavolo.api.v1.TalkTime talk = 9;
    */
@@ -1276,7 +1284,7 @@ export declare type SessionViewJson = {
   minutesSequence?: string;
 
   /**
-   * Number of participants who attended, by constituency. Empty for members until the session has ended.
+   * Number of participants who attended, by constituency. Empty for members.
    *
    * @generated from field: repeated tavolo.api.v1.SideView sides = 11;
    */
@@ -1298,7 +1306,7 @@ export declare type SessionViewJson = {
 
   /**
    * Number of people who attended and are not named, by constituency code. The empty code counts people whose
-   * constituency is unknown.
+   * constituency is unknown, and for members all of them.
    *
    * @generated from field: map<string, uint32> unnamed = 60;
    */
@@ -2616,7 +2624,7 @@ export declare type DecisionViewJson = {
   arrived?: string[];
 
   /**
-   * Number of voters by constituency. Empty for members until voting has closed.
+   * Number of voters by constituency. Members get it only for a closed vote whose rule counts constituencies.
    *
    * @generated from field: repeated tavolo.api.v1.SideView sides = 50;
    */
@@ -2652,7 +2660,7 @@ export declare type DecisionViewJson = {
 
   /**
    * Number of voters who are not named, by constituency code. The empty code counts voters whose constituency is
-   * unknown.
+   * unknown, and for a reader who does not get `sides` all of them.
    *
    * @generated from field: map<string, uint32> unnamed = 61;
    */
@@ -5310,6 +5318,13 @@ export declare type OwnBallotJson = {
    * @generated from field: bool paper_taken = 144;
    */
   paperTaken?: boolean;
+
+  /**
+   * The ballot was cast, but this device does not read its choice (Membership.secrets_withheld).
+   *
+   * @generated from field: bool withheld = 930;
+   */
+  withheld?: boolean;
 };
 
 /**

@@ -175,6 +175,13 @@ export declare type ListRolesRequestJson = {
    * @generated from field: tavolo.event.v1.Matter matter = 850;
    */
   matter?: MatterJson;
+
+  /**
+   * As in EvidencePeriod. Agreements then have the power figures with which they were cited.
+   *
+   * @generated from field: bool before_matters = 910;
+   */
+  beforeMatters?: boolean;
 };
 
 /**
@@ -367,7 +374,9 @@ export declare type DecisionRolesJson = {
 };
 
 /**
- * Judgement is the role of one participant or group in a decision, by docs/rules/roles.md.
+ * Judgement is the role of one participant or group in a decision, by docs/rules/roles.md. A decision without a vote
+ * has no power figures. Members get those of a group, and the flags that follow from its size, only for a vote whose
+ * rule counts constituencies.
  *
  * @generated from message tavolo.api.v1.Judgement
  */
@@ -583,7 +592,8 @@ export declare type WhyResponseJson = {
   decisiveWithout?: boolean;
 
   /**
-   * Figures about the participant or group in this decision. They never change the role.
+   * Figures about the participant or group in this decision. They never change the role. Absent: the caller is a
+   * member who asks about a group, and the decision is no vote whose rule counts constituencies.
    *
    * @generated from field: tavolo.api.v1.Strength strength = 6;
    */
@@ -597,8 +607,8 @@ export declare type WhyResponseJson = {
   standingRule?: StandingRuleViewJson;
 
   /**
-   * The votes that a group had and that were needed, one for each threshold of the rule. Empty for a person, and if no
-   * number of votes decides.
+   * The votes that a group had and that were needed, one for each threshold of the rule. Empty for a person, if no
+   * number of votes decides, and if `strength` is absent.
    *
    * @generated from field: repeated tavolo.api.v1.Calculation calculations = 8;
    */
@@ -861,7 +871,8 @@ export declare type PowerRequestJson = {
 
   /**
    * A recorded decision, whose rule and electorate are used instead of `rule` and `electors`. The response then has
-   * only groups, not single voters.
+   * only groups, not single voters. It is empty for a decision without a vote, and for members unless the vote has
+   * closed and its rule counts constituencies.
    *
    * @generated from field: tavolo.api.v1.GetDecisionRequest recorded = 3;
    */

@@ -429,7 +429,8 @@ export declare type GroupRoleJson = {
   roleAtDecision?: string;
 
   /**
-   * Absolute Banzhaf power as an exact fraction, such as 5/16. Empty: not defined.
+   * Absolute Banzhaf power as an exact fraction, such as 5/16. Empty: not defined, cannot be published, or the
+   * decision is no vote whose rule counts constituencies.
    *
    * @generated from field: string power = 6;
    */
@@ -458,7 +459,7 @@ export declare type FiguresJson = {
   voters?: number;
 
   /**
-   * Number of voters by constituency code.
+   * Number of voters by constituency code. Only for a vote whose rule counts constituencies.
    *
    * @generated from field: map<string, uint32> voters_by_constituency = 2;
    */
@@ -472,7 +473,7 @@ export declare type FiguresJson = {
   tally?: TallyJson;
 
   /**
-   * Totals of the ballots by constituency code.
+   * Totals of the ballots by constituency code. Only for a vote whose rule counts constituencies.
    *
    * @generated from field: map<string, tavolo.event.v1.Tally> tally_by_constituency = 4;
    */
