@@ -33,6 +33,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 		bus.Handle(query.UncutNotes, store.CaughtUp(s, listUncutNotes)),
 		bus.Handle(query.GetRetention, store.WithReader(s, getRetention)),
 		bus.Handle(query.Overdue, store.CaughtUp(s, listOverdue)),
+		bus.Handle(query.ListWordings, store.CaughtUp(s, listNoWordings)),
 	}
 }
 
