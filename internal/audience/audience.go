@@ -116,5 +116,8 @@ func (a Audience) IsInside(group Group) bool {
 // IsAddressee reports whether the reader holds a link that the group has handed out.
 func (a Audience) IsAddressee() bool { return a.place == Addressee }
 
+// IsOwnData reports whether the reader is downloading her own data.
+func (a Audience) IsOwnData() bool { return a.place == OwnData }
+
 // IsProgram reports whether the texts go to the program itself.
 func (a Audience) IsProgram() bool { return a.place == Program }

@@ -62,8 +62,12 @@ func (p Place) Privacy(group *initiative.State) func(participant string) markedt
 // allow.
 func (a Audience) ShowInside(group *initiative.State) func(markedtext.Text) string {
 	privacy := a.place.Privacy(group)
+	return func(text markedtext.Text) string { return hideNames(text, privacy) }
+}
+
+func hideNames(text markedtext.Text, privacy func(participant string) markedtext.Privacy) string {
 	isHidden := func(name markedtext.Run) bool { return markedtext.Strictest(name.People, privacy) != markedtext.Named }
-	return func(text markedtext.Text) string { return text.Hide(isHidden).String() }
+	return text.Hide(isHidden).String()
 }
 
 // searchedFields hold what the group as a whole wrote, apart from the options of a vote, where names are candidates.

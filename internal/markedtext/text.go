@@ -48,6 +48,14 @@ func (t Text) add(run Run) Text {
 	return t.addWords(run.Typed)
 }
 
+// Append returns t followed by more.
+func (t Text) Append(more Text) Text {
+	for _, run := range more {
+		t = t.add(run)
+	}
+	return t
+}
+
 func (r Run) String() string {
 	if r.IsName && r.Typed == "" {
 		return Ellipsis

@@ -34,7 +34,7 @@ func NameFinder(
 	}
 }
 
-// keepRecordedNames gives the titles and questions of f their recorded text if the two differ only by hidden names,
+// keepRecordedNames gives the texts of f their recorded wording if the two differ only by hidden names,
 // because consents change and names are erased between an export and an import. f must be a copy from normalize.
 func keepRecordedNames(f *File, recorded *Recorded) {
 	for i := range f.Items {
@@ -62,8 +62,28 @@ func keepRecordedNames(f *File, recorded *Recorded) {
 			for j := range min(len(d.Amendments), len(previous.Amendments)) {
 				keepRecordedText(&d.Amendments[j].Text, previous.Amendments[j].Text)
 			}
+
+			if d.Charter != nil && previous.Charter != nil {
+				charter := *d.Charter
+				keepRecordedText(&charter.Ratifier, previous.Charter.Ratifier)
+				d.Charter = &charter
+			}
+			d.Acts = withRecordedReasons(d.Acts, previous.Acts)
 		}
 	}
+}
+
+func withRecordedReasons(acts, recorded []Act) []Act {
+	reasons := map[string]string{}
+	for _, act := range recorded {
+		reasons[act.key()] = act.Reason
+	}
+
+	acts = slices.Clone(acts)
+	for i := range acts {
+		keepRecordedText(&acts[i].Reason, reasons[acts[i].key()])
+	}
+	return acts
 }
 
 func keepRecordedText(text *string, recorded string) {

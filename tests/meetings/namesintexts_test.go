@@ -97,6 +97,65 @@ func TestNamesInWordingsFollowTheirOwners(t *testing.T) {
 	}
 }
 
+func TestImportingAnExportKeepsTheNameOfAnotherBody(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.send(e.devices["Marta"], &commandv1.RecordAgreement{
+		Workspace: DSM, Decision: notedAgreement, Item: tripItem, Wording: ClearText("Una panchina"),
+		LastWord: eventv1.LastWord_LAST_WORD_ADVICE, OtherBody: ClearText("Il comitato di Mino"),
+	}, &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+
+	file := MustCallAs[apiv1.ExportMinutesResponse](e.operator,
+		&apiv1.ExportMinutesRequest{Workspace: DSM, Session: notedSession}).File
+	ExpectTexts(t, "minutes.json", string(file), "Il comitato di […]")
+	receipt := MustCallAs[commandv1.Receipt](e.operator, &apiv1.ImportMinutesRequest{Name: "verbale.json", File: file})
+	if receipt.Commits != 0 {
+		t.Errorf("importing the export made %d commits, want none", receipt.Commits)
+	}
+}
+
+func TestMinutesHideANameThatWasTypedBeforeItsOwnerJoined(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.agreeOn("Invitiamo Zelinda")
+	e.enter(apiv1.Grant_GRANT_TAKE_PART, &apiv1.EnterRequest{Name: "Zelinda", ConsentsRefused: []string{"name_in_minutes"}})
+	e.send(e.devices["Marta"], &commandv1.CloseSession{Workspace: DSM, Session: notedSession})
+
+	page := e.devices["Ada"].ExpectPage("/w/"+DSM+"/s/"+notedSession+"/minutes?lang=it", nil, http.StatusOK,
+		"Invitiamo una persona")
+	if strings.Contains(page, "Zelinda") {
+		t.Error("the minutes name a member who refuses that")
+	}
+}
+
+func TestAMembersDownloadHasTheTextsThatNameHer(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta, piero := e.devices["Marta"], e.devices["Piero"]
+	e.agreeOn("Pranzo da Piero e Olga")
+	e.send(marta, takeNotes("Ada vuole il lago. Piero teme il pullman. Preferisce il treno. Olga tace."),
+		&commandv1.DescribeSession{Workspace: DSM, Session: notedSession, Title: ClearText("Festa di Piero")},
+		&commandv1.DescribeItem{Workspace: DSM, Item: coffeeItem, Title: ClearText("Il caffè di Piero")},
+		&commandv1.TakeTask{
+			Workspace: DSM, Initiative: Orari, Session: notedSession, Item: tripItem, Participant: e.ids["Ada"],
+			Text: ClearText("Chiamare Piero"),
+		})
+
+	for _, address := range []string{"/me/data.html", "/me/data.json"} {
+		download := piero.ExpectPage(address, nil, http.StatusOK, "Piero teme il pullman. Preferisce il treno.",
+			"Pranzo da Piero e […]", "Festa di Piero", "Il caffè di Piero", "Chiamare Piero")
+		if strings.Contains(download, "lago") || strings.Contains(download, "Olga") {
+			t.Errorf("%s has a sentence about another member, or a refused name", address)
+		}
+		if ofAnother, _, _ := e.devices["Ada"].Page(address, nil); strings.Contains(ofAnother, "pullman") {
+			t.Errorf("another member's %s has the sentence about Piero", address)
+		}
+	}
+}
+
 func TestAnOmittedConsentIsNotAYes(t *testing.T) {
 	t.Parallel()
 

@@ -193,6 +193,7 @@ func writeOwnData(content *bytes.Buffer, data *owndata.Data) error {
 		Initiative string            `json:"initiative"`
 		Title      string            `json:"title"`
 		Entries    []json.RawMessage `json:"entries"`
+		Mentions   []json.RawMessage `json:"mentions,omitempty"`
 		Files      []file            `json:"files,omitempty"`
 	}
 
@@ -219,6 +220,9 @@ func writeOwnData(content *bytes.Buffer, data *owndata.Data) error {
 			if upload, ok := group.Files[i]; ok {
 				encodedGroup.Files = append(encodedGroup.Files, file{Entry: i, Type: upload.Type, Content: upload.Content})
 			}
+		}
+		for _, mention := range group.Events.Mentions {
+			encodedGroup.Mentions = append(encodedGroup.Mentions, encode(mention))
 		}
 		document.Seats = append(document.Seats, encodedGroup)
 	}

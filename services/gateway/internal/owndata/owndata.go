@@ -115,6 +115,10 @@ func (d Data) HTML(w io.Writer, lang string) error {
 			section.Lines = append(section.Lines, describeEntry(loc, event, group.Files[i]))
 		}
 		sections = append(sections, section)
+
+		if len(group.Events.Mentions) > 0 {
+			sections = append(sections, describeMentions(loc, group.Events))
+		}
 	}
 
 	drafts := exportSection{Title: loc.Say("page/own-data-drafts")}
@@ -130,6 +134,28 @@ func (d Data) HTML(w io.Writer, lang string) error {
 		"Made":  loc.Say("page/own-data-made", "when", loc.Day(d.MadeAt)),
 		"Parts": sections, "None": loc.Say("page/own-data-none"),
 	})
+}
+
+func describeMentions(loc doc.Locale, record *apiv1.OfOneResponse) exportSection {
+	kinds := map[string]string{
+		"notes": "page/own-data-named-notes", "meeting_title": "page/own-data-named-meeting",
+		"item_title": "page/own-data-named-item", "wording": "page/own-data-named-wording",
+		"task": "page/own-data-named-task",
+	}
+
+	section := exportSection{Title: loc.Say("page/own-data-named", "title", record.Title)}
+	for _, mention := range record.Mentions {
+		summary := loc.Say(kinds[mention.Kind])
+		if mention.At != nil {
+			summary = loc.Day(mention.At.AsTime()) + ": " + summary
+		}
+		if mention.SessionTitle != "" && mention.Kind != "meeting_title" {
+			summary += ", " + loc.Say("page/own-data-in", "title", mention.SessionTitle)
+		}
+		section.Lines = append(section.Lines, exportEntry{Summary: summary, Texts: []string{mention.Text}})
+	}
+
+	return section
 }
 
 func describeEntry(loc doc.Locale, entry *apiv1.OfOneEntry, file File) exportEntry {

@@ -86,9 +86,12 @@ func getPersonalRecord(
 	}
 
 	var entries []personalEntry
+	var written groupTexts
 	err = eachStreamOfInitiative(ctx, ws, group.ID, func(s stream) error {
-		streamEntries, err := s.personalEntries(req.Participant, isOtherMember)
+		agg := aggregate.NewReadOnly(s.key)
+		streamEntries, err := s.personalEntries(agg, req.Participant, isOtherMember)
 		entries = append(entries, streamEntries...)
+		written.add(agg)
 		return err
 	})
 	if err != nil {
@@ -96,9 +99,10 @@ func getPersonalRecord(
 	}
 	slices.SortStableFunc(entries, func(a, b personalEntry) int { return cmp.Compare(a.seq, b.seq) })
 
-	resp := &apiv1.OfOneResponse{}
-	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+	resp, decrypter := &apiv1.OfOneResponse{}, ws.Decrypter()
+	return resp, decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		resp.Title = decrypt(group.Initiative.Title)
+		resp.Mentions = written.mentions(req.Participant, group.Initiative, decrypter, decrypt)
 		resp.Entries = nil // Build runs this twice: to collect the encrypted texts, then to fill them in
 		for _, entry := range entries {
 			entry.Title = decrypt(entry.agg.Title())
@@ -115,10 +119,11 @@ func getPersonalRecord(
 	})
 }
 
-// personalEntries returns the events of one aggregate that involve a participant. isOtherMember is true for the ids of
-// all other members. Those ids are removed from the events.
-func (s stream) personalEntries(participant string, isOtherMember map[string]bool) (entries []personalEntry, err error) {
-	agg := aggregate.NewReadOnly(s.key)
+// personalEntries folds the stream into agg, and returns the events that involve a participant. isOtherMember is true
+// for the ids of all other members. Those ids are removed from the events.
+func (s stream) personalEntries(
+	agg *aggregate.Aggregate, participant string, isOtherMember map[string]bool,
+) (entries []personalEntry, err error) {
 	ownKeyIDs := aggregate.TextKeyIDs(participant, s.commits)
 	for i, commit := range s.commits {
 		for _, event := range commit.Events {

@@ -40,7 +40,8 @@ type Decrypter struct {
 	queued         []decider.Words
 	positions      map[textKey]int // the index of each text in encrypted and decrypted
 	encrypted      []*peoplev1.SealedWords
-	decrypted      []string // the plain texts so far; decrypted[i] belongs to encrypted[i]
+	decrypted      []string          // the plain texts so far; decrypted[i] belongs to encrypted[i]
+	marked         []markedtext.Text // the same texts with their names; only for a person's own data
 	decryptedBytes int
 	markedNames    []markedtext.Person
 }
@@ -136,6 +137,9 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 			}
 
 			d.decrypted = append(d.decrypted, d.truncate(typed.Text(text)))
+			if d.reader.IsOwnData() {
+				d.marked = append(d.marked, markedtext.FromOffsets(words))
+			}
 		}
 	}
 
@@ -178,4 +182,17 @@ func (d *Decrypter) Text(text decider.Words) string {
 	}
 
 	return ""
+}
+
+// Marked returns a fetched text with its names, for audience.Mentions. It is empty unless the reader is downloading her
+// own data.
+func (d *Decrypter) Marked(text decider.Words) markedtext.Text {
+	if text.Sealed == nil {
+		return nil
+	}
+	if i, isQueued := d.positions[newTextKey(text)]; isQueued && i < len(d.marked) {
+		return d.marked[i]
+	}
+
+	return nil
 }
