@@ -548,7 +548,8 @@ def compare_people(roles, compare):
         never = sum(decisive == 0 and none + heard > 0 for none, heard, decisive, _ in totals)
         return int(spread["service_users"]) <= len(own) and int(spread["mostly_at_least"]) <= mostly and int(spread["never_at_least"]) <= never
 
-    shown = [s for s in spreads.values() if s["service_users"] != HIDDEN]
+    # A department on another server has no people here, and no count of withheld decisions.
+    shown = [s for s in spreads.values() if s["service_users"] != HIDDEN and s["decisions_withheld"] != ""]
     compare("spreads that the people's rows allow", sum(map(has_enough_people, shown)), len(shown))
 
 

@@ -25,6 +25,8 @@ type Writer struct {
 	Groups map[string]string
 	// Broad is true if the figures count families and peer support workers among the service users.
 	Broad bool
+	// From is the start of the period. Requests from before it may still wait, but are in no count.
+	From time.Time
 	// Now is the instant of the figures, up to which waits are measured.
 	Now time.Time
 	// MaxQuote is the number of characters after which a wording ends in "…". 0: no limit.

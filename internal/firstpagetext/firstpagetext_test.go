@@ -130,6 +130,25 @@ func TestAnswersSayNothingAboutZero(t *testing.T) {
 	}
 }
 
+func TestAWaitFromBeforeThePeriodIsNotAmongItsCount(t *testing.T) {
+	writer := english
+	writer.From = now.AddDate(-1, 0, 0)
+	page := &apiv1.FirstPage{
+		Requests:     &apiv1.RequestCounts{Sent: 4, Waiting: 4},
+		LongestWaits: []*apiv1.Quote{{Wording: "A night line", At: timestamppb.New(now.AddDate(0, -22, 0))}},
+	}
+
+	answers := writer.Answers(page)
+	got := []string{answers.Rest, answers.Waiting, writer.Department(Department{Page: page}).Waits}
+	want := []string{
+		"4 are still waiting for an answer.", "The longest waits, also from before this period",
+		"4 waiting, and an earlier one for 22 months",
+	}
+	if d := cmp.Diff(want, got); d != "" {
+		t.Errorf("(-want +got):\n%s", d)
+	}
+}
+
 func TestVisitNamesTheEvaluatorAndStressesContradictions(t *testing.T) {
 	got := marked(english.Visit(&apiv1.VisitView{
 		Initiative: "council", Day: "2026-11-05", Asked: proto.Uint32(4), Evaluator: "Paola", Organisation: "Region",

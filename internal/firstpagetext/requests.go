@@ -49,10 +49,18 @@ func (w Writer) Answers(page *apiv1.FirstPage) Answers {
 		answers.Waits = append(answers.Waits, Wait{w.Quote(quote), capitalized(w.waited(quote))})
 	}
 	answers.Waiting = w.count("page/first-waiting", counts.Waiting)
-	if len(answers.Waits) > int(counts.Waiting) { // some are from before the period
+	if w.hasEarlierWaits(page) {
+		if answers.Waiting != "" {
+			answers.Rest = join(" ", answers.Waiting+".", answers.Rest)
+		}
 		answers.Waiting = w.say("page/first-longest-waits")
 	}
 	return answers
+}
+
+func (w Writer) hasEarlierWaits(page *apiv1.FirstPage) bool {
+	waits := page.GetLongestWaits()
+	return len(waits) > int(page.GetRequests().GetWaiting()) || len(waits) > 0 && waits[0].At.AsTime().Before(w.From)
 }
 
 // Answered returns the number of requests that got any answer.

@@ -76,7 +76,11 @@ func (w Writer) waits(page *apiv1.FirstPage) string {
 	}
 
 	longest := w.waited(page.LongestWaits[0])
-	if waiting := page.Requests.GetWaiting(); waiting > 1 {
+	waiting := page.Requests.GetWaiting()
+	switch {
+	case waiting > 0 && page.LongestWaits[0].At.AsTime().Before(w.From):
+		return w.say("page/region-waiting-earlier", "n", waiting, "wait", longest)
+	case waiting > 1:
 		return w.say("page/region-waiting", "n", waiting, "wait", longest)
 	}
 	return w.say("page/region-one-waits", "wait", longest)

@@ -27,7 +27,7 @@ type SummaryClient interface {
 // summaryTables names the exported tables whose data comes from the departments' summaries (the query ListHeadlines).
 var summaryTables = []string{
 	"departments", "cautions", "checks", "votes", "proposals", "ballots", "path", "months", "blind_spots",
-	"matters", "requests", "visits",
+	"matters", "requests", "visits", "spread",
 }
 
 func (g *exportLoader) gatherSummaries(ctx context.Context) error {

@@ -3,6 +3,7 @@ package export
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -65,20 +66,29 @@ func (e *Evaluation) spreadTable() Table {
 	))
 
 	for _, department := range e.personRoles {
-		spread := department.GetSpread()
-		if spread == nil {
-			continue
+		if spread := department.GetSpread(); spread != nil {
+			table.Rows = append(table.Rows, e.spreadRow(department.Workspace, int(department.DecisionsWithheld), spread))
 		}
-
-		counts := slices.Repeat([]any{Suppressed{}}, 5)
-		if spread.Users != nil && !e.HideUserCounts && int(spread.SmallCells) >= e.smallCellThreshold() {
-			mostly, never := spread.MostlyDecisive, spread.NeverDecisive
-			counts = []any{
-				int(spread.GetUsers()), int(mostly.AtLeast), int(mostly.AtMost), int(never.AtLeast), int(never.AtMost),
-			}
-		}
-		table.Rows = append(table.Rows, append([]any{department.Workspace, int(department.DecisionsWithheld)}, counts...))
 	}
+	// Only a department on another server has the spread in its summary. Its file does not count withheld decisions.
+	for _, department := range e.DepartmentSummaries {
+		if department.Spread != nil {
+			table.Rows = append(table.Rows, e.spreadRow(department.Workspace, nil, department.Spread))
+		}
+	}
+	slices.SortStableFunc(table.Rows, func(a, b []any) int { return strings.Compare(a[0].(string), b[0].(string)) })
 
 	return table
+}
+
+func (e *Evaluation) spreadRow(workspace string, decisionsWithheld any, spread *apiv1.Spread) []any {
+	counts := slices.Repeat([]any{Suppressed{}}, 5)
+	if spread.Users != nil && !e.HideUserCounts && int(spread.SmallCells) >= e.smallCellThreshold() {
+		mostly, never := spread.MostlyDecisive, spread.NeverDecisive
+		counts = []any{
+			int(spread.GetUsers()), int(mostly.AtLeast), int(mostly.AtMost), int(never.AtLeast), int(never.AtMost),
+		}
+	}
+
+	return append([]any{workspace, decisionsWithheld}, counts...)
 }

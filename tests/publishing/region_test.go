@@ -329,9 +329,10 @@ func compareReports(t *testing.T, one, three regionServer, address string) {
 }
 
 // tablesOfSingleRows are about single decisions, items, events or people, which stay on their own server.
-var tablesOfSingleRows = []string{
-	"roles", "decisions", "events", "findings", "votes", "proposals", "people", "spread",
-}
+var tablesOfSingleRows = []string{"roles", "decisions", "events", "findings", "votes", "proposals", "people"}
+
+// withheldDecisions matches the second column of spread.csv, which a signed file does not have.
+var withheldDecisions = regexp.MustCompile(`(?m)^([^,]+),\d*,`)
 
 func compareExports(t *testing.T, one, three regionServer, query string) {
 	t.Helper()
@@ -351,7 +352,11 @@ func compareExports(t *testing.T, one, three regionServer, query string) {
 		}
 
 		read := func(dir string) []string {
-			return strings.Split(groupPattern.ReplaceAllString(string(ReadFile(t, filepath.Join(dir, table.Name()))), ""), "\n")
+			content := groupPattern.ReplaceAllString(string(ReadFile(t, filepath.Join(dir, table.Name()))), "")
+			if table.Name() == "spread.csv" {
+				content = withheldDecisions.ReplaceAllString(content, "$1,,")
+			}
+			return strings.Split(content, "\n")
 		}
 		want, got := read(wantDir), read(gotDir)
 		if table.Name() == "path.csv" {

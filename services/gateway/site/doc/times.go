@@ -13,8 +13,9 @@ import (
 // Rome is the time zone in which all dates and times are shown and entered.
 var Rome = italy.Zone
 
-// Day formats a date with the month's full name, as in "5 March 2026".
+// Day formats the Italian day of an instant with the month's full name, as in "5 March 2026".
 func (l Locale) Day(t time.Time) string {
+	t = t.In(Rome)
 	return strconv.Itoa(t.Day()) + " " + l.monthName(t.Month()) + " " + strconv.Itoa(t.Year())
 }
 
@@ -25,7 +26,7 @@ func (l Locale) Date(instant *timestamppb.Timestamp) string {
 	if instant == nil {
 		return ""
 	}
-	return l.Day(instant.AsTime().In(Rome))
+	return l.Day(instant.AsTime())
 }
 
 // Moment formats an instant's date and time in the Italian time zone. It returns "" for nil.

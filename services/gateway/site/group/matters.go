@@ -1,6 +1,7 @@
 package group
 
 import (
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -8,6 +9,7 @@ import (
 	"tavolo/internal/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/doc"
 )
 
 // mattersBox is the template data of the box that gives the role of service users in each matter.
@@ -24,18 +26,38 @@ func (req groupRequest) loadMatters(group *apiv1.GroupView) (*mattersBox, error)
 	}
 
 	from := timestamppb.New(firstpagetext.RecentSince(time.Now()))
+	rows, err := req.loadMatterRows(&apiv1.EvidencePeriod{From: from})
+	if err != nil {
+		return nil, err
+	}
+
+	return &mattersBox{
+		Period: req.Say("page/group-role-since", "day", req.Date(from)), Href: req.address("/roles"),
+		Rows: slices.DeleteFunc(rows, func(row firstpagetext.Row) bool { return row.Decisions == "" }),
+	}, nil
+}
+
+func (req groupRequest) loadMatterRows(period *apiv1.EvidencePeriod) ([]firstpagetext.Row, error) {
 	list, err := rpc.ListHeadlines.Call(req.http.Context(), req.http.API, &apiv1.ListHeadlinesRequest{
-		Workspace: req.Workspace, Initiative: req.groupID, Period: &apiv1.EvidencePeriod{From: from}, FirstPageOnly: true,
+		Workspace: req.Workspace, Initiative: req.groupID, Period: period, FirstPageOnly: true,
 	})
 	if err != nil || len(list.Headlines) == 0 {
 		return nil, err
 	}
 
-	box := &mattersBox{Period: req.Say("page/group-role-since", "day", req.Date(from)), Href: req.address("/roles")}
-	for _, row := range list.Headlines[0].FirstPage.GetRows() {
-		if row.Decisions > 0 {
-			box.Rows = append(box.Rows, firstpagetext.Writer{Language: string(req.Locale)}.Row(row))
-		}
+	return firstpagetext.Writer{Language: string(req.Locale)}.Rows(list.Headlines[0].FirstPage), nil
+}
+
+func (req groupRequest) mattersInWords(rows []firstpagetext.Row) []doc.Block {
+	var lines []doc.Line
+	for _, row := range rows {
+		lines = append(lines, doc.Plain(row.Title+": ").Add("", doc.Strong(row.Word)...))
 	}
-	return box, nil
+	if len(lines) == 0 {
+		return nil
+	}
+
+	return []doc.Block{
+		doc.Bullets(lines), req.Paragraph("page/group-role-unconfirmed"), req.Paragraph("page/group-role-questioned"),
+	}
 }

@@ -8,16 +8,17 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 )
 
 // The values of the query parameter "year" that select a period other than one calendar year.
-const allYears, lastTwelveMonths = "all", ""
+const allYears, recentYears = "all", ""
 
-// buildRolesPage counts the decisions by their role: decisive, consultative, none or other. The page covers the year in
-// the query parameter "year", or the last twelve months by default.
+// buildRolesPage gives the role of service users in each matter, and counts the decisions by their role. The page covers
+// the year in the query parameter "year", or by default the same time as the group's start tab.
 func buildRolesPage(req groupRequest) (doc.Page, error) {
 	filter := &apiv1.ListRolesRequest{Workspace: req.Workspace, Initiative: req.groupID, UsersOnly: true}
 	period := req.http.URL.Query().Get("year")
@@ -25,8 +26,8 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 		start := time.Date(year, time.January, 1, 0, 0, 0, 0, doc.Rome)
 		filter.From, filter.To = timestamppb.New(start), timestamppb.New(start.AddDate(1, 0, 0))
 	} else if period != allYears {
-		period = lastTwelveMonths
-		filter.From = timestamppb.New(time.Now().AddDate(-1, 0, 0))
+		period = recentYears
+		filter.From = timestamppb.New(firstpagetext.RecentSince(req.now))
 	}
 
 	// Request a single decision. Only the response's Extent is used: the first and the last year with decisions.
@@ -38,6 +39,10 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 	if err != nil {
 		return nil, err
 	}
+	matters, err := req.loadMatterRows(&apiv1.EvidencePeriod{From: filter.From, To: filter.To})
+	if err != nil {
+		return nil, err
+	}
 	view, err := req.loadGroup()
 	if err != nil {
 		return nil, err
@@ -46,6 +51,7 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 	categoryLabel := req.areaAndStage(view.GetGroup().GetInitiative())
 	page := doc.Document{Kind: categoryLabel, Title: req.Plain("page/group-users-role"), Blocks: req.RoleMeanings()}
 	page.Add(doc.Paragraph(req.periodLinks(period, yearRangeResponse.Extent)))
+	page.Add(req.mattersInWords(matters)...)
 	for i, summary := range roles.Summaries {
 		page.Add(doc.NewSection("users-"+doc.Itoa(i), doc.Plain(req.Users(summary.Who)), req.roleSummary(summary)...))
 	}
@@ -73,7 +79,7 @@ func (req groupRequest) periodLinks(selectedPeriod string, extent *apiv1.ListExt
 		line = line.Add(separator, piece)
 	}
 
-	add(" ", lastTwelveMonths, req.Say("page/group-last-months"))
+	add(" ", recentYears, req.Say("page/group-role-recent", "year", firstpagetext.RecentSince(req.now).Year()))
 	for _, year := range yearOptions(req.http.URL, extent) {
 		add(" · ", year.Value, year.Text)
 	}
@@ -83,15 +89,6 @@ func (req groupRequest) periodLinks(selectedPeriod string, extent *apiv1.ListExt
 }
 
 func (s pageState) roleSummary(summary *apiv1.RoleSummary) (blocks []doc.Block) {
-	// summary.Role is the typical role of service users. It is also "other" if there were too few decisions to tell.
-	// Accept "other" only if at least one decision really had that role.
-	hasTypicalRole := summary.Role != "" && (summary.Role != "other" || summary.Distribution["other"] > 0)
-	if hasTypicalRole {
-		blocks = append(blocks, doc.Paragraph(s.Labelled("page/group-typical-role", s.RoleName(summary.Role)...)))
-	} else {
-		blocks = append(blocks, s.Paragraph("page/group-too-few"))
-	}
-
 	var exclusions []doc.Line
 	for _, reason := range slices.Sorted(maps.Keys(summary.Excluded)) {
 		countLine := s.Plain("page/group-not-counted", "n", summary.Excluded[reason])
@@ -99,7 +96,9 @@ func (s pageState) roleSummary(summary *apiv1.RoleSummary) (blocks []doc.Block) 
 	}
 
 	if summary.Included > 0 {
-		blocks = append(blocks, s.roleChart(summary.Distribution))
+		blocks = append(blocks, s.Paragraph("page/group-role-counts"), s.roleChart(summary.Distribution))
+	} else {
+		blocks = append(blocks, s.Paragraph("page/group-role-no-counts"))
 	}
 	if len(exclusions) > 0 {
 		blocks = append(blocks, doc.Bullets(exclusions))

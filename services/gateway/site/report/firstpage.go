@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"tavolo/internal/firstpagetext"
+	"tavolo/internal/italy"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -30,9 +31,10 @@ type firstPage struct {
 }
 
 func (r report) firstPageWriter() firstpagetext.Writer {
+	from, _ := italy.ParseDay(r.input.From) // zero if the period has no start
 	return firstpagetext.Writer{
 		Language: string(r.Locale), Groups: r.textWriter(r.input.Workspace).Groups,
-		Broad: r.input.Who == evidence.Broad, Now: r.input.AsOf.AsTime(),
+		Broad: r.input.Who == evidence.Broad, From: from, Now: r.input.AsOf.AsTime(),
 	}
 }
 

@@ -36,12 +36,15 @@ func (r territoryReport) remoteDepartmentText(department *apiv1.ReceivedDepartme
 		name += " (" + department.Region + ")"
 	}
 
-	role := r.Say("page/territory-few")
-	if department.Role != "" {
-		role = r.Say("role/" + department.Role)
+	// The first page has the roles by matter. A file of the earliest version has only this one role.
+	switch {
+	case department.SummaryOnly && department.Role != "":
+		name += ": " + r.Say("role/"+department.Role)
+	case department.SummaryOnly:
+		name += ": " + r.Say("page/territory-few")
 	}
 
-	text := r.Say("page/territory-received-one", "name", name, "role", role, "day", r.Date(department.AsOf))
+	text := r.Say("page/territory-received-one", "name", name, "day", r.Date(department.AsOf))
 	if department.Rules != r.input.Rules {
 		text += " (" + department.Rules + ")"
 	}
