@@ -3,6 +3,7 @@ package aggregate_test
 import (
 	"crypto/sha256"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -144,6 +145,20 @@ func TestManagementCorrectsAnOpinionThatIsDone(t *testing.T) {
 		e := eveningWith(t, agreement(groupAdvises))
 		e.must(groupLink("secret"), report("", handedOver), report("", yes), report("", carriedOut), byLink(step, "secret"))
 		e.wantLabel(want)
+	}
+}
+
+func TestAtCloseKeepsDoneThatALaterNoRemoved(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupAdvises))
+	e.must(groupLink("secret"), report("csm:s1", yes), report("csm:s1", carriedOut))
+	e.beginSecondMeeting()
+	e.must(byLink(no, "secret"))
+	e.wantLabel(decision.LabelRefused)
+
+	atClose := e.decision(d1).AtClose("csm:s1", decidertest.Now.Add(-time.Second))
+	if got := atClose.Summary().At(decidertest.Now).Label; got != decision.LabelDone {
+		t.Errorf("label at the close = %s, want %s", got, decision.LabelDone)
 	}
 }
 

@@ -18,14 +18,22 @@ func (s *State) AtClose(sessionID string, closedAt time.Time) *State {
 	then.Acts = slices.DeleteFunc(slices.Clone(s.Acts), isLater)
 	then.CorrectedActs = slices.DeleteFunc(slices.Clone(s.CorrectedActs), isLater)
 
-	// An answer that was corrected later still stood.
-	if slices.ContainsFunc(s.Acts, isAnswer) && !slices.ContainsFunc(then.Acts, isAnswer) {
+	restoreLast := func(matches func(Act) bool) (restored Act) {
 		for i, act := range slices.Backward(then.CorrectedActs) {
-			if isAnswer(act) {
+			if matches(act) {
 				then.Acts, then.CorrectedActs = append(then.Acts, act), slices.Delete(then.CorrectedActs, i, i+1)
-				break
+				return act
 			}
 		}
+		return Act{}
+	}
+
+	// An answer that was corrected later still stood, and so did the "done" that went with the correction.
+	if slices.ContainsFunc(s.Acts, isAnswer) && !slices.ContainsFunc(then.Acts, isAnswer) {
+		answer := restoreLast(isAnswer)
+		restoreLast(func(a Act) bool {
+			return a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTED && answer.SameAsOutcome && a.Seq > answer.Seq
+		})
 	}
 	slices.SortStableFunc(then.Acts, func(a, b Act) int { return cmp.Compare(a.Seq, b.Seq) })
 	for i := range then.Acts {
