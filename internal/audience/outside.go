@@ -34,6 +34,12 @@ func IsVerbatim(field string) bool {
 	}, field)
 }
 
+// ConcernsAllGroups reports whether a text belongs to no group, but can name the members of any: the department's answer
+// to a caution.
+func ConcernsAllGroups(kind aggregate.Kind, field string) bool {
+	return kind == aggregate.Workspace && field == "text"
+}
+
 // WordingWaits reports whether the texts of a decision stay in the group for now. Imported decisions do not wait,
 // because their meeting is over even if the minutes state no end.
 func WordingWaits(vote *decision.State, meeting *session.State) bool {

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -55,12 +56,14 @@ func (api *API) nameFinder(ctx context.Context, cmd *commandv1.Command) sealing.
 	var names *markedtext.Names
 	return func(text string) ([]*peoplev1.NameInText, error) {
 		workspace, target, err := aggregate.TargetOf(cmd)
-		if err != nil || target.Kind == aggregate.Workspace {
+		if err != nil || target.Kind == aggregate.Workspace && cmd.GetAnswerCaution() == nil {
 			return nil, err
 		}
 
 		req := &apiv1.NamedPeopleRequest{Workspace: workspace, Session: cmd.GetTakeTask().GetSession()}
-		req.Initiative, _, _ = strings.Cut(target.ID, ":")
+		if target.Kind != aggregate.Workspace { // an answer to a caution can name the members of any group
+			req.Initiative, _, _ = strings.Cut(target.ID, ":")
+		}
 		if target.Kind == aggregate.Decision {
 			_, req.Session, _ = decision.Split(target.ID)
 		}
@@ -73,7 +76,7 @@ func (api *API) nameFinder(ctx context.Context, cmd *commandv1.Command) sealing.
 			}
 		}
 
-		return names.Mark(markedtext.Plain(text)).Offsets(req.Initiative), nil
+		return names.Mark(markedtext.Plain(text)).Offsets(cmp.Or(req.Initiative, workspace)), nil
 	}
 }
 

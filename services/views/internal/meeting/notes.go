@@ -123,8 +123,9 @@ func notesView(group *initiative.State, notes []audience.Note) *apiv1.NotesView 
 	return view
 }
 
+// listNamedPeople returns the members of all groups if the request names no group and no meeting.
 func listNamedPeople(ctx context.Context, ws *store.Workspace, req *apiv1.NamedPeopleRequest) (*apiv1.NamedPeople, error) {
-	group, err := ws.Get(ctx, aggregate.Initiative, cmp.Or(req.Initiative, tables.InitiativeID(req.Session)))
+	groups, err := namedGroups(ctx, ws, cmp.Or(req.Initiative, tables.InitiativeID(req.Session)))
 	if err != nil {
 		return nil, err
 	}
@@ -136,9 +137,19 @@ func listNamedPeople(ctx context.Context, ws *store.Workspace, req *apiv1.NamedP
 	resp := &apiv1.NamedPeople{}
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		resp.People = nil
-		for _, person := range markedtext.Members(group.Initiative, meeting.Session, decrypt) {
-			resp.People = append(resp.People,
-				&apiv1.NamedPerson{Participant: person.ID, Name: person.Name, Distance: uint32(person.Distance)})
+		for _, group := range groups {
+			for _, person := range markedtext.Members(group.Initiative, meeting.Session, decrypt) {
+				resp.People = append(resp.People,
+					&apiv1.NamedPerson{Participant: person.ID, Name: person.Name, Distance: uint32(person.Distance)})
+			}
 		}
 	})
+}
+
+func namedGroups(ctx context.Context, ws *store.Workspace, id string) ([]*aggregate.Aggregate, error) {
+	if id == "" {
+		return ws.ListAll(ctx, aggregate.Initiative)
+	}
+	group, err := ws.Get(ctx, aggregate.Initiative, id)
+	return []*aggregate.Aggregate{group}, err
 }

@@ -71,7 +71,12 @@ func (d *Decrypter) show(
 		groupID = opened.Names[0].Initiative
 	}
 
-	for _, key := range origins[sealed.Commit] {
+	keys, err := d.withConcernedGroups(ctx, origins[sealed.Commit], sealed.Field)
+	if err != nil {
+		return "", err
+	}
+
+	for _, key := range keys {
 		group := audience.Group{Workspace: d.ws.ID, Initiative: tables.InitiativeID(key.ID)}
 		isInside := d.reader.IsInside(group)
 		isSearched := d.reader.SearchesNames() && audience.IsSearched(key.Kind, sealed.Field)
@@ -97,6 +102,23 @@ func (d *Decrypter) show(
 	}
 
 	return d.showInside(ctx, text, groupID)
+}
+
+// withConcernedGroups adds every group to the origins of a text that can name the members of any.
+func (d *Decrypter) withConcernedGroups(
+	ctx context.Context, keys []aggregate.Key, field string,
+) ([]aggregate.Key, error) {
+	concernsAll := func(key aggregate.Key) bool { return audience.ConcernsAllGroups(key.Kind, field) }
+	if !slices.ContainsFunc(keys, concernsAll) || d.reader.IsInside(audience.Group{Workspace: d.ws.ID}) {
+		return keys, nil
+	}
+
+	groups, err := d.ws.Current().ListAll(bus.WithAllSides(ctx), aggregate.Initiative)
+	keys = slices.Clone(keys)
+	for _, group := range groups {
+		keys = append(keys, aggregate.Key{Kind: aggregate.Initiative, ID: group.ID})
+	}
+	return keys, err
 }
 
 func (w *Workspace) sourceOf(

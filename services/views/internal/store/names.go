@@ -31,7 +31,8 @@ func (d *Decrypter) showInside(ctx context.Context, text markedtext.Text, groupI
 	if d.reader.IsProgram() {
 		d.noteMarkedNames(names)
 	}
-	if len(names) == 0 || d.reader.IsProgram() {
+	hasOwner := func(name markedtext.Run) bool { return len(name.People) > 0 }
+	if !slices.ContainsFunc(names, hasOwner) || d.reader.IsProgram() {
 		return text.Typed(), nil
 	}
 
