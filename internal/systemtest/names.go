@@ -24,9 +24,9 @@ var fieldsWithoutProse = slices.Concat(
 	strings.Fields("Enrolment.ref Enrolment.name NameParticipant.name NameInParagraph.name AnswerDates.name"),
 	// Secrets and codes, which the server chooses.
 	strings.Fields("WriteCharter.lot AskDates.link OpenQuestionnaire.link AnswerAgreement.answer"),
-	// Texts of the department or of an evaluator, which belong to no group (see the limits in names.md).
-	strings.Fields(`FoundWorkspace.name DescribeWorkspace.name StateRetention.basis AnswerCaution.text
-		PublishContact.contact RecordVisit.organisation`),
+	// What the department or an evaluator says of itself (see the limits in names.md).
+	strings.Fields(`FoundWorkspace.name DescribeWorkspace.name StateRetention.basis PublishContact.contact
+		RecordVisit.organisation`),
 )
 
 // FieldName returns a name such as "PoseDecision.question".
@@ -88,8 +88,8 @@ func ExpectHidden(t *testing.T, reader string, sources map[string]string, forbid
 	}
 }
 
-// ReceiveWebhooks subscribes a receiver on this machine to all entries. The server needs the option AllowLoopback.
-func (srv *NodeServer) ReceiveWebhooks() *LogBuffer {
+// ReceiveWebhooks adds a receiver on this machine to a subscription. The server needs the option AllowLoopback.
+func (srv *NodeServer) ReceiveWebhooks(subscription string) *LogBuffer {
 	srv.T.Helper()
 
 	received := &LogBuffer{}
@@ -99,8 +99,7 @@ func (srv *NodeServer) ReceiveWebhooks() *LogBuffer {
 	}))
 	srv.T.Cleanup(receiver.Close)
 
-	MustCallAs[feedv1.WebhookAdded](srv.Operator(),
-		&apiv1.AddWebhookRequest{Subscription: srv.Subscribe(`{}`).Subscription.ID, Url: receiver.URL})
+	MustCallAs[feedv1.WebhookAdded](srv.Operator(), &apiv1.AddWebhookRequest{Subscription: subscription, Url: receiver.URL})
 	return received
 }
 

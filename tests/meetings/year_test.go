@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -30,8 +31,8 @@ import (
 
 // A group lives through a drawn year on a whole server. After each step, every reader must agree with one model.
 // yearmodel_test.go has the model. yearsteps_test.go lists what the group does, with a file for each kind of step, and
-// yearreaders_test.go with yearpages_test.go what is read. A new feature adds its facts to the model, and rows to the
-// tables of steps and readers.
+// yearreaders_test.go with yearpages_test.go what is read. Every text names members (yearnames_test.go). A new feature
+// adds its facts to the model, and rows to the tables of steps and readers.
 
 const (
 	// drawnYearNumber is in the past, because the gateway has the real clock, and shows no year that is still to come.
@@ -56,6 +57,7 @@ func TestDrawnYearAgreesWithItsModel(t *testing.T) {
 				decks = 2
 			}
 			y.playYear(decks)
+			y.searchOutside()
 
 			unplayed := matching(slices.Concat(stepsInMeetings, stepsBetweenMeetings), func(s yearStep) bool { return !y.played[s.name] })
 			for _, step := range unplayed {
@@ -122,10 +124,12 @@ type drawnYear struct {
 
 	operator, noteTaker, evaluator, visitor, linkHolder *Browser
 	devices                                             map[*modelPerson]*Browser
+	association                                         *http.Client
+	webhooks                                            *LogBuffer
 	// reader is the service user who reads the group's pages, and manager the director.
-	reader, manager *modelPerson
-	unusedNames     []string
-	marks           int
+	reader, manager     *modelPerson
+	unusedNames         []string
+	marks, namesWritten int
 
 	steps   int
 	history []string
@@ -137,7 +141,8 @@ type drawnYear struct {
 func startYear(t *testing.T, seed uint64) *drawnYear {
 	y := &drawnYear{
 		t: t, random: rand.New(rand.NewPCG(seed, 66)), devices: map[*modelPerson]*Browser{},
-		played: map[string]bool{}, failed: map[string]bool{}, unusedNames: []string{"Fiordaliso", "Melchiorre"},
+		played: map[string]bool{}, failed: map[string]bool{},
+		unusedNames: []string{"Fiordaliso Nuovetti", "Melchiorre Vantaggiato", "Zefirino Trabucchi", "Petronilla Scaccabarozzi"},
 	}
 	y.setClock(time.Date(drawnYearNumber, time.January, 10, 0, 0, 0, 0, time.UTC).Add(meetingHour))
 	t.Cleanup(func() {
@@ -147,7 +152,7 @@ func startYear(t *testing.T, seed uint64) *drawnYear {
 	})
 
 	options := node.Options{
-		Limits: WithoutRateLimits(), CheckpointInterval: time.Hour,
+		Limits: WithoutRateLimits(), CheckpointInterval: time.Hour, AllowLoopback: true,
 		Clock: func() time.Time { return time.Unix(0, y.clock.Add(int64(time.Microsecond))).UTC() },
 	}
 	y.inbox, options.Mail = OpenInbox(t)
@@ -163,6 +168,7 @@ func startYear(t *testing.T, seed uint64) *drawnYear {
 	}
 
 	y.foundGroup()
+	y.subscribe()
 	return y
 }
 
@@ -170,12 +176,16 @@ func (y *drawnYear) foundGroup() {
 	y.send(y.operator, &commandv1.FoundWorkspace{Name: ClearText("Dipartimento")},
 		&commandv1.OpenInitiative{Title: ClearText("Girasole")}, &commandv1.SetPublication{Public: true})
 
-	y.noteTaker = y.devices[y.join("Marisella", "professional", apiv1.Grant_GRANT_FACILITATE)]
-	y.manager = y.join("Ottaviano", "director", apiv1.Grant_GRANT_TAKE_PART)
-	y.reader = y.join("Adalgisa", "user", apiv1.Grant_GRANT_TAKE_PART)
-	for _, name := range []string{"Bonifacio", "Clotilde", "Demetrio", "Ermenegilda", "Gualtiero", "Ildebrando"} {
+	y.noteTaker = y.devices[y.join("Marisella Zorzelli", "professional", apiv1.Grant_GRANT_FACILITATE)]
+	y.manager = y.join("Ottaviano Quaglierini", "director", apiv1.Grant_GRANT_TAKE_PART)
+	y.reader = y.join("Adalgisa Malaspighi", "user", apiv1.Grant_GRANT_TAKE_PART)
+	for _, name := range []string{
+		"Bonifacio Pellizzoni", "Clotilde Brambati", "Demetrio Fumagalli", "Ermenegilda Tagliabue", "Gualtiero Zampieri",
+		"Ildebrando Squarcialupi",
+	} {
 		y.join(name, "user", apiv1.Grant_GRANT_TAKE_PART)
 	}
+	y.addByName("Cunegonda Bevilacqua", "user")
 	y.evaluator = y.operator.Evaluator("Rita")
 
 	linkHash := sha256.Sum256([]byte(managementSecret))
@@ -195,7 +205,7 @@ func (y *drawnYear) join(name, side string, grant apiv1.Grant) *modelPerson {
 }
 
 func (y *drawnYear) isServiceUser(p *modelPerson) bool {
-	return !p.erased && p != y.manager && y.devices[p] != y.noteTaker
+	return p.isMember() && p != y.manager && y.devices[p] != y.noteTaker
 }
 
 // playYear deals shuffled decks of all steps over the year's meetings, and leaves one meeting open.
@@ -271,6 +281,7 @@ func (y *drawnYear) send(sender *Browser, commands ...proto.Message) {
 
 	receipt := &commandv1.Receipt{}
 	for _, command := range commands {
+		y.addNames(command)
 		message := command.ProtoReflect()
 		y.note("%s %.200s", message.Descriptor().Name(), prototext.MarshalOptions{}.Format(command))
 		for name, id := range map[protoreflect.Name]string{"workspace": DSM, "initiative": Orari} {

@@ -50,8 +50,10 @@ type yearModel struct {
 type modelPerson struct {
 	id string
 	// names ends with the present one.
-	names  []string
-	erased bool
+	names        []string
+	erased, left bool
+	// isGuest is set for a person who came to one meeting, without a say.
+	isGuest bool
 }
 
 type modelMeeting struct {
@@ -119,6 +121,8 @@ type modelTask struct {
 }
 
 func (p *modelPerson) name() string { return p.names[len(p.names)-1] }
+
+func (p *modelPerson) isMember() bool { return !p.erased && !p.left && !p.isGuest }
 
 func (m *modelMeeting) isClosed() bool { return !m.closedAt.IsZero() }
 
@@ -429,7 +433,7 @@ func (m *yearModel) forget(person *modelPerson) {
 }
 
 func (m *yearModel) members() []*modelPerson {
-	return matching(m.people, func(p *modelPerson) bool { return !p.erased })
+	return matching(m.people, (*modelPerson).isMember)
 }
 
 func matching[T any](values []T, keep func(T) bool) []T {

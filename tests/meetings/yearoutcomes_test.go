@@ -184,7 +184,8 @@ func (y *drawnYear) correctWording() bool {
 	mark, _ := y.write("Esito")
 	y.note("%s becomes %s", o.mark, mark)
 	y.await(MustCallAs[commandv1.Receipt](y.noteTaker, &apiv1.ImportMinutesRequest{
-		Name: "minutes.json", File: bytes.ReplaceAll(file, []byte(o.mark), []byte(mark)), Because: "Un refuso",
+		Name: "minutes.json", File: bytes.ReplaceAll(file, []byte(o.mark), []byte(mark)),
+		Because: y.withLastingNames("Un refuso"),
 	}))
 	o.mark, o.meeting.approved = mark, nil
 	return true

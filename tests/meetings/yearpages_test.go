@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -465,8 +464,6 @@ func (r *yearReading) feeds() {
 	}
 }
 
-var summaryLink = regexp.MustCompile(`/summaries/[\w-]+`)
-
 // summary follows the group anew whenever there is news, because a first summary is sent at once. It covers a month.
 func (r *yearReading) summary() {
 	isRecent := func(o *modelOutcome) bool { return r.now.Sub(o.newsAt) < 27*oneDay && !o.hasWaitedForAClose() }
@@ -475,11 +472,7 @@ func (r *yearReading) summary() {
 		return
 	}
 
-	r.visitor.Page("/summaries?department="+DSM, url.Values{"address": {"rete@example.org"}, "frequency": {"monthly"}})
-	link := summaryLink.FindString(r.inbox.Next(r.t))
-	r.visitor.Page(link, url.Values{"do": {"news-confirm"}})
-	message := r.inbox.Next(r.t)
-	r.visitor.Page(link, url.Values{"do": {"news-stop"}})
+	_, message := r.server.Browser().FollowOnce(r.inbox, DSM, "en")
 	r.checkSecrets(r.visitor, "the e-mail", message)
 
 	items := passages{}

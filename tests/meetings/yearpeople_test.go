@@ -1,20 +1,24 @@
 package meetings
 
 import (
+	"slices"
+
 	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file has the steps of the drawn year that rename and erase members.
+// This file has the steps of the drawn year in which people come, change and go.
 
-// drawOther returns a service user whose device no reader uses.
+// drawOther returns a service user with a device that no reader uses.
 func (y *drawnYear) drawOther() (*modelPerson, bool) {
-	return drawOne(y, y.people, func(p *modelPerson) bool { return y.isServiceUser(p) && p != y.reader })
+	return drawOne(y, y.people, func(p *modelPerson) bool { return y.hasDevice(p) && p != y.reader })
 }
 
 func (y *drawnYear) rename() bool {
 	person, found := y.drawOther()
-	if !found || len(y.unusedNames) == 0 {
+	if !found {
 		return false
 	}
 
@@ -25,8 +29,59 @@ func (y *drawnYear) rename() bool {
 	return true
 }
 
+func (y *drawnYear) hasDevice(p *modelPerson) bool { return y.isServiceUser(p) && y.devices[p] != nil }
+
+// addByName adds a person without a device, whom no one asks for a consent.
+func (y *drawnYear) addByName(name, side string) *modelPerson {
+	person := &modelPerson{id: y.noteTaker.AddByName(name, side), names: []string{name}}
+	y.people = append(y.people, person)
+	return person
+}
+
+// welcomeGuest also records a decision in which the guest has no say.
+func (y *drawnYear) welcomeGuest() bool {
+	guest := y.addByName(y.unusedNames[0], "")
+	guest.isGuest, y.unusedNames = true, y.unusedNames[1:]
+	y.send(y.noteTaker,
+		&commandv1.SeatParticipants{Session: y.current.id, Seats: []*eventv1.ParticipantSeated{{Participant: guest.id}}})
+
+	o := y.raise()
+	agreement := outcomeCommand(o, y.word(o, outcomeTerms{kind: groupDecision}), false).(*commandv1.RecordAgreement)
+	agreement.WithoutSay = []string{guest.id}
+	y.send(y.noteTaker, agreement)
+	return true
+}
+
+func (y *drawnYear) refuse() bool {
+	person, found := y.drawOther()
+	if found {
+		y.send(y.devices[person], &commandv1.StateConsents{
+			Participant: person.id, Consents: []*eventv1.ConsentStated{{Participant: person.id, Consent: "name_in_minutes"}},
+		})
+	}
+	return found
+}
+
+// leastMembers keeps enough service users for their role to be shown.
+const leastMembers = 7
+
+// leave takes a member without an open task, because the model does not say what becomes of it.
+func (y *drawnYear) leave() bool {
+	person, found := drawOne(y, y.people, func(p *modelPerson) bool {
+		hasTask := func(t *modelTask) bool { return t.isOpen() && slices.Contains(t.people, p) }
+		return y.hasDevice(p) && p != y.reader && !slices.ContainsFunc(y.tasks, hasTask)
+	})
+	if !found || len(y.members()) <= leastMembers {
+		return false
+	}
+
+	y.send(y.noteTaker, &commandv1.EndMembership{Participant: person.id, Reason: ClearText("Ha cambiato città")})
+	person.left = true
+	delete(y.devices, person)
+	return true
+}
+
 func (y *drawnYear) erase() bool {
-	const leastMembers = 7
 	person, found := y.drawOther()
 	if !found || len(y.members()) <= leastMembers || len(y.meetings) < 3 { // so that some texts have the name
 		return false
@@ -34,7 +89,8 @@ func (y *drawnYear) erase() bool {
 
 	y.note("%s is erased", person.name())
 	MustCallAs[apiv1.ForgetPersonResponse](y.operator, &apiv1.ForgetPersonRequest{
-		Workspace: DSM, Initiative: Orari, Participant: person.id, Reason: "Chiesto per iscritto", AtOnce: true,
+		Workspace: DSM, Initiative: Orari, Participant: person.id, AtOnce: true,
+		Reason: y.withLastingNames("Chiesto per iscritto"),
 	})
 	y.forget(person)
 	y.awaitName(person, "")

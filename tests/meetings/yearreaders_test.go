@@ -82,11 +82,12 @@ func (r *yearReading) compare(what string, want, got any) {
 // checkSecrets searches a response for slips, erased names, and what must stay in the group.
 func (r *yearReading) checkSecrets(reader *Browser, what, content string) {
 	secrets, isOutsider := slices.Clone(r.withdrawn), reader == r.evaluator || reader == r.visitor
-	for _, person := range r.people {
-		if person.erased || isOutsider || reader == r.linkHolder {
-			secrets = append(secrets, person.names...)
-		}
+	hidden := r.people
+	if !isOutsider && reader != r.linkHolder {
+		hidden = matching(r.people, func(p *modelPerson) bool { return p.erased })
+		content = lastingNames.ReplaceAllString(content, "")
 	}
+	secrets = append(secrets, strings.Fields(strings.Join(namesOf(hidden), " "))...)
 	for _, o := range r.outcomes {
 		if isOutsider && !o.meeting.isClosed() {
 			secrets = append(secrets, o.mark)
@@ -98,8 +99,9 @@ func (r *yearReading) checkSecrets(reader *Browser, what, content string) {
 		}
 	}
 
+	content = strings.ToLower(content)
 	for _, secret := range secrets {
-		if i := strings.Index(content, secret); i >= 0 {
+		if i := strings.Index(content, strings.ToLower(secret)); i >= 0 {
 			r.errorf("%s has %q, want it hidden: …%s…", what, secret, content[max(0, i-100):min(len(content), i+100)])
 		}
 	}
@@ -127,9 +129,10 @@ type outcomeFacts struct {
 }
 
 func factsOfSummary(s *feedv1.Summary) outcomeFacts {
+	body, _, _ := strings.Cut(s.GetRequest().GetBody(), " con ")
 	return outcomeFacts{
 		Mark: anyMark.FindString(s.GetWording()), Kind: s.GetKind(), Label: s.GetLabel(), Due: s.GetDue(),
-		Body: s.GetRequest().GetBody(), Answer: s.GetRequest().GetAnswer(), WrittenDown: s.GetRequest().GetWrittenDown(),
+		Body: body, Answer: s.GetRequest().GetAnswer(), WrittenDown: s.GetRequest().GetWrittenDown(),
 		Reason: anyMark.FindString(s.GetRequest().GetReason()),
 		Heard:  s.GetOutside().GetHeard(), Followed: s.GetOutside().GetFollowed(),
 	}

@@ -142,7 +142,7 @@ func (y *drawnYear) stepAsManagement(o *modelOutcome, step eventv1.FollowUpStep)
 	if y.hasManager && (y.oneIn(2) || !y.canAnswerByLink(o)) {
 		y.send(y.devices[y.manager], &commandv1.AnswerConfirmation{Decision: o.id, Step: step, Reason: reason, Due: f.due})
 	} else {
-		y.answerByLink(o, f, reason.GetClear())
+		y.answerByLink(o, f, y.withNames(reason.GetClear()))
 	}
 
 	y.follow(o, f)

@@ -44,6 +44,7 @@ var stepsInMeetings = []yearStep{
 	{"add a task", 5, (*drawnYear).addTask},
 	{"review a task", 3, (*drawnYear).reviewTask},
 	{"undo a review", 1, (*drawnYear).undoReview},
+	{"a guest comes", 1, (*drawnYear).welcomeGuest},
 	{"approve minutes", 1, (*drawnYear).approveMinutes},
 }
 
@@ -63,6 +64,8 @@ var stepsBetweenMeetings = []yearStep{
 	{"strike an outcome", 1, (*drawnYear).strikeOutcome},
 	{"close a meeting that was left open", 1, (*drawnYear).closeForgottenMeeting},
 	{"take a new name", 1, (*drawnYear).rename},
+	{"refuse to be named", 1, (*drawnYear).refuse},
+	{"leave the group", 1, (*drawnYear).leave},
 	{"erase a member", 1, (*drawnYear).erase},
 }
 
@@ -75,13 +78,10 @@ func drawOne[T any](y *drawnYear, values []T, applies func(T) bool) (value T, fo
 
 func (y *drawnYear) oneIn(n int) bool { return y.random.IntN(n) == 0 }
 
-// write returns a new mark, and a text with it that often names a member.
+// write returns a new mark, and a text with it.
 func (y *drawnYear) write(what string) (mark string, text *commandv1.Text) {
 	y.marks++
 	mark = fmt.Sprintf("%s%03d", what, y.marks)
-	if y.oneIn(2) {
-		return mark, ClearText(mark + " con " + pickOne(y.random, y.members()).name())
-	}
 	return mark, ClearText(mark)
 }
 

@@ -72,7 +72,7 @@ func (y *drawnYear) endTask(end eventv1.TaskEnd) bool {
 	}
 
 	sender := y.noteTaker
-	if person, found := drawOne(y, task.people, y.isServiceUser); found && end == eventv1.TaskEnd_TASK_END_DONE {
+	if person, found := drawOne(y, task.people, y.hasDevice); found && end == eventv1.TaskEnd_TASK_END_DONE {
 		sender = y.devices[person]
 	}
 	y.send(sender, &commandv1.EndTask{Number: task.number, End: end})
@@ -81,12 +81,12 @@ func (y *drawnYear) endTask(end eventv1.TaskEnd) bool {
 }
 
 func (y *drawnYear) giveTaskBack() bool {
-	task, found := drawOne(y, y.tasks, func(t *modelTask) bool { return t.isOpen() && slices.ContainsFunc(t.people, y.isServiceUser) })
+	task, found := drawOne(y, y.tasks, func(t *modelTask) bool { return t.isOpen() && slices.ContainsFunc(t.people, y.hasDevice) })
 	if !found {
 		return false
 	}
 
-	person, _ := drawOne(y, task.people, y.isServiceUser)
+	person, _ := drawOne(y, task.people, y.hasDevice)
 	y.send(y.devices[person], &commandv1.EndTask{Number: task.number, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK})
 	task.people = matching(task.people, func(p *modelPerson) bool { return p != person })
 	return true

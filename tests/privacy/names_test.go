@@ -47,6 +47,7 @@ func TestNoNameLeavesTheGroup(t *testing.T) {
 	record.decide()
 	record.voteOnPassage()
 	record.shareDocuments()
+	links, invitation := record.handOutLinks()
 	record.endOtherGroup()
 	record.changeMembers()
 
@@ -58,6 +59,12 @@ func TestNoNameLeavesTheGroup(t *testing.T) {
 	expectNoName(t, "management", map[string]string{"its link": string(page)}, inDecisions)
 	_, page = record.Get("", "/confirm/"+exchangeWorkspace+"/"+exchangeGroup+"/requests/"+managementLink)
 	expectNoName(t, "management", map[string]string{"the group's link": string(page)}, inDecisions)
+	for _, link := range links {
+		_, page = record.Get("", link)
+		expectNoName(t, "visitor", map[string]string{link: string(page)}, inOtherTexts)
+	}
+	invited := MustCallAs[apiv1.InvitationView](record.Browser(), &apiv1.LookAtInvitationRequest{Secret: invitation})
+	expectNoName(t, "visitor", map[string]string{"the invitation": invited.String()}, inOtherTexts)
 
 	record.send("facilitator",
 		&commandv1.AnswerConfirmation{Decision: exchangeDecisions[0]},
@@ -92,6 +99,7 @@ func (r *namingRecord) readInItalian(reader string) map[string]string {
 	inOtherGroup := map[string][]string{"workspace": {exchangeWorkspace}, "initiative": {otherGroup}}
 	parameters := r.group.parameters()
 	parameters["decision"] = append(slices.Clone(exchangeDecisions), passageVote, correctedDecision)
+	parameters["jointdocument"] = []string{jointDocument}
 	parameters["questionnaire"] = append(slices.Clone(exchangeQuestionnaires), surveyOfOrganisations)
 	sources := r.ReadEverything(r.group.readers[reader], "it", parameters, inOtherGroup)
 
@@ -157,7 +165,7 @@ func (r *namingRecord) expectSearchFindsNoName() {
 }
 
 func (r *namingRecord) webhookDeliveries() map[string]string {
-	received := r.ReceiveWebhooks()
+	received := r.ReceiveWebhooks(r.Subscribe(`{}`).Subscription.ID)
 	Until(r.T, "the webhook has every decision", func() bool {
 		return !slices.ContainsFunc(exchangeDecisions, func(id string) bool { return !received.Has(id) })
 	})

@@ -23,7 +23,7 @@ import (
 const (
 	consenting, neverAsked, former = "Annetta Zorzelli", "Bortolo Quaglierini", "Cesira Vantaggiato"
 	renamed, merged, latecomer     = "Dorotea Malaspighi", "Fiorenzo Trabucchi", "Evaristo Pellizzoni"
-	newName                        = "Gelsomina Nuovetti"
+	erased, newName                = "Ildegarda Scaccabarozzi", "Gelsomina Nuovetti"
 
 	// Each text begins with one of these words, so that the test can tell that it arrived.
 	inDecisions, inOtherTexts = "Delibera", "Appunto"
@@ -31,12 +31,13 @@ const (
 	managementLink = "segreto-della-direzione"
 
 	otherGroup, surveyOfOrganisations = "altro", "casa:enti"
+	jointDocument                     = "casa:testo"
 	passageVote, correctedDecision    = exchangeSession + ":passo", exchangeSession + ":corretto"
 	// passageOutside is what outsiders read of a passage that was revised.
 	passageOutside = inDecisions + ": […] cura l’orto con […], ogni lunedì."
 )
 
-var typedNames = []string{consenting, neverAsked, former, renamed, merged, latecomer}
+var typedNames = []string{consenting, neverAsked, former, renamed, merged, erased, latecomer}
 
 // namingRecord sends commands through the gateway, with names in all their texts.
 type namingRecord struct {
@@ -108,7 +109,7 @@ func (r *namingRecord) prepareMeeting() {
 	const meeting = eventv1.SessionKind_SESSION_KIND_MEETING
 	tomorrow := timestamppb.New(r.Options.Clock().Add(20 * time.Hour))
 
-	r.enrol(group, consenting, neverAsked, former, renamed, merged)
+	r.enrol(group, consenting, neverAsked, former, renamed, merged, erased)
 	for _, consent := range []string{"name_in_minutes", "words_in_minutes"} {
 		r.as(r.idOf[consenting], &commandv1.StateConsents{
 			Workspace: exchangeWorkspace, Initiative: group, Participant: r.idOf[consenting],
@@ -121,7 +122,8 @@ func (r *namingRecord) prepareMeeting() {
 		seats = append(seats, &eventv1.ParticipantSeated{Participant: person})
 	}
 
-	r.send("administrator", &commandv1.PublishPlaces{Initiative: group, Public: true})
+	r.send("administrator",
+		&commandv1.PublishPlaces{Initiative: group, Public: true}, &commandv1.AnswerCaution{Caution: "no_role"})
 	r.send("facilitator",
 		&commandv1.DescribeInitiative{Initiative: group},
 		&commandv1.SetStandingRule{Initiative: group, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}},
@@ -143,7 +145,7 @@ func (r *namingRecord) prepareMeeting() {
 }
 
 func (r *namingRecord) talk() {
-	const group, session, item, document = exchangeGroup, exchangeSession, exchangeItem, "casa:testo"
+	const group, session, item, document = exchangeGroup, exchangeSession, exchangeItem, jointDocument
 	const comment = eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
 	ada := r.idOf["Ada"]
 
@@ -279,7 +281,7 @@ func (r *namingRecord) decide() {
 
 // voteOnPassage adopts a passage whose second revision reuses words of the first, before and after its names.
 func (r *namingRecord) voteOnPassage() {
-	const item, document = "casa:passo", "casa:testo"
+	const item, document = "casa:passo", jointDocument
 	ada := r.idOf["Ada"]
 	passage := func(verb, day string) *commandv1.Text {
 		return ClearText(fmt.Sprintf("%s: %s %s l’orto con %s, ogni %s.", inDecisions, consenting, verb, renamed, day))
@@ -316,6 +318,35 @@ func (r *namingRecord) endOtherGroup() {
 		&commandv1.SetPublication{Initiative: otherGroup, Public: true}, &commandv1.EndInitiative{Initiative: otherGroup})
 }
 
+// handOutLinks returns what visitors open: a questionnaire, a date poll and an invitation.
+func (r *namingRecord) handOutLinks() (paths []string, invitation string) {
+	const id = "casa:prossimo"
+	later := func(hours time.Duration) *timestamppb.Timestamp {
+		return timestamppb.New(r.Options.Clock().Add(hours * time.Hour))
+	}
+
+	r.send("facilitator",
+		&commandv1.PrepareSession{Session: "casa:quando"},
+		&commandv1.AskDates{Session: "casa:quando", StartsAt: []*timestamppb.Timestamp{later(48), later(72)}},
+		&commandv1.OpenQuestionnaire{
+			Questionnaire: id, ClosesAt: later(1), Sender: ClearText("La rete"), ReplyTo: ClearText("rete@example.org"),
+			Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_LINK,
+			Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_NUMBER}},
+		},
+	)
+
+	survey := MustCallAs[apiv1.ListQuestionnairesResponse](r.Operator(),
+		&apiv1.ListQuestionnairesRequest{Workspace: exchangeWorkspace, Questionnaire: id}).Questionnaires[0]
+	poll := MustCallAs[apiv1.SessionView](r.Operator(),
+		&apiv1.GetSessionRequest{Workspace: exchangeWorkspace, Session: "casa:quando"}).Dates
+	made := MustCallAs[apiv1.InvitationMade](r.device("facilitator"), &apiv1.InviteRequest{
+		Workspace: exchangeWorkspace, Initiative: exchangeGroup, Session: id, Grant: apiv1.Grant_GRANT_TAKE_PART,
+	})
+	return []string{
+		"/ask/" + exchangeWorkspace + "/" + id + "/" + survey.Link, "/when/" + exchangeWorkspace + "/casa:quando/" + poll.Link,
+	}, made.Secret
+}
+
 // correct runs after the meeting.
 func (r *namingRecord) correct() {
 	now := timestamppb.New(r.Options.Clock())
@@ -345,6 +376,12 @@ func (r *namingRecord) changeMembers() {
 			Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: r.idOf[merged], With: r.idOf[neverAsked],
 		},
 	)
+	MustCallAs[apiv1.ForgetPersonResponse](r.Operator(), &apiv1.ForgetPersonRequest{
+		Workspace: exchangeWorkspace, Initiative: exchangeGroup, Participant: r.idOf[erased], AtOnce: true,
+		Reason: inOtherTexts + " per " + strings.Join(r.names, ", "),
+	})
+	Until(r.T, "the name is erased", func() bool { return FindParticipant(r.readGroup(), r.idOf[erased]).Name == "" })
+
 	r.names[slices.Index(r.names, renamed)] = newName
-	r.readGroup()
+	r.names = slices.DeleteFunc(r.names, func(name string) bool { return name == erased })
 }
