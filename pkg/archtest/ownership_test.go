@@ -90,6 +90,10 @@ var ownershipTests = []struct{ rule, tests string }{
 		"A facilitator can print a **personal card**",
 		"TestCardIsLimitedUntilItsWordsAreReplaced TestCardCannotLockItsOwnerOut",
 	},
+	{
+		"A card or a confirmation opens one group",
+		"TestAdmission_LimitsEverythingThatDescendsFromIt TestAdmittedDevicesReadNoSecret TestMemberWithOnlyACardTakesPart",
+	},
 	{"An invitation to a meeting lasts", "TestInvitationLastsUntilItsMeetingHasEnded"},
 	{"A removed person could return", "TestRemovalEndsOpenInvitations"},
 

@@ -139,8 +139,17 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 		t.Fatalf("second browser = %v with notices %v, want an unconfirmed merge into the first seat", m, me.MergedSeats)
 	}
 	if notices := MustCallAs[apiv1.MeView](whatsapp, &apiv1.GetMeRequest{}).MergedSeats; len(notices) != 1 ||
-		notices[0].Participant != second || notices[0].Name != "anna" || notices[0].First {
+		notices[0].Participant != second || notices[0].Name != "anna" || notices[0].MergedBy != "Giulia" || notices[0].First {
 		t.Errorf("notices of the first browser = %v, want one about the second seat", notices)
+	}
+
+	// Each browser reads the other's ballot only once that one has agreed.
+	if b := evening.ownBallot(whatsapp, first); b.Choice != yes || b.OtherChoice != 0 {
+		t.Errorf("ballot in the first browser = %v, want only its own", b)
+	}
+	MustCallAs[apiv1.MeView](qrBrowser, &apiv1.KnowSeatRequest{Workspace: DSM, Initiative: Orari, Participant: first})
+	if b := evening.ownBallot(qrBrowser, first); !b.Withheld || b.Choice != 0 {
+		t.Errorf("ballot in the second browser = %v, want it withheld", b)
 	}
 
 	// Anna chooses which ballot counts. Until she confirms the merge, the second browser cannot replace a ballot

@@ -47,6 +47,43 @@ func TestCardIsLimitedUntilItsWordsAreReplaced(t *testing.T) {
 	ExpectCode(t, "the facilitator", giulia.Call(declare, &commandv1.Receipt{}), "initiative/answered-by-member")
 }
 
+func TestMemberWithOnlyACardTakesPart(t *testing.T) {
+	t.Parallel()
+	server, giulia := StartWithExample(t)
+	hanna, phone := giulia.AddByName("Hanna", "user"), server.Browser()
+	MustCallAs[apiv1.MeView](phone, giulia.PrintCard(hanna))
+	if row := FindParticipant(phone.Initiative(), hanna); row.Constituency != "user" || len(row.Withheld) > 0 {
+		t.Errorf("her row = %v, want the side that Giulia recorded", row)
+	}
+
+	const session, item, vote = Orari + ":today", Orari + ":garden", Orari + ":today:garden"
+	giulia.SendAll(
+		&commandv1.PrepareSession{Workspace: DSM, Session: session}, &commandv1.OpenSession{Workspace: DSM, Session: session})
+	phone.SendAll(
+		&commandv1.SeatParticipants{Workspace: DSM, Session: session, Seats: []*eventv1.ParticipantSeated{{Participant: hanna}}},
+		&commandv1.ProposeItem{Workspace: DSM, Item: item, Title: rpc.ClearText("Un orto"), ProposedBy: hanna},
+	)
+	giulia.SendAll(
+		&commandv1.PoseDecision{Workspace: DSM, Decision: vote, Item: item, Question: rpc.ClearText("Fare un orto?")},
+		&commandv1.WriteCharter{Workspace: DSM, Decision: vote, Charter: &eventv1.Charter{
+			Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
+			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+		}},
+		&commandv1.OpenVoting{Workspace: DSM, Decision: vote},
+	)
+	phone.SendAll(&commandv1.CastBallots{
+		Workspace: DSM, Decision: vote, Ballots: []*eventv1.BallotCast{{Participant: hanna, Choice: eventv1.Choice_CHOICE_FOR}},
+	})
+
+	own := MustCallAs[apiv1.GetOwnBallotsResponse](phone,
+		&apiv1.GetOwnBallotsRequest{Workspace: DSM, Session: session, Participant: hanna})
+	if len(own.Ballots) != 1 || own.Ballots[0].Choice != eventv1.Choice_CHOICE_FOR {
+		t.Errorf("her ballots = %v, want the one that she cast", own.Ballots)
+	}
+	phone.ExpectPage("/me/data.json", nil, http.StatusOK, "Un orto", "!CHOICE_FOR")
+	phone.ExpectPage("/me/data.html?lang=en", nil, http.StatusOK, "Un orto", "no votes and no private answers")
+}
+
 func TestCardCannotLockItsOwnerOut(t *testing.T) {
 	t.Parallel()
 	server, giulia := StartWithExample(t)

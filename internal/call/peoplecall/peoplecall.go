@@ -97,6 +97,12 @@ var (
 	Recover = declare[*peoplev1.ComeBackRequest, *peoplev1.ComeBackResponse]("come_back", forGateway)
 	// KeepCard stores the words of a personal card, which a facilitator prints for a member.
 	KeepCard = declare[*peoplev1.KeepCardRequest, *peoplev1.KeepCardResponse]("keep_card", forGateway)
+	// DismissAdmission ends the notice about a card or a confirmation.
+	DismissAdmission = declare[*peoplev1.DismissRequest, *peoplev1.DismissResponse]("dismiss", forGateway)
+	// NoteSecrets stores which device entered some secrets last, and EnteredSecrets reads it.
+	NoteSecrets    = declare[*peoplev1.NoteSecretsRequest, *peoplev1.NoteSecretsResponse]("note_secrets", forGateway)
+	EnteredSecrets = declare[*peoplev1.EnteredSecretsRequest, *peoplev1.EnteredSecretsResponse](
+		"entered_secrets", forGateway)
 	// MakeIcon prepares an icon for a phone's home screen: it stores the secret with which the icon signs its owner in.
 	MakeIcon = declare[*peoplev1.MakeIconRequest, *peoplev1.MakeIconResponse]("make_icon", forGateway)
 	// RequestRecovery asks a facilitator to confirm the identity of a person who has lost access. The wire names are

@@ -27,12 +27,14 @@ type Caller struct {
 	// Administers is true if the caller is an administrator of all workspaces.
 	Administers bool
 	Memberships []*apiv1.Membership
-	// OnlyVouchedFor is true if the user did not prove their identity on this device. Instead, a facilitator or meeting
-	// leader vouched for them within the last 24 hours. Such a device has limited rights.
+	// OnlyVouchedFor is true if the user did not prove their identity on this device. Instead, a facilitator
+	// vouched for them within the last 24 hours. Such a device has limited rights.
 	OnlyVouchedFor bool
 	// HoldsCard is true if the device was signed in with a personal card whose words the member has not replaced.
 	// OnlyVouchedFor is then true too.
 	HoldsCard bool
+	// NotesSecrets is true if some device of the caller's seats reads only the secrets that it entered (secrets.go).
+	NotesSecrets bool
 }
 
 // Audience determines how a document is redacted for a caller. Callers with the same Audience receive identical live

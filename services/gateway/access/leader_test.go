@@ -58,6 +58,9 @@ func TestTemporaryLeaderLeadsOnlyTheirSession(t *testing.T) {
 		{api.AccountServiceInviteProcedure, inGroup + `,"session":"orari:t"`},
 		{api.AccountServiceInviteProcedure, inGroup + `,"session":"orari:s","grant":"GRANT_FACILITATE"`},
 		{api.AccountServiceSetGrantProcedure, inGroup + `,"account":"a","grant":"GRANT_FACILITATE"`},
+		{api.AccountServiceConfirmReturnProcedure, inGroup + `,"session":"orari:s","returnId":"r","participant":"other"`},
+		{api.AccountServiceMakeCardProcedure, inGroup + `,"participant":"other"`},
+		{api.AccountServiceMergeSeatsProcedure, inGroup + `,"participant":"me","with":"other"`},
 	} {
 		post(server, test.procedure, test.fields, anna).WantCode(notPermitted)
 	}

@@ -76,7 +76,7 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 	view.Talk = r.SpeakingTimes(view)
 
 	for _, document := range view.Documents {
-		if !r.maySeePrivateData(document.By) {
+		if !r.Facilitates && !r.isSelf(document.By) {
 			document.HiddenReason = ""
 		}
 	}
@@ -260,7 +260,7 @@ func (r Reader) SpeakingTimes(view *apiv1.SessionView) []*apiv1.TalkTime {
 
 func (r Reader) redactHiddenReasons(contributions []*apiv1.ContributionView) {
 	for _, contribution := range contributions {
-		if !r.maySeePrivateData(contribution.By) {
+		if !r.Facilitates && !r.isSelf(contribution.By) {
 			contribution.HiddenReason = ""
 		}
 	}

@@ -54,7 +54,10 @@ func (r *Request) Reader() Reader {
 		accessLevel.IsReadOnly = accessLevel.IsReadOnly || caller.Audience(target).IsReadOnly
 	}
 
-	return Reader{Audience: accessLevel, caller: caller, participant: r.Participant()}
+	return Reader{
+		Audience: accessLevel, caller: caller, participant: r.Participant(),
+		withholdsSecrets: caller.WithholdsSecrets(r.Target()),
+	}
 }
 
 // Permit returns an error unless the caller has at least the method's grant in every workspace or initiative that the

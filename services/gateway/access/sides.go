@@ -23,6 +23,9 @@ func (r Reader) HideSides(ctx context.Context) context.Context {
 	if !r.isPlainMember() {
 		return ctx
 	}
+	if r.withholdsSecrets {
+		return bus.ForMember(ctx, "")
+	}
 	return bus.ForMember(ctx, r.participant)
 }
 

@@ -114,6 +114,10 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		if membership.Participant == "" {
 			continue
 		}
+		if membership.SecretsWithheld && membership.Second != "" { // after a facilitator's merge: only its own seat
+			membership = proto.CloneOf(membership)
+			membership.Participant = membership.Second
+		}
 
 		groupData, err := fl.collectGroupData(ctx, membership, &remainingBytes)
 		if err != nil {
@@ -122,6 +126,9 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		data.Groups = append(data.Groups, groupData)
 	}
 
+	if account.Admitted != nil {
+		data.WithholdSecrets()
+	}
 	return data, nil
 }
 

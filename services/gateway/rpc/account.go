@@ -94,7 +94,7 @@ func (api *API) becomeParticipant(
 		return nil, err
 	}
 
-	joinReq := &peoplev1.BecomeRequest{Account: reqCtx.Account, Seat: req}
+	joinReq := &peoplev1.BecomeRequest{Account: reqCtx.Account, Here: reqCtx.Device, Seat: req}
 	if _, err := CallPeople(ctx, api, peoplecall.JoinAsParticipant, joinReq); err != nil {
 		return nil, err
 	}
@@ -212,6 +212,14 @@ func (api *API) approveDevice(
 		Account: reqCtx.Account,
 		Here:    reqCtx.Device,
 		Device:  req.Device,
+	})
+}
+
+func (api *API) dismissAdmission(
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.DismissAdmissionRequest,
+) (*apiv1.MeView, error) {
+	return changeAccount(ctx, api, peoplecall.DismissAdmission, &peoplev1.DismissRequest{
+		Account: reqCtx.Account, Here: reqCtx.Device, Admission: req.Admission,
 	})
 }
 

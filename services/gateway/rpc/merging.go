@@ -134,6 +134,7 @@ func (api *API) recordMerges(
 
 	_, err = CallPeople(ctx, api, peoplecall.SetMerged, &peoplev1.SetMergedRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, Merged: mainIDByDuplicate, Proved: verifiedIDs,
+		By: access.CallerFrom(ctx).Account,
 	})
 
 	return err
@@ -149,7 +150,7 @@ func (api *API) confirmMerge(
 
 // mergeTemporaryParticipants removes duplicates after an account recovery. While locked out, the person may have joined
 // groups again with a temporary account. Each temporary membership is merged into the original membership in the same
-// group. confirmer is the meeting leader who vouched for the person, or nil.
+// group. confirmer is the facilitator who vouched for the person, or nil.
 //
 // Failures are only logged, because the facilitator still sees the two similar names and can remove the duplicate.
 func (api *API) mergeTemporaryParticipants(
@@ -166,7 +167,7 @@ func (api *API) mergeTemporaryParticipants(
 			return inSameGroup && m.Participant != "" && m.Participant != duplicate.Participant
 		})
 		if i >= 0 {
-			err := api.mergeIntoOriginal(ctx, confirmer, duplicate, original[i].Participant)
+			err := api.mergeIntoOriginal(ctx, confirmer, duplicate, original[i])
 			if err == nil {
 				continue
 			}
@@ -181,14 +182,15 @@ func (api *API) mergeTemporaryParticipants(
 }
 
 // mergeIntoOriginal handles a person who joined a group twice, by merging their duplicate participant into the
-// original. vouchedBy is the facilitator or chair who confirmed the person's identity, or nil if the person proved it
+// original. vouchedBy is the facilitator who confirmed the person's identity, or nil if the person proved it
 // by signing in.
 func (api *API) mergeIntoOriginal(
-	ctx context.Context, vouchedBy *eventv1.Actor, duplicate *apiv1.Membership, originalID string,
+	ctx context.Context, vouchedBy *eventv1.Actor, duplicate, original *apiv1.Membership,
 ) error {
+	originalID := original.Participant
 	target := access.InitiativeRef{Workspace: duplicate.Workspace, Initiative: duplicate.Initiative}
-	if vouchedBy != nil {
-		return api.merge(ctx, target, vouchedBy, originalID, duplicate.Participant)
+	if vouchedBy != nil || original.SecretsWithheld { // words that descend from a card or a confirmation prove nothing
+		return api.merge(ctx, target, cmp.Or(vouchedBy, participantActor(originalID)), originalID, duplicate.Participant)
 	}
 
 	// The person was signed in to both accounts, so they need not confirm the merge.

@@ -314,7 +314,7 @@ var (
 	// MakeCard creates the words of a member's personal card.
 	MakeCard = apiHandler((*API).makeCard, noRedaction)
 	// ConfirmReturn says which member a person on a new device is.
-	ConfirmReturn = apiHandler((*API).confirmRecovery, noRedaction, allowTempLeader)
+	ConfirmReturn = apiHandler((*API).confirmRecovery, noRedaction)
 
 	_ = apiHandler((*API).lookAtInvitation, ownDataOnly)
 	_ = apiHandler((*API).enter, ownDataOnly)
@@ -325,6 +325,7 @@ var (
 	_ = apiHandler((*API).recoverAccount, ownDataOnly)
 	_ = apiHandler((*API).requestRecovery, ownDataOnly)
 	_ = apiHandler((*API).approveDevice, ownDataOnly, signedIn)
+	_ = apiHandler((*API).dismissAdmission, ownDataOnly, signedIn)
 	_ = apiHandler((*API).mergeParticipants, noRedaction)
 	_ = apiHandler((*API).splitParticipants, ownDataOnly)
 	_ = apiHandler((*API).confirmMerge, ownDataOnly, signedIn)

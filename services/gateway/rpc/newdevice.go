@@ -16,13 +16,13 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// This file limits what a caller with an unproven identity may do. A meeting leader can sign a device in to a person's
-// account by vouching for them, and that leader could have a stake in the person's votes or disputes. So for a while
+// This file limits what a caller with an unproven identity may do. A facilitator can sign a device in to a person's
+// account by vouching for them, and she could have a stake in the person's votes or disputes. So for a while
 // the device may not change votes cast on the person's other devices, or end the person's disputes. The same applies to
 // a second account that a facilitator merged (see merging.go), except for the votes that this account cast itself.
 
 // hasUnprovenIdentity reports whether the caller's identity rests only on another person's word. That is so if a
-// meeting leader recently vouched for the device, or if a facilitator merged the account and its owner has not yet
+// facilitator recently vouched for the device, or if a facilitator merged the account and its owner has not yet
 // confirmed the merge.
 func hasUnprovenIdentity(req *access.Request) bool {
 	return req.Caller.OnlyVouchedFor || req.Caller.MembershipIn(req.Target()).GetUnconfirmed()

@@ -21,7 +21,7 @@ func (api *API) getNotificationSettings(
 func (api *API) addNotificationChannel(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskForNewsRequest,
 ) (*apiv1.NewsView, error) {
-	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Ask: req})
+	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Here: reqCtx.Device, Ask: req})
 }
 
 func (api *API) removeNotificationChannel(

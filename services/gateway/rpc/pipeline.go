@@ -46,9 +46,12 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 	var response proto.Message
 	var err error
 	if method.isCommand() {
-		response, err = api.sendCommand(ctx, method, req, commandID)
+		response, err = api.sendNotingSecrets(ctx, method, req, commandID)
 	} else {
 		response, err = api.sendAndRedact(ctx, method, req.Reader(), req.Message, nil)
+	}
+	if err == nil && method.isQuery {
+		err = api.withholdSecrets(ctx, req, response)
 	}
 	if err != nil {
 		return nil, err

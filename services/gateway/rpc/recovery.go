@@ -13,7 +13,6 @@ import (
 	"tavolo/pkg/wayback"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
@@ -166,15 +165,14 @@ func (api *API) completeSignIn(
 		return me, err
 	}
 
-	// Pass nil, because no meeting leader had to confirm who the person is. The merge changes the account, so reload
-	// it.
+	// Pass nil, because no facilitator had to confirm who the person is. The merge changes the account, so reload it.
 	api.mergeTemporaryParticipants(ctx, nil, me.Memberships, temporaryMemberships)
 
 	return api.syncAndLoadMe(ctx, signIn.Device, logLedgerFailure)
 }
 
 // requestRecovery starts account recovery for a person who has no recovery phrase. The request ("ask back" in the API)
-// carries the secret of a group's invitation. The device then waits until a leader of the group confirms the person's
+// carries the secret of a group's invitation. The device then waits until a facilitator confirms the person's
 // identity.
 func (api *API) requestRecovery(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskBackRequest,
@@ -199,7 +197,7 @@ func (api *API) requestRecovery(
 	return api.syncAndLoadMe(ctx, pendingSignIn.Device, logLedgerFailure)
 }
 
-// confirmRecovery completes an account recovery (a "return" in the API) in which a meeting leader vouches for the
+// confirmRecovery completes an account recovery (a "return" in the API) in which a facilitator vouches for the
 // person's identity. It does a dry run first, then records the confirmation in the ledger, and only then signs the
 // device in. This order ensures that no sign-in goes unrecorded.
 func (api *API) confirmRecovery(
@@ -211,11 +209,7 @@ func (api *API) confirmRecovery(
 	}
 
 	actor := reqCtx.Actor(access.InitiativeRef{Workspace: req.Workspace, Initiative: req.Initiative})
-	if !reqCtx.Operator {
-		actor.Capacity = eventv1.Capacity_CAPACITY_FACILITATOR // a temporary leader is recorded as a facilitator too
-	}
-
-	if req.Participant != "" { // empty if the leader does not recognize the person
+	if req.Participant != "" { // empty if the facilitator does not recognize the person
 		cmd := newCommand(ctx, actor)
 		cmd.Of = &commandv1.Command_ConfirmPerson{ConfirmPerson: &commandv1.ConfirmPerson{
 			Workspace: req.Workspace, Initiative: req.Initiative, Participant: req.Participant,

@@ -129,9 +129,13 @@ func (d Data) HTML(w io.Writer, lang string) error {
 		sections = append(sections, drafts)
 	}
 
+	made := loc.Say("page/own-data-made", "when", loc.Day(d.MadeAt))
+	if d.Account.GetAdmitted() != nil {
+		made += " " + loc.Say("page/own-data-withheld")
+	}
+
 	return ownDataPage.Execute(w, map[string]any{
-		"Lang": lang, "Title": loc.Say("page/own-data"),
-		"Made":  loc.Say("page/own-data-made", "when", loc.Day(d.MadeAt)),
+		"Lang": lang, "Title": loc.Say("page/own-data"), "Made": made,
 		"Parts": sections, "None": loc.Say("page/own-data-none"),
 	})
 }

@@ -224,6 +224,8 @@ func ballotStatus(loc doc.Locale, decision *apiv1.DecisionView, ownBallot *apiv1
 		return loc.Say("page/box-locked"), false
 	case ownBallot.Receipt != "": // a secret ballot was cast; its choice is never shown
 		return loc.Say("page/in-box"), mayCastNow
+	case ownBallot.Withheld:
+		return loc.Say("page/recorded-withheld"), mayCastNow
 	case ownBallot.Selection != nil:
 		return loc.Say("page/recorded-is", "choice", selectionText(loc, decision, ownBallot.Selection)), mayCastNow
 	case hasVoted(ownBallot):
@@ -271,7 +273,8 @@ func ballotHints(loc doc.Locale, decision *apiv1.DecisionView) (hints []string) 
 }
 
 func hasVoted(ballot *apiv1.OwnBallot) bool {
-	return ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil || ballot.Receipt != ""
+	return ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil || ballot.Receipt != "" ||
+		ballot.Withheld
 }
 
 // SubmittedBallot contains the raw fields of a submitted ballot form. FormID is the form's hidden UUID. ConsentRound is

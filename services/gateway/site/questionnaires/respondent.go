@@ -194,6 +194,12 @@ func (p *respondent) loadSentAnswers(r *site.Request, minSequence uint64) error 
 		return nil
 	}
 
+	if p.isParticipant {
+		if mayRead, err := r.API.ReadsOwnAnswers(r.Context(), r.InitiativeOf(p.view.Id), p.view.Id); !mayRead {
+			return err
+		}
+	}
+
 	// The words are the respondent's own, so they come back as typed.
 	response, err := rpc.OwnAnswers.Unredacted(audience.ForProgram(r.Context()), r.API, &apiv1.OwnAnswersRequest{
 		Workspace: p.workspace, Questionnaire: p.view.Id, Respondent: p.id, AtLeastSequence: minSequence,

@@ -139,6 +139,16 @@ test("When whoever leads is gone, those present give the lead to one of them, fo
   await leads(bruno.page).waitFor();
   const { lead } = await view();
   assert.deepEqual([lead.participant, lead.changes.at(-1).agreed, lead.changes.at(-1).present], [bruno.participant, 3, 4]);
+  // A stand-in reads who waits with a new phone, and cannot let them in.
+  const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative, session });
+  const newPhone = await browser.newContext();
+  await tavolo.callAs(newPhone, "AccountService/AskBack", { secret, name: "Elio" });
+  await sees(bruno.page, "Tu non puoi dare la conferma");
+  assert.equal(await bruno.page.getByLabel("Scegli la persona").count(), 0);
+  await photograph(bruno.page, "back-stand-in");
+  const { returning } = await tavolo.call("AccountService/ListGrants", { workspace, initiative });
+  await tavolo.call("AccountService/ConfirmReturn", { workspace, initiative, returnId: returning[0].returnId });
+  await newPhone.close();
   // She is back: one tap, and it is hers again.
   await giulia.context.setOffline(false);
   giulia.page = await open(giulia.context, tavolo.base, path, "it");
@@ -190,7 +200,7 @@ test("Who comes in finds six words behind one line, and with them is the same pe
   await Promise.all([old.close(), fresh.close()]);
 });
 
-test("Without words whoever leads says who somebody is, and nobody is merged in silence", async () => {
+test("Without words the facilitator confirms a person, whose own phone names her until it is read", async (t) => {
   const { giulia, elio } = people;
   elio.page = await open(elio.context, tavolo.base, path, "it", []);
   const { code } = await tavolo.call("AccountService/Invite", { workspace, initiative, session });
@@ -202,7 +212,7 @@ test("Without words whoever leads says who somebody is, and nobody is merged in 
   await anew.getByRole("button", { name: "Non ho le parole" }).click();
   await anew.locator("#back-name").fill("Elio");
   await anew.getByRole("button", { name: "Chiedi a chi facilita" }).click();
-  await sees(anew, "chi facilita l'incontro deve dire chi sei");
+  await sees(anew, "chi facilita il gruppo deve dire chi sei");
   await photograph(anew, "back-waiting");
   await sees(giulia.page, "Elio dice di essere già di questo gruppo");
   await photograph(giulia.page, "back-confirm");
@@ -210,11 +220,25 @@ test("Without words whoever leads says who somebody is, and nobody is merged in 
   await giulia.page.getByRole("listitem").filter({ has: giulia.page.getByLabel("Scegli la persona") }).getByRole("button", { name: "È la stessa persona" }).click();
   await sees(anew, "Ciao Elio, sei di nuovo al tuo posto.");
   assert.ok(anew.url().endsWith(path), anew.url());
+  await turn(anew, "/me");
+  await sees(anew, "Qui non si vede");
+  await anew.getByText("Perché qui alcune cose non si vedono?").click();
+  await photograph(anew, "me-admitted");
+  await inspect(anew, "it", (m) => t.diagnostic(m));
   await sees(elio.page, "Un altro dispositivo è entrato come te");
+  await sees(elio.page, "Giulia ha fatto entrare un dispositivo a tuo nome");
+  await photograph(elio.page, "device-admitted");
   await elio.page.getByRole("button", { name: "Non sono io: fallo uscire" }).click();
   await until("the other one to be out", async () => {
     const r = await fresh.request.post(`${tavolo.base}/tavolo.api.v1.AccountService/GetMe`, { headers: { Origin: tavolo.base }, data: {} });
     return !(await r.json()).account;
   });
+  await elio.page.reload();
+  const notice = elio.page.getByText("Giulia ha fatto entrare un dispositivo a tuo nome");
+  await notice.waitFor();
+  await photograph(elio.page, "admission-notice");
+  await inspect(elio.page, "it", (m) => t.diagnostic(m));
+  await press(elio.page, "Va bene");
+  await notice.waitFor({ state: "detached" });
   await fresh.close();
 });

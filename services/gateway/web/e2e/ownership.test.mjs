@@ -217,6 +217,7 @@ test("A person with two browsers has one vote and one answer about a day, and sa
   const twice = lead.getByRole("listitem").filter({ hasText: /Ada.* e ada.*: è la stessa persona\?/ });
   await press(twice, "È la stessa persona");
   await becomes(async () => (await call("GetDecision", { decision })).ballots.length, 1, "one person has one vote");
+  await press(wall, "Sì, ero io"); // until then Ada's first browser does not read this one's ballot
   await press(ada, "Sì, ero io");
   await press(card(ada, question), "Vale «Contro»");
   await card(ada, question).getByText("Il tuo voto è registrato: Contro.").waitFor();

@@ -2,7 +2,7 @@
 import { signal } from "@preact/signals";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type {
-  AskBackRequestJson, AskToBeForgottenRequestJson, ForgetPersonRequestJson, ForgetPersonResponseJson, StayRequestJson, BecomeParticipantRequestJson, ComeBackRequestJson, ConfirmReturnRequestJson, ConfirmReturnResponseJson, KnowDeviceRequestJson, MakeWayBackRequestJson, WayBackJson, EnterRequestJson, GetMeRequestJson, InvitationMadeJson, InvitationViewJson, InviteRequestJson, ListDevicesRequestJson,
+  AskBackRequestJson, DismissAdmissionRequestJson, AskToBeForgottenRequestJson, ForgetPersonRequestJson, ForgetPersonResponseJson, StayRequestJson, BecomeParticipantRequestJson, ComeBackRequestJson, ConfirmReturnRequestJson, ConfirmReturnResponseJson, KnowDeviceRequestJson, MakeWayBackRequestJson, WayBackJson, EnterRequestJson, GetMeRequestJson, InvitationMadeJson, InvitationViewJson, InviteRequestJson, ListDevicesRequestJson,
   ListDevicesResponseJson, ListGrantsRequestJson, ListGrantsResponseJson, ListInvitationsRequestJson, ListInvitationsResponseJson,
   LookAtInvitationRequestJson, MeViewJson, RenameRequestJson, RevokeInvitationRequestJson, SetGrantRequestJson, SignOutRequestJson,
   SwitchPersonRequestJson, MergeSeatsRequestJson, MergeSeatsResponseJson, SplitSeatsRequestJson, KnowSeatRequestJson, GetNewsRequestJson, AskForNewsRequestJson, StopNewsRequestJson, NewsViewJson,
@@ -62,6 +62,7 @@ interface Questions {
   "AccountService/ComeBack": [ComeBackRequestJson, MeViewJson];
   "AccountService/AskBack": [AskBackRequestJson, MeViewJson];
   "AccountService/ConfirmReturn": [ConfirmReturnRequestJson, ConfirmReturnResponseJson];
+  "AccountService/DismissAdmission": [DismissAdmissionRequestJson, MeViewJson];
   "AccountService/KnowDevice": [KnowDeviceRequestJson, MeViewJson];
   "AccountService/MergeSeats": [MergeSeatsRequestJson, MergeSeatsResponseJson];
   "AccountService/SplitSeats": [SplitSeatsRequestJson, MergeSeatsResponseJson];

@@ -112,6 +112,9 @@ func (db *DB) prepare(ctx context.Context) error {
 	if err := db.Exec(ctx, addedTablesSchema); err != nil {
 		return err
 	}
+	if err := db.Write(ctx, Conn.convertEarlierAdmissions); err != nil {
+		return fmt.Errorf("convert earlier cards and confirmations: %w", err)
+	}
 	return db.DeleteExpiredDevices(ctx)
 }
 

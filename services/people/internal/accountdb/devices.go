@@ -149,7 +149,11 @@ func (db *DB) DeleteExpiredDevices(ctx context.Context) error {
 	}
 
 	return db.ChangeAccess(ctx, func(tx *Tx) error {
-		return tx.Exec(`DELETE FROM device WHERE since < ? OR seen < CASE WHEN shared THEN ? ELSE ? END`,
+		err := tx.Exec(`DELETE FROM device WHERE since < ? OR seen < CASE WHEN shared THEN ? ELSE ? END`,
 			db.Ago(maxDeviceAge), db.Ago(maxSharedDeviceIdle), db.Ago(maxPersonalDeviceIdle))
+		if err != nil {
+			return err
+		}
+		return tx.deleteUnusedHolders()
 	})
 }

@@ -321,3 +321,60 @@ CREATE TABLE IF NOT EXISTS questionnaire_draft (
 	saved      INTEGER NOT NULL,
 	PRIMARY KEY (account, workspace, initiative, id)
 ) STRICT;
+
+-- Cards and confirmations (admission), what each gives (admission_place), and what descends from it (admitted).
+CREATE TABLE IF NOT EXISTS admission (
+	id          TEXT PRIMARY KEY,  -- UUIDv7
+	account     TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	how         INTEGER NOT NULL,  -- Returned
+	admitted_by TEXT,              -- account; '': the operator; NULL: not known
+	everywhere  INTEGER NOT NULL,  -- 1: it gives all groups and rights
+	created     INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS admission_by_account ON admission (account);
+
+CREATE TABLE IF NOT EXISTS admission_place (
+	admission  TEXT NOT NULL REFERENCES admission (id) ON DELETE CASCADE,
+	workspace  TEXT NOT NULL,
+	initiative TEXT NOT NULL,      -- '': the whole workspace
+	may        INTEGER NOT NULL,   -- the highest grant
+	PRIMARY KEY (admission, workspace, initiative)
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS admitted (
+	account   TEXT NOT NULL,
+	holder    TEXT NOT NULL,       -- Holder
+	admission TEXT NOT NULL REFERENCES admission (id) ON DELETE CASCADE,
+	PRIMARY KEY (account, holder, admission)
+) STRICT, WITHOUT ROWID;
+
+-- Merges that a facilitator made.
+CREATE TABLE IF NOT EXISTS merge_notice (
+	workspace   TEXT NOT NULL,
+	initiative  TEXT NOT NULL,
+	participant TEXT NOT NULL,
+	id          TEXT NOT NULL,
+	merged_by   TEXT NOT NULL,     -- account; '': the operator, or not known
+	PRIMARY KEY (workspace, initiative, participant),
+	FOREIGN KEY (workspace, initiative, participant) REFERENCES merged (workspace, initiative, participant)
+		ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS dismissed (
+	account TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	notice  TEXT NOT NULL,         -- id of an admission, a merge_notice or a new device
+	device  TEXT NOT NULL,         -- '': on all devices
+	PRIMARY KEY (account, notice, device)
+) STRICT, WITHOUT ROWID;
+
+-- The secrets that a device entered last, although it may not read the person's other secrets.
+CREATE TABLE IF NOT EXISTS entered_secret (
+	secret BLOB PRIMARY KEY,       -- keyed hash of its name
+	device TEXT NOT NULL REFERENCES device (id) ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS entered_secret_by_device ON entered_secret (device);
+
+-- The conversions of earlier versions' rows that are done.
+CREATE TABLE IF NOT EXISTS converted (
+	name TEXT PRIMARY KEY
+) STRICT, WITHOUT ROWID;

@@ -92,6 +92,16 @@ func (c Conn) SetGrantExpiry(m Membership, expiresAt int64) error {
 		ON CONFLICT DO UPDATE SET ends = excluded.ends`, m.Account, m.Workspace, m.Initiative, expiresAt)
 }
 
+// hasSilentSecond is an SQL condition on membership and merged: a facilitator merged another account into this seat, and
+// that account has not agreed.
+const hasSilentSecond = `EXISTS (SELECT 1 FROM merged AS pair
+	JOIN merge_notice USING (workspace, initiative, participant)
+	JOIN membership AS other USING (workspace, initiative, participant)
+	WHERE pair.workspace = membership.workspace AND pair.initiative = membership.initiative
+		AND pair.first = coalesce(merged.first, membership.participant) AND other.account <> membership.account
+		AND NOT EXISTS (SELECT 1 FROM dismissed
+			WHERE dismissed.account = other.account AND notice = merge_notice.id AND dismissed.device = ''))`
+
 // ActiveMemberships returns the memberships of an account, except those in which it is blocked.
 //
 // A person who joined twice has an original and a duplicate participant id, which can be merged. If the account has the
@@ -105,21 +115,22 @@ func (c Conn) ActiveMemberships(account string) ([]*apiv1.Membership, error) {
 	// "known" is set when the person confirms the merge. After a day (LimitedRightsFor), a merge counts as confirmed.
 	query := c.Query(`SELECT workspace, initiative, coalesce(first, participant), may,
 			CASE WHEN first IS NULL THEN '' ELSE participant END AS second_participant,
-			coalesce(NOT known AND merged.created > ?, 0) AS is_unconfirmed, ends
+			coalesce(NOT known AND merged.created > ?, 0) AS is_unconfirmed, ends,
+			coalesce(NOT known, 0) AS secrets_withheld, `+hasSilentSecond+`
 		FROM membership LEFT JOIN merged USING (workspace, initiative, participant)
 		LEFT JOIN right_term USING (account, workspace, initiative)
 		WHERE account = ? AND may > 0 ORDER BY workspace, initiative`, c.db.Ago(LimitedRightsFor), account)
 
 	return sqlq.Messages(query, func(row *sql.Rows, m *apiv1.Membership) error {
-		return row.Scan(
-			&m.Workspace, &m.Initiative, &m.Participant, &m.Grant, &m.Second, &m.Unconfirmed, sqlq.Time(&m.EndsAt))
+		return row.Scan(&m.Workspace, &m.Initiative, &m.Participant, &m.Grant, &m.Second, &m.Unconfirmed,
+			sqlq.Time(&m.EndsAt), &m.SecretsWithheld, &m.SecondWithheld)
 	})
 }
 
 // FormerMemberships returns the memberships that the account lost by being blocked as a participant. A block is stored
-// as permission level ("may") 0. For a person who joined twice, the column "first" has the original participant id.
+// as permission level ("may") 0. After a confirmed merge, the column "first" has the original participant id.
 func (c Conn) FormerMemberships(account string) ([]*apiv1.Membership, error) {
-	query := c.Query(`SELECT workspace, initiative, coalesce(first, participant)
+	query := c.Query(`SELECT workspace, initiative, iif(known, first, participant)
 		FROM membership LEFT JOIN merged USING (workspace, initiative, participant)
 		WHERE account = ? AND may = 0 AND participant <> '' ORDER BY workspace, initiative`, account)
 

@@ -40,5 +40,8 @@ func Endpoints(db *accountdb.DB, loginLabel string, viewFillers ...ViewFiller) [
 
 		bus.Handle(peoplecall.SetMerged, merges.replace),
 		bus.Handle(peoplecall.ConfirmSeat, merges.confirm),
+
+		bus.Handle(peoplecall.NoteSecrets, enteredSecrets{db}.note),
+		bus.Handle(peoplecall.EnteredSecrets, enteredSecrets{db}.find),
 	}
 }

@@ -66,8 +66,26 @@ func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*
 		}
 	}
 
-	resp.Memberships, err = d.db.Read(ctx).ActiveMemberships(resp.Account)
-	return resp, err
+	if resp.Account == "" {
+		return resp, nil
+	}
+	return resp, addRights(d.db.Read(ctx), resp)
+}
+
+func addRights(conn accountdb.Conn, identity *peoplev1.IdentifyResponse) error {
+	scope, err := conn.Scope(identity.Account, accountdb.DeviceHolder(identity.Device))
+	if err != nil {
+		return err
+	}
+	memberships, err := conn.ActiveMemberships(identity.Account)
+	if err != nil {
+		return err
+	}
+
+	identity.Memberships = scope.Restrict(memberships)
+	identity.Administers = identity.Administers && scope.HasAllRights()
+	identity.NotesSecrets, err = conn.SharesSeat(identity.Account)
+	return err
 }
 
 // signOutIdlePerson signs the current person out of a shared device, unless there was activity after lastUse.
@@ -149,6 +167,9 @@ func (d devices) list(ctx context.Context, req *peoplev1.DevicesRequest) (*apiv1
 		return row.Scan(&device.Id, &device.Here, &device.Kind, &device.Shared,
 			sqlq.Time(&device.Since), sqlq.Time(&device.SeenAt), &device.Returned)
 	})
+	if err != nil {
+		return nil, err
+	}
 
-	return &apiv1.ListDevicesResponse{Devices: personDevices}, err
+	return &apiv1.ListDevicesResponse{Devices: personDevices}, d.db.Read(ctx).AddAdmissions(req.Account, personDevices)
 }

@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/sha256"
 	"time"
 
@@ -114,6 +115,15 @@ func (e *acceptInvitationRequest) acceptFirstTime(requestIDHash []byte, now time
 		return err
 	}
 
+	// A retry can sign a new device in, which would not have this device's limit. So it must not find the request.
+	scope, err := e.tx.Scope(account, accountdb.DeviceHolder(e.resp.Device))
+	if err != nil {
+		return err
+	}
+	if scope.IsAdmitted() {
+		requestIDHash = []byte(rand.Text())
+	}
+
 	return e.tx.Exec(`INSERT INTO entry (id, invitation, account, device, created) VALUES (?, ?, ?, ?, ?)`,
 		requestIDHash, e.invitation.id, account, e.resp.Device, now.Unix())
 }
@@ -175,6 +185,9 @@ func (e *acceptInvitationRequest) addMembership(account string) (isNew bool, err
 	if err := checkNotBlocked(e.tx, member, e.invitation.grant); err != nil {
 		return false, err
 	}
+	if err := e.tx.WidenScope(e.device.ID, member, e.invitation.grant); err != nil {
+		return false, err
+	}
 
 	if member.Initiative != "" && max(member.Grant, e.invitation.grant) >= apiv1.Grant_GRANT_TAKE_PART {
 		if err := e.enrolments.makeParticipant(e.ctx, e.tx, &member, e.signUpForm); err != nil {
@@ -202,6 +215,9 @@ func (e *acceptInvitationRequest) addExtraWorkspaces(account string) error {
 		}
 		if member.Blocked() {
 			continue
+		}
+		if err := e.tx.WidenScope(e.device.ID, member, e.invitation.grant); err != nil {
+			return err
 		}
 		if err := e.raiseGrant(member); err != nil {
 			return err

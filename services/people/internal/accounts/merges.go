@@ -19,8 +19,8 @@ import (
 //
 //	set_merged ──► both accounts are notified ──know_seat, sent by the first account──► confirmed
 //
-// Until the merge is confirmed, and for a day at most, the second account cannot replace ballots that the first account
-// cast (services/gateway/rpc/newdevice.go).
+// A facilitator could hold either account. So each reads the other's secrets only once the other has agreed. Until the
+// first has, and for a day at most, the second cannot replace its ballots (services/gateway/rpc/newdevice.go).
 
 // merges handles the requests about merged participants, that is, two participants who are the same person.
 type merges struct{ db *accountdb.DB }
@@ -47,6 +47,14 @@ func (m merges) replace(ctx context.Context, req *peoplev1.SetMergedRequest) (*p
 				return err
 			}
 			tx.Announce(devices...)
+
+			// While two seats are apart, no note says that another device has replaced a secret.
+			err = tx.Exec(`DELETE FROM entered_secret WHERE device IN (SELECT device FROM device_person
+				JOIN membership USING (account) WHERE workspace = ? AND initiative = ? AND participant = ?)`,
+				req.Workspace, req.Initiative, participant)
+			if err != nil {
+				return err
+			}
 		}
 
 		return nil
@@ -91,14 +99,7 @@ func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (affecte
 
 		affected[duplicate], affected[original] = true, true
 
-		// The column "known" means confirmed. It is set at once if the merge is proved, or if the original participant
-		// has no account that could confirm it.
-		err := tx.Exec(`INSERT INTO merged (workspace, initiative, participant, first, created, known)
-			VALUES (?1, ?2, ?3, ?4, ?5,
-				?6 OR NOT EXISTS (SELECT 1 FROM membership WHERE workspace = ?1 AND initiative = ?2 AND participant = ?4))
-			ON CONFLICT DO UPDATE SET known = max(known, excluded.known)`,
-			req.Workspace, req.Initiative, duplicate, original, m.db.Now().Unix(), isProved)
-		if err != nil {
+		if err := m.insert(tx, req, duplicate, isProved); err != nil {
 			return nil, err
 		}
 	}
@@ -106,55 +107,96 @@ func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (affecte
 	return affected, nil
 }
 
-// confirm records that a person who joined a group twice recognizes the duplicate participant as themselves. req.Seat
-// identifies the duplicate. req.Account must be the account of the original participant.
-//
-// It fails with account/person-unknown if the two are not merged, and with account/device-new if the requesting device
-// has limited rights.
+func (m merges) insert(tx *accountdb.Tx, req *peoplev1.SetMergedRequest, duplicate string, isProved bool) error {
+	// The column "known" means confirmed. It is set at once if the merge is proved, or if the seat has no account that
+	// could confirm it.
+	err := tx.Exec(`INSERT INTO merged (workspace, initiative, participant, first, created, known)
+		VALUES (?1, ?2, ?3, ?4, ?5, ?6 OR NOT EXISTS (SELECT 1 FROM membership
+			LEFT JOIN merged USING (workspace, initiative, participant)
+			WHERE workspace = ?1 AND initiative = ?2 AND coalesce(first, participant) = ?4))
+		ON CONFLICT DO UPDATE SET known = max(known, excluded.known)`,
+		req.Workspace, req.Initiative, duplicate, req.Merged[duplicate], m.db.Now().Unix(), isProved)
+	switch {
+	case err != nil:
+		return err
+	case isProved:
+		return tx.Exec(`DELETE FROM merge_notice WHERE workspace = ? AND initiative = ? AND participant = ?`,
+			req.Workspace, req.Initiative, duplicate)
+	}
+
+	return tx.Exec(`INSERT OR REPLACE INTO merge_notice (workspace, initiative, participant, id, merged_by)
+		VALUES (?, ?, ?, ?, ?)`, req.Workspace, req.Initiative, duplicate, accountdb.NewID(), req.By)
+}
+
+// mergesOfAccount is an SQL source with each merge (pair) into a seat of the account ?1. otherSeat is the participant
+// whom the account is asked about.
+const mergesOfAccount, otherSeat = `membership AS own
+	LEFT JOIN merged AS own_merge USING (workspace, initiative, participant)
+	JOIN merged AS pair ON own.account = ?1 AND pair.workspace = own.workspace AND pair.initiative = own.initiative
+		AND pair.first = coalesce(own_merge.first, own.participant)
+	LEFT JOIN merge_notice ON merge_notice.workspace = pair.workspace AND merge_notice.initiative = pair.initiative
+		AND merge_notice.participant = pair.participant`,
+	`iif(pair.participant = own.participant, pair.first, pair.participant)`
+
+// confirm records that a person who joined a group twice recognizes the participant req.Seat as themselves. On a device
+// that another person let in, it only ends the notice there. It fails with account/person-unknown if the two are not
+// merged.
 func (m merges) confirm(ctx context.Context, req *peoplev1.KnowSeatRequest) (*peoplev1.KnowSeatResponse, error) {
+	seat := req.GetSeat()
 	return &peoplev1.KnowSeatResponse{}, m.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		if err := tx.RequireFullRights(req.RequestingDevice(), req.Account); err != nil {
+		var notice, duplicate string
+		var holdsSeat bool
+		err := tx.Query(`SELECT coalesce(merge_notice.id, ''), pair.participant, coalesce(own_merge.known, 1)
+			FROM `+mergesOfAccount+` WHERE own.workspace = ?2 AND own.initiative = ?3 AND `+otherSeat+` = ?4`,
+			req.Account, seat.GetWorkspace(), seat.GetInitiative(), seat.GetParticipant()).
+			ScanOr(decider.Refuse("account/person-unknown"), &notice, &duplicate, &holdsSeat)
+		if err != nil {
+			return err
+		}
+		if err := tx.Dismiss(req.Account, req.RequestingDevice(), notice); err != nil {
 			return err
 		}
 
-		// Mark the merge as confirmed (known = 1), if its original participant ("first") belongs to the account.
-		err := tx.Query(`UPDATE merged SET known = 1 WHERE workspace = ?1 AND initiative = ?2 AND participant = ?3
-			AND first IN (SELECT participant FROM membership WHERE account = ?4 AND workspace = ?1 AND initiative = ?2)
-			RETURNING 1`, req.Seat.GetWorkspace(), req.Seat.GetInitiative(), req.Seat.GetParticipant(), req.Account).
-			RequireRow(decider.Refuse("account/person-unknown"))
+		scope, err := tx.Scope(req.Account, accountdb.DeviceHolder(req.RequestingDevice()))
 		if err != nil {
 			return err
+		}
+		if holdsSeat && !scope.IsAdmitted() {
+			err := tx.Exec(`UPDATE merged SET known = 1 WHERE workspace = ? AND initiative = ? AND participant = ?`,
+				seat.Workspace, seat.Initiative, duplicate)
+			if err != nil {
+				return err
+			}
 		}
 
 		return tx.AnnounceAccount(req.Account)
 	})
 }
 
-func (m merges) listUnconfirmed(conn accountdb.Conn, account string) ([]*apiv1.MergedSeat, error) {
-	// Select the other participant of each unconfirmed merge (NOT known). A row of "merged" links a duplicate (column
-	// "participant") to its original (column "first"). The UNION covers both, because the account may own either.
-	query := conn.Query(`
-		SELECT pair.workspace, pair.initiative, pair.other, pair.is_first, coalesce(account.id, ''), account.name FROM (
-			SELECT merged.workspace, merged.initiative, merged.participant AS other, 0 AS is_first
-			FROM merged JOIN membership AS own USING (workspace, initiative)
-			WHERE own.account = ?1 AND own.participant = merged.first AND NOT known
-			UNION ALL
-			SELECT merged.workspace, merged.initiative, merged.first, 1
-			FROM merged JOIN membership AS own USING (workspace, initiative)
-			WHERE own.account = ?1 AND own.participant = merged.participant AND NOT known
-		) AS pair
-		LEFT JOIN membership AS theirs
-			ON theirs.workspace = pair.workspace AND theirs.initiative = pair.initiative AND theirs.participant = pair.other
-		LEFT JOIN account ON account.id = theirs.account ORDER BY pair.workspace, pair.initiative, pair.other`, account)
+func (m merges) listNotices(conn accountdb.Conn, account, device string) ([]*apiv1.MergedSeat, error) {
+	query := conn.Query(`SELECT pair.workspace, pair.initiative, `+otherSeat+`, pair.participant = own.participant,
+			coalesce(other.id, ''), other.name, coalesce(facilitator.id, ''), facilitator.name
+		FROM `+mergesOfAccount+`
+		LEFT JOIN membership AS theirs ON theirs.workspace = pair.workspace AND theirs.initiative = pair.initiative
+			AND theirs.participant = `+otherSeat+`
+		LEFT JOIN account AS other ON other.id = theirs.account
+		LEFT JOIN account AS facilitator ON facilitator.id = merged_by
+		WHERE merge_notice.id IS NOT NULL AND other.id IS NOT NULL AND NOT `+accountdb.IsDismissed("merge_notice.id")+`
+		ORDER BY 1, 2, 3`, account, device)
 
-	return sqlq.Messages(query, func(row *sql.Rows, other *apiv1.MergedSeat) error {
-		var otherAccount string
-		var encryptedName []byte
-		err := row.Scan(&other.Workspace, &other.Initiative, &other.Participant, &other.First,
-			&otherAccount, &encryptedName)
-		if err == nil && otherAccount != "" {
-			other.Name = m.db.DecryptName(otherAccount, encryptedName)
+	return sqlq.Messages(query, func(row *sql.Rows, seat *apiv1.MergedSeat) error {
+		var other, facilitator string
+		var otherName, facilitatorName []byte
+		err := row.Scan(&seat.Workspace, &seat.Initiative, &seat.Participant, &seat.First,
+			&other, &otherName, &facilitator, &facilitatorName)
+		if err != nil {
+			return err
 		}
-		return err
+
+		seat.Name = m.db.DecryptName(other, otherName)
+		if facilitator != "" {
+			seat.MergedBy = m.db.DecryptName(facilitator, facilitatorName)
+		}
+		return nil
 	})
 }

@@ -3,6 +3,7 @@ package accounts
 import (
 	"context"
 	"database/sql"
+	"slices"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -49,14 +50,7 @@ func (v accountView) get(ctx context.Context, req *peoplev1.MeRequest) (*peoplev
 	if _, err := conn.Query(`SELECT code FROM language WHERE account = ?`, me.Account).Find(&me.Language); err != nil {
 		return nil, err
 	}
-	if me.Memberships, err = conn.ActiveMemberships(me.Account); err != nil {
-		return nil, err
-	}
-	if me.FormerMemberships, err = conn.FormerMemberships(me.Account); err != nil {
-		return nil, err
-	}
-	// If the person joined a group twice, list the duplicates that they still have to confirm.
-	if me.MergedSeats, err = (merges{v.db}).listUnconfirmed(conn, me.Account); err != nil {
+	if err := v.addSeats(conn, req.Device, me); err != nil {
 		return nil, err
 	}
 	for _, fillView := range v.viewFillers {
@@ -67,6 +61,32 @@ func (v accountView) get(ctx context.Context, req *peoplev1.MeRequest) (*peoplev
 
 	resp.Owed, err = enrolments{v.db}.listPendingChanges(conn, me.Account)
 	return resp, err
+}
+
+func (v accountView) addSeats(conn accountdb.Conn, device string, me *apiv1.MeView) error {
+	scope, err := conn.Scope(me.Account, accountdb.DeviceHolder(device))
+	if err != nil {
+		return err
+	}
+
+	if me.Memberships, err = conn.ActiveMemberships(me.Account); err != nil {
+		return err
+	}
+	if me.FormerMemberships, err = conn.FormerMemberships(me.Account); err != nil {
+		return err
+	}
+	if me.MergedSeats, err = (merges{v.db}).listNotices(conn, me.Account, device); err != nil {
+		return err
+	}
+
+	me.Administers = me.Administers && scope.HasAllRights()
+	me.Memberships, me.FormerMemberships = scope.Restrict(me.Memberships), scope.Restrict(me.FormerMemberships)
+	me.MergedSeats = slices.DeleteFunc(me.MergedSeats, func(seat *apiv1.MergedSeat) bool {
+		return !scope.Covers(seat.Workspace, seat.Initiative)
+	})
+
+	me.Admitted, me.Admissions, err = conn.AdmissionNotices(me.Account, device)
+	return err
 }
 
 func (v accountView) setLanguage(

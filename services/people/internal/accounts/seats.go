@@ -49,6 +49,9 @@ func (s enrolments) join(ctx context.Context, req *peoplev1.BecomeRequest) (*peo
 		if err := checkNotBlocked(tx, member, apiv1.Grant_GRANT_TAKE_PART); err != nil {
 			return err
 		}
+		if err := tx.WidenScope(req.Here, member, apiv1.Grant_GRANT_TAKE_PART); err != nil {
+			return err
+		}
 
 		member.Grant = max(member.Grant, apiv1.Grant_GRANT_TAKE_PART)
 		if err := s.makeParticipant(ctx, tx, &member, form); err != nil {

@@ -138,7 +138,7 @@ func TestEveryEncryptedColumnIsWrappedAgain(t *testing.T) {
 
 	// Hashes and public keys are not encrypted.
 	want := []string{
-		"invitation.secret", "invitation.code", "device.token", "entry.id", "icon.secret", "passkey.id",
+		"invitation.secret", "invitation.code", "device.token", "entered_secret.secret", "entry.id", "icon.secret", "passkey.id",
 		"passkey.credential", "passkey_challenge.session", "way_back.secret", "token.secret", "login.person",
 		"login_attempt.browser", "card.secret",
 	}

@@ -103,7 +103,7 @@ func (c *channels) update(ctx context.Context, req *peoplev1.NewsRequest) (*apiv
 		}
 	}
 	if req.Ask != nil {
-		if err := c.add(ctx, req.Account, req.Ask); err != nil {
+		if err := c.add(ctx, req.Account, req.Here, req.Ask); err != nil {
 			return nil, err
 		}
 		c.sender.Wake.send()
@@ -145,7 +145,7 @@ func maskAddress(address string) string {
 
 // add stores a new notification channel for an account. If the account already has a channel with the same address, or
 // the browser is renewing its subscription, add updates the existing channel instead.
-func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNewsRequest) error {
+func (c *channels) add(ctx context.Context, account, device string, form *apiv1.AskForNewsRequest) error {
 	address, err := c.checkAddressAndRateLimit(account, form)
 	if err != nil {
 		return err
@@ -180,10 +180,14 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 		// ("primed") or last message ("told") yet. A browser is confirmed at once, because the person has just allowed
 		// it.
 		if len(duplicateIDs) == 0 {
+			id := accountdb.NewID()
+			if err := tx.Inherit(account, accountdb.DeviceHolder(device), accountdb.ChannelHolder(id)); err != nil {
+				return err
+			}
 			return tx.Exec(`INSERT INTO way
 				(id, account, browser, address, language, asked, confirmed, primed, told, failures, created)
 				VALUES (?1, ?2, ?3, ?4, ?5, 0, CASE WHEN ?3 THEN ?6 ELSE 0 END, 0, 0, 0, ?6)`,
-				accountdb.NewID(), account, isBrowser, encryptedAddress, language, c.db.Now().Unix())
+				id, account, isBrowser, encryptedAddress, language, c.db.Now().Unix())
 		}
 
 		// For an unconfirmed address, clear the flag "asked", so that the confirmation e-mail is sent again.

@@ -91,7 +91,7 @@ func (n *NoticeSender) sendNotices(ctx context.Context, to channel, source *noti
 	if err != nil {
 		return err
 	}
-	noticesByKey, err := source.currentNotices(ctx, to.account, lastTold)
+	noticesByKey, err := source.currentNotices(ctx, to, lastTold)
 	if err != nil {
 		return err // do not continue with a partial list, because syncNotices would delete the missing notices
 	}

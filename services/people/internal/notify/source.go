@@ -36,8 +36,13 @@ func newNoticeSource(db *accountdb.DB, eraser *erasure.Eraser) *noticeSource {
 // currentNotices returns the notices by their key in the database. lastTold has the facts of one of the account's
 // channels.
 func (s *noticeSource) currentNotices(
-	ctx context.Context, account string, lastTold map[string]fact,
+	ctx context.Context, to channel, lastTold map[string]fact,
 ) (map[string]notice, error) {
+	account := to.account
+	scope, err := s.db.Read(ctx).Scope(account, accountdb.ChannelHolder(to.id))
+	if err != nil {
+		return nil, err
+	}
 	memberships, err := s.db.Read(ctx).ActiveMemberships(account)
 	if err != nil {
 		return nil, err
@@ -59,7 +64,7 @@ func (s *noticeSource) currentNotices(
 		}
 	}
 
-	for _, member := range slices.Concat(memberships, formerMemberships) {
+	for _, member := range scope.Restrict(slices.Concat(memberships, formerMemberships)) {
 		if member.Initiative == "" || member.Participant == "" { // only participants of an initiative get notices
 			continue
 		}

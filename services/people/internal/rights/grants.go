@@ -151,5 +151,8 @@ func saveGrant(tx *accountdb.Tx, member accountdb.Membership, grant apiv1.Grant)
 	if err := tx.SaveMembership(member); err != nil {
 		return err
 	}
+	if err := tx.PassOnGrant(member); err != nil {
+		return err
+	}
 	return tx.AnnounceAccount(member.Account)
 }

@@ -12,9 +12,10 @@ import (
 )
 
 // A personal card has recovery words that a facilitator printed for a member. She could use them too, so they do not
-// replace the member's own words, and a device that uses them has limited rights until the member makes new ones.
+// replace the member's own words, and a device that uses them has limited rights until the member makes new ones. Even
+// then it keeps the card's scope (accountdb.Scope).
 //
-//	MakeCard ──► card ──Recover──► limited device ──SetRecoveryWords──► own device; the card and its other devices end
+//	MakeCard ──► card ──Recover──► limited device ──SetRecoveryWords──► the card and its other devices end
 
 // keepCard fails with account/back-beyond-own if the participant has permissions beyond the facilitator's.
 func (r Recovery) keepCard(ctx context.Context, req *peoplev1.KeepCardRequest) (*peoplev1.KeepCardResponse, error) {
@@ -45,6 +46,9 @@ func (r Recovery) keepCard(ctx context.Context, req *peoplev1.KeepCardRequest) (
 		if err := endCard(tx, account); err != nil {
 			return err
 		}
+		if err := admit(tx, accountdb.HolderCard, account, seat, req.By); err != nil {
+			return err
+		}
 
 		return tx.Exec(`INSERT INTO card (account, secret, printed_by, created) VALUES (?, ?, ?, ?)`,
 			account, wordsHash, req.By, r.db.Now().Unix())
@@ -72,6 +76,9 @@ func endCard(tx *accountdb.Tx, account string) error {
 		}
 	}
 
+	if err := tx.Lift(account, accountdb.HolderCard); err != nil {
+		return err
+	}
 	return tx.Exec(`DELETE FROM card WHERE account = ?`, account)
 }
 
@@ -103,7 +110,8 @@ func (r Recovery) signInByCard(
 
 		// The phone may be borrowed. Its owner stays on it, and is not merged with the card's owner.
 		client.Shared = client.Shared || (device.Account != "" && device.Account != account)
-		if resp, err = signInAs(r.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_CARD); err != nil {
+		resp, err = signInAs(r.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_CARD, accountdb.HolderCard)
+		if err != nil {
 			return err
 		}
 

@@ -154,6 +154,10 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 			}
 		}
 
+		if err := admit(tx, accountdb.HolderConfirmation, account, answer, facilitator); err != nil {
+			return err
+		}
+
 		resp.LeftBehind, err = r.signInRequester(tx, requestingDevice, account)
 		return err
 	})
@@ -164,12 +168,20 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 	return resp, err
 }
 
+func admit(tx *accountdb.Tx, holder accountdb.Holder, account string, seat *apiv1.ConfirmReturnRequest, by string) error {
+	member, err := tx.Membership(account, seat.Workspace, seat.Initiative)
+	if err != nil {
+		return err
+	}
+	return tx.Admit(holder, member, by)
+}
+
 // checkMayConfirm checks that a user may approve another person's account recovery. approver is that user's account,
 // usually a facilitator's. approval names the participant to recover. checkMayConfirm returns that participant's
 // account, or "" if there is none.
 //
-// The approver needs at least the account's permissions in every group, or the error is account/back-beyond-own.
-// Otherwise an approver could give a friend access to a more privileged account.
+// The approver must lead each of the account's groups with no lower permission, or the error is account/back-beyond-own.
+// The new device gets only this group, but after a day it can sign the person's other devices out.
 func checkMayConfirm(tx *accountdb.Tx, approver string, approval *apiv1.ConfirmReturnRequest) (string, error) {
 	if approval.Participant == "" {
 		return "", nil
@@ -197,14 +209,8 @@ func checkMayConfirm(tx *accountdb.Tx, approver string, approval *apiv1.ConfirmR
 	}
 
 	for _, personMembership := range personMemberships {
-		requiredGrant := personMembership.Grant
-		workspace, initiative := personMembership.Workspace, personMembership.Initiative
-		// In the request's own group, an ordinary member who leads the meeting may approve. In the person's other
-		// groups, the approver needs the facilitator permission.
-		if workspace != approval.Workspace || initiative != approval.Initiative {
-			requiredGrant = max(requiredGrant, apiv1.Grant_GRANT_FACILITATE)
-		}
-		if !hasGrant(approverMemberships, workspace, initiative, requiredGrant) {
+		requiredGrant := max(personMembership.Grant, apiv1.Grant_GRANT_FACILITATE)
+		if !hasGrant(approverMemberships, personMembership.Workspace, personMembership.Initiative, requiredGrant) {
 			return "", decider.Refuse("account/back-beyond-own")
 		}
 	}
@@ -250,7 +256,8 @@ func (r Recovery) signInRequester(
 	if err != nil {
 		return nil, err
 	}
-	resp, err := signInAs(r.db, tx, device, accountdb.Client{}, account, apiv1.Returned_RETURNED_CONFIRMED)
+	resp, err := signInAs(r.db, tx, device, accountdb.Client{}, account, apiv1.Returned_RETURNED_CONFIRMED,
+		accountdb.HolderConfirmation)
 	if err != nil {
 		return nil, err
 	}

@@ -104,7 +104,8 @@ func (r Recovery) signInByIcon(
 		}
 
 		client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind}
-		if resp, err = signInAs(r.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_ICON); err != nil {
+		browser := accountdb.DeviceHolder(iconDeviceID)
+		if resp, err = signInAs(r.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_ICON, browser); err != nil {
 			return err
 		}
 

@@ -47,6 +47,7 @@ var lookupByLogin = secretLookup{
 	query:      `SELECT account FROM login WHERE person = ?`,
 	errUnknown: decider.Refuse("account/login-unknown"),
 	method:     apiv1.Returned_RETURNED_BY_LOGIN,
+	proof:      accountdb.HolderLogin,
 }
 
 // Login configures the department's OpenID Connect provider.
@@ -207,7 +208,8 @@ func (l logins) finish(ctx context.Context, req *peoplev1.UseLoginRequest) (*peo
 
 	if accountToLink != "" {
 		// The person stays signed in on the requesting device.
-		return &peoplev1.ComeBackResponse{Device: req.RequestingDevice()}, l.link(ctx, accountToLink, subjectHash)
+		device := req.RequestingDevice()
+		return &peoplev1.ComeBackResponse{Device: device}, l.link(ctx, accountToLink, device, subjectHash)
 	}
 
 	client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind}
@@ -267,11 +269,14 @@ func (l logins) checkAuthTime(token *oidc.IDToken, begunAt time.Time) error {
 }
 
 // link fails with account/login-taken if the identity is linked to another account.
-func (l logins) link(ctx context.Context, account string, subjectHash []byte) error {
+func (l logins) link(ctx context.Context, account, device string, subjectHash []byte) error {
 	return l.db.Write(ctx, func(tx accountdb.Conn) error {
 		err := tx.Query(`SELECT 1 FROM login WHERE person = ? AND account <> ?`, subjectHash, account).
 			RequireNoRow(decider.Refuse("account/login-taken"))
 		if err != nil {
+			return err
+		}
+		if err := tx.Inherit(account, accountdb.DeviceHolder(device), accountdb.HolderLogin); err != nil {
 			return err
 		}
 

@@ -270,7 +270,7 @@ func (p passkeys) signIn(
 	}
 
 	client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Said.Shared}
-	return signInAs(p.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_PASSKEY)
+	return signInAs(p.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_PASSKEY, accountdb.HolderPasskeys)
 }
 
 func (p passkeys) create(tx *accountdb.Tx, challenge answeredChallenge, req *peoplev1.UsePasskeyRequest) error {
@@ -280,6 +280,12 @@ func (p passkeys) create(tx *accountdb.Tx, challenge answeredChallenge, req *peo
 	}
 	if err := p.checkMayAdd(tx.Conn, req.RequestingDevice(), owner); err != nil {
 		return err
+	}
+	if len(owner.passkeys) == 0 {
+		err := tx.Inherit(req.Account, accountdb.DeviceHolder(req.RequestingDevice()), accountdb.HolderPasskeys)
+		if err != nil {
+			return err
+		}
 	}
 
 	registration, err := protocol.ParseCredentialCreationResponseBytes(challenge.response)

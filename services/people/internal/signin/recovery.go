@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/hex"
+	"slices"
 
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/sqlq"
@@ -31,6 +32,7 @@ var lookupByRecoveryWords = secretLookup{
 	query:      `SELECT account FROM way_back WHERE secret = ?`,
 	errUnknown: decider.Refuse("account/words-unknown"),
 	method:     apiv1.Returned_RETURNED_BY_WORDS,
+	proof:      accountdb.HolderWords,
 }
 
 // Recovery signs people in on a new device. They prove who they are with a recovery passphrase, with a facilitator's
@@ -52,6 +54,7 @@ func (r Recovery) Endpoints() []bus.Endpoint {
 		bus.Handle(peoplecall.ListRecoveries, r.ListRequests),
 		bus.Handle(peoplecall.ConfirmRecovery, r.confirm),
 		bus.Handle(peoplecall.ApproveDevice, r.approveDevice),
+		bus.Handle(peoplecall.DismissAdmission, r.dismissAdmission),
 	}
 }
 
@@ -88,6 +91,10 @@ func (r Recovery) setRecoveryWords(
 		if err := replaceCard(tx, req.Account, req.RequestingDevice()); err != nil {
 			return err
 		}
+		err = tx.Inherit(req.Account, accountdb.DeviceHolder(req.RequestingDevice()), accountdb.HolderWords)
+		if err != nil {
+			return err
+		}
 
 		return tx.Exec(`INSERT INTO way_back (account, secret, created) VALUES (?, ?, ?)`,
 			req.Account, wordsHash, r.db.Now().Unix())
@@ -114,17 +121,47 @@ func (r Recovery) recover(ctx context.Context, req *peoplev1.ComeBackRequest) (*
 	return lookupByRecoveryWords.signIn(ctx, r.db, wordsHash, req.Token, client)
 }
 
-// approveDevice records that a person knows a newly signed-in device (req.Device) as their own. The person approves it
-// from another device. It fails with account/device-new if the approving device has limited
-// rights itself, and with account/device-unknown if req.Device has no such sign-in.
+// approveDevice records that a person knows a newly signed-in device (req.Device) as their own. If they say so on a
+// device that no other person let in, the new one gets their whole account. It fails with account/device-new if the
+// approving device has limited rights itself, and with account/device-unknown if req.Device has no such sign-in.
 func (r Recovery) approveDevice(ctx context.Context, req *peoplev1.KnowRequest) (*peoplev1.KnowResponse, error) {
 	return &peoplev1.KnowResponse{}, r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		if err := tx.RequireFullRights(req.RequestingDevice(), req.Account); err != nil {
 			return err
 		}
-		// Mark the sign-in as approved (known = 1). The table "returned" has a row for each sign-in on a new device.
-		return tx.Query(`UPDATE returned SET known = 1 WHERE device = ? AND account = ? RETURNING 1`,
-			req.Device, req.Account).RequireRow(decider.Refuse("account/device-unknown"))
+		err := tx.Query(`SELECT 1 FROM returned WHERE device = ? AND account = ?`, req.Device, req.Account).
+			RequireRow(decider.Refuse("account/device-unknown"))
+		if err != nil {
+			return err
+		}
+
+		approver, err := tx.Scope(req.Account, accountdb.DeviceHolder(req.RequestingDevice()))
+		if err != nil {
+			return err
+		}
+		if approver.IsAdmitted() {
+			return tx.Dismiss(req.Account, req.RequestingDevice(), req.Device)
+		}
+
+		tx.Announce(req.Device)
+		if err := tx.Lift(req.Account, accountdb.DeviceHolder(req.Device)); err != nil {
+			return err
+		}
+		return tx.Exec(`UPDATE returned SET known = 1 WHERE device = ? AND account = ?`, req.Device, req.Account)
+	})
+}
+
+// dismissAdmission changes nothing if the device shows no such notice.
+func (r Recovery) dismissAdmission(
+	ctx context.Context, req *peoplev1.DismissRequest,
+) (*peoplev1.DismissResponse, error) {
+	return &peoplev1.DismissResponse{}, r.db.Write(ctx, func(tx accountdb.Conn) error {
+		_, notices, err := tx.AdmissionNotices(req.Account, req.Here)
+		isShown := slices.ContainsFunc(notices, func(notice *apiv1.Admission) bool { return notice.Id == req.Admission })
+		if err != nil || !isShown {
+			return err
+		}
+		return tx.Dismiss(req.Account, req.Here, req.Admission)
 	})
 }
 
@@ -174,8 +211,14 @@ func devicesToApprove(conn accountdb.Conn, account, approvingDevice string) ([]*
 		FROM returned JOIN device ON device.id = device JOIN device_person USING (device, account)
 		WHERE returned.account = ?1 AND NOT known AND device <> ?2 AND NOT EXISTS (SELECT 1 FROM returned AS own
 			WHERE own.device = ?2 AND own.account = returned.account AND own.created >= returned.created)
+			AND NOT `+accountdb.IsDismissed("returned.device")+`
 		ORDER BY returned.created`, account, approvingDevice)
-	return sqlq.Messages(query, func(row *sql.Rows, d *apiv1.Device) error {
+	devices, err := sqlq.Messages(query, func(row *sql.Rows, d *apiv1.Device) error {
 		return row.Scan(&d.Id, &d.Kind, &d.Shared, sqlq.Time(&d.Since), &d.Returned)
 	})
+	if err != nil {
+		return nil, err
+	}
+
+	return devices, conn.AddAdmissions(account, devices)
 }

@@ -127,7 +127,8 @@ func TestWithoutWordsWhoeverLeadsSaysWhoSomebodyIs(t *testing.T) {
 	WantEqual(t, "account after a mere check", s.Identify("new").Account, "")
 
 	NoError(t, confirm(s, elena, device, Pseudonym(dina), false))
-	confirmed := wantSecondDevice(s, "new", dina)
+	confirmed := s.Identify("new")
+	WantEqual(t, "account on the confirmed device", confirmed.Account, dina.Account)
 	WantEqual(t, "the confirmed device has limited rights", confirmed.LetIn, true)
 	WantEqual(t, "its request", s.Me(device).AskedBack, nil)
 	wantWaiting(s, "orari", nil)
@@ -160,7 +161,6 @@ func TestConfirmationNeedsTheSamePermissions(t *testing.T) {
 	s, elena, dina := StartWithGroup(t)
 	device := OK(requestRecovery(s, "link", "Elena", "new"))(t)
 
-	// Dina may lead a single meeting. She can then confirm participants, but not the facilitator of the initiative.
 	WantCode(t, confirm(s, dina, device, Pseudonym(elena), false), "account/back-beyond-own")
 
 	// Dina now also belongs to a group that Elena does not lead. Giulia administers everything.
@@ -208,7 +208,7 @@ func TestConfirmedParticipantWithoutAccountGetsTheSeat(t *testing.T) {
 
 	NoError(t, confirm(s, elena, device, seat, false))
 	WantEqual(t, "memberships", s.Identify("new").Memberships,
-		[]*apiv1.Membership{{Workspace: "dsm", Initiative: "orari", Participant: seat, Grant: TakePart}})
+		[]*apiv1.Membership{{Workspace: "dsm", Initiative: "orari", Participant: seat, Grant: TakePart, SecretsWithheld: true}})
 	WantEqual(t, "name", s.Me(device).Name, "Bruno")
 }
 

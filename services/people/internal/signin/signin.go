@@ -12,19 +12,28 @@ import (
 )
 
 // signInAs signs an existing account in on a device, and records the sign-in method, such as a passkey. It marks all of
-// the person's devices with tx.Announce, so that the gateways refresh them.
+// the person's devices with tx.Announce, so that the gateways refresh them. The device gets the scope of proof.
 //
 // If another account was signed in on a personal device, signInAs assumes that both accounts belong to the same person.
 // It removes the previous account from the device, and returns that account's memberships in resp.LeftBehind.
 func signInAs(
 	db *accountdb.DB, tx *accountdb.Tx, device accountdb.Device, client accountdb.Client, account string,
-	method apiv1.Returned,
+	method apiv1.Returned, proof accountdb.Holder,
 ) (*peoplev1.ComeBackResponse, error) {
 	otherDevices, err := tx.SignedInDevices(account)
 	if err != nil {
 		return nil, err
 	}
 	tx.Announce(otherDevices...)
+
+	wasRegistered, err := tx.Query(`SELECT 1 FROM device_person WHERE device = ? AND account = ?`, device.ID, account).
+		Exists()
+	if err == nil && wasRegistered {
+		err = addProof(tx, device.ID, account, method, proof)
+	}
+	if err != nil {
+		return nil, err
+	}
 
 	resp := &peoplev1.ComeBackResponse{Device: device.ID}
 	if device.Account == account {
@@ -33,7 +42,7 @@ func signInAs(
 
 	isPersonal := !device.Shared && !client.Shared
 	if isPersonal && device.Account != "" {
-		if resp.LeftBehind, err = tx.ActiveMemberships(device.Account); err != nil {
+		if resp.LeftBehind, err = ownMemberships(tx, device); err != nil {
 			return nil, err
 		}
 		err := tx.Exec(`DELETE FROM device_person WHERE device = ? AND account = ?`, device.ID, device.Account)
@@ -46,6 +55,11 @@ func signInAs(
 		return nil, err
 	}
 	tx.Announce(resp.Device)
+	if !wasRegistered {
+		if err := tx.Inherit(account, proof, accountdb.DeviceHolder(resp.Device)); err != nil {
+			return nil, err
+		}
+	}
 
 	// A new device needs approval from one of the person's other devices, unless they have no other device.
 	isApprovedAtOnce := len(otherDevices) == 0
@@ -55,11 +69,43 @@ func signInAs(
 		resp.Device, account, method, isApprovedAtOnce, db.Now().Unix())
 }
 
+// addProof never narrows what a device has, so that a card does not limit the member's own phone.
+func addProof(tx *accountdb.Tx, device, account string, method apiv1.Returned, proof accountdb.Holder) error {
+	holder := accountdb.DeviceHolder(device)
+	current, err := tx.Scope(account, holder)
+	if err != nil || !current.IsAdmitted() {
+		return err
+	}
+
+	offered, err := tx.Scope(account, proof)
+	if err != nil {
+		return err
+	}
+	if offered.IsAdmitted() {
+		return tx.AddScope(account, proof, holder)
+	}
+
+	if err := tx.Lift(account, holder); err != nil {
+		return err
+	}
+	return tx.Exec(`UPDATE returned SET how = ? WHERE device = ? AND account = ?`, method, device, account)
+}
+
+// ownMemberships returns nothing for a device that another person let in, because holding it proves no seat.
+func ownMemberships(tx *accountdb.Tx, device accountdb.Device) ([]*apiv1.Membership, error) {
+	scope, err := tx.Scope(device.Account, accountdb.DeviceHolder(device.ID))
+	if err != nil || scope.IsAdmitted() {
+		return nil, err
+	}
+	return tx.ActiveMemberships(device.Account)
+}
+
 // secretLookup finds an account by the hash of a secret.
 type secretLookup struct {
 	query      string // selects the account; its parameter is the hash
 	errUnknown error
 	method     apiv1.Returned
+	proof      accountdb.Holder
 }
 
 func (l secretLookup) signIn(
@@ -75,7 +121,7 @@ func (l secretLookup) signIn(
 			return err
 		}
 
-		resp, err = signInAs(db, tx, device, client, account, l.method)
+		resp, err = signInAs(db, tx, device, client, account, l.method, l.proof)
 		return err
 	})
 

@@ -126,7 +126,7 @@ function Slip({ desk, e, now, own }: SlipProps) {
         ) : recorded ? (
           t("web/chosen-is", { what: said(d, recorded) })
         ) : (
-          t("web/chosen-none-yet")
+          t(own?.withheld ? "web/vote-withheld" : "web/chosen-none-yet")
         )}
       </p>
       {waiting?.refused && (

@@ -75,7 +75,7 @@ export function Voting({ desk }: { desk: Desk }) {
             );
           return (
             <Fragment key={e.participant}>
-              <p class="notice">{t("web/vote-absent")}</p>
+              <p class="notice">{t(ballot?.withheld ? "web/vote-withheld" : "web/vote-absent")}</p>
               {!e.proxy && <Proxied desk={desk} give />}
             </Fragment>
           );

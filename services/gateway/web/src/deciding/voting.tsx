@@ -86,6 +86,7 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
   const [sent, setSent] = useState<Sent | undefined>(undefined), [changing, setChanging] = useState(leave !== undefined), status = useRef<HTMLParagraphElement>(null);
   const recorded = consulted ? { choice: advice ?? "CHOICE_UNSPECIFIED" as Given } : own;
   const stands = standingOf(outbox().unsent.value.filter((u) => u.about === about), shownOf(recorded, sent, answers));
+  const isWithheld = (own as OwnBallotJson | undefined)?.withheld, isDue = stands.is === "none" && !isWithheld;
   const [done, setDone] = useState(0), heading = useId();
   useEffect(() => { if (done > 0) status.current?.focus(); }, [done]);
   const finish = (choice: Given, arrived: boolean) => {
@@ -111,7 +112,7 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
       <p role="status" ref={status} tabIndex={-1} class={`given ${stands.is}`}>
         {stands.is === "sent" && <><Tick /> {t(me.value?.shared ? "web/vote-recorded-shared" : consulted ? "web/advice-recorded" : proxy ? "web/vote-recorded-other" : "web/vote-recorded", { choice: choiceName(desk, stands.choice, consulted), who: named(desk.all, who) })}</>}
         {stands.is === "unsent" && <><strong class="state waits">{t("web/vote-unsent")}</strong> {t("web/vote-unsent-what", { choice: choiceName(desk, stands.choice, consulted) })} {noRoom && t(noRoom)}</>}
-        {stands.is === "none" && t(consulted ? "web/advice-none-yet" : "web/vote-none-yet")}
+        {stands.is === "none" && t(isWithheld ? "web/vote-withheld" : consulted ? "web/advice-none-yet" : "web/vote-none-yet")}
       </p>
       {stands.is === "refused" && (
         <div role="alert" class="trouble">
@@ -129,7 +130,7 @@ export function Ballot({ desk, e, own, advice, answers, done: leave }: BallotPro
       {!changing && ((own as OwnBallotJson | undefined)?.otherChoice ?? "CHOICE_UNSPECIFIED") !== "CHOICE_UNSPECIFIED" && <Loaded file={twice}>{(m) => <m.BallotTwice desk={desk} own={own!} busy={doing.busy} cast={right} edit={() => setChanging(true)} />}</Loaded>}
       {changing
         ? <Choose desk={desk} who={who} about={about} consulted={consulted} objected={objection} voted={stands.is === "sent"} finish={finish} leave={() => { setChanging(false); setDone(done + 1); leave?.(); }} />
-        : <Act look={stands.is === "none" ? "main" : "plain"} class="wide" onClick={() => setChanging(true)}>{t(stands.is === "none" ? consulted ? "web/advice-give" : "web/vote-now" : consulted ? "web/advice-change" : "web/vote-change")}</Act>}
+        : <Act look={isDue ? "main" : "plain"} class="wide" onClick={() => setChanging(true)}>{t(isDue ? consulted ? "web/advice-give" : "web/vote-now" : consulted ? "web/advice-change" : "web/vote-change")}</Act>}
     </div>
   );
 }

@@ -10,6 +10,7 @@ export function Above() {
   if (
     !entered.value &&
     !me.value?.card &&
+    !me.value?.admissions &&
     !me.value?.forgottenAt &&
     (me.value?.newDevices ?? []).length === 0 &&
     (me.value?.mergedSeats ?? []).length === 0

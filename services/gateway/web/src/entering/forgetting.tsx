@@ -17,7 +17,7 @@ export function OwnData() {
     departments = [...new Set((me.value?.memberships ?? []).map((m) => m.workspace ?? ""))];
   return (
     <>
-      <p>{t("web/data-what")}</p>
+      <p>{t(me.value?.admitted ? "web/data-withheld" : "web/data-what")}</p>
       <p class="buttons">
         <a class="btn btn-outline-primary" href={`/me/data.html${lang}&${person}`} download>
           {t("web/data-read")}

@@ -1,5 +1,4 @@
 // The facilitator merged two sign-ins as one person. Both are notified, and each can undo it.
-import { signal } from "@preact/signals";
 import { ask } from "../api";
 import type { MergedSeatJson } from "../gen/tavolo/api/v1/account_pb";
 import { me, recognise, seat } from "../me";
@@ -7,15 +6,10 @@ import { announce } from "../parts/announce";
 import { Button, Notice, Refused, useSending } from "../parts/form";
 import { t } from "../words";
 
-// Notices that were read here. The second sign-in can undo the merge but has nothing to confirm, so its notice is
-// only hidden until the page is loaded again.
-const read = signal<string[]>([]);
-
 export function MergedSeats() {
-  const open = (me.value?.mergedSeats ?? []).filter((s) => !read.value.includes(s.participant ?? ""));
   return (
     <>
-      {open.map((s) => (
+      {(me.value?.mergedSeats ?? []).map((s) => (
         <Merged key={s.participant} s={s} />
       ))}
     </>
@@ -25,15 +19,10 @@ export function MergedSeats() {
 function Merged({ s }: { s: MergedSeatJson }) {
   const sending = useSending(),
     { workspace = "", initiative = "", participant = "", name = "" } = s;
-  const yes = () => {
-    if (s.first) {
-      read.value = [...read.value, participant];
-      return;
-    }
+  const yes = () =>
     void sending.send(async () => {
       me.value = await ask("AccountService/KnowSeat", { workspace, initiative, participant });
     });
-  };
   const no = () =>
     void sending.send(async () => {
       const mine = me.value?.memberships?.find((m) => m.workspace === workspace && m.initiative === initiative);
@@ -44,10 +33,13 @@ function Merged({ s }: { s: MergedSeatJson }) {
     });
   return (
     <Notice>
-      <p>{t(s.first ? "web/merged-into" : "web/merged-with", { name })}</p>
+      <p>
+        {t(s.first ? "web/merged-into" : "web/merged-with", { name, by: s.mergedBy || t("web/card-facilitator") })}{" "}
+        {t("web/merged-reads")}
+      </p>
       <div class="acts">
         <Button busy={sending.busy} onClick={yes}>
-          {t(s.first ? "web/merged-read" : "web/merged-yes")}
+          {t("web/merged-yes")}
         </Button>
         <Button look="away" busy={sending.busy} onClick={no}>
           {t(s.first ? "web/merged-not-me" : "web/merged-no")}

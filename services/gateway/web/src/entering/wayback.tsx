@@ -1,14 +1,12 @@
 // The way back as oneself: six words to write down, or a picture to keep. They are shown when they are made, and never again.
 import { useState } from "preact/hooks";
 import { ask } from "../api";
-import type { DeviceJson, WayBackJson } from "../gen/tavolo/api/v1/account_pb";
+import type { WayBackJson } from "../gen/tavolo/api/v1/account_pb";
 import { entered, me, recognise, signedIn } from "../me";
-import { announce } from "../parts/announce";
-import { Button, Notice, Refused, useSending } from "../parts/form";
-import { day, dayAndTime, spoken, t } from "../words";
-import { A } from "../parts/screen";
-import { address, route } from "../route";
-import { came, kind } from "./device";
+import { Button, Refused, useSending } from "../parts/form";
+import { spoken, t } from "../words";
+import { route } from "../route";
+import { Admissions } from "./admissions";
 import { Leaving } from "./leaving";
 import { MergedSeats } from "./merged";
 
@@ -49,36 +47,11 @@ export function Above() {
   return (
     <>
       {me.value?.forgottenAt && !isShowingData() && <Leaving />}
-      <PrintedCard />
       <MergedSeats />
-      {(me.value?.newDevices ?? []).map((d) => <NewDevice key={d.id} d={d} />)}
+      <Admissions />
       {entered.value && signedIn() && <details class="fold"><summary>{t("web/way-fold")}</summary><WayBack done={() => { entered.value = false; }} /></details>}
     </>
   );
 }
 
 const isShowingData = (): boolean => route.value.screen === "me" && route.value.show === "data";
-
-// PrintedCard says that a facilitator knows the person's words. Whoever holds the card knows of it, and reads this on the profile only.
-function PrintedCard() {
-  const card = me.value?.card, onProfile = route.value.screen === "me" && !route.value.show;
-  if (!card || (card.heldHere && !onProfile)) return null;
-  return (
-    <div class="notice">
-      <p>{t("web/card-printed", { name: card.printedBy || t("web/card-facilitator"), day: card.printedAt ? day(card.printedAt) : "" })} <A href={`${address.me}?show=devices`}>{t("web/card-replace")}</A></p>
-    </div>
-  );
-}
-
-function NewDevice({ d }: { d: DeviceJson }) {
-  const sending = useSending(), device = d.id ?? "";
-  const yes = () => void sending.send(async () => { me.value = await ask("AccountService/KnowDevice", { device }); });
-  const no = () => void sending.send(async () => { me.value = await ask("AccountService/SignOut", { device }); announce({ key: "web/device-out-done" }); });
-  return (
-    <Notice>
-      <p><strong>{t("web/device-new", { when: d.since ? dayAndTime(d.since) : "", kind: kind(d.kind).toLowerCase() })}</strong> {came(d)}.</p>
-      <div class="acts"><Button busy={sending.busy} onClick={yes}>{t("web/device-new-yes")}</Button><Button look="away" busy={sending.busy} onClick={no}>{t("web/device-new-no")}</Button></div>
-      <Refused sending={sending} />
-    </Notice>
-  );
-}

@@ -112,7 +112,7 @@ function One({ here, w, all }: { here: Here; w: WaitingJson; all: string[] }) {
         {runs(here.workspace, here.initiative) ? <SamePerson workspace={here.workspace} initiative={here.initiative} one={w.participant ?? ""} other={w.with ?? ""} /> : null}
       </>
     );
-    case "WAITING_KIND_RETURN": return <Return here={here} w={w} />;
+    case "WAITING_KIND_RETURN": return runs(here.workspace, here.initiative) ? <Return here={here} w={w} /> : <p>{t("web/waiting-return-ask", { name: w.name ?? "" })}</p>;
     case "WAITING_KIND_HAND": return <>{t("web/waiting-kind-hand", { n, who, title })} {item && <TurnTo here={here} item={item} />}</>;
     case "WAITING_KIND_WITHOUT_VOTE": return <>{t("web/waiting-kind-without-vote", { n, who })} {w.decision && decision}</>;
     case "WAITING_KIND_ENTERED_REFUSED": return <>{t("web/waiting-kind-entered-refused", { who })} {w.decision && decision}</>;
@@ -126,7 +126,7 @@ function Return({ here, w }: { here: Here; w: WaitingJson }) {
   const roll = useGroup(here.workspace, here.initiative);
   const [who, choose] = useState(""), sending = useSending(), id = `same-${w.returnId}`;
   const answer = (participant: string) => void sending.send(async () => {
-    await ask("AccountService/ConfirmReturn", { workspace: here.workspace, initiative: here.initiative, session: here.session, returnId: w.returnId ?? "", participant });
+    await ask("AccountService/ConfirmReturn", { workspace: here.workspace, initiative: here.initiative, returnId: w.returnId ?? "", participant });
     announce({ key: participant ? "web/waits-done" : "web/waits-done-unknown" });
   });
   return (

@@ -3,14 +3,14 @@
 import { useState } from "preact/hooks";
 import { ask, tell, useAsked } from "../api";
 import type { OwnAgreementJson } from "../gen/tavolo/api/v1/agreement_pb";
-import { me } from "../me";
+import { me, membership } from "../me";
 import { aboutWords } from "../parts/about";
 import { announce } from "../parts/announce";
 import { Button, Refused, useSending } from "../parts/form";
 import { whose } from "../parts/outcomewords";
 import { A } from "../parts/screen";
 import { Settle } from "../parts/settle";
-import { address } from "../route";
+import { address, initiativeOf } from "../route";
 import { own } from "../typed";
 import { t } from "../words";
 import type { Here } from "./here";
@@ -64,6 +64,8 @@ export function Vouch({ workspace, participant, agreement, done }: Props) {
       done?.(confirmed);
     });
 
+  const seat = membership(workspace, initiativeOf(decision));
+  const isWithheld = seat?.secretsWithheld || seat?.secondWithheld;
   const isSecret = me.value?.shared;
   return (
     <div class="vouch">
@@ -88,6 +90,7 @@ export function Vouch({ workspace, participant, agreement, done }: Props) {
               {t("web/vouch-no")}
             </Button>
             <Refused sending={sending} />
+            {isWithheld && <p class="hint">{t("web/vouch-withheld")}</p>}
             <p class="hint">{t("web/vouch-secret", { who: writer })}</p>
           </>
         ) : (

@@ -39,11 +39,17 @@ export function Answer({ label, text, note, href }: { label: Key; text: string; 
 export function GroupAnswers({ seat, group }: { seat: Seat; group: InitiativeViewJson }) {
   const member = findMember(group, seat.participant) ?? {};
   const sources = member.consentSources ?? {};
-  const countsUnasked = !member.consents?.some(({ consent }) => consent === "research");
+  const hides = (...answers: string[]) => answers.some((code) => member.withheld?.includes(code));
+  const withheld: Record<string, boolean> = {
+    side: hides("side"),
+    minutes: hides(nameInMinutes, wordsInMinutes),
+    research: hides("research"),
+  };
+  const countsUnasked = !withheld.research && !member.consents?.some(({ consent }) => consent === "research");
   const answer = (show: string, label: Key, text: string, source: AnswerSourceJson | undefined) => (
     <Answer
       label={label}
-      text={source ? text : t("web/answer-none")}
+      text={withheld[show] ? t("web/answer-withheld") : source ? text : t("web/answer-none")}
       note={show === "research" && countsUnasked ? t("web/answer-none-counted") : sourceText(group, source)}
       href={profileAddress(show, seat)}
     />
@@ -125,6 +131,7 @@ export function AnswerForm({ seat, consents }: { seat: Seat; consents?: string[]
   return (
     <>
       <p class="small">{own(asked.data.initiative?.title ?? "")}</p>
+      {(consents ?? ["side"]).some((code) => member?.withheld?.includes(code)) && <p>{t("web/answer-again")}</p>}
       {consents ? (
         <ConsentForm seat={seat} member={member} codes={consents} />
       ) : (

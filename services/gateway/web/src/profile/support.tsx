@@ -4,7 +4,9 @@ import { announce } from "../parts/announce";
 import { named, people } from "../parts/people";
 import { Loading, Problem } from "../parts/screen";
 import { own } from "../typed";
+import { t } from "../words";
 import { type Seat, useGroup } from "./seats";
+import { WhyWithheld, isWithheld } from "./withheld";
 
 export function Support({ seat }: { seat: Seat }) {
   const asked = useGroup(seat);
@@ -20,9 +22,11 @@ export function Support({ seat }: { seat: Seat }) {
   return (
     <section class="part">
       <h2>{own(asked.data.initiative?.title ?? "")}</h2>
+      {isWithheld(seat) && <p>{t("web/withheld-support")}</p>}
       {known && <ChooseTutor id={seat.participant} of={seat} all={all} tutor={known.tutor ?? ""} chosen={saved} />}
       <Signals of={seat} tutor={known?.tutor && named(all, known.tutor)} />
       <Accompanied of={seat} all={all} who={known?.chosenBy ?? []} />
+      {isWithheld(seat) && <WhyWithheld />}
     </section>
   );
 }

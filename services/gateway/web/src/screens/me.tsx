@@ -14,6 +14,7 @@ import { Devices } from "../profile/devices";
 import "../profile/profile.css";
 import { type Seat, ownSeats, profileAddress, useGroup } from "../profile/seats";
 import { Support } from "../profile/support";
+import { WhyWithheld } from "../profile/withheld";
 import { OwnYear } from "../profile/year";
 import { address, route } from "../route";
 import { own } from "../typed";
@@ -86,6 +87,7 @@ function Profile() {
         </div>
         <section>
           <h2>{t("web/me-answers")}</h2>
+          <WhyWithheld />
           {seats.length !== 1 && <dl class="summary-list">{name}</dl>}
           {seats.map((seat) => (
             <SeatAnswers key={seat.participant} seat={seat} first={several ? undefined : name} />
@@ -169,6 +171,7 @@ function DataRights() {
     <>
       <Section id="data" title={t("web/data")}>
         <OwnData />
+        {me.value?.admitted && <WhyWithheld />}
       </Section>
       <Section id="forgetting" title={t("web/forget")}>
         <Forgetting />

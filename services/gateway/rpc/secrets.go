@@ -1,0 +1,118 @@
+package rpc
+
+import (
+	"context"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/access"
+)
+
+// This file applies access/secrets.go in the pipeline.
+
+// sendNotingSecrets sends a command, and notes that its secrets now come from the caller's device. The earlier notes go
+// first, so that no other device reads the new values as its own.
+func (api *API) sendNotingSecrets(
+	ctx context.Context, method *Method, req *access.Request, commandID string,
+) (*commandv1.Receipt, error) {
+	note := &peoplev1.NoteSecretsRequest{Secrets: req.EnteredSecrets()}
+	if !req.Caller.NotesSecrets || len(note.Secrets) == 0 {
+		return api.sendCommand(ctx, method, req, commandID)
+	}
+
+	if _, err := CallPeople(ctx, api, peoplecall.NoteSecrets, note); err != nil {
+		return nil, err
+	}
+	receipt, err := api.sendCommand(ctx, method, req, commandID)
+	if err != nil || !req.Caller.MissesSecrets(req.Target()) {
+		return receipt, err
+	}
+
+	// Without a commit, either the value was stored already, or the id is an old one and the member may have changed the
+	// value since. A new id settles that, but must not cast an old ballot again.
+	if receipt.Commits == 0 {
+		if !isSetting(req.Message) {
+			return receipt, nil
+		}
+		if receipt, err = api.sendCommand(ctx, method, req, newCommandID()); err != nil {
+			return nil, err
+		}
+	}
+
+	note.Device = req.Caller.Device
+	if _, err := CallPeople(ctx, api, peoplecall.NoteSecrets, note); err != nil {
+		api.warn(ctx, "gateway: failed to note which device entered a secret", req.Target().Workspace, err)
+	}
+	return receipt, nil
+}
+
+func isSetting(command proto.Message) bool {
+	switch command.(type) {
+	case *commandv1.DeclareCapacity, *commandv1.StateConsents, *commandv1.ChooseTutor, *commandv1.MarkItem:
+		return true
+	}
+	return false
+}
+
+func (api *API) withholdSecrets(ctx context.Context, req *access.Request, response proto.Message) error {
+	missesAny := slices.ContainsFunc(req.Caller.Memberships, func(m *apiv1.Membership) bool {
+		return m.SecretsWithheld || m.SecondWithheld
+	})
+	if !missesAny {
+		return nil
+	}
+
+	var ownRow *apiv1.ParticipantView
+	if req.NeedsOwnRow(response) {
+		group, err := bus.Call(ctx, api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
+			Workspace: req.Target().Workspace, Initiative: req.Target().Initiative, People: []string{req.Participant()},
+			WithoutLists: true, Recent: true, AtLeastSequence: response.(*apiv1.InitiativeView).Sequence,
+		})
+		if err != nil {
+			return err
+		}
+		ownRow = findParticipant(group, req.Participant())
+	}
+
+	// A first pass over a copy collects the names, so that one request to the people service is enough.
+	var names []string
+	err := req.WithholdSecrets(proto.Clone(response), ownRow, func(name string) bool {
+		names = append(names, name)
+		return true
+	})
+	if err != nil {
+		return err
+	}
+
+	entered, err := api.enteredSecrets(ctx, req.Caller, names...)
+	if err != nil {
+		return err
+	}
+	return req.WithholdSecrets(response, ownRow, func(name string) bool { return slices.Contains(entered, name) })
+}
+
+func (api *API) enteredSecrets(ctx context.Context, caller access.Caller, names ...string) ([]string, error) {
+	if len(names) == 0 {
+		return nil, nil
+	}
+	entered, err := CallPeople(ctx, api, peoplecall.EnteredSecrets,
+		&peoplev1.EnteredSecretsRequest{Secrets: names, Device: caller.Device})
+	return entered.GetSecrets(), err
+}
+
+// ReadsOwnAnswers reports whether the caller's device may read back the caller's answers to a questionnaire.
+func (api *API) ReadsOwnAnswers(ctx context.Context, group access.InitiativeRef, questionnaire string) (bool, error) {
+	caller := access.CallerFrom(ctx)
+	if !caller.WithholdsSecrets(group) {
+		return true, nil
+	}
+	entered, err := api.enteredSecrets(ctx, caller, caller.AnswersSecret(group, questionnaire))
+	return len(entered) > 0, err
+}

@@ -1,0 +1,104 @@
+// Notices about cards and new devices. One that another person let in names that person, and stays until it is dismissed.
+import { ask } from "../api";
+import type { AdmissionJson, DeviceJson } from "../gen/tavolo/api/v1/account_pb";
+import { me } from "../me";
+import { announce } from "../parts/announce";
+import { Button, Notice, Refused, useSending } from "../parts/form";
+import { A } from "../parts/screen";
+import { address, route } from "../route";
+import { own } from "../typed";
+import { day, dayAndTime, t } from "../words";
+import { came, kind } from "./device";
+
+export function whoAdmitted({ how, by, byOperator, at }: AdmissionJson): string {
+  const name = by ? own(by) : t(byOperator ? "web/card-operator" : "web/card-facilitator");
+  return t(how === "RETURNED_BY_CARD" ? "web/card-printed" : "web/device-admitted", { name, day: at ? day(at) : "" });
+}
+
+export function Admissions() {
+  const { admissions = [], newDevices = [] } = me.value ?? {};
+  const withoutDevice = admissions.filter(({ id }) => !newDevices.some((device) => device.admission === id));
+  return (
+    <>
+      {admissions.length === 0 && <PrintedCard />}
+      {withoutDevice.map((admission) => (
+        <Admission key={admission.id} admission={admission} />
+      ))}
+      {newDevices.map((device) => (
+        <NewDevice key={device.id} device={device} admission={admissions.find(({ id }) => id === device.admission)} />
+      ))}
+    </>
+  );
+}
+
+const devicesPage = () => `${address.me}?show=devices`;
+
+// PrintedCard reminds the person on their profile that a facilitator knows words of theirs.
+function PrintedCard() {
+  const card = me.value?.card;
+  if (!card || route.value.screen !== "me" || route.value.show) return null;
+  return (
+    <div class="notice">
+      <p>
+        {whoAdmitted({ how: "RETURNED_BY_CARD", by: card.printedBy ?? "", at: card.printedAt ?? "" })}{" "}
+        <A href={devicesPage()}>{t("web/card-replace")}</A>
+      </p>
+    </div>
+  );
+}
+
+const dismiss = ({ id = "" }: AdmissionJson) => ask("AccountService/DismissAdmission", { admission: id });
+
+function Admission({ admission }: { admission: AdmissionJson }) {
+  const sending = useSending();
+  const done = () =>
+    void sending.send(async () => {
+      me.value = await dismiss(admission);
+    });
+  return (
+    <Notice>
+      <p>
+        {whoAdmitted(admission)} <A href={devicesPage()}>{t("web/device-admitted-check")}</A>
+      </p>
+      <Button look="plain" busy={sending.busy} onClick={done}>
+        {t("web/merged-read")}
+      </Button>
+      <Refused sending={sending} />
+    </Notice>
+  );
+}
+
+function NewDevice({ device, admission }: { device: DeviceJson; admission: AdmissionJson | undefined }) {
+  const sending = useSending();
+  const request = { device: device.id ?? "" };
+  const yes = () =>
+    void sending.send(async () => {
+      const after = await ask("AccountService/KnowDevice", request);
+      me.value = admission ? await dismiss(admission) : after;
+    });
+  const no = () =>
+    void sending.send(async () => {
+      me.value = await ask("AccountService/SignOut", request);
+      announce({ key: "web/device-out-done" });
+    });
+
+  const when = device.since ? dayAndTime(device.since) : "";
+  return (
+    <Notice>
+      <p>
+        <strong>{t("web/device-new", { when, kind: kind(device.kind).toLowerCase() })}</strong>{" "}
+        {admission ? whoAdmitted(admission) : `${came(device)}.`}{" "}
+        {device.admission && !me.value?.admitted && t("web/device-new-reads")}
+      </p>
+      <div class="acts">
+        <Button busy={sending.busy} onClick={yes}>
+          {t("web/device-new-yes")}
+        </Button>
+        <Button look="away" busy={sending.busy} onClick={no}>
+          {t("web/device-new-no")}
+        </Button>
+      </div>
+      <Refused sending={sending} />
+    </Notice>
+  );
+}

@@ -1,0 +1,191 @@
+package privacy
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	. "tavolo/internal/systemtest"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Ada has other secrets on each of two servers. The devices that the facilitator lets into her seat must read the same
+// from both, through every query, route and live document.
+
+const adasAgreement = exchangeSession + ":accordo"
+
+// prepareGroupWithAda makes the reader "member" the first person, whose secrets the meeting exchanges.
+func prepareGroupWithAda(t *testing.T) *preparedGroup {
+	group := prepareGroup(t)
+	ada := len(group.people) - 2
+	group.people[firstPerson], group.people[ada] = group.people[ada], group.people[firstPerson]
+	return group
+}
+
+func (srv *exchangeServer) browserOf(reader string) *Browser {
+	return &Browser{Server: srv.Browser().Server, Client: srv.group.readers[reader]}
+}
+
+// send waits until the views have the commands.
+func (srv *exchangeServer) send(device *Browser, commands ...proto.Message) {
+	srv.T.Helper()
+	for _, command := range commands {
+		MustCallAs[apiv1.InitiativeView](device, &apiv1.GetInitiativeRequest{
+			Workspace: exchangeWorkspace, Initiative: exchangeGroup,
+			AtLeastSequence: MustCallAs[commandv1.Receipt](device, command).Sequence,
+		})
+	}
+}
+
+func (srv *exchangeServer) ownAgreement(device *Browser) *apiv1.OwnAgreement {
+	srv.T.Helper()
+	return MustCallAs[apiv1.ListOwnAgreementsResponse](device, &apiv1.ListOwnAgreementsRequest{
+		Workspace: exchangeWorkspace, Session: exchangeSession, Participant: srv.group.people[firstPerson],
+		AtLeastSequence: srv.LastSequence(),
+	}).Agreements[0]
+}
+
+// enterOwnSecrets adds the secrets that holdMeeting does not exchange.
+func (srv *exchangeServer) enterOwnSecrets(says bool) {
+	srv.T.Helper()
+
+	const workspace, group = exchangeWorkspace, exchangeGroup
+	phone, ada := srv.browserOf("member"), srv.group.people[firstPerson]
+	tutor := map[bool]string{true: srv.group.people[secondPerson], false: srv.group.people[thirdPerson]}[says]
+	srv.asFacilitator(&commandv1.RecordAgreement{
+		Workspace: workspace, Decision: adasAgreement, Item: exchangeItem, Wording: ClearText("Si apre."),
+		LastWord: eventv1.LastWord_LAST_WORD_GROUP,
+	})
+
+	srv.send(phone,
+		&commandv1.AnswerAgreement{
+			Workspace: workspace, Decision: adasAgreement, Participant: ada, Confirmed: says,
+			Version: srv.ownAgreement(phone).Version,
+		},
+		&commandv1.ChooseTutor{Workspace: workspace, Initiative: group, Participant: ada, Tutor: tutor},
+		&commandv1.StateConsents{Workspace: workspace, Initiative: group, Participant: ada,
+			Consents: []*eventv1.ConsentStated{{Participant: ada, Consent: "words_in_minutes", Given: true, Version: 1},
+				{Participant: ada, Consent: "photos", Given: says, Version: 1}}},
+	)
+}
+
+// admitDevices returns a device for each way in which the facilitator can give one Ada's seat.
+func (srv *exchangeServer) admitDevices() map[string]*Browser {
+	srv.T.Helper()
+
+	const workspace, group = exchangeWorkspace, exchangeGroup
+	facilitator, ada := srv.browserOf("facilitator"), srv.group.people[firstPerson]
+	card, confirmed, merged := srv.Browser(), srv.Browser(), srv.Browser()
+	invitation := MustCallAs[apiv1.InvitationMade](facilitator, &apiv1.InviteRequest{Workspace: workspace, Initiative: group})
+
+	printed := MustCallAs[apiv1.WayBack](facilitator,
+		&apiv1.MakeCardRequest{Workspace: workspace, Initiative: group, Participant: ada})
+	_, words, _ := strings.Cut(printed.Link, "#")
+	MustCallAs[apiv1.MeView](card, &apiv1.ComeBackRequest{Words: words})
+
+	MustCallAs[apiv1.MeView](confirmed, &apiv1.AskBackRequest{Secret: invitation.Secret, Name: "Ada"})
+	waiting := MustCallAs[apiv1.ListGrantsResponse](facilitator, &apiv1.ListGrantsRequest{Workspace: workspace, Initiative: group})
+	MustCallAs[apiv1.ConfirmReturnResponse](facilitator, &apiv1.ConfirmReturnRequest{
+		Workspace: workspace, Initiative: group, ReturnId: waiting.Returning[0].ReturnId, Participant: ada,
+	})
+
+	second := merged.Enter(invitation.Secret, "Ada").Memberships[0].Participant
+	MustCallAs[apiv1.MergeSeatsResponse](facilitator,
+		&apiv1.MergeSeatsRequest{Workspace: workspace, Initiative: group, Participant: ada, With: second})
+	MustCallAs[apiv1.MeView](merged, &apiv1.KnowSeatRequest{Workspace: workspace, Initiative: group, Participant: ada})
+
+	return map[string]*Browser{"card": card, "confirmed": confirmed, "merged": merged}
+}
+
+func TestAdmittedDevicesReadNoSecret(t *testing.T) {
+	t.Parallel()
+
+	group := prepareGroupWithAda(t)
+	original := drawSecrets(0, len(group.people))
+	other := original
+	other.secretBallots, other.answers = exchanged(other.secretBallots), exchanged(other.answers)
+	exchangeSides(&other)
+
+	var readings [2]map[string]map[string]string
+	for i, secrets := range []secrets{original, other} {
+		srv := group.holdMeeting(t, secrets)
+		srv.enterOwnSecrets(i == 0)
+		srv.group = &preparedGroup{people: group.people, readers: maps.Clone(group.readers)}
+
+		readings[i] = map[string]map[string]string{"member": srv.readAll("member")}
+		for way, device := range srv.admitDevices() {
+			srv.group.readers[way] = device.Client
+			readings[i][way] = srv.readAll(way)
+		}
+	}
+
+	for _, way := range []string{"card", "confirmed", "merged"} {
+		expectSameReading(t, way, readings[0][way], readings[1][way])
+	}
+
+	// Her own phone shows that the comparison would notice each secret.
+	var differing []string
+	for source, text := range readings[0]["member"] {
+		if got, want := withoutRandomParts(readings[1]["member"][source], text, maskShortParts); got != want {
+			differing = append(differing, source)
+		}
+	}
+	for _, source := range []string{
+		"/GetInitiative ", "/GetOwnBallots ", "/ListOwnAgreements ", "/GetHome ", "/GetTutoring ", "/ballot ", "/me/data.json",
+	} {
+		if !slices.ContainsFunc(differing, func(s string) bool { return strings.Contains(s, source) }) {
+			t.Errorf("Ada's own phone reads the same from %s on both servers, want her secrets", source)
+		}
+	}
+}
+
+func TestAdmittedDeviceReadsWhatItEnteredItself(t *testing.T) {
+	t.Parallel()
+
+	const workspace, initiative, vote = exchangeWorkspace, exchangeGroup, exchangeSession + ":nuovo"
+	group := prepareGroupWithAda(t)
+	srv := group.holdMeeting(t, drawSecrets(0, len(group.people)))
+	srv.enterOwnSecrets(true)
+	srv.openVoting(vote, &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}})
+	phone, device, ada := srv.browserOf("member"), srv.admitDevices()["confirmed"], group.people[firstPerson]
+
+	cast := func(choice eventv1.Choice) *commandv1.CastBallots {
+		return &commandv1.CastBallots{
+			Workspace: workspace, Decision: vote, Ballots: []*eventv1.BallotCast{{Participant: ada, Choice: choice}},
+		}
+	}
+	ballot := func() *apiv1.OwnBallot {
+		ballots := MustCallAs[apiv1.GetOwnBallotsResponse](device,
+			&apiv1.GetOwnBallotsRequest{Workspace: workspace, Session: exchangeSession, Participant: ada}).Ballots
+		return ballots[slices.IndexFunc(ballots, func(b *apiv1.OwnBallot) bool { return b.Decision == vote })]
+	}
+
+	srv.send(device, cast(eventv1.Choice_CHOICE_FOR))
+	if got := ballot(); got.Choice != eventv1.Choice_CHOICE_FOR {
+		t.Errorf("the ballot that the device cast = %v, want for", got)
+	}
+	srv.send(phone, cast(eventv1.Choice_CHOICE_AGAINST))
+	if got := ballot(); !got.Withheld || got.Choice != eventv1.Choice_CHOICE_UNSPECIFIED {
+		t.Errorf("the ballot that her phone replaced = %v, want it withheld", got)
+	}
+
+	// She chooses the supporter whom she had before, and states another side.
+	tutor := group.people[secondPerson]
+	srv.send(device,
+		&commandv1.ChooseTutor{Workspace: workspace, Initiative: initiative, Participant: ada, Tutor: tutor},
+		&commandv1.DeclareCapacity{Workspace: workspace, Initiative: initiative, Participant: ada, Constituency: "citizen"})
+	tutoring := &apiv1.GetTutoringRequest{Workspace: workspace, Initiative: initiative, Participant: ada}
+	if got := MustCallAs[apiv1.GetTutoringResponse](device, tutoring).Tutor; got != tutor {
+		t.Errorf("supporter = %q, want %q", got, tutor)
+	}
+	row := FindParticipant(MustCallAs[apiv1.InitiativeView](device,
+		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: initiative}), ada)
+	if row.Constituency != "citizen" || !slices.Contains(row.Withheld, "words_in_minutes") {
+		t.Errorf("her row = %v, want the new side, and the earlier consent withheld", row)
+	}
+}
