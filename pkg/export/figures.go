@@ -3,6 +3,7 @@ package export
 import (
 	"slices"
 
+	rules "tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/disclosure"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -23,11 +24,23 @@ func Figures(view *apiv1.DecisionView) disclosure.Figures {
 	return publishableFigures(view, Thresholds(view))
 }
 
+// PublicFigures is Figures for the public, which gets numbers by side only if the vote's rule counts sides.
+func PublicFigures(view *apiv1.DecisionView) disclosure.Figures {
+	if hasFinalTotals(view) && !rules.HasFiguresBySide(view.Charter.GetRule()) {
+		return Count(view).FiguresWithoutSides(Thresholds(view))
+	}
+	return Figures(view)
+}
+
+func hasFinalTotals(view *apiv1.DecisionView) bool {
+	return view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && view.Corrections == 0
+}
+
 // publishableFigures returns the totals of a vote that may be published under the given privacy thresholds. The result
 // is empty until the vote closes. It is also empty after a correction, because comparing the old and the new totals
 // could reveal a ballot.
 func publishableFigures(decision *apiv1.DecisionView, thresholds disclosure.Thresholds) disclosure.Figures {
-	if decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED || decision.Corrections > 0 {
+	if !hasFinalTotals(decision) {
 		return disclosure.Figures{}
 	}
 	return Count(decision).FiguresUnder(thresholds)

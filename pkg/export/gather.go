@@ -253,7 +253,7 @@ func (g *exportLoader) gatherRoles(ctx context.Context) error {
 			Workspace: workspace, UsersOnly: true, Initiative: g.filter.Initiative,
 			From: g.period.From, To: g.period.To, AsOf: g.period.AsOf, KnownAt: g.period.KnownAt, Origin: g.period.Origin,
 			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
-			LatestLabels: g.period.LatestLabels, EarlierRoles: g.period.EarlierRoles,
+			LatestLabels: g.period.LatestLabels, EarlierRoles: g.period.EarlierRoles, BeforeMatters: g.beforeMatters,
 		})
 	})
 	if err != nil {

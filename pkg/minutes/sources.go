@@ -192,7 +192,10 @@ func (f *File) RemoveCapacities() {
 	for _, item := range f.Items {
 		for i := range item.Sources {
 			source := &item.Sources[i]
-			source.Answered.By, source.EmployedUsers, source.Respondents = nil, nil, nil
+			source.Answered.By, source.AnsweredAtLeast, source.EmployedUsers, source.Respondents = nil, nil, nil, nil
+			if source.Asked != nil {
+				source.Asked = &HeadCount{unknownConstituency: source.Asked.sum()}
+			}
 		}
 	}
 }

@@ -384,7 +384,7 @@ func TestRemoveCapacities_HidesConstituenciesOfRespondents(t *testing.T) {
 
 	again, raw := writeAndParse(t, f)
 	if s := again.Items[0].Sources[0]; s.Answered.By != nil || s.Respondents != nil || s.Answered.Total != 1 ||
-		strings.Contains(raw, "constituency") {
-		t.Errorf("want a total of 1 without constituencies and respondents, got\n%s", raw)
+		strings.Contains(raw, "constituency") || len(*s.Asked) != 1 || (*s.Asked)[""] != 6 {
+		t.Errorf("want 1 answer of 6, without constituencies and respondents, got\n%s", raw)
 	}
 }

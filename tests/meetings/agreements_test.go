@@ -1,8 +1,10 @@
 package meetings
 
 import (
+	"encoding/csv"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -76,6 +78,27 @@ func TestMembersReadNoCountsOfSidesInAnAgreement(t *testing.T) {
 	view := MustCallAs[apiv1.DecisionView](e.devices["Ada"], &apiv1.GetDecisionRequest{Workspace: DSM, Decision: agreementID(0)})
 	if len(view.Sides) > 0 || view.Summary.GetState() != "adopted" {
 		t.Errorf("a member reads the sides %v and the state %q, want no sides and adopted", view.Sides, view.Summary.GetState())
+	}
+}
+
+func TestOnlyEarlierCitationsGiveAgreementsAPower(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.agree(0)
+	e.agreement(0)
+	now := url.QueryEscape(time.Now().UTC().Format(time.RFC3339Nano))
+
+	for version, wantsPower := range map[string]bool{"3": true, "4": false} {
+		file := e.devices["Marta"].ExpectPage("/v1/workspaces/"+DSM+"/export/decisions.csv?initiative="+Orari+
+			"&asOf="+now+"&knownAt="+now+"&figures="+version, nil, http.StatusOK)
+		rows, err := csv.NewReader(strings.NewReader(file)).ReadAll()
+		if err != nil || len(rows) < 2 {
+			t.Fatalf("version %s: read %q: %v", version, file, err)
+		}
+		if power := rows[len(rows)-1][slices.Index(rows[0], "strict_power")]; (power != "") != wantsPower {
+			t.Errorf("version %s gives the power %q, want one: %t", version, power, wantsPower)
+		}
 	}
 }
 

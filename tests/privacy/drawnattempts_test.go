@@ -1,6 +1,8 @@
 package privacy
 
 import (
+	"strings"
+
 	"google.golang.org/protobuf/proto"
 
 	. "tavolo/internal/systemtest"
@@ -64,8 +66,29 @@ func (x *exchange) playAttempts() {
 	x.finish(false)
 }
 
+// playAbsence closes a meeting that one of the two people has missed, so that one server had a service user more in the
+// room. The minutes that the facilitator prints may not differ either.
+func (x *exchange) playAbsence() {
+	x.isSecondAbsent = true
+	x.play(append(x.opening(),
+		step{"facilitator", &commandv1.CancelVoting{
+			Workspace: exchangeWorkspace, Decision: openVote, Reason: ClearText("Un errore."),
+		}},
+		step{"facilitator", &commandv1.CloseSession{Workspace: exchangeWorkspace, Session: exchangeSession}},
+	), false)
+
+	for _, request := range x.compareEverythingAbout(closedVote, agreed) {
+		if strings.Contains(request.path, "/minutes") && !strings.HasSuffix(request.path, ".json") {
+			request.reader = "facilitator"
+			x.compareSource(request)
+		}
+	}
+	x.finish(false)
+}
+
 // compareEverythingAbout compares every query and route that the stand-in can read, public pages and feeds included.
-func (x *exchange) compareEverythingAbout(decisions ...string) {
+// It returns the requests.
+func (x *exchange) compareEverythingAbout(decisions ...string) []source {
 	x.t.Helper()
 
 	if x.compare(); x.isOver {
@@ -75,8 +98,11 @@ func (x *exchange) compareEverythingAbout(decisions ...string) {
 	parameters := x.parameters()
 	parameters["decision"], parameters["session"], parameters["item"] = decisions, []string{exchangeSession}, []string{exchangeItem}
 	parameters["who"], parameters["participant"] = parameters["who"][:3], parameters["participant"][2:]
-	for _, request := range x.requestsWith(parameters) {
+	requests := x.requestsWith(parameters)
+	for _, request := range requests {
 		request.reader = "stand-in"
 		x.compareSource(request)
 	}
+
+	return requests
 }

@@ -20,6 +20,7 @@ import (
 
 const (
 	closedVote, openVote, draftVote = exchangeSession + ":chiuso", exchangeSession + ":aperto", exchangeSession + ":bozza"
+	agreed                          = exchangeSession + ":accordo"
 	namedQuestionnaire              = "casa:nomi"
 	firstGroup, secondGroup         = "casa:gruppo-1", "casa:gruppo-2"
 )
@@ -52,7 +53,8 @@ var (
 func sideOf(person string) string { return "side-of-" + person }
 
 // opening returns the steps that bring a meeting to where most commands apply. The two people act one after the other,
-// so that each step could tell them apart, and alike in the vote that closes.
+// so that each step could tell them apart, and alike in the vote that closes. If the second is absent, that vote is one
+// of the room and does not count sides, and an agreement follows it.
 func (x *exchange) opening() (steps []step) {
 	const workspace, session, item = exchangeWorkspace, exchangeSession, exchangeItem
 	alba, bice, ada, bruno := x.people[firstPerson], x.people[secondPerson], x.idOf["member"], x.idOf["stand-in"]
@@ -103,20 +105,29 @@ func (x *exchange) opening() (steps []step) {
 		},
 		pose(openVote), charter(openVote, majorityOfEachSide()))
 	by("Bice", &commandv1.GiveProxy{Workspace: workspace, Decision: openVote, Participant: bice, To: ada})
-	by("stand-in", &commandv1.OpenVoting{Workspace: workspace, Decision: openVote}, seat(bice),
+	by("stand-in", &commandv1.OpenVoting{Workspace: workspace, Decision: openVote},
 		&commandv1.RecordContributions{
 			Workspace: workspace, Item: item, Session: session, Contributions: []*commandv1.Contribution{{
 				By: alba, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Seconds: 95, Text: ClearText("Apriamo."),
 			}},
 		})
-	by("Bice", hand(bice))
+	present, closedCharter := x.people, charter(closedVote, majorityOfEachSide())
+	if x.isSecondAbsent {
+		present = slices.Delete(slices.Clone(x.people), secondPerson, secondPerson+1)
+		closedCharter = &commandv1.WriteCharter{Workspace: workspace, Decision: closedVote, Charter: &eventv1.Charter{
+			Rule: majority, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+		}}
+	} else {
+		by("stand-in", seat(bice))
+		by("Bice", hand(bice))
+	}
 	by("member", hand(ada))
 
 	vote := &commandv1.CastBallots{Workspace: workspace, Decision: closedVote}
-	for _, person := range x.people {
+	for _, person := range present {
 		vote.Ballots = append(vote.Ballots, &eventv1.BallotCast{Participant: person, Choice: eventv1.Choice_CHOICE_FOR})
 	}
-	by("facilitator", pose(closedVote), charter(closedVote, majorityOfEachSide()),
+	by("facilitator", pose(closedVote), closedCharter,
 		&commandv1.OpenVoting{Workspace: workspace, Decision: closedVote}, vote,
 		&commandv1.CloseVoting{Workspace: workspace, Decision: closedVote},
 		prepare(firstGroup, session), prepare(secondGroup, session),
@@ -129,8 +140,16 @@ func (x *exchange) opening() (steps []step) {
 		},
 		&commandv1.CreateJointDocument{Workspace: workspace, Jointdocument: "casa:testo", Title: ClearText("Il patto")})
 	by("Alba",
-		&commandv1.WritePassage{Workspace: workspace, Jointdocument: "casa:testo", By: alba, Text: ClearText("Apriamo.")},
-		&commandv1.ContestMinutes{Workspace: workspace, Decision: closedVote, By: alba, Text: ClearText("Manca una frase.")})
+		&commandv1.WritePassage{Workspace: workspace, Jointdocument: "casa:testo", By: alba, Text: ClearText("Apriamo.")})
+	if !x.isSecondAbsent {
+		by("Alba",
+			&commandv1.ContestMinutes{Workspace: workspace, Decision: closedVote, By: alba, Text: ClearText("Manca una frase.")})
+	} else {
+		by("stand-in", &commandv1.RecordAgreement{
+			Workspace: workspace, Decision: agreed, Item: item, Wording: ClearText("Apriamo."),
+			LastWord: eventv1.LastWord_LAST_WORD_GROUP,
+		})
+	}
 
 	return steps
 }

@@ -13,8 +13,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	. "tavolo/internal/systemtest"
+	rules "tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/disclosure"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
 )
 
@@ -40,6 +43,10 @@ func TestDrawnMeetingsRevealNoSide(t *testing.T) {
 		t.Parallel()
 		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 1, 4).playAttempts()
 	})
+	t.Run("an absence", func(t *testing.T) {
+		t.Parallel()
+		group.newExchange(t, rand.New(rand.NewPCG(0, 54)), 4, 3).playAbsence()
+	})
 
 	for seed := range uint64(1 + *exchangeSeeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -57,13 +64,16 @@ func TestDrawnMeetingsRevealNoSide(t *testing.T) {
 			var refused []string
 			all, isSecondTurn := len(deck), map[*rpc.Method]bool{}
 			for first := true; len(deck) > 0 && !t.Failed(); first = false {
-				users, professionals := 1+random.IntN(5), 1+random.IntN(6)
-				if first && seed == 0 {
-					users, professionals = 5, 6 // enough for every figure by side
+				users, professionals, isAbsent := 1+random.IntN(5), 1+random.IntN(6), random.IntN(2) == 0
+				switch {
+				case first && seed == 0:
+					users, professionals, isAbsent = 5, 6, false // enough for every figure by side
+				case isAbsent: // with other sizes, one person less changes a role, or whether it is public
+					users, professionals = 3+random.IntN(2), []int{2, 3, 4, 6}[random.IntN(4)]
 				}
 
 				x := group.newExchange(t, random, users, professionals)
-				x.sources = unread
+				x.sources, x.isSecondAbsent = unread, isAbsent
 				x.play(x.opening(), first)
 				if x.isOver {
 					t.Fatal("the opening released different figures, want a meeting that can be compared")
@@ -81,7 +91,7 @@ func TestDrawnMeetingsRevealNoSide(t *testing.T) {
 						deck, isSecondTurn[method] = append(deck, method), true
 					}
 				}
-				x.finish(first || *exchangeSeeds > 0)
+				x.finish(first || isAbsent || *exchangeSeeds > 0)
 				unread = x.sources
 			}
 
@@ -100,9 +110,11 @@ type exchange struct {
 	random  *rand.Rand
 	servers [2]*drawnServer
 	// sides has the people's sides on the first server.
-	sides   []string
-	sources []source
-	history []string
+	sides []string
+	// isSecondAbsent keeps the second person out of the opening, so that the servers' rooms have sides of different sizes.
+	isSecondAbsent bool
+	sources        []source
+	history        []string
 	// charterBy has the sender of each vote's last charter.
 	charterBy map[string]string
 	// reported has the differences that have failed the test, so that each is reported once.
@@ -242,8 +254,8 @@ func (x *exchange) fail(what string, texts [2]string) {
 	}
 }
 
-// released returns what docs/rules/promises.md lets members read by side, and no more: the totals and roles of sides in
-// closed votes and meetings, the roles in a closed meeting's agreements, the outcome that a claimed ballot would give,
+// released returns what docs/rules/promises.md lets members read by side, and no more: the roles of sides and which of
+// them are public, the figures of a closed vote whose rule counts sides, the outcome that a claimed ballot would give,
 // and who has a vote where a facilitator lets only some sides vote. If that differs, everything that follows from it may
 // too.
 func (x *exchange) released(srv *drawnServer) string {
@@ -255,33 +267,39 @@ func (x *exchange) released(srv *drawnServer) string {
 	srv.awaitViews()
 	group := MustCallAs[apiv1.InitiativeView](srv.insider,
 		&apiv1.GetInitiativeRequest{Workspace: exchangeWorkspace, Initiative: exchangeGroup})
-	isClosed := map[string]bool{}
-	for _, meeting := range group.Sessions {
-		if isClosed[meeting.Id] = meeting.ClosedAt != nil; isClosed[meeting.Id] {
-			request := &apiv1.GetSessionRequest{Workspace: exchangeWorkspace, Session: meeting.Id}
-			for _, side := range MustCallAs[apiv1.SessionView](srv.insider, request).Sides {
-				add(meeting.Id, side)
-			}
-		}
-	}
-
+	meetings := map[string]*apiv1.SessionView{}
 	roles := MustCallAs[apiv1.ListRolesResponse](srv.insider, &apiv1.ListRolesRequest{Workspace: exchangeWorkspace})
-	for _, decision := range roles.Decisions {
-		hasEnded := decision.Summary.GetWay() == "" || isClosed[decision.Initiative+":"+decision.Session]
-		for _, j := range decision.Roles {
-			if j.Participant == "" && hasEnded {
-				add(decision.Id, decision.Outcome, j.Who, j.Role, j.Reason, j.Power, j.CanStop)
-			}
-		}
-	}
-
 	for _, decision := range group.Decisions {
 		id := decision.Id
+		_, session, _ := rules.Split(id)
+		if meetings[session] == nil {
+			request := &apiv1.GetSessionRequest{Workspace: exchangeWorkspace, Session: session}
+			meetings[session] = MustCallAs[apiv1.SessionView](srv.insider, request)
+		}
+
 		vote := MustCallAs[apiv1.DecisionView](srv.insider, &apiv1.GetDecisionRequest{Workspace: exchangeWorkspace, Decision: id})
 		isClosedVote := vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && vote.Summary.GetWay() == ""
+		hasFigures, hasMeetingEnded := isClosedVote && decision.CountsSides, meetings[session].Session.ClosedAt != nil
+		for _, judged := range roles.Decisions {
+			for _, j := range judged.Roles {
+				if judged.Initiative+":"+judged.Session+":"+judged.Id != id || j.Participant != "" {
+					continue
+				}
+				if isClosedVote || hasMeetingEnded {
+					add(id, judged.Outcome, j.Who, j.Role, j.Reason, j.CanStop)
+				}
+				if hasFigures {
+					add(id, j.Who, j.Power)
+				}
+			}
+		}
+		if hasMeetingEnded && vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+			add(id, publicSides(vote.Electors, nil), publicSides(vote.Electors, meetings[session].Seats))
+		}
+
 		namesSides := len(vote.Charter.GetElectorate().GetConstituencies()) > 0 && !slices.Contains(x.readers, x.charterBy[id])
 		for _, side := range vote.Sides {
-			if isClosedVote {
+			if hasFigures {
 				add(id, side, vote.Count)
 			}
 		}
@@ -291,7 +309,7 @@ func (x *exchange) released(srv *drawnServer) string {
 			}
 		}
 		for _, elector := range vote.Electors {
-			if elector.Proxy != nil && isClosedVote { // it moves voting power
+			if elector.Proxy != nil && isClosedVote { // a role can depend on whether both are of one side
 				add(id, elector.Constituency, elector.Proxy.Constituency)
 			}
 			if namesSides {
@@ -303,4 +321,31 @@ func (x *exchange) released(srv *drawnServer) string {
 	slices.Sort(figures)
 
 	return strings.Join(figures, "")
+}
+
+// publicSides returns the sides that have enough of these people for their role to be public. Pages go by the electors,
+// and feeds by the seats too.
+func publicSides(electors []*eventv1.Elector, seats []*apiv1.ParticipantView) (public []string) {
+	sideByPerson, sizes := map[string]string{}, map[string]int{}
+	for _, seat := range seats {
+		sideByPerson[seat.Participant] = seat.Constituency
+	}
+	for _, elector := range electors {
+		sideByPerson[elector.Participant] = elector.Constituency
+	}
+	for _, side := range sideByPerson {
+		if sizes[side]++; sizes[side] == disclosure.People {
+			public = append(public, side)
+		}
+	}
+
+	if sizes["user"] > 1 {
+		public = append(public, "users:strict")
+	}
+	if sizes["user"]+sizes["family"]+sizes["psw"] > 1 {
+		public = append(public, "users:broad")
+	}
+
+	slices.Sort(public)
+	return public
 }

@@ -31,6 +31,7 @@ var groups = []struct {
 
 func groupMinutes() []byte { return groupMinutesOn("csm-gruppi", "2026-03-07") }
 
+// groupMinutesOn has a quorum of a side, because only a rule that counts sides makes their numbers public.
 func groupMinutesOn(initiative, day string) []byte {
 	var b strings.Builder
 	b.WriteString("format: tavolo-minutes/1\ndepartment: {id: dsm-esempio, name: DSM Esempio, region: Emilia-Romagna}\n" +
@@ -47,7 +48,8 @@ func groupMinutesOn(initiative, day string) []byte {
 	for _, decisionID := range []string{"tutti", "assenti", "pesi", "due"} {
 		fmt.Fprintf(&b,
 			"  - id: i-%s-%s\n    title: Punto\n    proposed_by: f0\n    decision:\n      id: %s\n      question: Aprire il sabato?\n"+
-				"      charter: {rule: {method: majority, threshold: majority, base: cast}, ratification: none}\n      electorate:\n", decisionID, day, decisionID)
+				"      charter: {rule: {method: majority, threshold: majority, base: cast, quorum: {constituencies: {family: 1}}}, ratification: none}\n"+
+				"      electorate:\n", decisionID, day, decisionID)
 
 		for _, g := range groups {
 			for n := range g.people {

@@ -5,7 +5,6 @@ import (
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/domain/session"
 )
 
 // hiding is what an aggregate without sides remembers of its origin.
@@ -43,16 +42,12 @@ func (a *Aggregate) WithoutSides(reader string, group *initiative.State) *Aggreg
 func (a *Aggregate) HidesSides() bool { return a.hiding != nil }
 
 // Release returns the aggregate from which figures by side may be computed, or nil if its reader gets none. A member
-// gets them only for a vote or a meeting that has ended, because a figure that changes while people act reveals their
-// sides. A group never ends. Agreements have no head counts, because two of them would show the side of a person who
-// left in between.
+// gets them only for a closed vote whose rule counts sides.
 func (a *Aggregate) Release() *Aggregate {
 	switch {
 	case a.hiding == nil:
 		return a
-	case a.Kind == Decision && decision.WithoutVote(a.Decision.Charter.GetRule()):
-		return nil
-	case a.Kind == Decision && a.Decision.Phase == decision.Closed, a.Kind == Session && a.Session.Phase == session.Closed:
+	case a.Kind == Decision && a.Decision.ReleasesFiguresBySide():
 		return a.hiding.whole
 	}
 

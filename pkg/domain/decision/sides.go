@@ -20,6 +20,16 @@ func CountsSides(rule *eventv1.Rule) bool {
 		len(rule.GetQuorum().GetConstituencies()) > 0
 }
 
+// HasFiguresBySide reports whether members and the public get numbers by side once a decision under a rule has closed.
+// Beside the list of who came, any such number reveals sides, so they get it only where the outcome depends on it.
+func HasFiguresBySide(rule *eventv1.Rule) bool { return CountsSides(rule) && !WithoutVote(rule) }
+
+// ReleasesFiguresBySide is HasFiguresBySide for a decision in any phase. A figure that changes while people act would
+// reveal their sides.
+func (s *State) ReleasesFiguresBySide() bool {
+	return s.Phase == Closed && HasFiguresBySide(s.Charter.GetRule())
+}
+
 // OnlySomeSidesVote reports whether a person's side decides whether they have a vote.
 func OnlySomeSidesVote(charter *eventv1.Charter) bool {
 	return len(charter.GetElectorate().GetConstituencies()) > 0
@@ -40,9 +50,12 @@ func (s *State) WithoutSides(isShown func(participant string) bool) *State {
 	}
 
 	hidden.Rewrites, hidden.Corrected = rewritesWithoutSides(s.Rewrites, isShown), rewritesWithoutSides(s.Corrected, isShown)
-	if s.ReportedTotals() != nil && s.Phase != Closed {
-		hidden.Secret = proto.CloneOf(s.Secret)
-		hidden.Secret.ByConstituency = nil
+	if !s.ReleasesFiguresBySide() {
+		hidden.unnamedElectors = Unnamed(UnnamedWithoutSides(s.Unnamed()))
+		if s.ReportedTotals() != nil {
+			hidden.Secret = proto.CloneOf(s.Secret)
+			hidden.Secret.ByConstituency = nil
+		}
 	}
 
 	if s.AnswersCounted != nil {
@@ -108,6 +121,20 @@ func TotalWithoutSides(counts []*eventv1.ConstituencyCount) []*eventv1.Constitue
 	}
 
 	return []*eventv1.ConstituencyCount{total}
+}
+
+// UnnamedWithoutSides is TotalWithoutSides for the people whom imported minutes count but do not name.
+func UnnamedWithoutSides(peopleBySide map[string]uint32) map[string]uint32 {
+	if len(peopleBySide) == 0 {
+		return nil
+	}
+
+	total := map[string]uint32{}
+	for _, people := range peopleBySide {
+		total[""] += people
+	}
+
+	return total
 }
 
 // PresetRulesWithoutSides is PresetRules for a leader who may not read sides. The electors have none, and no rule lets

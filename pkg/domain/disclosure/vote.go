@@ -90,6 +90,18 @@ func (v Vote) FiguresUnder(thresholds Thresholds) (figures Figures) {
 	return figures
 }
 
+// FiguresWithoutSides is FiguresUnder for readers who get no numbers by side. The result does not depend on the sides.
+func (v Vote) FiguresWithoutSides(thresholds Thresholds) Figures {
+	voters := 0
+	for _, n := range v.Voters {
+		voters += n
+	}
+
+	v.Voters, v.Parts = map[string]int{"": voters}, nil
+	figures := v.FiguresUnder(thresholds)
+	return Figures{Voters: figures.Voters, Tally: figures.Tally}
+}
+
 // publishable says which counts of a vote may be published.
 type publishable struct {
 	tally               bool

@@ -43,6 +43,8 @@ type Case struct {
 	Activities []session.Activity
 	// BeforeThirdVersion applies the rules as they were before roles/3, for figures that were cited then.
 	BeforeThirdVersion bool
+	// PowerInAgreements gives an agreement the power figures of a unanimous vote, for figures that were cited with them.
+	PowerInAgreements bool
 	// ProposedBy is the id of the participant who proposed the agenda item, or "" if that was not recorded.
 	ProposedBy string
 	// ProposedSeq is the event log position at which the agenda item was proposed.

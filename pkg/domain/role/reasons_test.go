@@ -40,7 +40,7 @@ func (m expectation) check(t *testing.T, byParty map[string]role.Judgement) {
 		}
 	}
 
-	if got.Power == nil && (got.Rule >= 8) {
+	if got.Power == nil && got.Rule >= 8 && got.Reason != "agreed" {
 		t.Errorf("%s was judged by rule %d without power, want a figure", got.Who, got.Rule)
 	}
 }

@@ -42,6 +42,7 @@ func (c *Case) withDecision(d *decision.State) *Case {
 		Decision: d, Contributions: c.Contributions, Replies: c.Replies, ProposedBy: c.ProposedBy, ProposedSeq: c.ProposedSeq,
 		Participants: c.Participants, AsOf: c.AsOf, Erased: c.Erased, DrawnByLot: c.DrawnByLot, OnlyRoles: c.OnlyRoles,
 		Turns: c.Turns, Activities: c.Activities, BeforeThirdVersion: c.BeforeThirdVersion,
+		PowerInAgreements: c.PowerInAgreements,
 	}
 }
 
@@ -69,7 +70,7 @@ func (c *Case) capByOriginalRule(party Party, currentResult Judgement) Judgement
 // are needed. It is empty if the rule does not depend on a number of votes.
 func (c *Case) Calculations(p Party) []decision.Calculation {
 	participation := c.factsAbout(p)
-	if len(participation.actualVoters) == 0 && len(participation.eligibleVoters) > 0 {
+	if !c.hasPowerFigures() || len(participation.actualVoters) == 0 && len(participation.eligibleVoters) > 0 {
 		return nil
 	}
 	return participation.poll.Calculations(participation.actualVoters)

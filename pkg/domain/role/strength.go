@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/power"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -59,7 +60,7 @@ func (c *Case) Strength(party Party) Strength {
 	strength.AdviceGiven, strength.AdviceAnswered = facts.countAdvice()
 	strength.Margin, strength.Success = facts.margin(), facts.success()
 
-	hasYesNoRule := facts.decision.Charter.GetRule() != nil && !c.isMultiOption()
+	hasYesNoRule := facts.decision.Charter.GetRule() != nil && !c.isMultiOption() && c.hasPowerFigures()
 	if voters := facts.actualOrEligibleVoters(); len(voters) > 0 && hasYesNoRule {
 		if index, err := c.jointPower(voters); err == nil {
 			strength.Prevent, strength.Initiate = index.Prevent(), index.Initiate()
@@ -210,12 +211,27 @@ const (
 	Suppressed Pivotal = "suppressed" // not disclosed, because the answer could reveal secret ballots
 )
 
+// In an agreement everyone can stop the proposal, so a side's power would only restate how many of its people came.
+func (c *Case) hasPowerFigures() bool {
+	return c.PowerInAgreements || !decision.WithoutVote(c.Decision.Charter.GetRule())
+}
+
+// FollowsFromSize reports whether a flag of a side's role depends on how many people the side has.
+func FollowsFromSize(flag string) bool {
+	return slices.Contains([]string{Weak, "quorum_critical", "power_by_participation", PowerEstimated, PowerLater}, flag)
+}
+
 func (f *roleFacts) addPowerFigures(result *Judgement) {
 	if f.decision.Charter.GetRule() == nil || len(f.eligibleVoters) == 0 {
 		return
 	}
 	if f.input.isMultiOption() {
 		f.addMultiOptionPower(result)
+		return
+	}
+
+	result.CanStop = f.canBlockAlone() && f.hadEffectiveVote(result)
+	if !f.input.hasPowerFigures() {
 		return
 	}
 
@@ -227,7 +243,6 @@ func (f *roleFacts) addPowerFigures(result *Judgement) {
 		f.addFlag(PowerLater)
 	}
 
-	result.CanStop = f.canBlockAlone() && f.hadEffectiveVote(result)
 	if len(f.actualVoters) > 0 {
 		result.Pivotal = f.pivotal()
 	}

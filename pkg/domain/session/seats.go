@@ -51,7 +51,7 @@ func (s Seat) Attended() bool { return !s.Absent && s.MergedInto == "" }
 // WithoutSides returns a read-only copy in which only the attendees whom isShown accepts have a side.
 func (s *State) WithoutSides(isShown func(participant string) bool) *State {
 	hidden := *s
-	hidden.Seats = slices.Clone(s.Seats)
+	hidden.Seats, hidden.Unnamed = slices.Clone(s.Seats), decision.UnnamedWithoutSides(s.Unnamed)
 	for i := range hidden.Seats {
 		if seat := &hidden.Seats[i]; !isShown(seat.Participant) {
 			seat.Capacity, seat.Late = decision.Capacity{}, false

@@ -19,11 +19,11 @@ func RestrictHeadlines(reader *Reader, req *apiv1.ListHeadlinesRequest) {
 }
 
 // warningsVisibleToMembers lists the codes of the report warnings that ordinary members may see. The other warnings
-// depend on who proposed, voted or holds a veto. Members know who did, so they could infer that person's stakeholder
-// group.
+// depend on who came, proposed, voted or holds a veto. Members know who did, so they could infer that person's
+// stakeholder group.
 var warningsVisibleToMembers = []evidence.CautionCode{
 	evidence.NoRole, evidence.NotInvited, evidence.Deferred, evidence.MostlyNotDone, evidence.NoDueDate,
-	evidence.Reversed, evidence.FewUsers, evidence.LeftOut, evidence.OneMeeting, evidence.SameMeeting, evidence.Fragile,
+	evidence.Reversed, evidence.LeftOut, evidence.OneMeeting, evidence.SameMeeting, evidence.Fragile,
 	evidence.TotalsOnly, evidence.ScopeChanged, evidence.Unrecorded, evidence.Denied, evidence.NotInTime,
 }
 

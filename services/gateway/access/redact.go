@@ -1,11 +1,8 @@
 package access
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
-	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
@@ -56,8 +53,7 @@ func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
 	r.redactPeople(view.Participants)
 }
 
-// RedactSession redacts the view of a meeting: its participants, the queue of speakers, the speaking times, and the
-// agenda with its decisions.
+// RedactSession redacts the view of a meeting: its participants, its documents, and the agenda with its decisions.
 func (r Reader) RedactSession(view *apiv1.SessionView) {
 	if r.IsEvaluator {
 		view.Tasks, view.Documents, view.MinutesFrame = nil, nil, nil
@@ -73,7 +69,6 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 	}
 
 	r.redactPeople(view.Seats)
-	view.Talk = r.SpeakingTimes(view)
 
 	for _, document := range view.Documents {
 		if !r.Facilitates && !r.isSelf(document.By) {
@@ -229,33 +224,6 @@ func HasConsent(consents []*eventv1.ConsentStated, code string, wantGiven bool) 
 	return slices.ContainsFunc(consents, func(c *eventv1.ConsentStated) bool {
 		return c.Consent == code && c.Given == wantGiven && !c.Unasked
 	})
-}
-
-// SpeakingTimes returns the meeting's speaking times, per person and per stakeholder group, redacted for the reader.
-// Facilitators get them unchanged. For others the group totals are rounded or removed, because exact totals could be
-// matched with the times per person to reveal who is in which group. The same holds if few of a group spoke.
-func (r Reader) SpeakingTimes(view *apiv1.SessionView) []*apiv1.TalkTime {
-	speakingTimes := view.Talk
-	if r.Facilitates {
-		return speakingTimes
-	}
-
-	minGroupSize := cmp.Or(view.SmallCells, disclosure.People)
-	isGroupTotal := func(talk *apiv1.TalkTime) bool { return strings.HasPrefix(talk.Who, "constituency:") }
-	isSmallGroup := func(talk *apiv1.TalkTime) bool { return isGroupTotal(talk) && talk.Speakers < minGroupSize }
-	if slices.ContainsFunc(speakingTimes, isSmallGroup) {
-		// Remove all group totals, because a single missing total could be computed from the others.
-		return slices.DeleteFunc(speakingTimes, isGroupTotal)
-	}
-
-	for _, talk := range speakingTimes {
-		if isGroupTotal(talk) {
-			talk.Seconds = (talk.Seconds + 30) / 60 * 60 // the nearest minute
-			talk.Contributions, talk.Speakers = 0, 0
-		}
-	}
-
-	return speakingTimes
 }
 
 func (r Reader) redactHiddenReasons(contributions []*apiv1.ContributionView) {

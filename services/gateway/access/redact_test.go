@@ -22,34 +22,21 @@ var (
 func TestRedact_FiguresAndIDsRevealNoSide(t *testing.T) {
 	t.Parallel()
 
-	session := func(users uint32) *apiv1.SessionView {
+	session := func() *apiv1.SessionView {
 		return &apiv1.SessionView{Seats: []*apiv1.ParticipantView{
 			{Participant: "a", Name: "Ada", Ref: "u4"}, {Participant: "b", Ref: "u5"},
 			{Participant: "me", Name: "Io", Ref: "p1"},
-		},
-			Talk: []*apiv1.TalkTime{
-				{Who: "a", Seconds: 100, Contributions: 2, People: 1},
-				{Who: "constituency:user", Seconds: 100, Contributions: 2, People: 6, Speakers: users},
-				{Who: "constituency:professional", Seconds: 20, Contributions: 1, People: 6, Speakers: 6},
-			}}
+		}}
 	}
 
-	few, many, unredacted := session(4), session(5), session(4)
-	member.RedactSession(few)
-	member.RedactSession(many)
+	redacted, unredacted := session(), session()
+	member.RedactSession(redacted)
 	facilitator.RedactSession(unredacted)
 
-	if len(few.Talk) != 1 || few.Talk[0].Who != "a" {
-		t.Errorf("talk with four speakers of a side = %v, want only the person", few.Talk)
-	}
-	if len(many.Talk) != 3 || many.Talk[1].Seconds != 120 || many.Talk[1].Contributions != 0 ||
-		many.Talk[0].Seconds != 100 {
-		t.Errorf("talk with sides of five or more = %v, want the sides in whole minutes", many.Talk)
-	}
-	if !proto.Equal(unredacted, session(4)) {
+	if !proto.Equal(unredacted, session()) {
 		t.Errorf("facilitator reads %v, want the whole session", unredacted)
 	}
-	if s := few.Seats; s[0].Ref != "" || s[1].Ref != "u5" || s[2].Ref != "p1" {
+	if s := redacted.Seats; s[0].Ref != "" || s[1].Ref != "u5" || s[2].Ref != "p1" {
 		t.Errorf("seats = %v, want an id only for the reader and for people without a name", s)
 	}
 

@@ -9,6 +9,7 @@ import (
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -32,6 +33,11 @@ func (r Reader) HideSides(ctx context.Context) context.Context {
 // HasRolesOfSides reports whether the roles in a decision, as a member reads them, include those of the sides.
 func HasRolesOfSides(roles []*apiv1.Judgement) bool {
 	return slices.ContainsFunc(roles, func(j *apiv1.Judgement) bool { return j.Participant == "" })
+}
+
+// GetsFiguresBySide reports whether the reader may know the numbers of each side in a closed decision.
+func (r Reader) GetsFiguresBySide(view *apiv1.DecisionView) bool {
+	return !r.isPlainMember() || decision.HasFiguresBySide(view.Charter.GetRule())
 }
 
 // isPlainMember reports whether the reader is neither a facilitator nor an evaluator. Such a reader sees what each
@@ -106,7 +112,7 @@ func (r Reader) redactInfluence(explanation *apiv1.WhyResponse) {
 	}
 
 	if isGroup := participant == ""; isGroup {
-		// Keep only the group's voting power, which follows from the voting rule.
+		// The rule counts sides, or the views would have sent nothing. Keep only the power, which follows from it.
 		explanation.Strength = &apiv1.Strength{Prevent: influenceMeasures.Prevent, Initiate: influenceMeasures.Initiate}
 	} else {
 		// For another person, these measures would reveal their stakeholder group.
@@ -156,9 +162,9 @@ func RestrictFindings(reader *Reader, req *apiv1.ListFindingsRequest) {
 	}
 }
 
-// RedactFigures reduces the statistics that an ordinary member sees to those about voting rules and the implementation
-// of decisions. The other statistics count what service users proposed and said, so over a short period they could
-// identify a service user.
+// RedactFigures reduces the statistics that an ordinary member sees to those about the implementation of decisions.
+// The others follow from how many service users came and what they proposed and said, so over a short period they
+// could identify a service user.
 func (r Reader) RedactFigures(figures *apiv1.GetFiguresResponse) {
 	if !r.isPlainMember() {
 		return
@@ -167,10 +173,6 @@ func (r Reader) RedactFigures(figures *apiv1.GetFiguresResponse) {
 	disclosed := &apiv1.GetFiguresResponse{
 		AsOf: figures.AsOf, KnownAt: figures.KnownAt,
 		BallotsWithheld: true, SuccessWithheld: true, SidesWithheld: true,
-		// Voting power under the rules. Gini measures how unequal the power is.
-		Gini: figures.Gini, MedianPower: figures.MedianPower, WithPower: figures.WithPower,
-		WithoutPower: figures.WithoutPower,
-		// Implementation of decisions and their due dates.
 		Implemented: figures.Implemented, Overdue: figures.Overdue, ImplementationRefused: figures.ImplementationRefused,
 		MedianDelay: figures.MedianDelay, WithDate: figures.WithDate, DueLater: figures.DueLater,
 	}

@@ -258,7 +258,7 @@ func (fl *Files) collectOpenData(
 			decision.Roles = access.PublicRoles(details, decision.Roles) // drops groups so small that they identify a person
 			evaluation.Roles.Decisions = append(evaluation.Roles.Decisions, decision)
 			vote := export.VoteOf(decision, details)
-			vote.Question = feedv1.Wording(details)
+			vote.Question, vote.Told = feedv1.Wording(details), export.PublicFigures(details)
 			votesExport.Votes = append(votesExport.Votes, vote)
 		}
 	}

@@ -79,8 +79,14 @@ func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest)
 	}
 
 	decision, err := GetDecision.Unredacted(audience.ForMinutes(request.WithAudience(ctx)), q.API, req)
-	if err != nil || !request.Reader().IsEvaluator {
-		return decision, err
+	if err != nil {
+		return nil, err
+	}
+	if !request.Reader().GetsFiguresBySide(decision) {
+		decision.Ballots = nil // the totals by side are counted from them
+	}
+	if !request.Reader().IsEvaluator {
+		return decision, nil
 	}
 
 	tallies := export.Count(decision)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -26,11 +27,11 @@ func (b Builder) Electorate() []doc.Block {
 		return b.fillPublicElectorate(table, voters)
 	}
 
-	if len(b.Decision.Sides) == 0 { // members get the sizes of the sides only after the close
+	if len(b.Decision.Sides) == 0 { // members get them only for a closed vote whose rule counts sides
 		return []doc.Block{{Table: b.electorTable()}}
 	}
 
-	for _, row := range MergeSmall(b.Decision.Sides) {
+	for _, row := range mergeSmall(b.Decision.Sides) {
 		table.AddRow(doc.Plain(b.Constituencies(row.Codes)), doc.Number(row.People))
 	}
 	table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(len(voters))))
@@ -39,8 +40,9 @@ func (b Builder) Electorate() []doc.Block {
 
 func (b Builder) fillPublicElectorate(table *doc.Table, voters []*eventv1.Elector) []doc.Block {
 	var groupCodes []string
+	listsSides := len(b.Decision.Sides) > 0 && decision.HasFiguresBySide(b.Decision.Charter.GetRule())
 	for _, voter := range voters {
-		if len(b.Decision.Sides) > 0 && !slices.Contains(groupCodes, voter.Constituency) { // there are none until the close
+		if listsSides && !slices.Contains(groupCodes, voter.Constituency) {
 			groupCodes = append(groupCodes, voter.Constituency)
 		}
 	}
@@ -158,7 +160,7 @@ func (b Builder) electorBallotText(elector *eventv1.Elector) string {
 }
 
 // A person's stakeholder group (such as service user) is health data, and minutes get printed and passed on. So pages
-// show the size of each group, but not its members. Very small groups are merged, because participants know who
+// never list a group's members. Where they show its size, very small groups are merged, because participants know who
 // attended.
 
 // maxIdentifyingSize is the largest head count that could still identify the members of a stakeholder group.
@@ -170,9 +172,9 @@ type headCountRow struct {
 	People uint32
 }
 
-// MergeSmall merges stakeholder groups that are so small that their members could be identified. It returns the rows
+// mergeSmall merges stakeholder groups that are so small that their members could be identified. It returns the rows
 // for the table of voters.
-func MergeSmall(groups []*apiv1.SideView) (rows []headCountRow) {
+func mergeSmall(groups []*apiv1.SideView) (rows []headCountRow) {
 	var merged headCountRow
 	for _, group := range groups {
 		if group.People <= maxIdentifyingSize {

@@ -15,7 +15,7 @@ import (
 // A signed-in member sees all counts. A public page gets only the counts that feeds and open data also publish.
 func (b Builder) visibleCounts() disclosure.Figures {
 	if b.Anonymous {
-		return export.Figures(b.Decision)
+		return export.PublicFigures(b.Decision)
 	}
 
 	count := export.Count(b.Decision)

@@ -108,6 +108,12 @@ func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 		}
 
 		decision := voted(votes)
+		plain := Builder{People: doc.People{Anonymous: true}, Decision: decision}.visibleCounts()
+		if plain.Sizes != nil || plain.Parts != nil {
+			t.Fatalf("%v: figures under a rule that counts no sides = %+v, want none by side", votes, plain)
+		}
+
+		decision.Charter.Rule.Quorum = &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}}
 		figures := disclosure.Vote{Voters: sizes, All: export.Count(decision).All, Parts: export.Count(decision).Parts}.FiguresUnder(disclosure.Thresholds{disclosure.People})
 
 		got := Builder{People: doc.People{Anonymous: true}, Decision: decision}.visibleCounts()

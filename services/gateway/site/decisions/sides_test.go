@@ -29,6 +29,6 @@ func TestASideOfOneOrTwoPeopleStandsWithAnother(t *testing.T) {
 			people, _ := doc.Locale("it").ParseNumber(digits)
 			views = append(views, &apiv1.SideView{Constituency: code, People: people})
 		}
-		doctest.Want(t, "MergeSmall("+sides+")", fmt.Sprint(MergeSmall(views)), want)
+		doctest.Want(t, "mergeSmall("+sides+")", fmt.Sprint(mergeSmall(views)), want)
 	}
 }

@@ -117,9 +117,6 @@ func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 	}
 
 	for _, calculation := range response.Calculations {
-		if b.hadNoVote() {
-			break
-		}
 		blocks = append(blocks, doc.Paragraph(doc.Plain(b.votesNeededText(calculation, b.Subject(assignedRole)))))
 	}
 	if response.RuleRecordedAfter && b.Decision.RecordedBy == "" { // after voting had opened
@@ -164,10 +161,6 @@ func (b Builder) influenceFigures(response *apiv1.WhyResponse) (lines []doc.Line
 		if applies {
 			lines = append(lines, b.Plain(key, pairs...))
 		}
-	}
-
-	if b.hadNoVote() {
-		judgement = &apiv1.Judgement{}
 	}
 
 	// Omit the voting power of someone who can block the proposal, because a small number would mislead.

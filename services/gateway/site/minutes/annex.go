@@ -9,7 +9,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -91,16 +90,8 @@ func (b builder) attendance() []doc.Block {
 		attendeeLines = append(attendeeLines, b.attendeeLine(attendee))
 	}
 
-	// Small constituencies are merged, so that their members cannot be identified.
-	var constituencyLines []doc.Line
-	for _, headCount := range decisions.MergeSmall(b.input.Session.GetSides()) {
-		text := b.Constituencies(headCount.Codes) + ": " + doc.Itoa(headCount.People)
-		constituencyLines = append(constituencyLines, doc.Plain(text))
-	}
-
 	attendeeList := doc.Fact{Name: b.Say("page/who") + ": " + doc.Itoa(b.attendeeCount()), Values: attendeeLines}
-	facts := doc.Facts(attendeeList, b.FactLines("page/constituency", constituencyLines))
-	return slices.Concat([]doc.Block{facts}, b.leadChanges(), b.attendanceCorrections())
+	return slices.Concat([]doc.Block{doc.Facts(attendeeList)}, b.leadChanges(), b.attendanceCorrections())
 }
 
 func (b builder) attendanceCorrections() (blocks []doc.Block) {
@@ -189,11 +180,7 @@ func (b builder) speakingTime() *doc.Table {
 	hasSpeakingTime := false
 	for _, entry := range b.input.Session.GetTalk() {
 		hasSpeakingTime = hasSpeakingTime || entry.Seconds > 0
-		speakerName := b.Subject(&apiv1.Judgement{Who: entry.Who})
-		if isParticipant := b.ByID[entry.Who] != nil; isParticipant {
-			speakerName = b.Name(entry.Who)
-		}
-		table.AddRow(doc.Plain(speakerName), doc.Plain(b.Duration(entry.Seconds)), doc.Number(entry.Contributions))
+		table.AddRow(doc.Plain(b.Name(entry.Who)), doc.Plain(b.Duration(entry.Seconds)), doc.Number(entry.Contributions))
 	}
 
 	if !hasSpeakingTime {

@@ -35,6 +35,8 @@ var Routes = []site.Route{
 func loadInput(r *site.Request) (input Input, err error) {
 	r.ReadAs(access.AsCaller)
 	r.ReadAs(audience.ForMinutes)
+	var anyMember access.Reader // what a facilitator prints goes to the members
+	r.ReadAs(anyMember.HideSides)
 	ctx, group := r.Context(), r.InitiativeOf(r.PathValue("session"))
 	if r.Caller().Evaluates(group) { // the caller is an outside evaluator, who may not see names, words or votes
 		return input, decider.Refuse("evidence/minutes-of-the-group")
@@ -47,9 +49,6 @@ func loadInput(r *site.Request) (input Input, err error) {
 	if err != nil {
 		return input, err
 	}
-	// Minutes are printed and passed on, so they show only the speaking times that every reader may see.
-	var unprivileged access.Reader
-	input.Session.Talk = unprivileged.SpeakingTimes(input.Session)
 	if err := site.LoadOmitted(r, input.Session); err != nil {
 		return input, err
 	}
@@ -76,9 +75,14 @@ func loadInput(r *site.Request) (input Input, err error) {
 	roles, err := rpc.ListRoles.Call(ctx, r.API, &apiv1.ListRolesRequest{
 		Workspace: group.Workspace, Initiative: group.Initiative, Session: r.PathValue("session"), ForMinutes: true,
 	})
-	input.Roles = roles.GetDecisions()
+	if err != nil {
+		return input, err
+	}
 
-	return input, err
+	anyMember.RedactRoles(roles)
+	input.Roles = roles.Decisions
+
+	return input, nil
 }
 
 // loadQuestionnaires skips the permission check (Unredacted), so the caller must choose which results to show.

@@ -72,7 +72,7 @@ func (r report) influenceIndicators() []doc.Block {
 
 	if indicators.GetSidesWithheld() { // these figures would reveal who is a service user
 		withheld := r.Say("page/figure-withheld")
-		speakingRatioText, medianDaysToAnswer, giniText = withheld, withheld, withheld
+		votingPowerText, speakingRatioText, medianDaysToAnswer, giniText = withheld, withheld, withheld, withheld
 	}
 
 	if indicators.GetWithoutMedians() {
@@ -105,7 +105,7 @@ func (r report) influenceIndicators() []doc.Block {
 	return []doc.Block{r.Paragraph("page/strength-intro"), {Table: table}}
 }
 
-// hasVotes reports whether anyone voted. Agreements also have a power, so without ballots only the decisions can tell.
+// hasVotes reports whether anyone voted. For a reader who gets no figures of votes, only the decisions can tell.
 func (r report) hasVotes() bool {
 	figures := r.input.Indicators
 	switch {

@@ -171,7 +171,7 @@ const tried = Object.entries(rules).filter(([choice]) => everyCheck || choice ==
 for (const [choice, { votes, outcome, ada: own, rule }] of tried) {
   test(`A vote through the guide: ${choice}`, async () => {
     const question = `Si prova: ${choice}?`, decision = await pose(question, { choice, rule });
-    await card(ada, question).getByText(/^Il potere di ogni parte si vede dopo il voto/).waitFor();
+    await card(ada, question).getByText(/^Qui non vedi il potere di ogni parte/).waitFor();
     await asLead("OpenVoting", decision);
     if (own) await vote(card(ada, question), own);
     await ballots(decision, votes);

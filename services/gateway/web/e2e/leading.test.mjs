@@ -58,7 +58,7 @@ test("The lead is handed over in two taps, and works at once on the open screens
   await openGuide(bruno.page, "Aprire prima?");
   await becomes(() => bruno.page.locator("#plan-question").inputValue(), "Aprire prima?", "the guide keeps the question");
   await press(bruno.page, "Salva e vai avanti");
-  await bruno.page.locator(".wizard").getByText(/^Il potere di ogni parte si vede dopo il voto/).waitFor();
+  await bruno.page.locator(".wizard").getByText(/^Qui non vedi il potere di ogni parte/).waitFor();
   await photograph(bruno.page, "lead-power");
   await press(bruno.page, "Lascia stare");
   const [posed] = (await view()).items.flatMap((i) => i.decisions ?? []);

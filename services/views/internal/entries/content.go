@@ -122,7 +122,9 @@ func (r *decisionSnapshot) addRoles(entry *feedv1.Entry) {
 	entry.RoleRules = r.roleFacts.Version()
 
 	privacyThreshold := r.vote.SmallCells.Current()
-	isPrivateFlag := func(flag string) bool { return !slices.Contains(publishedFlags, flag) }
+	isPrivateFlag := func(flag string) bool {
+		return !slices.Contains(publishedFlags, flag) || role.FollowsFromSize(flag) && !r.vote.ReleasesFiguresBySide()
+	}
 	peopleAndGroups := r.roleFacts.Parties() // in the same order as r.computedRoles
 	for i, computed := range r.computedRoles {
 		if party := &peopleAndGroups[i]; party.Group && isPublishable(party, privacyThreshold) {

@@ -206,8 +206,12 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 
 			server := viewstest.MeetingWithVoters(t, electors, features...)
 			server.Do(viewstest.Publish(true))
-			server.Decide("d", viewstest.Majority(), electors, c.choices)
-			entry := releasedEntries(server)[0]
+			countingSides := viewstest.Majority()
+			countingSides.Quorum = &eventv1.Quorum{Constituencies: map[string]uint32{"user": 1}}
+			server.Decide("d", countingSides, electors, c.choices)
+			server.Decide("plain", viewstest.Majority(), electors, c.choices)
+			entries := releasedEntries(server)
+			entry, plain := entries[0], entries[1]
 
 			want := &feedv1.Figures{}
 			if err := prototext.Unmarshal([]byte(c.want), want); err != nil {
@@ -215,6 +219,12 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 			}
 
 			viewstest.Equal(t, "figures", cmp.Or(entry.Figures, &feedv1.Figures{}), want)
+
+			want.VotersByConstituency, want.TallyByConstituency = nil, nil
+			viewstest.Equal(t, "figures under a rule that counts no sides", cmp.Or(plain.Figures, &feedv1.Figures{}), want)
+			if slices.ContainsFunc(plain.Roles, func(r *feedv1.GroupRole) bool { return r.Power != "" }) {
+				t.Errorf("got the roles %v under a rule that counts no sides, want no power", plain.Roles)
+			}
 
 			for _, r := range entry.Roles {
 				if (r.Power != "") != c.power && strings.HasPrefix(r.Who, "users:") {
@@ -229,9 +239,9 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 			}
 
 			server.Do(act("d", eventv1.ActKind_ACT_KIND_IMPLEMENTED, false))
-			if later := releasedEntries(server)[1]; later.Figures != nil ||
+			if later := releasedEntries(server)[2]; later.Figures != nil ||
 				slices.ContainsFunc(later.Roles, func(r *feedv1.GroupRole) bool { return r.Power != "" }) {
-				t.Errorf("second entry: got %v, want no figures and no power", later)
+				t.Errorf("later entry: got %v, want no figures and no power", later)
 			}
 		})
 	}

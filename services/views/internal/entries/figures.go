@@ -40,7 +40,10 @@ func countPublishable(vote *decision.State) *voteCounts {
 	}
 	exactCounts.All, exactCounts.Parts = tallies(vote)
 
-	publishable := exactCounts.FiguresUnder(thresholds)
+	publishable := exactCounts.FiguresWithoutSides(thresholds)
+	if vote.ReleasesFiguresBySide() {
+		publishable = exactCounts.FiguresUnder(thresholds)
+	}
 	if len(vote.Options) > 0 { // the tallies of a vote among several options are never published
 		publishable.Tally, publishable.Parts = nil, nil
 	}

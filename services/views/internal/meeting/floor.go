@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"tavolo/pkg/domain/item"
-	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/views/internal/present"
 )
@@ -42,7 +41,7 @@ func (t *speakingTime) addTurn(speaker string, seconds uint64) {
 }
 
 // A person's constituency comes from the attendance list, or from the group's member list if they did not attend.
-func (r *sessionRecord) measureSpeaking(meeting *session.State) *speakingTime {
+func (r *sessionRecord) measureSpeaking() *speakingTime {
 	speaking := &speakingTime{
 		Spoken: item.Spoken{
 			Perspective: map[string]string{},
@@ -52,7 +51,7 @@ func (r *sessionRecord) measureSpeaking(meeting *session.State) *speakingTime {
 		turnsByPerson: map[string]uint32{}, turnsByConstituency: map[string]uint32{},
 	}
 
-	group, unlisted := r.group.Initiative, r.speakersAndHands()
+	meeting, group, unlisted := r.meeting.Session, r.group.Initiative, r.speakersAndHands()
 	addPerson := func(participant, constituency string) {
 		if unlisted[participant] {
 			delete(unlisted, participant)
@@ -101,13 +100,8 @@ func (r *sessionRecord) talkTimes(speaking *speakingTime) (views []*apiv1.TalkTi
 		}
 	}
 
-	released := r.meeting.Release()
-	if released == nil {
+	if r.meeting.Release() == nil {
 		return views
-	}
-	if r.meeting.HidesSides() {
-		speaking = r.measureSpeaking(released.Session)
-		slices.Sort(speaking.constituencies) // the first would be the side of the first to arrive
 	}
 
 	speakers := map[string]uint32{}

@@ -177,7 +177,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 }
 
 func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
-	meeting, speaking := r.meeting.Session, r.measureSpeaking(r.meeting.Session)
+	meeting, speaking := r.meeting.Session, r.measureSpeaking()
 	view := &apiv1.SessionView{
 		Sequence: r.seq, Sides: attendeesBySide(r.meeting), Lead: leadView(meeting),
 		CurrentItem: meeting.CurrentItem, Paused: meeting.Paused, Floor: r.floorView(speaking), Talk: r.talkTimes(speaking),

@@ -61,6 +61,7 @@ func (q *Queries) readDecisions(
 	}
 
 	history := ws.AsOf(asOf)
+	history.PowerInAgreements = req.BeforeMatters && req.KnownAt != nil
 	wantsRoleOf := roleFilter(req)
 	for i, row := range rows {
 		d, err := row.decode(ws.ID, asOf)
@@ -68,7 +69,8 @@ func (q *Queries) readDecisions(
 			return nil, err
 		}
 
-		if row.lastEventAt > asOf.UnixMilli() || ws.ApprovalSeq() > 0 { // the stored roles depend on events after asOf
+		dependsOnLaterEvents := row.lastEventAt > asOf.UnixMilli() || ws.ApprovalSeq() > 0
+		if dependsOnLaterEvents || history.PowerInAgreements && d.Summary.GetWay() != "" {
 			err = q.recomputeRoles(ctx, ws, d, history, powerDeadline)
 		} else {
 			d.Roles, err = row.decodeRoles(wantsRoleOf, asOf)
@@ -82,6 +84,9 @@ func (q *Queries) readDecisions(
 
 		if err := withholdRolesOfSides(ctx, ws, d); err != nil {
 			return nil, err
+		}
+		if _, isMember := store.Member(ctx); isMember && !d.hasFiguresBySide() {
+			withholdFiguresOfSides(d.Roles...)
 		}
 
 		rows[i].encodedRoles = nil // free the memory early: a year of encoded roles is large
@@ -109,6 +114,19 @@ func withholdRolesOfSides(ctx context.Context, ws *store.Workspace, d *decisionW
 	}
 
 	return err
+}
+
+// hasFiguresBySide is decision.HasFiguresBySide for a stored row, which does not have the rule.
+func (d *decisionWithRoles) hasFiguresBySide() bool { return d.countsSides && d.Summary.GetWay() == "" }
+
+// withholdFiguresOfSides leaves each side its role and reason, and nothing from which its people can be counted.
+func withholdFiguresOfSides(roles ...*apiv1.Judgement) {
+	for _, j := range roles {
+		if role.IsGroup(j.Who) {
+			j.Power, j.Prevent, j.Initiate, j.Pivotal = "", "", "", ""
+			j.Flags = slices.DeleteFunc(j.Flags, role.FollowsFromSize)
+		}
+	}
 }
 
 func selectDecisionRows(

@@ -72,7 +72,7 @@ func recordedPower(
 	}
 
 	released := vote.Release()
-	if released == nil {
+	if released == nil || decision.WithoutVote(vote.Decision.Charter.GetRule()) {
 		return &apiv1.PowerResponse{}, nil
 	}
 

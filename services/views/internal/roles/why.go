@@ -71,6 +71,10 @@ func (q *Queries) explainRole(
 	if err != nil {
 		return nil, err
 	}
+	if _, isMember := store.Member(ctx); isMember && personOrGroup.Group && !decisionFacts.Decision.ReleasesFiguresBySide() {
+		withholdFiguresOfSides(resp.Judgement)
+		resp.Strength, resp.Calculations = nil, nil
+	}
 	if !personOrGroup.Group {
 		resp.Judgement.Participant, resp.Judgement.Who = personOrGroupID, shortID
 		resp.Judgement.Number = present.RollNumber(initiativeState, personOrGroupID)

@@ -51,6 +51,8 @@ func Prepare(
 	input := ViewInput{Aggregate: vote, group: group, documents: documents, now: now}
 	if released := vote.Release(); released != nil {
 		input.released, input.countResult = released.Decision, countResultView(released.Decision)
+	} else if !decision.WithoutVote(vote.Decision.Charter.GetRule()) {
+		input.countResult = countResultView(vote.Decision) // the vote is not closed, or its count needs no sides
 	}
 
 	return input

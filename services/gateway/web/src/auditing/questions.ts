@@ -10,10 +10,10 @@ export async function questions(workspace: string, then: Pick<EvidencePeriodJson
   return new Map(decisions.map((d) => [`${d.initiative}:${d.session}:${d.id}`, wordingInLanguage(d.summary?.wording)]));
 }
 
-// hasVotes tells whether anyone voted. Agreements also have a power, so without ballots only the decisions can tell.
+// hasVotes tells whether anyone voted. For a reader who gets no figures of votes, only the decisions can tell.
 export async function hasVotes(f: GetFiguresResponseJson, { period, ...filter }: ListRoleLedgerRequestJson, signal: AbortSignal): Promise<boolean> {
-  if (f.pivotal?.of || f.success?.of) return true;
-  if (!filter.workspace) return Boolean(f.withPower);
+  if (f.pivotal?.of || f.success?.of || f.withPower) return true;
+  if (!filter.workspace) return false;
   const limits = Object.fromEntries(Object.entries(period ?? {}).filter(([name]) => /^(who|from|to|asOf|knownAt|origin)$/.test(name)));
   const { decisions = [] } = await ask("RoleService/ListRoles", { ...filter, ...limits }, signal);
   return decisions.some((d) => !d.summary?.way);

@@ -78,8 +78,9 @@ export function conditional(f: GetFiguresResponseJson): string {
   return f.successWithheld ? [`${exact.replace(/\.$/, "")}.`, t("web/withheld-partly"), ...bands].join(" ") : exact;
 }
 
-// aboutSides are the figures on what service users proposed and said, which members do not get.
+// aboutSides are the figures on the power of service users and on what they proposed and said, which members do not get.
 const aboutSides: Key[] = [
+  "web/strength-power", "web/strength-zero",
   "web/strength-agenda", "web/strength-refused", "web/strength-admission", "web/strength-voice", "web/strength-turns", "web/strength-gini",
   "web/strength-answered", "web/strength-days", "web/strength-changed",
 ];

@@ -101,7 +101,7 @@ export function Wizard(props: WizardProps) {
         {draft.step === "rule" && (
           <>
             <Rule plan={plan} set={setPlan} electors={electors} roll={roll} reads={reads} />
-            {!reads ? <p class="note d-block">{t("web/power-after-close")}</p> : lack === undefined || lack === "proxy" || lack === "count" ? <PowerPanel rule={rule} electors={electors} use={(r, kind) => change({ plan: used(plan, r, kind, electors) })} /> : <p class="note d-block">{t("web/power-not-yet")}</p>}
+            {!reads ? <p class="note d-block">{t("web/power-withheld")}</p> : lack === undefined || lack === "proxy" || lack === "count" ? <PowerPanel rule={rule} electors={electors} use={(r, kind) => change({ plan: used(plan, r, kind, electors) })} /> : <p class="note d-block">{t("web/power-not-yet")}</p>}
           </>
         )}
         {draft.step === "people" && <People plan={plan} set={setPlan} roll={roll} all={all} mine={seat(workspace, initiative)} />}
