@@ -398,6 +398,9 @@ func (r *yearReading) isToldAs(o *modelOutcome, label string) bool {
 		return true
 	case "unsent":
 		return released.progress() == "waiting"
+	case "done": // an answer between meetings is news at once, and its entry has an open meeting's earlier step
+		done, answer := o.step(stepDone), o.answer()
+		return done != nil && answer != nil && answer.in == nil && answer.at.After(done.at)
 	case "overdue": // its day has been moved since
 		return o.earliestDue != "" && o.earliestDue < r.dayIn(0) && released.progress() == "decided"
 	}
