@@ -257,6 +257,21 @@ test("A draft of version 1.0.0 opens, and keeps only the last words of single de
   );
 });
 
+test("A stored draft has typed sides, but none from the record", (t) => {
+  const typed = [{ ...member(sole), side: "family" }, person("Mirto", "professional")];
+  let stored = JSON.stringify({ ...blank(), people: [{ ...member(ada), side: "user" }, ...typed] });
+  Object.defineProperty(globalThis, "localStorage", {
+    configurable: true,
+    value: { getItem: () => stored, setItem: (_: string, value: string) => (stored = value) },
+  });
+  t.after(() => Reflect.deleteProperty(globalThis, "localStorage"));
+
+  const sides = (m: Meeting | undefined) => m?.people.map((p) => p.side);
+  assert.equal(member(ada).side, "");
+  assert.deepEqual(sides(kept("csm")), ["", "family", "professional"]);
+  assert.deepEqual(sides(JSON.parse(stored)), ["", "family", "professional"]);
+});
+
 test("A person without a say in one decision is informed, and can be heard", () => {
   const m = meeting({ how: "all", say: { "p-1": false }, heard: ["p-1"] });
 

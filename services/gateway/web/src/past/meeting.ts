@@ -25,6 +25,7 @@ export interface Person {
   // The pseudonym of a member. Empty for a person who was typed in here.
   known: string;
   name: string;
+  // The side that the minutes state. The side of a member who was asked is in the record, and stays off the device.
   side: string;
   // A member who has not been asked about their side, so that the minutes may state it.
   isUnasked?: boolean;
@@ -170,7 +171,7 @@ export const person = (name: string, side = ""): Person => ({
   line: 0,
 });
 export const member = (p: ParticipantViewJson): Person => ({
-  ...person(p.name || p.ref || "", p.constituency ?? ""),
+  ...person(p.name || p.ref || ""),
   known: p.participant ?? "",
   isUnasked: !p.constituency && !p.sideSource,
 });
@@ -194,14 +195,18 @@ export function kept(initiative: string): Meeting | undefined {
     const was = JSON.parse(store().getItem(name(initiative)) ?? "null") as Meeting | null;
     if (!was) return undefined;
     const { people: here, ...lines } = was.lines ?? {}; // the format of an earlier version
-    return {
+    const m: Meeting = {
       ...blank(),
       ...was,
       lines: here === undefined ? lines : { here, ...lines },
       unused: (was.unused ?? []).map((u) => ({ ...u, as: u.as ?? "" })),
-      people: was.people.map((p) => ({ ...person(""), ...p })),
+      people: was.people.map((p) => ({ ...person(""), ...p, ...(!mayStateSide(p) && { side: "" }) })),
       points: was.points.map((p) => ({ ...point(), ...p, decisions: p.decisions.map(restored) })),
     };
+
+    // Earlier versions also stored the sides from the record.
+    if (was.people.some((p) => p.side && !mayStateSide(p))) keep(initiative, m);
+    return m;
   } catch {
     return undefined; // no storage, or an invalid value
   }

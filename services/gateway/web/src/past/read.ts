@@ -92,7 +92,7 @@ export function read(
     if (readSide) lines[`side:${readSide}`] ??= line;
     return {
       ...base,
-      side: readSide || base.side,
+      side: readSide,
       line,
       away: p.absent ?? false,
       proxy: p.byProxy ?? false,
