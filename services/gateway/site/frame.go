@@ -28,7 +28,7 @@ func (r *Request) frame() doc.Frame {
 	accountID := cmp.Or(r.AccessContext().PageAccount, r.AccessContext().Account)
 
 	return doc.Frame{
-		Lang: r.Locale(), Here: pageURL, Style: r.Style, FrameStyle: web.FrameStyle(),
+		Lang: r.Locale(), Here: pageURL, Style: r.Style, FrameStyle: web.FrameStyle(), DeviceScript: web.DeviceScript(),
 		Person: accountID, Reader: r.headerUser(), Trail: r.trail(),
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/services/gateway/web"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -39,10 +40,16 @@ func TestPageLanguage_PrefersQueryThenCookieThenBrowser(t *testing.T) {
 	}
 }
 
-func TestPagesLoadOnlyLocalStylesAndNoScript(t *testing.T) {
+func TestPagesLoadOnlyLocalStylesAndOneScript(t *testing.T) {
 	t.Parallel()
 	server := StartVoting(t)
-	server.Get(DecisionPage, Ada...).WantBodyWithout("<script", "style=", "onclick", "http://", "https://")
+	page := server.Get(DecisionPage, Ada...)
+	page.WantBodyWithout("style=", "onclick", "http://", "https://")
+
+	deviceScript := `<script type="module" src="` + web.DeviceScript() + `">`
+	if strings.Contains(strings.Replace(page.Body, deviceScript, "", 1), "<script") {
+		t.Errorf("the page has a script besides %s", deviceScript)
+	}
 }
 
 // Bruno's page is still open on a shared tablet when Ada, who holds his proxy, takes over the tablet.

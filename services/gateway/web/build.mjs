@@ -11,7 +11,7 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  audit: 61.4, decision: 62.6, enter: 54.3, following: 53.6, home: 60.9, settings: 61.5, me: 62.4, nowhere: 47, past: 80, projector: 61.6, session: 58.9,
+  audit: 61.4, decision: 62.6, enter: 54.3, following: 53.6, home: 60.9, settings: 61.5, me: 62.6, nowhere: 47, past: 80.2, projector: 61.6, session: 58.9,
   table3: 60.2, territory: 62.5, "session with preparing": 76.1, "session with charter": 78.9,
 };
 
@@ -91,7 +91,7 @@ const scripts = await bundle([grouped, copies((await bundle([grouped], false)).m
 const warm = basename(Object.keys((await esbuild.build({ entryPoints: ["src/warm.ts"], outdir: assets, entryNames: "[name]-[hash]", format: "esm", minify: true, target: "es2022", metafile: true })).metafile.outputs)[0]);
 
 // For the server's pages, which load nothing else of the client.
-await esbuild.build({ entryPoints: ["src/pagedrafts.ts"], outdir: assets, entryNames: "[name]-[hash]", bundle: true, format: "esm", minify: true, target: "es2022" });
+await esbuild.build({ entryPoints: ["src/pagedrafts.ts", "src/pagedevice.ts"], outdir: assets, entryNames: "[name]-[hash]", bundle: true, format: "esm", minify: true, target: "es2022" });
 
 const hashed = (name, data) => {
   const [stem, end] = name.split(/\.(?=[^.]+$)/);

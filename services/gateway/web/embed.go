@@ -92,6 +92,10 @@ var FrameStyle = sync.OnceValue(func() string { return findAsset("frame-*.css") 
 // DraftsScript returns the URL of the script that keeps drafts on the server's pages, or "" if the client was not built.
 var DraftsScript = sync.OnceValue(func() string { return findAsset("pagedrafts-*.js") })
 
+// DeviceScript returns the URL of the script with which the server's pages delete an offline copy that is no longer
+// needed and notice unsent words, or "" if the client was not built.
+var DeviceScript = sync.OnceValue(func() string { return findAsset("pagedevice-*.js") })
+
 // findAsset returns the URL path of the embedded asset that matches the glob pattern, or "" unless exactly one matches.
 func findAsset(pattern string) string {
 	names, err := fs.Glob(dist, "dist/assets/"+pattern)

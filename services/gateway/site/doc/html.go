@@ -34,6 +34,8 @@ type Frame struct {
 	// Style is the URL of the general style sheet. FrameStyle is the URL of the style sheet for the page layout and its
 	// components. The web client uses both too. Either may be empty.
 	Style, FrameStyle string
+	// DeviceScript is the URL of the script that looks after what the web client keeps in the browser, or "".
+	DeviceScript string
 	// Person is the id of the signed-in account, or "". Forms include it as a hidden field.
 	Person string
 	Reader User

@@ -26,5 +26,8 @@ async function pageOrCopy(request) {
 
 async function recentCopy() {
   const copy = await caches.match(self.registration.scope);
-  return copy && Date.now() < Date.parse(copy.headers.get("Expires")) ? copy : undefined;
+  if (!copy || Date.now() < Date.parse(copy.headers.get("Expires"))) return copy;
+
+  self.registration.unregister().catch(() => {});
+  for (const name of await caches.keys()) await caches.delete(name);
 }

@@ -24,13 +24,6 @@ if (document.querySelector("[data-renews]")) {
   addEventListener("pageshow", (event) => { if (event.persisted) location.reload(); });
 }
 
-// The notebook's copy of a meeting (web/src/console/offline.ts) must not pass to the next person with the device.
-for (const button of document.querySelectorAll("header button[name=account]")) {
-  button.addEventListener("click", async () => {
-    for (const name of (await globalThis.caches?.keys()) ?? []) caches.delete(name);
-  });
-}
-
 // Answers on perceived influence are secret, so the device notes that they were given (web/src/parts/influence.ts).
 const answered = document.querySelector("[data-answered]")?.dataset;
 if (answered) {

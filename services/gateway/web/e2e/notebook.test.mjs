@@ -382,25 +382,3 @@ test("A denied agreement comes back when its minutes come up", async () => {
   await lead.close();
   await call("SessionService/CloseSession", { session: next.session });
 });
-
-test("On a shared tablet the next person gets neither the copy nor the unsent words", async () => {
-  const { context } = await committee.join("Lia", { shared: true });
-  const nora = await committee.join("Nora", { context, shared: true, grant: "GRANT_FACILITATE" });
-  meeting = await committee.hold([trip]);
-  const page = await meeting.show(nora);
-  await until("the copy of the page", () => hasCopy(page));
-
-  await page.route(/TakeNotes/, (route) => route.abort());
-  await append(page, trip, "Parole di Nora");
-  await press(page, "Passa a…");
-  await press(page.locator(".pass"), "Lia");
-  await page.getByRole("button", { name: "Alza la mano" }).waitFor();
-  await page.unroute(/TakeNotes/);
-  await becomes(() => page.evaluate(() => caches.match(location.pathname).then(Boolean)), false, "the copy stays");
-  assert.doesNotMatch(await page.locator("body").innerText(), /Parole di Nora/);
-  assert.deepEqual(await meeting.notes(), [], "notes sent in Lia's name");
-
-  await press(page, "Passa a…");
-  await press(page.locator(".pass"), "Nora");
-  await recorded("Parole di Nora");
-});

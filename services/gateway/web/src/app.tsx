@@ -36,10 +36,11 @@ effect(() => {
   else if (entered.value) ask("AccountService/SetLanguage", { language: spoken.peek().language }).catch(() => {});
 });
 
-// The notebook's copy of a meeting (console/offline.ts) stays while its owner has the device, at most until the end of the next day.
+// Each screen and each person checks whether the notebook's copy of a meeting is still needed. Few browsers have one.
 effect(() => {
-  const person = me.value, today = Math.floor(Date.now() / 864e5), own = [today, today - 1].map((day) => `${person?.account} ${day}`);
-  if (person) globalThis.caches?.keys().then((names) => names.map((name) => own.includes(name) || caches.delete(name)), () => {});
+  const person = me.value;
+  void moves.value;
+  if (person) globalThis.caches?.keys().then(async ([any]) => any && (await import("./offlinecopy")).reviewCopies(person)).catch(() => {});
 });
 
 // What was done on one screen is no news on the next.

@@ -8,17 +8,13 @@ import { address } from "../route";
 import { t } from "../words";
 import { useBook } from "./book";
 import { Notes } from "./notes";
-import { dropCopy } from "./offline";
 import { RefusedEntries } from "./refused";
-import { sendDrafts } from "./typing";
+import { sendDrafts } from "./unfinished";
 import "./notes.css";
 
 // Afterwards also sends what a tab left unfinished, and shows refused entries to a person who no longer takes the notes.
 export function Afterwards({ here }: { here: Here }) {
-  useEffect(() => {
-    sendDrafts(here);
-    dropCopy(here).catch(() => {});
-  }, []);
+  useEffect(() => sendDrafts(here), []);
 
   const mayCorrect = here.closed && runs(here.workspace, here.initiative) && !here.view.session?.approval?.approvedAt;
   return (

@@ -2,14 +2,16 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Asked } from "../api";
 import { now } from "../clock";
-import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { useGroup, useLive } from "../live";
+import { recognise } from "../me";
 import type { Here } from "../meeting/here";
 import { isMember, people } from "../parts/people";
 import { dayOf } from "../parts/weekday";
+import type { Group } from "./copyfields";
 import { entriesAfter } from "./entries";
-import { type NameFinder, nameFinder } from "./names";
-import { type Documents, type Group, nameOnly, takeCopy } from "./offline";
+import { type NameFinder, isWithheld, nameFinder } from "./names";
+import { type Documents, takeCopy } from "./offline";
 import type { Paragraph } from "./paragraphs";
 import { notesWith, viewWith } from "./pending";
 
@@ -17,6 +19,8 @@ export interface Book extends Here, Group {
   // The paragraphs of each item.
   notes: Map<string, Paragraph[]>;
   findNames: NameFinder;
+  // The ids of the paragraphs that the offline copy knows as grey. Empty once the server has sent the names.
+  greyInCopy: string[];
 }
 
 const retryAfter = 3_000; // milliseconds
@@ -27,12 +31,23 @@ function useLatest<T>({ data, problem, again }: Asked<T>): { data: T | undefined
   latest.current = { data: data ?? latest.current.data, isSettled: latest.current.isSettled || !!(data ?? problem) };
 
   useEffect(() => {
+    // A page from the offline copy learns here that its person may no longer write.
+    if (problem && !problem.passes) recognise().catch(() => {});
+
     const timer = problem?.passes ? setTimeout(again, retryAfter) : undefined;
     return () => clearTimeout(timer);
   }, [problem]);
 
   return latest.current;
 }
+
+const nameOnly = ({ participant = "", ref = "", name = "", namesake = 0, forgotten = false }: ParticipantViewJson) => ({
+  participant,
+  ref,
+  name,
+  namesake,
+  forgotten,
+});
 
 function groupIn({ participants = [], sessions = [] }: InitiativeViewJson): Group {
   const members = participants.filter(isMember).map((p) => ({ ...nameOnly(p), openQuestions: p.openQuestions ?? 0 }));
@@ -56,15 +71,20 @@ export function useBook(here: Here): { book: Book | undefined; documents: Docume
   const group = useMemo(() => (initiative.data ? groupIn(initiative.data) : copy?.group), [initiative.data]);
   const notebook = typed.data ?? copy?.notebook;
   const findNames = useMemo(() => nameFinder(notebook?.names ?? []), [JSON.stringify(notebook?.names)]);
-  const documents = { group, notebook };
+  const greyInCopy = typed.data ? [] : (copy?.grey ?? []);
+  const notes = notesWith(notebook?.paragraphs ?? [], entriesAfter(session, notebook?.sequence));
+  const grey = () => {
+    const withheld = [...notes.values()].flat().filter(({ text = "" }) => findNames(text).some(isWithheld));
+    return [...greyInCopy, ...withheld.map(({ id = "" }) => id)];
+  };
+  const documents = { group, notebook, grey };
   if (!copy && !(initiative.isSettled && typed.isSettled)) return { book: undefined, documents };
 
   const { members = [], nextMeeting } = group ?? {};
   const view = viewWith(here.view, entriesAfter(session, here.view.sequence), people(members));
   const all = people([...members, ...here.all.values(), ...(view.seats ?? [])]);
-  const notes = notesWith(notebook?.paragraphs ?? [], entriesAfter(session, notebook?.sequence));
 
-  return { book: { ...here, view, all, members, nextMeeting, notes, findNames }, documents };
+  return { book: { ...here, view, all, members, nextMeeting, notes, findNames, greyInCopy }, documents };
 }
 
 // nextMeetingDay returns yyyy-mm-dd, or "" if no later meeting has a day.

@@ -8,6 +8,7 @@ import { momentOf } from "../hours";
 import { runs } from "../me";
 import { closingMeeting } from "../meeting/closing";
 import { agendaOf } from "../meeting/here";
+import { dropCopies } from "../offlinecopy";
 import { outbox } from "../outbox";
 import { Form, Select } from "../parts/form";
 import { isAdopted } from "../parts/outcomelabel";
@@ -19,7 +20,6 @@ import { list, t, weekdayAndTime, zone } from "../words";
 import { Unasked } from "./attendance";
 import { type Book, presentIn } from "./book";
 import { unsentEntries, write, writeUndated } from "./entries";
-import { dropCopy } from "./offline";
 import { useOpenVotes } from "./openvotes";
 import { decisionsOf, hasOutcome, openVoteOf, tasksOn } from "./phase";
 import { refusedEntries } from "./refused";
@@ -69,7 +69,7 @@ function planNext(book: Book, startsAt: string): void {
 async function showMinutes(book: Book): Promise<void> {
   const { workspace, session } = book;
   const closed = { ...roomOf(workspace, session), atLeastSequence: String(recordedIn(workspace)) };
-  await Promise.allSettled([dropCopy(book), ask("SessionService/GetSession", closed)]);
+  await Promise.allSettled([dropCopies(), ask("SessionService/GetSession", closed)]);
   addEventListener("pageshow", () => location.reload(), { once: true });
   location.assign(`${address.session(workspace, session)}/minutes`);
 }

@@ -2,6 +2,7 @@
 // What comes from the phones appears beside it, and everything else is in the menu.
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { me } from "../me";
 import { Aside } from "../meeting/aside";
 import { More } from "../meeting/behind";
 import { useDoing } from "../meeting/doing";
@@ -34,7 +35,7 @@ import { Side } from "./side";
 import { Since } from "./since";
 import { closeTool, opens, tool } from "./tool";
 import { ToolSheet } from "./tools";
-import { sendDrafts } from "./typing";
+import { sendDrafts } from "./unfinished";
 import "./console.css";
 
 interface Props {
@@ -50,7 +51,7 @@ export function Console({ here, title, questionnaires }: Props) {
 
   useEffect(() => {
     sendDrafts(here);
-    bring(loadVotes).catch(() => {}); // so that the copy for a reload without a connection has it
+    bring(loadVotes).catch(() => {}); // so that it is here if the connection fails
     return closeTool;
   }, []);
 
@@ -90,6 +91,7 @@ function Notebook({ here, book, title, questionnaires }: Props & { book: Book })
             <Menu book={book} item={active} doing={doing} drawers={drawers} type={() => setTypesTurn(true)} />
           </div>
         </div>
+        {me.value?.shared && <p class="small">{t("web/notes-shared")}</p>}
         <Leader here={here} />
         <Paused here={here} />
         <Attendance book={book} />

@@ -1,23 +1,22 @@
 // What is written in the notebook goes through the outbox, in order, and shows at once (pending.ts).
 import { effect, signal } from "@preact/signals";
 import { type Command, type Commands, recorded } from "../api";
-import { type Outbox, type Unsent, outbox } from "../outbox";
+import { type Unsent, outbox } from "../outbox";
 import { uuid } from "../uuid";
 
 const aboutMeeting = (session: string): string => `entry:${session}`;
 
-// write adds an entry to the outbox, and returns its command id. `text` is what to show if the entry is refused.
-export function write<C extends Command>(
-  session: string,
-  name: C,
-  request: Commands[C],
-  text = "",
-  box: Outbox = outbox(),
-): string {
-  const id = uuid();
+// newEntry returns an entry for the outbox. `text` is what to show if the entry is refused.
+export function newEntry<C extends Command>(session: string, name: C, request: Commands[C], text = ""): Unsent {
   const written = { session, at: Date.now() };
-  box.add({ id, name, request: request as object, about: aboutMeeting(session), text, failed: false, written });
-  return id;
+  return { id: uuid(), name, request: request as object, about: aboutMeeting(session), text, failed: false, written };
+}
+
+// write adds an entry to the outbox, and returns its command id.
+export function write<C extends Command>(session: string, name: C, request: Commands[C], text = ""): string {
+  const entry = newEntry(session, name, request, text);
+  outbox().add(entry);
+  return entry.id;
 }
 
 // writeUndated is write for a command about another meeting, which the server dates when it arrives.

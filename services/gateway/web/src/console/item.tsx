@@ -15,6 +15,7 @@ import type { Book } from "./book";
 import type { DrawerState } from "./drawer";
 import { isShownAs } from "./names";
 import { Notes, notesId } from "./notes";
+import { isFromCopy } from "./offline";
 import { Outcomes } from "./outcomes";
 import { lastSentence } from "./paragraphs";
 import { decisionsOf, hasOutcome, isUnderWay, openVoteOf, tasksOn, votesInFull } from "./phase";
@@ -40,7 +41,7 @@ interface Props extends Of {
 
 export function Item({ book, item, number, isActive, activate, details }: Props) {
   const isCurrent = item.id === book.view.currentItem;
-  const votes = isActive ? votesInFull(item).filter((d) => d.id !== posing.value) : [];
+  const votes = isActive && !isFromCopy(book.view) ? votesInFull(item).filter((d) => d.id !== posing.value) : [];
   const use = (moves: boolean) => {
     activate();
     if (moves) advanceTo(book, item);

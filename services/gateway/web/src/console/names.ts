@@ -10,6 +10,8 @@ export interface Mention {
 
 export type NameFinder = (line: string) => Mention[];
 
+export const isWithheld = ({ name }: Mention): boolean => name.inMinutes === "NAME_IN_MINUTES_SENTENCE_WITHHELD";
+
 const word = /[\p{L}\p{N}\p{M}]+/gu;
 
 const plain = (text: string): string => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();

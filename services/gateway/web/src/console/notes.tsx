@@ -8,7 +8,7 @@ import { titleOf } from "../parts/summary";
 import { type Key, list, t } from "../words";
 import type { Book } from "./book";
 import { unsentEntries } from "./entries";
-import type { Mention, NameFinder } from "./names";
+import { type Mention, type NameFinder, isWithheld } from "./names";
 import { useTyping } from "./typing";
 import "./notes.css";
 
@@ -25,7 +25,9 @@ interface Props {
 export function Notes({ book, item, isActive, use }: Props) {
   const field = useRef<HTMLTextAreaElement>(null);
   const typing = useTyping(book, item.id ?? "", field);
-  const lines = useMarkedLines(typing.text, book.findNames);
+  const paragraphs = book.notes.get(item.id ?? "") ?? [];
+  const greyTexts = paragraphs.filter(({ id = "" }) => book.greyInCopy.includes(id)).map(({ text = "" }) => text);
+  const lines = useMarkedLines(typing.text, book.findNames, greyTexts);
 
   // The item changes its look on the click and not on the focus, so that the text does not move under a pressed finger.
   return (
@@ -49,7 +51,7 @@ export function Notes({ book, item, isActive, use }: Props) {
       </div>
       {isActive && (
         <div class="notes-foot">
-          <p>{consentHints(lines.flatMap((line) => line.mentions))}</p>
+          <p>{greyTexts.length > 0 ? t("web/notes-grey") : consentHints(lines.flatMap((line) => line.mentions))}</p>
           <Saved session={book.session} isUnfinished={typing.isUnfinished} isEmpty={!typing.text} />
         </div>
       )}
@@ -59,22 +61,22 @@ export function Notes({ book, item, isActive, use }: Props) {
 
 // useMarkedLines returns the same element for a line that has not changed, which Preact then skips. A key changes only a
 // text node, because a new element would make the browser match the page's styles again.
-function useMarkedLines(text: string, findNames: NameFinder) {
-  const cache = useMemo(() => ({ lines: [] as ReturnType<typeof markedLine>[] }), [findNames]);
+function useMarkedLines(text: string, findNames: NameFinder, greyTexts: string[]) {
+  const cache = useMemo(() => ({ lines: [] as ReturnType<typeof markedLine>[] }), [findNames, greyTexts.join()]);
   cache.lines = text.split("\n").map((line, i) => {
     const before = cache.lines[i];
-    return before?.line === line ? before : markedLine(i, line, findNames(line));
+    return before?.line === line ? before : markedLine(i, line, findNames(line), greyTexts.includes(line.trim()));
   });
   return cache.lines;
 }
 
-function markedLine(key: number, line: string, mentions: Mention[]) {
+function markedLine(key: number, line: string, mentions: Mention[], isGreyInCopy: boolean) {
   const parts = mentions.flatMap(({ start, end }, i) => [
     line.slice(mentions[i - 1]?.end ?? 0, start),
     <u key={start}>{line.slice(start, end)}</u>,
   ]);
   const element = (
-    <p key={key}>
+    <p key={key} class={isGreyInCopy || mentions.some(isWithheld) ? "is-grey" : undefined}>
       {parts}
       {line.slice(mentions.at(-1)?.end ?? 0)}
     </p>

@@ -1,46 +1,36 @@
 // A copy of the open meeting's page, which site/public/notebook-worker.js serves after a reload without a connection.
-// Its cache is named after the account and the day, so that app.tsx can delete it when another person takes the device
-// or after the next day.
+// copyfields.ts lists what it holds, and offlinecopy.ts deletes it.
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { NotebookViewJson } from "../gen/tavolo/api/v1/notes_pb";
-import type { ParticipantViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
 import type { Here } from "../meeting/here";
+import { cacheName, dropCopies } from "../offlinecopy";
 import { outbox } from "../outbox";
 import { dayLength } from "../parts/weekday";
 import { workerAddress } from "../parts/worker";
 import { address } from "../route";
-
-export interface Group {
-  members: ParticipantViewJson[];
-  // Absent: no later meeting has a day.
-  nextMeeting?: { id: string; startsAt: string } | undefined;
-}
+import { type Group, groupFields, meFields, notebookFields, roomFields } from "./copyfields";
 
 export interface Documents {
   group: Group | undefined;
   notebook: NotebookViewJson | undefined;
+  // Returns the ids of the paragraphs of which the minutes leave something out.
+  grey: () => string[];
 }
 
-// nameOnly leaves out a member's side and consents, which do not stay on the device.
-export const nameOnly = ({
-  participant = "",
-  ref = "",
-  name = "",
-  namesake = 0,
-  forgotten = false,
-}: ParticipantViewJson) => ({ participant, ref, name, namesake, forgotten });
+type Copy = Omit<Documents, "grey"> & { grey: string[]; session?: string; account?: string };
 
 const saveDelay = 200; // milliseconds, so that a burst of changes is saved once
 
-// The server signs a person out of a shared device after this time without use, and the copy must not outlast that.
-const sharedLifetime = 30 * 60_000; // milliseconds
+// isFromCopy reports whether the room has not been loaded from the server yet. Its votes then have only their rows.
+export const isFromCopy = (view: SessionViewJson): boolean => !view.sequence;
 
 // takeCopy returns the documents that came with a copy of the page, once, and only to the person who made the copy.
-export function takeCopy(session: string): Documents | undefined {
+export function takeCopy(session: string): Copy | undefined {
   const block = document.getElementById("copy");
   block?.remove();
-  const copy = JSON.parse(block?.textContent ?? "{}") as Documents & { session?: string; account?: string };
+  const copy = JSON.parse(block?.textContent ?? "{}") as Copy;
   return copy.session === session && copy.account === me.value?.account ? copy : undefined;
 }
 
@@ -49,55 +39,72 @@ const isAsset = (url: string): boolean => url.startsWith(`${location.origin}/ass
 // Browsers have workers and caches only over HTTPS and on localhost. Without them, entries still wait in the outbox.
 const canCopy = (): boolean => "caches" in globalThis && "serviceWorker" in navigator;
 
-// useCopy keeps the copy up to date while the notebook is shown.
-export function useCopy({ workspace, session, view }: Here, { group, notebook }: Documents): void {
+// useCopy keeps the copy up to date while the notebook is shown. A shared device gets none.
+export function useCopy({ workspace, session, view, open }: Here, { group, notebook, grey }: Documents): void {
   const page = address.session(workspace, session);
-  const account = me.value?.account ?? "";
-  const [cacheName] = useState(() => `${account} ${Math.floor(Date.now() / dayLength)}`);
+  const [account] = useState(me.value?.account ?? "");
+  const name = cacheName({ account, workspace, session });
+  const isWanted = canCopy() && open && !me.value?.shared;
+  const assets = useAssets(isWanted);
   const emptyPage = useRef<Response>(undefined);
 
   useEffect(() => {
-    if (!canCopy()) return;
-
-    navigator.serviceWorker.register(workerAddress("/notebook-worker.js"), { scope: page }).catch(() => {});
-    const loaded = new PerformanceObserver((list) => {
-      for (const { name } of list.getEntries()) if (isAsset(name)) keepAsset(cacheName, name).catch(() => {});
-    });
-    loaded.observe({ type: "resource", buffered: true });
+    if (!isWanted) return;
 
     return () => {
-      loaded.disconnect();
-
       // The notebook has gone although its address stays: the meeting is over, or this person no longer writes.
-      if (decodeURIComponent(location.pathname) === decodeURIComponent(page))
-        dropCopy({ workspace, session }).catch(() => {});
+      if (decodeURIComponent(location.pathname) === decodeURIComponent(page)) dropCopies().catch(() => {});
     };
-  }, [page]);
+  }, [page, isWanted]);
 
   useEffect(() => {
-    if (!canCopy() || !group || !notebook) return;
+    if (!isWanted || !group || !notebook) return;
 
     let isCurrent = true;
     const save = async () => {
-      const cache = await caches.open(cacheName);
-      emptyPage.current ??= await loadEmptyPage(cache, page);
-      const copy = await withDocuments(emptyPage.current, view, { group, notebook, session, account });
+      const cache = await caches.open(name);
+      await dropCopies(name);
       if (!isCurrent) return;
 
-      await cache.put(page, copy);
-      await deleteCopies(page, cacheName);
+      if (!(await navigator.serviceWorker.getRegistration(page))?.scope.endsWith(page)) {
+        await navigator.serviceWorker.register(workerAddress("/notebook-worker.js"), { scope: page });
+      }
+      emptyPage.current ??= await loadEmptyPage(cache, page);
+      const allowed = { group: groupFields(group), notebook: notebookFields(notebook) };
+      const copy = await withDocuments(emptyPage.current, view, { ...allowed, grey: grey(), session, account });
+      if (isCurrent) await cache.put(page, copy);
     };
-    const timer = setTimeout(() => save().catch(() => {}), saveDelay);
+    const timer = setTimeout(() => Promise.allSettled([save(), keepAssets(name, assets)]), saveDelay);
     return () => {
       isCurrent = false;
       clearTimeout(timer);
     };
-  }, [view, group, notebook, outbox().unsent.value]);
+  }, [isWanted, assets, view, group, notebook, outbox().unsent.value]);
 }
 
-async function keepAsset(cacheName: string, url: string): Promise<void> {
-  const cache = await caches.open(cacheName);
-  if (!(await cache.match(url))) await cache.add(url);
+// useAssets returns the addresses of the client's files that the page has loaded.
+function useAssets(isWanted: boolean): string[] {
+  const [assets, setAssets] = useState<string[]>([]);
+  useEffect(() => {
+    if (!isWanted) return;
+
+    const seen = new Set<string>();
+    const observer = new PerformanceObserver((list) => {
+      const before = seen.size;
+      for (const { name } of list.getEntries()) if (isAsset(name)) seen.add(name);
+      if (seen.size > before) setAssets([...seen]);
+    });
+    observer.observe({ type: "resource", buffered: true });
+    return () => observer.disconnect();
+  }, [isWanted]);
+
+  return assets;
+}
+
+async function keepAssets(name: string, assets: string[]): Promise<void> {
+  const cache = await caches.open(name);
+  const cached = new Set((await cache.keys()).map(({ url }) => url));
+  await Promise.all(assets.filter((url) => !cached.has(url)).map((url) => cache.add(url)));
 }
 
 // loadEmptyPage requests the page as a stranger, who gets it without any data.
@@ -115,23 +122,17 @@ async function loadEmptyPage(cache: Cache, page: string): Promise<Response> {
 
 const entryScript = "script[type=module]:not([async])";
 
-async function withDocuments(emptyPage: Response, view: SessionViewJson, documents: object): Promise<Response> {
-  // Without its sequence, the server sends the whole room again when the connection returns.
-  const { sequence: _, seats = [], ...rest } = view;
-  const room = {
-    ...rest,
-    seats: seats.map(({ present = false, offices = [], ...seat }) => ({ ...nameOnly(seat), present, offices })),
-  };
+async function withDocuments(emptyPage: Response, view: SessionViewJson, documents: Copy): Promise<Response> {
   const answers = {
-    "/tavolo.api.v1.AccountService/GetMe": me.value,
-    "/tavolo.api.v1.SessionService/GetSession": room,
+    "/tavolo.api.v1.AccountService/GetMe": meFields(me.value ?? {}),
+    "/tavolo.api.v1.SessionService/GetSession": roomFields(view),
   };
 
   const html = await emptyPage.clone().text();
   const blocks = dataBlock("answers", answers) + dataBlock("copy", documents);
   const headers = new Headers(emptyPage.headers);
   for (const name of ["Content-Encoding", "Content-Length", "Vary"]) headers.delete(name);
-  headers.set("Expires", new Date(Date.now() + (me.value?.shared ? sharedLifetime : dayLength)).toUTCString());
+  headers.set("Expires", new Date(Date.now() + dayLength).toUTCString());
 
   return new Response(
     html.replace("</body>", () => `${blocks}</body>`),
@@ -142,18 +143,3 @@ async function withDocuments(emptyPage: Response, view: SessionViewJson, documen
 // dataBlock escapes "<", so that no typed text can end the block.
 const dataBlock = (id: string, data: object): string =>
   `<script type="application/json" id="${id}">${JSON.stringify(data).replaceAll("<", "\\u003c")}</script>`;
-
-async function deleteCopies(page: string, except?: string): Promise<void> {
-  for (const name of await caches.keys()) if (name !== except) await (await caches.open(name)).delete(page);
-}
-
-// dropCopy removes the copy of a meeting that is over, or in which the person here no longer writes.
-export async function dropCopy({ workspace, session }: Pick<Here, "workspace" | "session">): Promise<void> {
-  if (!canCopy()) return;
-
-  const page = address.session(workspace, session);
-  await deleteCopies(page);
-
-  const worker = await navigator.serviceWorker.getRegistration(page);
-  if (worker?.scope.endsWith(page)) await worker.unregister();
-}

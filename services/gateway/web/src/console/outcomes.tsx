@@ -17,6 +17,7 @@ import { own } from "../typed";
 import { list, t } from "../words";
 import { postpone } from "./agenda";
 import type { Book } from "./book";
+import { isFromCopy } from "./offline";
 import { ownTask } from "./outcomedraft";
 import { decisionsOf, isUnderWay, isVote, tasksOn } from "./phase";
 import { UsersRoles } from "./roles";
@@ -107,7 +108,7 @@ function DecisionRow({ book, item, d, activate }: Of & { d: DecisionViewJson; ac
           {t("web/row-open")}
         </a>
       )}
-      {isUnderWay(d) && (
+      {isUnderWay(d) && !isFromCopy(book.view) && (
         <Button look="small" onClick={activate}>
           {t("web/row-show-vote")}
         </Button>

@@ -2,58 +2,22 @@
 // when a paragraph is finished, so that the log grows with paragraphs and not with keys.
 import type { RefObject } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { me } from "../me";
 import type { Here } from "../meeting/here";
 import { type Outbox, outbox } from "../outbox";
-import { uuid } from "../uuid";
 import type { Book } from "./book";
-import { write } from "./entries";
-import { type Paragraph, editsBetween, linesOf, merged, textOf, withEdits } from "./paragraphs";
+import { type Paragraph, linesOf, merged, textOf } from "./paragraphs";
+import { notesWith } from "./pending";
+import { type Draft, draftKey, entriesFor, storeDraft } from "./unfinished";
 
 const longPause = 20_000; // milliseconds without a key, after which an unfinished paragraph is sent too
-const maxEdits = 100; // in one command
-
-interface Draft {
-  // The paragraphs that the writer saw when she began to type.
-  base: Paragraph[];
-  text: string;
-}
-
-const draftPrefix = (session: string): string => `tavolo-notes:${me.value?.account ?? ""}:${session} `;
-
-function storeDraft(key: string, draft: Draft | undefined): void {
-  try {
-    if (draft) localStorage.setItem(key, JSON.stringify(draft));
-    else localStorage.removeItem(key);
-  } catch {
-    // In a browser without storage, the text is still sent when its paragraph ends.
-  }
-}
 
 // send puts a draft into the outbox, and returns the paragraphs that result from it.
-function send({ workspace, session }: Here, item: string, { base, text }: Draft, box: Outbox): Paragraph[] {
-  const edits = editsBetween(base, linesOf(text), uuid);
-  let paragraphs = base;
-  while (edits.length > 0) {
-    const some = edits.splice(0, maxEdits);
-    const words = some.flatMap((edit) => edit.text?.clear ?? []).join("\n");
-    const id = write(session, "SessionService/TakeNotes", { workspace, session, item, edits: some }, words, box);
-    paragraphs = withEdits(paragraphs, some, id);
-  }
-  return paragraphs;
-}
+function send(here: Here, item: string, draft: Draft, box: Outbox): Paragraph[] {
+  const entries = entriesFor(here, item, draft);
+  for (const entry of entries) box.add(entry);
 
-// sendDrafts sends what was being typed in a meeting when the browser crashed or the battery ran out.
-export function sendDrafts(here: Here): void {
-  const prefix = draftPrefix(here.session);
-  try {
-    for (const key of Object.keys(localStorage).filter((name) => name.startsWith(prefix))) {
-      send(here, key.slice(prefix.length), JSON.parse(localStorage.getItem(key) ?? "") as Draft, outbox());
-      localStorage.removeItem(key);
-    }
-  } catch {
-    // A browser without storage has no drafts.
-  }
+  const before = draft.base.map((paragraph) => ({ ...paragraph, item }));
+  return notesWith(before, entries).get(item) ?? [];
 }
 
 export interface Typing {
@@ -68,7 +32,7 @@ export function useTyping(book: Book, item: string, field: RefObject<HTMLTextAre
   const recorded = book.notes.get(item) ?? [];
 
   // The words belong to the person who began typing, also if another one has taken the device since.
-  const [{ key, box }] = useState(() => ({ key: draftPrefix(book.session) + item, box: outbox() }));
+  const [{ key, box }] = useState(() => ({ key: draftKey(book.session, item), box: outbox() }));
   const [shown, show] = useState({ text: "", isUnfinished: false });
   const draft = useRef<Draft>(undefined);
   const base = useRef(recorded);
@@ -80,7 +44,7 @@ export function useTyping(book: Book, item: string, field: RefObject<HTMLTextAre
 
     base.current = send(book, item, draft.current, box);
     draft.current = undefined;
-    storeDraft(key, undefined);
+    storeDraft(key, []);
     show(({ text }) => ({ text, isUnfinished: false }));
   };
 
@@ -88,7 +52,7 @@ export function useTyping(book: Book, item: string, field: RefObject<HTMLTextAre
     const text = field.current?.value ?? "";
     const hasNewLine = text.split("\n").length > shown.text.split("\n").length;
     draft.current = { base: base.current, text };
-    storeDraft(key, draft.current);
+    storeDraft(key, entriesFor(book, item, draft.current));
     show({ text, isUnfinished: true });
 
     clearTimeout(pause.current);

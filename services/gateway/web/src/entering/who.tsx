@@ -1,12 +1,12 @@
 // Who is here, in the header of the room: the way in, or one's own name; and on a shared device the way to hand it on.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { ask } from "../api";
 import { me } from "../me";
-import { announce } from "../parts/announce";
-import { Refused, useSending } from "../parts/form";
+import { Loaded, bring } from "../parts/loaded";
 import { A } from "../parts/screen";
-import { address, go, route } from "../route";
-import { t } from "../words";
+import { address, route } from "../route";
+import { t, withWords } from "../words";
+
+export const passing = () => withWords(import("./passing"), "unsent");
 
 export function Who() {
   const m = me.value;
@@ -21,34 +21,21 @@ export function Who() {
 
 // Pass is a button that opens the list of the people of a shared device: the next person is two taps away on every screen.
 export function Pass({ look }: { look?: string }) {
-  const [open, set] = useState(false), sending = useSending(), button = useRef<HTMLButtonElement>(null), box = useRef<HTMLDivElement>(null);
-  const others = (me.value?.people ?? []).filter((p) => p.account !== me.value?.account);
+  const [open, set] = useState(false), button = useRef<HTMLButtonElement>(null);
   useEffect(() => {
     if (!open) return;
-    const away = (event: Event) => { if (!box.current?.contains(event.target as Node)) set(false); };
+    const away = (event: Event) => { if (!(event.target as Element).closest(".pass, dialog")) set(false); };
     document.addEventListener("click", away);
     document.addEventListener("focusin", away);
     return () => { document.removeEventListener("click", away); document.removeEventListener("focusin", away); };
   }, [open]);
+  useEffect(() => { if (me.value?.shared) bring(passing).catch(() => {}); }, [me.value?.shared]); // while there is a connection
   if (!me.value?.shared || (me.value.people ?? []).length === 0) return null;
   const close = () => { set(false); button.current?.focus(); };
-  const pass = (account: string, name: string) => void sending.send(async () => {
-    me.value = await ask("AccountService/SwitchPerson", { account });
-    announce(account ? { key: "web/pass-done", with: { name } } : { key: "web/pass-nobody-done" });
-  }).then((done) => { if (done) close(); });
   return (
-    <div class="pass" ref={box} onKeyDown={(e) => { if (e.key === "Escape" && open) close(); }}>
+    <div class="pass" onKeyDown={(e) => { if (e.key === "Escape" && open) close(); }}>
       <button ref={button} class={look} type="button" aria-expanded={open} onClick={() => set(!open)}>{t("web/pass")}</button>
-      {open && (
-        <div class="pass-list">
-          <ul>
-            {others.map((p) => <li key={p.account}><button type="button" onClick={() => pass(p.account ?? "", p.name ?? "")}>{p.name}</button></li>)}
-            <li><button type="button" onClick={() => { set(false); go(address.enter()); }}>{t("web/pass-new")}</button></li>
-            {me.value?.account && <li><button type="button" onClick={() => pass("", "")}>{t("web/pass-nobody")}</button></li>}
-          </ul>
-          <Refused sending={sending} />
-        </div>
-      )}
+      {open && <div class="pass-list"><Loaded file={passing}>{(m) => <m.PassList close={close} />}</Loaded></div>}
     </div>
   );
 }

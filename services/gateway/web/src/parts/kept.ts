@@ -25,11 +25,11 @@ export function useKept(key: string | undefined, multiline: boolean, value: stri
   return save;
 }
 
-// forget takes away what somebody keeps on this device beyond the tab (tavolo-<what>:<account>:…): whoever signs out here leaves no names behind.
+// forget takes away what somebody keeps on this device (tavolo-<what>:<account>:…): whoever signs out here leaves no names behind.
 export function forget(what: string): void {
   try {
     const own = `tavolo-${what}:${me.value?.account ?? ""}:`;
-    for (const key of Object.keys(localStorage)) if (key.startsWith(own)) localStorage.removeItem(key);
+    for (const store of [localStorage, sessionStorage]) for (const key of Object.keys(store)) if (key.startsWith(own)) store.removeItem(key);
   } catch {
     // a browser that keeps nothing
   }

@@ -1,9 +1,10 @@
 // The devices on which the person is signed in, each with a button that signs it out.
-import { useState } from "preact/hooks";
-import { ask, useAsked } from "../api";
+import { useEffect, useState } from "preact/hooks";
+import { ask, noAnswer, useAsked } from "../api";
 import { came, kind } from "../entering/device";
 import { hereNoMore } from "../entering/news";
 import { WayBack } from "../entering/wayback";
+import { passing } from "../entering/who";
 import type { DeviceJson } from "../gen/tavolo/api/v1/account_pb";
 import { me } from "../me";
 import { announce } from "../parts/announce";
@@ -12,16 +13,23 @@ import { forget } from "../parts/kept";
 import { Loading, Problem } from "../parts/screen";
 import { dayAndTime, t } from "../words";
 
+const unsentQuestion = () => passing().catch(() => Promise.reject(noAnswer()));
+
 export function Devices() {
   const [reloads, setReloads] = useState(0);
   const [leaving, setLeaving] = useState<DeviceJson>();
   const asked = useAsked(`devices ${reloads}`, (abort) => ask("AccountService/ListDevices", {}, abort));
   const sending = useSending();
+  useEffect(() => {
+    if (location.search.includes("pass=")) void sending.send(async () => (await unsentQuestion()).passFromPage());
+  }, []);
   if (asked.problem) return <Problem asked={asked} />;
   if (!asked.data) return <Loading />;
 
   const signOut = (device: DeviceJson) =>
     void sending.send(async () => {
+      if (device.here && !(await (await unsentQuestion()).mayLeave("sign-out"))) return;
+
       const after = await ask("AccountService/SignOut", { device: device.id ?? "" });
       if (device.here) {
         forget("past");

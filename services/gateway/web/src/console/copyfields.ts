@@ -1,0 +1,139 @@
+// The fields that the offline copy keeps. A field that is not listed stays off the device, so a new one is safe by
+// default. List none that tells a member's side, consent or refusal, or that is computed from them.
+import type { MeViewJson } from "../gen/tavolo/api/v1/account_pb";
+import type { NotebookViewJson } from "../gen/tavolo/api/v1/notes_pb";
+import type {
+  ContributionViewJson,
+  DecisionViewJson,
+  ItemViewJson,
+  ParticipantViewJson,
+  SessionSummaryJson,
+  SessionViewJson,
+  TaskViewJson,
+} from "../gen/tavolo/api/v1/record_pb";
+import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
+
+type Plain = string | number | boolean | string[] | undefined;
+type One<T> = NonNullable<T> extends (infer Element)[] ? Element : NonNullable<T>;
+type Filter<T> = (value: T) => T;
+
+type PlainField<T> = { [K in keyof T]-?: T[K] extends Plain ? K : never }[keyof T];
+type Nested<T> = { [K in keyof T]?: Filter<One<T[K]>> };
+
+// only returns a filter that keeps the listed fields. A field that holds messages needs a filter of its own.
+function only<T extends object>(plain: NoInfer<PlainField<T>>[], nested: NoInfer<Nested<T>> = {}): Filter<T> {
+  return (message) => {
+    const fields = Object.entries(message).flatMap(([name, value]) => {
+      const filter = (nested as Record<string, Filter<unknown> | undefined>)[name];
+      if (!filter || !value) return (plain as string[]).includes(name) ? [[name, value]] : [];
+      return [[name, Array.isArray(value) ? value.map((one) => filter(one)) : filter(value)]];
+    });
+    return Object.fromEntries(fields) as T;
+  };
+}
+
+const named = only<ParticipantViewJson>(["participant", "name", "namesake", "forgotten", "present", "offices"]);
+
+// A short id such as "u1" can tell the side, so it stays only where it has to stand for a name.
+const person: Filter<ParticipantViewJson> = (p) => ({ ...named(p), ...(!p.name && p.ref && { ref: p.ref }) });
+
+const meeting = only<SessionSummaryJson>(["id", "title", "kind", "phase", "startsAt", "openedAt", "minutes", "place"], {
+  approval: only(["state", "approvedAt", "approvedIn"]),
+});
+
+const task = only<TaskViewJson>([
+  "number",
+  "text",
+  "participant",
+  "others",
+  "due",
+  "session",
+  "item",
+  "decision",
+  "end",
+]);
+
+const summary = only<SummaryJson>(
+  ["wording", "state", "decidedAt", "waitsFor", "until", "late", "way", "kind", "label", "due", "doneAt", "matter"],
+  {
+    request: only([
+      "toOtherBody",
+      "body",
+      "openQuestion",
+      "sentAt",
+      "answerDue",
+      "answer",
+      "answeredAt",
+      "writtenDown",
+      "reason",
+      "stoppedAt",
+      "dormant",
+      "handedOver",
+    ]),
+    outside: only(["byManagement", "heard", "followed"]),
+  },
+);
+
+// A decision keeps what its row shows. Its voters, ballots and quorums have sides.
+const decision = only<DecisionViewJson>(
+  ["id", "item", "phase", "outcome", "sequence", "closesAt", "stopped", "contested", "askedBy"],
+  {
+    summary,
+    tally: only(["for", "against", "abstain", "abstainUnknown"]),
+    charter: only(["confirmWithinDays"]),
+    request: only(["reason", "answerRecordedBy", "sendingRecordedBy"]),
+  },
+);
+
+const contribution = only<ContributionViewJson>(["number", "by", "kind", "text", "sequence", "beforehand"]);
+
+const itemFields = only<ItemViewJson>(["id", "title", "proposedBy", "phase", "purpose", "minutes", "postponed"], {
+  decisions: decision,
+  contributions: contribution,
+  sources: only(["questionnaire", "title", "open", "session", "answered", "focusGroup"]),
+});
+
+// A contribution without its words would tell that its author refuses to be quoted.
+const item: Filter<ItemViewJson> = ({ contributions = [], ...rest }) =>
+  itemFields({ ...rest, contributions: contributions.filter((c) => c.beforehand && c.text) });
+
+// The room has no sequence, so the server sends all of it again when the connection returns.
+export const roomFields = only<SessionViewJson>(["currentItem", "paused"], {
+  session: meeting,
+  seats: person,
+  items: item,
+  tasks: task,
+  lead: only(["participant"]),
+  forms: only(["kind", "item", "at", "up", "between", "down"]),
+  usualRule: only(["lastWord"]),
+  previousMinutes: meeting,
+  earlierMinutes: meeting,
+  previousAgreements: only(["decision", "wording", "item", "itemTitle", "couldBeDenied"], {
+    summary,
+    answers: only(["anyDenied"]),
+  }),
+  openPoints: only(["kind", "decision", "late"], {
+    summary,
+    task,
+    steps: only(["step", "reason", "due", "corrected"]),
+  }),
+  // The notebook needs to know only that a member answers for the management.
+  management: ({ participant }) => (participant ? { participant: "someone" } : {}),
+});
+
+export const meFields = only<MeViewJson>(["account", "name", "administers", "language"], {
+  memberships: only(["workspace", "initiative", "participant", "grant"]),
+});
+
+export interface Group {
+  members: ParticipantViewJson[];
+  // Absent: no later meeting has a day.
+  nextMeeting?: { id: string; startsAt: string } | undefined;
+}
+
+export const groupFields = only<Group>([], { members: person, nextMeeting: only(["id", "startsAt"]) });
+
+export const notebookFields = only<NotebookViewJson>(["sequence"], {
+  paragraphs: only(["id", "item", "version", "text", "copyOf"]),
+  names: only(["text", "participants", "needsCapital"]),
+});
