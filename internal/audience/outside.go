@@ -71,6 +71,15 @@ func (a Audience) ShowOutside(text markedtext.Text, source Source, members *mark
 	return parts.String()
 }
 
+// InPlaceOfWithdrawn returns what a reader outside a group gets of a text that no longer stands and has no successor.
+// Only a wording or a title needs a note, because pages leave out an empty reason, addressee or place.
+func InPlaceOfWithdrawn(field string) string {
+	if field == "question" || field == "text" || field == "title" {
+		return gaptext.Withdrawn
+	}
+	return ""
+}
+
 // maskNames keeps the length of each name, because later revisions of a passage refer to its words by their offsets.
 func maskNames(text markedtext.Text) string {
 	var masked strings.Builder

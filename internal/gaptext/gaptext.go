@@ -1,6 +1,6 @@
-// Package gaptext has what readers outside a group get in place of a candidate's name, and of a text that waits for the
-// close of its meeting (docs/rules/names.md). The API and the files for programs have one stable form of each, which
-// pages, feeds and e-mail translate. The web client has a twin (src/gaps.ts).
+// Package gaptext has what readers get in place of a candidate's name, and of a text that waits for the close of its
+// meeting, was withdrawn or was erased (docs/rules/names.md). The API and the files for programs have one stable form of
+// each, which pages, feeds and e-mail translate. The web client has a twin (src/gaps.ts).
 package gaptext
 
 import (
@@ -13,8 +13,30 @@ import (
 	"tavolo/pkg/catalogue"
 )
 
-// Waiting is the stable form of a text that stays in the group until its meeting has closed.
-const Waiting = "[after the meeting]"
+// The stable forms of the notes that replace a whole text.
+const (
+	// Waiting replaces a text that stays in the group until its meeting has closed.
+	Waiting = "[after the meeting]"
+	// Withdrawn replaces, outside the group, a text that no longer stands.
+	Withdrawn = "[withdrawn]"
+	// Erased replaces, for every reader, a text whose key was destroyed.
+	Erased = "[erased]"
+)
+
+var catalogueKeys = map[string]string{
+	Waiting: "page/wording-waits", Withdrawn: "page/wording-withdrawn", Erased: "page/wording-erased",
+}
+
+// IsNote reports whether a text is the stable form of a note that replaces a whole text.
+func IsNote(text string) bool { return catalogueKeys[text] != "" }
+
+// Wording translates a note, and returns any other text as it is.
+func Wording(lang, text string) string {
+	if IsNote(text) {
+		return catalogue.Pages.Say(lang, catalogueKeys[text])
+	}
+	return text
+}
 
 // Candidate returns the stable form of the name in an option of a vote. Positions count from 1.
 func Candidate(position int) string { return "candidate " + strconv.Itoa(position) }
@@ -25,24 +47,24 @@ var candidate = regexp.MustCompile(`\bcandidate (\d\d?)\b`)
 func HasCandidate(text string) bool { return candidate.MatchString(text) }
 
 // IsWaiting reports whether a text is Waiting, or one of its translations.
-func IsWaiting(text string) bool {
-	isTranslation := func(lang string) bool { return text == waiting(lang) }
-	return text == Waiting || text != "" && text[0] == '[' && slices.ContainsFunc(catalogue.Languages(), isTranslation)
-}
+func IsWaiting(text string) bool { return isInAnyLanguage(text, Waiting) }
 
-func waiting(lang string) string { return catalogue.Pages.Say(lang, "page/wording-waits") }
+// IsErased reports whether a text is Erased, or one of its translations, which a form may have sent back.
+func IsErased(text string) bool { return isInAnyLanguage(text, Erased) }
+
+func isInAnyLanguage(text, note string) bool {
+	isTranslation := func(lang string) bool { return text == Wording(lang, note) }
+	return text == note || text != "" && text[0] == '[' && slices.ContainsFunc(catalogue.Languages(), isTranslation)
+}
 
 // Option translates the title of an option. No other text is searched for candidates, because "candidate" is also an
 // Italian word.
 func Option(lang, title string) string {
-	if title == Waiting {
-		return waiting(lang)
-	}
 	if match := candidate.FindStringSubmatchIndex(title); match != nil {
 		position := title[match[2]:match[3]]
 		return title[:match[0]] + catalogue.Pages.Say(lang, "page/candidate", "n", position) + title[match[1]:]
 	}
-	return title
+	return Wording(lang, title)
 }
 
 // Translate translates the gaps in a response. It calls lang only if there is one.
@@ -70,7 +92,7 @@ func translateValue(
 ) (translated protoreflect.Value, changed bool) {
 	if field.Kind() == protoreflect.MessageKind {
 		Translate(value.Message(), lang)
-	} else if text := value.String(); text == Waiting || holdsOptions(field) && HasCandidate(text) {
+	} else if text := value.String(); IsNote(text) || holdsOptions(field) && HasCandidate(text) {
 		return protoreflect.ValueOfString(Option(lang(), text)), true
 	}
 	return value, false

@@ -109,7 +109,7 @@ func (l translator) headline(e *feedv1.Entry) string {
 func Title(lang string, entry *feedv1.Entry) string {
 	title := translator(lang).headline(entry)
 	if wording := feedv1.Wording(entry); wording != "" {
-		title += ": " + typed.Isolate(wording)
+		title += ": " + typed.Isolate(gaptext.Wording(lang, wording))
 	}
 	if origin := groupAndDepartment(entry); origin != "" {
 		title += " – " + origin

@@ -73,7 +73,7 @@ func (idx *entryIndex) filteredPage(
 		return page{}, decider.Refuse("feeds/not-ready")
 	}
 
-	return page{entries: entries, hasMore: hasMore}, idx.fillMissingQuestions(ctx, entries)
+	return page{entries: entries, hasMore: hasMore}, nil
 }
 
 // workspacesWithEntries seeks from one workspace to the next, because DISTINCT would read every entry.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,7 +33,7 @@ const (
 	// pageSize is the number of entries in one request to the views, and in one batch for a reader on NATS.
 	pageSize = 100
 	// entryCacheSize is the number of cached entries, and cacheTTL is how long each is used. The cache helps because
-	// many readers request the same newest entries. An erasure takes effect in the feeds after cacheTTL at the latest.
+	// many readers request the same newest entries. The views say at each use whether an entry has changed.
 	entryCacheSize, cacheTTL = 4096, time.Minute
 	// pageCacheSize is the number of cached pages of newest entries. A cached page holds only references to its
 	// entries.
@@ -67,6 +68,8 @@ type entryIndex struct {
 type cachedEntry struct {
 	entry    *feedv1.Entry
 	cachedAt time.Time
+	// validAt is the last log sequence at which the views have confirmed the entry's texts.
+	validAt uint64
 }
 
 // refPage is a page of entry references. hasMore reports whether older entries may follow.
@@ -150,7 +153,7 @@ func (idx *entryIndex) importWorkspace(ctx context.Context, ws string) (imported
 		if err != nil || len(response.Entries) == 0 {
 			return imported, err
 		}
-		if err := idx.assignNumbers(ctx, response.Entries); err != nil {
+		if err := idx.assignNumbers(ctx, response); err != nil {
 			return imported, err
 		}
 
@@ -162,7 +165,8 @@ func (idx *entryIndex) importWorkspace(ctx context.Context, ws string) (imported
 }
 
 // assignNumbers returns only when the numbers are on disk, because a published number must never be reused.
-func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEntry) error {
+func (idx *entryIndex) assignNumbers(ctx context.Context, response *feedv1.FeedEntriesResponse) error {
+	entries := response.Entries
 	numbers := make([]uint64, len(entries))
 	err := sqlq.Write(ctx, idx.store.db, func(tx sqlq.Conn) error {
 		var lastNumber int64
@@ -210,7 +214,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 
 	for i, published := range entries {
 		if !published.Withheld {
-			idx.entryCache.Add(numbers[i], cachedEntry{entry: published.Entry, cachedAt: idx.clock()})
+			idx.entryCache.Add(numbers[i], cachedEntry{published.Entry, idx.clock(), response.Sequence})
 		}
 	}
 
@@ -281,46 +285,11 @@ func (idx *entryIndex) pageBefore(
 		if len(collected) >= limit || isExhausted {
 			hasMore := candidates.hasMore || len(collected) > limit
 			collected = collected[:min(limit, len(collected))]
-			return page{entries: collected, hasMore: hasMore}, idx.fillMissingQuestions(ctx, collected)
+			return page{entries: collected, hasMore: hasMore}, nil
 		}
 
 		before = candidates.refs[len(candidates.refs)-1].number
 	}
-}
-
-// fillMissingQuestions completes the feed entries that announce the removal ("striking") of a decision from the record.
-// These entries lack the question that was decided, so it copies the question from the decision's first entry.
-func (idx *entryIndex) fillMissingQuestions(ctx context.Context, entries []*feedv1.NumberedEntry) error {
-	for _, numbered := range entries {
-		entry := numbered.Entry
-		if entry.Kind != feedv1.EntryKind_ENTRY_KIND_STRUCK || entry.Question != "" {
-			continue
-		}
-
-		firstRef := entryRef{logSequence: firstEntrySequence(entry), workspace: entry.Workspace}
-		const findNumber = `SELECT n FROM entry WHERE workspace = ? AND seq = ?`
-		isIndexed, err := idx.store.query(ctx, findNumber, firstRef.workspace, firstRef.logSequence).Find(&firstRef.number)
-		if err != nil {
-			return wrap("find first entry", err)
-		}
-		if !isIndexed {
-			continue
-		}
-
-		firstEntries, _, err := idx.loadEntries(ctx, []entryRef{firstRef})
-		if err != nil {
-			return err
-		}
-		if len(firstEntries) > 0 {
-			firstEntry := firstEntries[0].Entry
-			entry.Question = firstEntry.Question
-			if firstEntry.Summary != nil && entry.Summary != nil {
-				entry.Summary.Wording, entry.Summary.Amended = firstEntry.Summary.Wording, firstEntry.Summary.Amended
-			}
-		}
-	}
-
-	return nil
 }
 
 // findPage returns references to the newest entries of a scope whose numbers are less than before (0 means no upper
@@ -435,12 +404,14 @@ func (idx *entryIndex) loadEntries(
 func (idx *entryIndex) loadWorkspaceEntries(
 	ctx context.Context, ws string, refs []entryRef, indexes []int, entriesByIndex []*feedv1.ReleasedEntry,
 ) error {
-	request := &feedv1.FeedEntriesRequest{Workspace: ws}
+	request := &feedv1.FeedEntriesRequest{Workspace: ws, CachedAsOf: math.MaxUint64}
+	cachedByIndex := map[int]cachedEntry{}
 	for _, i := range indexes {
 		cached, ok := idx.entryCache.Get(refs[i].number)
 		if ok && idx.clock().Sub(cached.cachedAt) < cacheTTL {
-			entriesByIndex[i] = &feedv1.ReleasedEntry{Entry: cached.entry}
+			cachedByIndex[i] = cached
 			request.Cached = append(request.Cached, refs[i].logSequence)
+			request.CachedAsOf = min(request.CachedAsOf, cached.validAt)
 			continue
 		}
 		request.Sequences = append(request.Sequences, refs[i].logSequence)
@@ -456,16 +427,19 @@ func (idx *entryIndex) loadWorkspaceEntries(
 		bySequence[fetchedEntry.Entry.Sequence] = fetchedEntry
 	}
 
-	// The response has the requested entries. It also has each cached entry that is no longer public, marked as
-	// Withheld. In both cases the response overrides the cache.
+	// The response has the requested entries, and each cached entry that is no longer public or may have other texts.
 	for _, i := range indexes {
-		fetchedEntry := bySequence[refs[i].logSequence]
-		if fetchedEntry == nil {
-			continue
+		cached, isCached := cachedByIndex[i]
+		if fetched := bySequence[refs[i].logSequence]; fetched != nil {
+			entriesByIndex[i] = fetched
+			cached, isCached = cachedEntry{entry: fetched.Entry, cachedAt: idx.clock()}, !fetched.Withheld
+		} else if isCached {
+			entriesByIndex[i] = &feedv1.ReleasedEntry{Entry: cached.entry}
 		}
-		entriesByIndex[i] = fetchedEntry
-		if !fetchedEntry.Withheld {
-			idx.entryCache.Add(refs[i].number, cachedEntry{entry: fetchedEntry.Entry, cachedAt: idx.clock()})
+
+		if isCached {
+			cached.validAt = response.Sequence
+			idx.entryCache.Add(refs[i].number, cached)
 		}
 	}
 

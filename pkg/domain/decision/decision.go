@@ -253,6 +253,8 @@ type State struct {
 	ballotsBeforeCorrection map[string]Ballot
 	// actsBeforeCorrection holds the acts as they were before the decision was last corrected.
 	actsBeforeCorrection []Act
+	// outdatedTexts lists the texts that were replaced, corrected or struck, oldest first.
+	outdatedTexts []slottedText
 	// secretOptionResult is the result of a secret choice among options, which cannot be recounted from Ballots.
 	secretOptionResult *options.Result
 	// secretClosingEvent is the event that closed a secret vote. Corrections keep it, and must not change its result.

@@ -14,7 +14,11 @@ import (
 // Evolve folds one event into the state. It also advances MinutesSeq, unless the event leaves the approvals of
 // the minutes valid.
 func Evolve(s *State, f decider.Fact) {
-	evolve(s, f)
+	if canOutdateTexts(f.Event) {
+		s.evolveAndNoteOutdatedTexts(f)
+	} else {
+		evolve(s, f)
+	}
 
 	switch f.Event.Fact.(type) {
 	case *eventv1.Event_ConfirmationRequested, *eventv1.Event_DeadlineMissed, *eventv1.Event_AgreementAnswered,

@@ -5,7 +5,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/audience"
 	"tavolo/internal/gaptext"
 )
 
@@ -23,7 +22,7 @@ func ForCache(ctx context.Context) context.Context { return context.WithValue(ct
 // TranslateGaps translates a response if ctx comes from ForPage. Only a response from a cache needs this call.
 func TranslateGaps(ctx context.Context, response proto.Message) {
 	lang, isPage := ctx.Value(languageKey{}).(func() string)
-	if isPage && !audience.From(ctx).IsInside(audience.Everywhere) {
+	if isPage {
 		gaptext.Translate(response.ProtoReflect(), lang)
 	}
 }

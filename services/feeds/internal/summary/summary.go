@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/daywords"
+	"tavolo/internal/gaptext"
 	"tavolo/internal/outcometext"
 	"tavolo/internal/publiclist"
 	"tavolo/pkg/catalogue"
@@ -188,8 +189,9 @@ func (n News) waitingItems(lang string) (items []string) {
 
 func (n News) rowItem(lang string, row *apiv1.GroupDecision) string {
 	id, summary := row.Decision.GetId(), row.Decision.GetSummary()
+	wording := gaptext.Wording(lang, summary.GetWording())
 	return item(
-		typed.Isolate(summary.GetWording())+" – "+publiclist.Origin(n.Filter, n.Departments, row.Workspace, id),
+		typed.Isolate(wording)+" – "+publiclist.Origin(n.Filter, n.Departments, row.Workspace, id),
 		outcometext.Of(lang, summary, outcometext.Names{}).Whose+" "+outcometext.Progress(lang, summary, n.Now),
 		n.Base+feed.Page(row.Workspace, id))
 }

@@ -6,6 +6,7 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
+	"tavolo/internal/gaptext"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -23,10 +24,11 @@ type Decision struct {
 func (d Decision) addTo(calendar *ics.Calendar, loc doc.Locale, stamp time.Time) {
 	summary := d.Decision.GetSummary()
 	words := outcometext.Of(string(loc), summary, outcometext.Names{})
-	day, title := d.At.AsTime().In(doc.Rome), words.Label+": "+summary.GetWording()
+	wording := gaptext.Wording(string(loc), summary.GetWording())
+	day, title := d.At.AsTime().In(doc.Rome), words.Label+": "+wording
 	for _, layout := range []string{time.DateOnly, time.RFC3339} {
 		if deadline, err := time.ParseInLocation(layout, nextDeadline(summary), doc.Rome); err == nil {
-			day, title = deadline.In(doc.Rome), loc.Say("page/calendar-deadline", "what", summary.Wording)
+			day, title = deadline.In(doc.Rome), loc.Say("page/calendar-deadline", "what", wording)
 		}
 	}
 

@@ -50,6 +50,7 @@ import type { InfluencePeriodClosedJson } from "./gen/tavolo/event/v1/influence_
 import type * as command from "./gen/tavolo/command/v1/command_pb";
 import { heard } from "./clock";
 import { me } from "./me";
+import { notesInLanguage } from "./notetexts";
 import { hearClient, renew } from "./renew";
 import { uuid } from "./uuid";
 import { type Arguments, type Message, has, withWords } from "./words";
@@ -383,7 +384,7 @@ async function post(method: string, request: object, headers: Record<string, str
       method: "POST", headers: { ...!form && { "Content-Type": "application/json" }, ...person && !forAnyone.test(method) && { "Tavolo-Person": person }, ...headers }, body: form ? request : JSON.stringify(request), signal: stop.signal,
     });
     old = hearClient(response);
-    body = await response.json() as ErrorBody;
+    body = JSON.parse(notesInLanguage(await response.text())) as ErrorBody;
     if (!response.headers.has("Tavolo-Correlation")) throw response; // every answer of ours has it
     heard(Date.parse(response.headers.get("Date") ?? ""), asked, 1000); // to the second
   } catch (cause) {

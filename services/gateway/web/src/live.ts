@@ -14,6 +14,7 @@ import { type Answers, type Asked, type Asks, type Question, ask, currentUntil, 
 import type { InitiativeViewJson, SessionViewJson } from "./gen/tavolo/api/v1/record_pb";
 import { me, recognise, signedIn } from "./me";
 import { type Json, merge } from "./mergepatch";
+import { notesInLanguage } from "./notetexts";
 import { ask as askForNewer } from "./renew";
 
 // State of the connection. "broken": it was lost and is being made again; "behind": the server says that what is shown may be old.
@@ -187,7 +188,7 @@ class Line {
   #hear(text: string): void {
     clearTimeout(this.#overdue);
     this.#overdue = undefined;
-    const message = JSON.parse(text) as Partial<Record<"snapshot" | "change" | "current" | "standing" | "pong" | "error", Said>>;
+    const message = JSON.parse(notesInLanguage(text)) as Partial<Record<"snapshot" | "change" | "current" | "standing" | "pong" | "error", Said>>;
     if (message.pong) return;
     if (message.standing) {
       currentUntil.value = message.standing.currentUntil ?? "";

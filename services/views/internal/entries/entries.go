@@ -1,6 +1,7 @@
 // Package entries answers the query for feed entries. An entry is one commit of a decision. The projector stores which
 // commits are entries and when each was released, that is, when it became public. The content of an entry is derived on
-// request from the commits up to the entry's own commit, so it never changes.
+// request from the commits up to the entry's own commit, so it never changes, except that its texts are those that
+// stand now.
 package entries
 
 import (
@@ -55,8 +56,9 @@ func listEntries(
 		if err != nil {
 			return nil, err
 		}
-		// Skip an entry that the caller has cached, unless the caller must learn that it is now withheld.
-		if group.Initiative.Public && slices.Contains(req.Cached, uint64(row.seq)) {
+		// Only a commit of the decision or of its group changes the texts of an entry, or withholds it.
+		isUnchanged := group.Initiative.Public && max(row.decisionSeq, group.Seq) <= req.CachedAsOf
+		if isUnchanged && slices.Contains(req.Cached, uint64(row.seq)) {
 			continue
 		}
 
@@ -107,6 +109,7 @@ type entryRow struct {
 	kind          feedv1.EntryKind
 	decisionRowID int64
 	decisionID    string
+	decisionSeq   uint64 // the log sequence of the decision's last commit
 }
 
 // readRows reads the rows of the requested feed entries. If the request lists log sequences (in Sequences, or in Cached
@@ -131,11 +134,12 @@ func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesR
 		}
 	}
 
-	query := sqlq.On(ctx, ws.DB).Query(`SELECT entry.seq, released, about, entry.kind, decision, key
+	query := sqlq.On(ctx, ws.DB).Query(`SELECT entry.seq, released, about, entry.kind, decision, key,
+		(SELECT max(record.seq) FROM record WHERE record.aggregate = decision)
 		FROM entry JOIN aggregate ON aggregate.id = decision WHERE `+condition, queryArgs...)
 	var r entryRow
 	rows, err := sqlq.Select(query, &r, &r.seq, &r.releasedSeq, &r.firstSeq, &r.kind, &r.decisionRowID,
-		&r.decisionID)
+		&r.decisionID, &r.decisionSeq)
 
 	// Return the entries in the order of requestedSeqs. With a cursor that list is empty, so the SQL order remains.
 	slices.SortStableFunc(rows, func(a, b entryRow) int {

@@ -148,7 +148,7 @@ type readableText struct {
 func (s *searcher) readEntry(e *entry, decrypt present.Decrypt) (texts []readableText) {
 	for _, t := range s.relevantTexts(e) {
 		plaintext := t.decryptWith(decrypt)
-		if plaintext == gaptext.Waiting {
+		if gaptext.IsNote(plaintext) { // the index still has the words that the note replaces
 			continue
 		}
 		if audience.HasGap(plaintext) { // the index also has the names that are hidden now

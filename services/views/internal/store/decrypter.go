@@ -115,8 +115,18 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 
 	for len(d.decrypted) < len(d.encrypted) {
 		pending := d.encrypted[len(d.decrypted):]
-		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: pending[:countFitting(pending)]}
+		pending = pending[:countFitting(pending)]
 
+		origins, err := d.findOrigins(ctx, pending)
+		if err != nil {
+			return err
+		}
+		standing, isWithdrawn, err := d.standingTexts(ctx, pending, origins)
+		if err != nil {
+			return err
+		}
+
+		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: standing}
 		resp, err := bus.Call(ctx, d.ws.Reader.Store.Conn, peoplecall.Open, req)
 		if err != nil {
 			return err
@@ -125,12 +135,12 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 			return decider.Refuse("people/answer-incomplete")
 		}
 
-		origins, err := d.findOrigins(ctx, req.Words)
-		if err != nil {
-			return err
-		}
-
 		for i, words := range resp.Words {
+			if isWithdrawn[i] {
+				d.decrypted = append(d.decrypted, audience.InPlaceOfWithdrawn(req.Words[i].Field))
+				continue
+			}
+
 			text, err := d.show(ctx, req.Words[i], words, origins)
 			if err != nil {
 				return err

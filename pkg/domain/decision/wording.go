@@ -1,0 +1,87 @@
+package decision
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"tavolo/pkg/decider"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file knows which texts of a decision stand, and what took the place of the others (docs/rules/names.md).
+
+// slottedText is a text with its position in a decision. A text that replaces it has the same field and slot.
+type slottedText struct {
+	decider.Words
+	slot string
+}
+
+// StandingText reports whether a text of the decision was replaced, corrected or struck. If so, standing is the text
+// that has taken its place. It is empty if there is none, or while the decision has no outcome.
+func (s *State) StandingText(text decider.Words) (standing decider.Words, isOutdated bool) {
+	current := s.slottedTexts()
+	if indexOfText(current, text) >= 0 {
+		return text, false
+	}
+
+	i := indexOfText(s.outdatedTexts, text)
+	switch {
+	case i < 0 && s.Phase != Struck: // a dispute or an inquiry, which corrections keep
+		return text, false
+	case i < 0 || !s.hasOutcome():
+		return decider.Words{}, true
+	}
+
+	for _, successor := range current {
+		if successor.Field == text.Field && successor.slot == s.outdatedTexts[i].slot {
+			return successor.Words, true
+		}
+	}
+	if text.Field == "text" { // an amendment that the correction no longer has
+		return cmp.Or(s.Summary().Amendment, s.Question), true
+	}
+	return decider.Words{}, true
+}
+
+func indexOfText(texts []slottedText, text decider.Words) int {
+	return slices.IndexFunc(texts, func(t slottedText) bool { return bytes.Equal(t.Sealed.KeyId, text.Sealed.GetKeyId()) })
+}
+
+func (s *State) slottedTexts() []slottedText {
+	texts := []slottedText{{Words: s.Question}, {Words: s.Ratifier}}
+	for _, option := range s.Options {
+		texts = append(texts, slottedText{option.Title, option.ID})
+	}
+	for i, amendment := range s.Amendments {
+		texts = append(texts, slottedText{amendment.Text, strconv.Itoa(i)})
+	}
+	for _, act := range s.Acts {
+		if act.Words.Sealed != nil {
+			slot := fmt.Sprint(act.Kind, act.SameAsOutcome, act.InPart, act.At.Unix(), act.Words.Of)
+			texts = append(texts, slottedText{act.Words, slot})
+		}
+	}
+
+	return slices.DeleteFunc(texts, func(t slottedText) bool { return t.Sealed == nil })
+}
+
+func canOutdateTexts(event *eventv1.Event) bool {
+	switch event.Fact.(type) {
+	case *eventv1.Event_DecisionPosed, *eventv1.Event_CharterWritten, *eventv1.Event_ActTakenBack,
+		*eventv1.Event_DecisionCorrected, *eventv1.Event_DecisionStruck:
+		return true
+	}
+	return false
+}
+
+func (s *State) evolveAndNoteOutdatedTexts(f decider.Fact) {
+	earlier := slices.Concat(s.outdatedTexts, s.slottedTexts())
+	evolve(s, f)
+
+	current := s.slottedTexts()
+	stands := func(t slottedText) bool { return indexOfText(current, t.Words) >= 0 }
+	s.outdatedTexts = append([]slottedText(nil), slices.DeleteFunc(earlier, stands)...)
+}

@@ -1,0 +1,53 @@
+package store
+
+import (
+	"context"
+	"slices"
+
+	"tavolo/internal/audience"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/views/internal/tables"
+)
+
+// This file gives outsiders the texts that stand now, whichever state of the record their query has read.
+
+// standingTexts exchanges each outdated text of an outsider for its successor, which it adds to origins. isWithdrawn
+// has the indexes of the outdated texts that have none.
+func (d *Decrypter) standingTexts(
+	ctx context.Context, texts []*peoplev1.SealedWords, origins origins,
+) (standing []*peoplev1.SealedWords, isWithdrawn map[int]bool, err error) {
+	if origins == nil {
+		return texts, nil, nil
+	}
+
+	standing, isWithdrawn = slices.Clone(texts), map[int]bool{}
+	load := d.ws.Current().Loader(bus.WithAllSides(ctx))
+	for i, text := range texts {
+		keys := origins[text.Commit]
+		if len(keys) != 1 || keys[0].Kind == aggregate.Workspace || // a reused id could lead to another group's title
+			d.reader.IsInside(audience.Group{Workspace: d.ws.ID, Initiative: tables.InitiativeID(keys[0].ID)}) {
+			continue
+		}
+
+		owner, err := load(keys[0])
+		if err != nil {
+			return nil, nil, err
+		}
+
+		successor, isOutdated := owner.StandingText(decider.Words{Field: text.Field, Sealed: text.Sealed})
+		switch {
+		case isOutdated && successor.Sealed == nil:
+			isWithdrawn[i] = true
+		case isOutdated:
+			standing[i] = &peoplev1.SealedWords{Commit: successor.Commit, Field: successor.Field, Sealed: successor.Sealed}
+			if origins[successor.Commit] == nil {
+				origins[successor.Commit] = keys
+			}
+		}
+	}
+
+	return standing, isWithdrawn, nil
+}

@@ -1,0 +1,178 @@
+package privacy
+
+import (
+	"maps"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/program/node"
+	. "tavolo/internal/systemtest"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// The tests of "Only the wording that stands now" in docs/rules/names.md. Every text that must go contains "zzold".
+
+const (
+	wordingSession = Orari + ":wording"
+	wordingItem    = Orari + ":laboratorio"
+	firstOutcome   = wordingSession + ":first"
+	secondOutcome  = wordingSession + ":second"
+)
+
+var (
+	oldWording = regexp.MustCompile(`zzold`)
+	stableNote = regexp.MustCompile(`\[(withdrawn|erased)\]`)
+)
+
+// wordingRecord is a public group with an open meeting.
+type wordingRecord struct {
+	*NodeServer
+	inbox    Inbox
+	operator *Browser
+	people   []string
+}
+
+func openWordingRecord(t *testing.T, sessionTitle, itemTitle string) *wordingRecord {
+	inbox, mailServer := OpenInbox(t)
+	server := StartServer(t, node.Options{AllowLoopback: true, Limits: WithoutRateLimits(), Mail: mailServer})
+	r := &wordingRecord{NodeServer: server, inbox: inbox, operator: server.Operator()}
+
+	MustCallAs[commandv1.Receipt](r.operator, &commandv1.FoundWorkspace{Workspace: DSM, Name: ClearText("DSM")})
+	r.operator.SendAll(&commandv1.OpenInitiative{Workspace: DSM, Initiative: Orari, Title: ClearText("Orari")})
+
+	seats := &commandv1.SeatParticipants{Workspace: DSM, Session: wordingSession}
+	for name, side := range map[string]string{"Ada": "user", "Ivo": "user", "Pia": "professional"} {
+		r.people = append(r.people, r.operator.AddByName(name, side))
+		seats.Seats = append(seats.Seats, &eventv1.ParticipantSeated{Participant: r.people[len(r.people)-1]})
+	}
+
+	r.operator.SendAll(
+		&commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true},
+		&commandv1.PrepareSession{Workspace: DSM, Session: wordingSession, Title: ClearText(sessionTitle)},
+		&commandv1.ProposeItem{Workspace: DSM, Item: wordingItem, Title: ClearText(itemTitle)},
+		&commandv1.SetAgenda{Workspace: DSM, Session: wordingSession, Items: []string{wordingItem}},
+		&commandv1.OpenSession{Workspace: DSM, Session: wordingSession},
+		seats,
+	)
+	return r
+}
+
+func agreeOn(id, wording string) *commandv1.RecordAgreement {
+	return &commandv1.RecordAgreement{
+		Workspace: DSM, Decision: id, Item: wordingItem, Wording: ClearText(wording),
+		LastWord: eventv1.LastWord_LAST_WORD_GROUP,
+	}
+}
+
+var closeWordingSession = &commandv1.CloseSession{Workspace: DSM, Session: wordingSession}
+
+func (r *wordingRecord) minutesFile() string {
+	request := &apiv1.ExportMinutesRequest{Workspace: DSM, Session: wordingSession}
+	return string(MustCallAs[apiv1.ExportMinutesResponse](r.operator, request).File)
+}
+
+func (r *wordingRecord) importMinutes(file string) {
+	r.T.Helper()
+	receipt := MustCallAs[commandv1.Receipt](r.operator, &apiv1.ImportMinutesRequest{File: []byte(file)})
+	MustCallAs[apiv1.InitiativeView](r.operator,
+		&apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: Orari, AtLeastSequence: receipt.Sequence})
+}
+
+// awaitPublished also fills the caches of the feeds and the public pages.
+func (r *wordingRecord) awaitPublished(text string) {
+	r.T.Helper()
+	Until(r.T, "the public feed has "+text, func() bool {
+		_, feed := r.Get("", "/public/feed.atom")
+		return strings.Contains(string(feed), text)
+	})
+	r.Browser().ExpectPage("/public/"+DSM, nil, http.StatusOK, text)
+}
+
+// readNowAndThen returns everything that a reader gets now, and every query of the past as it was known at a time.
+func (r *wordingRecord) readNowAndThen(client *http.Client, then time.Time) map[string]string {
+	parameters := map[string][]string{
+		"workspace": {DSM}, "initiative": {Orari}, "session": {wordingSession}, "item": {wordingItem},
+		"decision": {firstOutcome, secondOutcome}, "who": {"users:strict"}, "words": {"zzold"},
+		"file": {"tavolo-data.zip", "tavolo-votes.json", "events.xes"},
+	}
+	sources := r.ReadEverything(client, "it", parameters)
+
+	forPeople := maps.Clone(sources)
+	maps.DeleteFunc(forPeople, func(_, text string) bool { return !isForPeople.MatchString(text) })
+	ExpectHidden(r.T, "a reader of Italian", forPeople, stableNote)
+
+	for _, method := range APIMethods() {
+		for i, request := range RequestsFor(method.Descriptor.Input(), parameters) {
+			if method.ReadOnly() && setKnownAt(request.ProtoReflect(), then) {
+				body, _ := protojson.Marshal(request)
+				_, data := MustSend(r.T, client, http.MethodPost, r.URL+method.Procedure, string(body), "Origin", r.URL)
+				sources["known at, "+method.Procedure+" "+strconv.Itoa(i)] = string(data)
+			}
+		}
+	}
+	return sources
+}
+
+func setKnownAt(request protoreflect.Message, at time.Time) (hasField bool) {
+	fields := request.Descriptor().Fields()
+	if field := fields.ByName("known_at"); field != nil {
+		request.Set(field, protoreflect.ValueOfMessage(timestamppb.New(at).ProtoReflect()))
+		return true
+	}
+
+	period := fields.ByName("period")
+	return period != nil && period.Message() != nil && setKnownAt(request.Mutable(period).Message(), at)
+}
+
+func (r *wordingRecord) rolesKnownAt(reader *Browser, at time.Time) string {
+	request := &apiv1.ListRolesRequest{Workspace: DSM, KnownAt: timestamppb.New(at)}
+	return protojson.Format(proto.Message(MustCallAs[apiv1.ListRolesResponse](reader, request)))
+}
+
+func (r *wordingRecord) association() *http.Client {
+	return &http.Client{Transport: Bearer(r.Subscribe(`{}`).Token)}
+}
+
+func (r *wordingRecord) deliveries() map[string]string {
+	received := r.ReceiveWebhooks()
+	Until(r.T, "the webhook has both outcomes", func() bool {
+		return received.Has(firstOutcome) && received.Has(secondOutcome)
+	})
+
+	_, summary := r.Browser().FollowOnce(r.inbox, DSM, "it")
+	ExpectHidden(r.T, "follower", map[string]string{"summary": summary}, stableNote)
+	return map[string]string{"webhook": received.String(), "summary": summary}
+}
+
+func TestOutsidersGetOnlyTheWordingThatStands(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro zzold", "Punto zzold")
+	r.operator.SendAll(agreeOn(firstOutcome, "Si apre zzold-corrected."), agreeOn(secondOutcome, "Si chiude zzold-struck."),
+		closeWordingSession)
+	r.awaitPublished("zzold-struck")
+	published := time.Now()
+
+	r.operator.SendAll(&commandv1.StrikeDecision{Workspace: DSM, Decision: secondOutcome, Reason: ClearText("Svista")})
+	r.importMinutes(strings.NewReplacer("zzold-corrected", "zznew", "zzold", "nuovo").Replace(r.minutesFile()))
+
+	evaluator := r.operator.Evaluator("Eva")
+	ExpectHidden(t, "public", r.readNowAndThen(&http.Client{}, published), oldWording, "zznew", "Testo ritirato")
+	ExpectHidden(t, "association", r.readNowAndThen(r.association(), published), oldWording, "zznew", "[withdrawn]")
+	ExpectHidden(t, "evaluator", r.readNowAndThen(evaluator.Client, published), oldWording, "zznew", "Punto nuovo")
+	ExpectHidden(t, "subscriber", r.deliveries(), oldWording, "zznew")
+
+	ExpectTexts(t, "the evaluator's past", r.rolesKnownAt(evaluator, published), "zznew", "[withdrawn]")
+	ExpectTexts(t, "the group's past", r.rolesKnownAt(r.operator, published), "zzold-corrected", "zzold-struck")
+}
