@@ -176,3 +176,22 @@ func TestOutsidersGetOnlyTheWordingThatStands(t *testing.T) {
 	ExpectTexts(t, "the evaluator's past", r.rolesKnownAt(evaluator, published), "zznew", "[withdrawn]")
 	ExpectTexts(t, "the group's past", r.rolesKnownAt(r.operator, published), "zzold-corrected", "zzold-struck")
 }
+
+func TestTakingBackDestroysTheWording(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro", "Punto")
+	r.operator.SendAll(agreeOn(firstOutcome, "Si apre zzold-replaced."), agreeOn(secondOutcome, "Si chiude zzold-undone."),
+		&commandv1.TakeTask{
+			Workspace: DSM, Initiative: Orari, Decision: secondOutcome, Session: wordingSession, Item: wordingItem,
+			Participant: r.people[0], Text: ClearText("Si chiude zzold-undone."),
+		})
+	recorded := time.Now()
+	ExpectTexts(t, "the past before", r.rolesKnownAt(r.operator, recorded), "zzold-replaced", "zzold-undone")
+
+	replacement := agreeOn(firstOutcome, "Si apre zznew.")
+	replacement.Replace = true
+	r.operator.SendAll(replacement, &commandv1.TakeBackOutcome{Workspace: DSM, Decision: secondOutcome}, closeWordingSession)
+
+	ExpectHidden(t, "operator", r.readNowAndThen(r.operator.Client, recorded), oldWording, "zznew", "[erased]")
+}

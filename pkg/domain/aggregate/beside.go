@@ -18,7 +18,7 @@ import (
 //
 //	OpenVoting         adds the vote to the session, and lists absent people who wrote on its item in advance
 //	RecordAgreement    does the same, and so does RecordOutsideDecision
-//	TakeBackOutcome    drops the outcome's open tasks
+//	TakeBackOutcome    drops the outcome's open tasks, and destroys their texts
 //	TakeTask           gives the task's decision its due date and its result, like the other commands of tasks
 //	ForgetParticipant  does the same for the tasks that it drops
 //	RecordFollowUp     ends the members' approvals if its meeting has closed, and so does ReviewTask
@@ -83,7 +83,7 @@ func SideEffects(
 		begun := decider.Events(cmp.Or(cmd.OccurredAt, at), &eventv1.VoteBegun{Decision: target.ID})
 		return []SideEffect{{Key: target.sessionKey(), Events: begun}}, nil
 	case *commandv1.Command_TakeBackOutcome:
-		return dropOpenTasks(target, load, ownEvents[0].OccurredAt)
+		return takeBackTasks(target, load, ownEvents[0].OccurredAt)
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
 		*commandv1.Command_ReviewTask, *commandv1.Command_ForgetParticipant:
 		ofDecision, decisionErr := updateDecisionsOfTasks(target, cmd, ownEvents, load)

@@ -7,6 +7,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/session"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // StandingText reports whether a wording, title or place of the aggregate was replaced, corrected or struck. If so,
@@ -30,4 +31,17 @@ func (a *Aggregate) StandingText(text decider.Words) (standing decider.Words, is
 	}
 
 	return standing, !isText(standing)
+}
+
+// KeysTakenBack returns the ids of the keys of the texts that an event takes back without a trace. They must be
+// destroyed like those of Event.DestroyedKeys. They follow from the state before the event, so that events of earlier
+// versions destroy them too.
+func (a *Aggregate) KeysTakenBack(event *eventv1.Event) [][]byte {
+	switch a.Kind {
+	case Decision:
+		return a.Decision.KeysTakenBack(event)
+	case Initiative:
+		return a.Initiative.KeysTakenBack(event)
+	}
+	return nil
 }

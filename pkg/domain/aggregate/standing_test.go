@@ -1,6 +1,7 @@
 package aggregate_test
 
 import (
+	"bytes"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -76,6 +77,36 @@ func TestStandingText(t *testing.T) {
 		standing, isOutdated := test.in.StandingText(decider.Words{Field: test.field, Sealed: key(test.text)})
 		if got := string(standing.Sealed.GetKeyId()); got != test.want || isOutdated != (test.want != test.text) {
 			t.Errorf("%s: got %q, outdated %v; want %q", name, got, isOutdated, test.want)
+		}
+	}
+}
+
+func TestKeysTakenBack(t *testing.T) {
+	t.Parallel()
+
+	const answered = eventv1.ActKind_ACT_KIND_FINAL_ACT
+	request := folded(aggregate.Decision,
+		&eventv1.DecisionPosed{Question: key("struck")}, &eventv1.DecisionStruck{},
+		&eventv1.DecisionPosed{Question: key("wording")}, &eventv1.CharterWritten{Ratifier: key("addressee")},
+		&eventv1.ActRecorded{Kind: answered, InSession: "csm:s1", Reason: key("reason")})
+	group := folded(aggregate.Initiative, &eventv1.TaskTaken{Number: 1, Text: key("first")},
+		&eventv1.TaskTaken{Number: 2, Text: key("other")}, &eventv1.TaskTaken{Number: 1, Text: key("second")})
+
+	for name, test := range map[string]struct {
+		in   *aggregate.Aggregate
+		fact proto.Message
+		want string
+	}{
+		"taken back":        {request, &eventv1.DecisionStruck{TakenBack: true}, "wording addressee reason"},
+		"struck":            {request, &eventv1.DecisionStruck{}, ""},
+		"undone answer":     {request, &eventv1.ActTakenBack{Kind: answered}, "reason"},
+		"corrected answer":  {request, &eventv1.ActTakenBack{Kind: answered, Corrected: true}, ""},
+		"task taken back":   {group, &eventv1.TaskEnded{Number: 1, TakenBack: true}, "first second"},
+		"task that is done": {group, &eventv1.TaskEnded{Number: 1}, ""},
+	} {
+		keys := test.in.KeysTakenBack(decidertest.At(decidertest.Now, test.fact))
+		if got := string(bytes.Join(keys, []byte(" "))); got != test.want {
+			t.Errorf("%s: got keys %q, want %q", name, got, test.want)
 		}
 	}
 }

@@ -73,7 +73,8 @@ func keepTasks(vote *Aggregate, group *initiative.State, replacement []*eventv1.
 	return decider.Events(replacement[0].OccurredAt, facts...)
 }
 
-func dropOpenTasks(vote *Aggregate, load Load, at *timestamppb.Timestamp) ([]SideEffect, error) {
+// takeBackTasks also ends the tasks that were dropped before, because their texts often repeat the wording.
+func takeBackTasks(vote *Aggregate, load Load, at *timestamppb.Timestamp) ([]SideEffect, error) {
 	groupKey, _ := vote.InitiativeKey()
 	group, err := load(groupKey)
 	if err != nil {
@@ -81,9 +82,10 @@ func dropOpenTasks(vote *Aggregate, load Load, at *timestamppb.Timestamp) ([]Sid
 	}
 
 	var facts []proto.Message
-	for _, task := range group.Initiative.TasksOf(vote.ID) {
-		if task.Open() {
-			facts = append(facts, &eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_DROPPED})
+	for _, task := range group.Initiative.Tasks {
+		hasDroppedText := task.End == eventv1.TaskEnd_TASK_END_DROPPED && task.Text.Sealed != nil
+		if task.Decision == vote.ID && (task.Open() || hasDroppedText) {
+			facts = append(facts, &eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_DROPPED, TakenBack: true})
 		}
 	}
 	if len(facts) == 0 {

@@ -85,3 +85,26 @@ func (s *State) evolveAndNoteOutdatedTexts(f decider.Fact) {
 	stands := func(t slottedText) bool { return indexOfText(current, t.Words) >= 0 }
 	s.outdatedTexts = append([]slottedText(nil), slices.DeleteFunc(earlier, stands)...)
 }
+
+// KeysTakenBack returns the ids of the keys of the texts that an event takes back without a trace. s is the state
+// before the event.
+func (s *State) KeysTakenBack(event *eventv1.Event) (keys [][]byte) {
+	if event.GetDecisionStruck().GetTakenBack() {
+		for _, text := range s.slottedTexts() {
+			keys = append(keys, text.Sealed.KeyId)
+		}
+		for _, act := range s.CorrectedActs {
+			keys = append(keys, decider.Keys(act.Words.Sealed)...)
+		}
+	}
+
+	if undone := event.GetActTakenBack(); s.TakesBackSlip(event) {
+		for _, act := range s.Acts {
+			if act.Seq == undone.Sequence && act.Kind == undone.Kind {
+				keys = append(keys, decider.Keys(act.Words.Sealed)...)
+			}
+		}
+	}
+
+	return keys
+}

@@ -41,6 +41,8 @@ type Task struct {
 	ChangedAt  time.Time
 	ChangedSeq uint64
 	Reviews    []TaskReview
+	// textKeys has the ids of the keys of Text and of its earlier wordings.
+	textKeys [][]byte
 }
 
 // Open reports whether the task is still to be done.
@@ -251,8 +253,17 @@ func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
 		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 	}
 	if e.Text != nil {
-		task.Text = f.SealedText("text", e.Text)
+		task.Text, task.textKeys = f.SealedText("text", e.Text), slices.Concat(task.textKeys, decider.Keys(e.Text))
 	}
+}
+
+// KeysTakenBack returns the ids of the keys of a task that an event drops because its outcome was taken back. s is the
+// state before the event.
+func (s *State) KeysTakenBack(event *eventv1.Event) [][]byte {
+	if ended := event.GetTaskEnded(); ended.GetTakenBack() && ended.Number > 0 && int(ended.Number) <= len(s.Tasks) {
+		return s.Tasks[ended.Number-1].textKeys
+	}
+	return nil
 }
 
 // A task that was given back stays open, for its other people or unassigned.
@@ -278,6 +289,9 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 	}
 
 	task.End, task.EndedAt = e.End, at
+	if e.TakenBack {
+		task.Text, task.textKeys = decider.Words{}, nil
+	}
 }
 
 // TasksChangedSeq returns the log sequence of the last change to the tasks that were agreed in a session.

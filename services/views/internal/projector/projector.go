@@ -157,15 +157,17 @@ func (b *batch) project(
 	seq, commit := recorded.Seq, recorded.Commit
 	b.pendingCommitColumns = append(b.pendingCommitColumns, rowID, int64(seq), recorded.Data)
 	b.trackLinks(rowID, agg.Aggregate)
+	for _, event := range commit.Events {
+		if err := b.writeKeysToDestroy(ctx, slices.Concat(event.DestroyedKeys(), agg.KeysTakenBack(event))); err != nil {
+			return err
+		}
+	}
 	if err := agg.Apply(seq, commit); err != nil {
 		return err
 	}
 
 	for _, event := range commit.Events {
 		agg.RuleHistory.Note(seq, event)
-		if err := b.writeKeysToDestroy(ctx, event); err != nil {
-			return err
-		}
 	}
 
 	if initiativeKey, ok := agg.InitiativeKey(); ok {
@@ -190,9 +192,9 @@ func (b *batch) project(
 
 // writeKeysToDestroy notes the encryption keys of the texts that an event corrects or withdraws. They are destroyed
 // later. The table "destroyed" holds them both before and after that.
-func (b *batch) writeKeysToDestroy(ctx context.Context, event *eventv1.Event) error {
+func (b *batch) writeKeysToDestroy(ctx context.Context, keyIDs [][]byte) error {
 	const insert = `INSERT OR IGNORE INTO destroyed (key_id) VALUES (?)`
-	for _, keyID := range event.DestroyedKeys() {
+	for _, keyID := range keyIDs {
 		if err := sqlq.On(ctx, b.tx).Exec(insert, keyID); err != nil {
 			return err
 		}

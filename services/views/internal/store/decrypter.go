@@ -7,6 +7,7 @@ import (
 
 	"tavolo/internal/audience"
 	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/gaptext"
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -138,6 +139,10 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 		for i, words := range resp.Words {
 			if isWithdrawn[i] {
 				d.decrypted = append(d.decrypted, audience.InPlaceOfWithdrawn(req.Words[i].Field))
+				continue
+			}
+			if words.Gone && req.Words[i].Field == "question" {
+				d.decrypted = append(d.decrypted, gaptext.Erased)
 				continue
 			}
 
