@@ -56,7 +56,7 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 		}
 	}
 
-	computedKey := regexp.MustCompile(`^page/(month|weekday|means|act)-`)
+	computedKey := regexp.MustCompile(`^page/(month|weekday|means|act|erase-kind)-`)
 	for _, key := range catalogue.Pages.Codes("it") {
 		if !used[key] && !computedKey.MatchString(key) {
 			t.Errorf("%s has a text, but no page uses it", key)

@@ -192,6 +192,7 @@ func (g *exportLoader) gatherFindings(ctx context.Context) error {
 			continue
 		}
 		response.Findings = append(merged.Findings, response.Findings...)
+		response.WordingErasures += merged.WordingErasures
 		merged = response // has all findings so far; its other fields come from the latest response
 	}
 	g.Findings = merged

@@ -122,6 +122,7 @@ type importPlan struct {
 // are in plaintext, so the caller must encrypt them before sending.
 func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 	f = normalize(f)
+	keepErasedTexts(f, recorded)
 	keepRecordedNames(f, recorded)
 	if approved := recorded.AsApproved; approved != nil && len(Steps(f, approved, pseudonyms)) == 0 {
 		return nil

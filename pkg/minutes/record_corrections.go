@@ -178,11 +178,12 @@ func (r *Recorded) withProtectedTexts(item Item, recorded []Contribution) (contr
 	return contributions, ignored
 }
 
-// CountIgnoredTexts returns how many contribution texts in the file f an import will ignore. An import never overwrites
-// a text that was corrected, withdrawn or hidden in Tavolo.
+// CountIgnoredTexts returns how many texts in the file f an import will ignore. An import never overwrites a
+// contribution that was corrected, withdrawn or hidden in Tavolo, or a text that was erased.
 func CountIgnoredTexts(f *File, recorded *Recorded) (ignoredTexts int) {
+	ignoredTexts = keepErasedTexts(normalize(f), recorded)
 	if recorded.Session == nil {
-		return 0
+		return ignoredTexts
 	}
 
 	for _, item := range f.Items {

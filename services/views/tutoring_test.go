@@ -100,6 +100,7 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		query.GetMeetingInfluence.Subject, query.ListInfluence.Subject, query.GetBallotPapers.Subject,
 		query.ListOwnAgreements.Subject, query.DueAnswerCounts.Subject, query.UncutNotes.Subject,
 		query.FindEntries.Subject, query.NamedPeople.Subject, query.PreviewMinutes.Subject, query.ListOwnVisits.Subject,
+		query.WordingKeys.Subject,
 		// These do not read the record.
 		query.ReceivedFiles.Subject, query.AddFile.Subject, query.RemoveFile.Subject,
 	}

@@ -334,8 +334,8 @@ func (c *canary) countKeys(data string) (n int) {
 	return n
 }
 
-// redactOneText has one text redacted that names another person, and one document. The author of the text can read the
-// reason.
+// redactOneText has one text redacted that names another person, one document and one wording. The author of the text
+// can read the reason.
 func (c *canary) redactOneText() {
 	c.t.Helper()
 
@@ -367,6 +367,13 @@ func (c *canary) redactOneText() {
 		c.t.Errorf("%d files of the document are left, want 0", n)
 	}
 
+	wordings := &apiv1.ListWordingsResponse{}
+	c.mustCall(c.operator, &apiv1.ListWordingsRequest{Workspace: DSM, Initiative: Orari, OfSession: canarySession}, wordings)
+	i := slices.IndexFunc(wordings.Wordings, func(w *apiv1.ErasableWording) bool { return w.Text == "Si canta?" })
+	c.sendCommand(c.operator, &commandv1.ForgetWording{
+		Workspace: DSM, Initiative: Orari, Wordings: wordings.Wordings[i].Ids, Reason: ClearText("Offende una persona"),
+	})
+
 	c.checkRedacted("at once")
 }
 
@@ -376,7 +383,7 @@ func (c *canary) checkRedacted(label string) {
 	c.t.Helper()
 
 	ExpectTexts(c.t, "responses "+label, c.allResponses(), "!zzcanarino-consiglio", "!zzcanarino-foto",
-		"zzcanarino-parole")
+		"!Si canta?", "[erased]", "zzcanarino-parole")
 
 	if r, err := c.operator.Get(c.base + "/w/" + DSM + "/s/" + canarySession + "/documents/1"); err != nil ||
 		r.StatusCode == http.StatusOK {

@@ -362,6 +362,10 @@ func (r *namingRecord) correct() {
 		},
 	)
 	r.send("administrator", &commandv1.ForgetNotes{Session: exchangeSession, Paragraphs: []string{"p1"}})
+
+	earlier := MustCallAs[apiv1.ListWordingsResponse](r.device("administrator"),
+		&apiv1.ListWordingsRequest{Workspace: exchangeWorkspace, Initiative: exchangeGroup, OfSession: "casa:prima"})
+	r.send("administrator", &commandv1.ForgetWording{Initiative: exchangeGroup, Wordings: earlier.Wordings[0].Ids[:1]})
 }
 
 // changeMembers runs after the texts are written.

@@ -1,6 +1,7 @@
 package privacy
 
 import (
+	"encoding/hex"
 	"maps"
 	"net/http"
 	"regexp"
@@ -9,9 +10,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/program/node"
@@ -145,7 +148,7 @@ func (r *wordingRecord) association() *http.Client {
 }
 
 func (r *wordingRecord) deliveries() map[string]string {
-	received := r.ReceiveWebhooks()
+	received := r.ReceiveWebhooks(r.Subscribe(`{}`).Subscription.ID)
 	Until(r.T, "the webhook has both outcomes", func() bool {
 		return received.Has(firstOutcome) && received.Has(secondOutcome)
 	})
@@ -194,4 +197,131 @@ func TestTakingBackDestroysTheWording(t *testing.T) {
 	r.operator.SendAll(replacement, &commandv1.TakeBackOutcome{Workspace: DSM, Decision: secondOutcome}, closeWordingSession)
 
 	ExpectHidden(t, "operator", r.readNowAndThen(r.operator.Client, recorded), oldWording, "zznew", "[erased]")
+}
+
+var checkbox = regexp.MustCompile(`name="who" id="[^"]*" value="([^"]*)"[^>]*><label[^>]*>([^<]*)`)
+
+// tick returns the values of the texts on the page of erasures that contain a word.
+func tick(page, word string) (values []string) {
+	for _, match := range checkbox.FindAllStringSubmatch(page, -1) {
+		if strings.Contains(match[2], word) {
+			values = append(values, match[1])
+		}
+	}
+	return values
+}
+
+func (r *wordingRecord) enter(grant apiv1.Grant, name string) *Browser {
+	device := r.Browser()
+	device.Enter(r.operator.Invite(grant).Secret, name)
+	return device
+}
+
+func (r *wordingRecord) roles() (roles []*apiv1.Judgement) {
+	for _, d := range MustCallAs[apiv1.ListRolesResponse](r.operator, &apiv1.ListRolesRequest{Workspace: DSM}).Decisions {
+		roles = append(roles, d.Roles...)
+	}
+	return roles
+}
+
+func (r *wordingRecord) countErasures(period *apiv1.EvidencePeriod) uint32 {
+	request := &apiv1.ListFindingsRequest{Workspace: DSM, Period: period}
+	return MustCallAs[apiv1.ListFindingsResponse](r.operator, request).WordingErasures
+}
+
+func TestAdministratorErasesAHarmfulWording(t *testing.T) {
+	t.Parallel()
+
+	const harmful, meetingPage = "Chi torna da zzold resta fuori.", "/w/" + DSM + "/s/" + wordingSession
+	r := openWordingRecord(t, "Incontro zzold", "Punto zzold")
+	r.operator.SendAll(
+		&commandv1.TakeNotes{Workspace: DSM, Session: wordingSession, Item: wordingItem, Edits: []*commandv1.ParagraphEdit{
+			{Paragraph: "a", Text: ClearText(harmful)},
+		}},
+		agreeOn(firstOutcome, harmful), agreeOn(secondOutcome, "Si apre zzkept."),
+		&commandv1.TakeTask{
+			Workspace: DSM, Initiative: Orari, Decision: firstOutcome, Session: wordingSession, Item: wordingItem,
+			Participant: r.people[0], Text: ClearText(harmful),
+		},
+		closeWordingSession,
+		&commandv1.ApproveMinutes{Workspace: DSM, Session: wordingSession, Participant: r.people[0]},
+		&commandv1.ApproveMinutes{Workspace: DSM, Session: wordingSession, Participant: r.people[1]},
+	)
+	r.awaitPublished("zzold")
+	published, oldFile, roles := time.Now(), r.minutesFile(), r.roles()
+	if found := r.operator.SearchKinds("zzold", 0); found == "" {
+		t.Fatal("the search finds nothing before the erasure, so its silence afterwards would prove nothing")
+	}
+
+	facilitator, administrator := r.enter(apiv1.Grant_GRANT_FACILITATE, "Fede"), r.enter(apiv1.Grant_GRANT_ADMINISTER, "Alba")
+	facilitator.ExpectPage(meetingPage+"/erase", nil, http.StatusForbidden)
+	facilitator.ExpectPage(meetingPage+"/minutes", nil, http.StatusOK, "!/erase")
+	administrator.ExpectPage(meetingPage+"/minutes", nil, http.StatusOK, meetingPage+"/erase")
+
+	chosen := tick(administrator.ExpectPage(meetingPage+"/erase", nil, http.StatusOK), "zzold")
+	if len(chosen) != 4 {
+		t.Fatalf("the page offers %d texts, want the meeting, the item, the wording with its task, and the note", len(chosen))
+	}
+	administrator.Submit(meetingPage+"/erase", "texts-forget", "", "Chiesto", http.StatusUnprocessableEntity)
+	administrator.Submit(meetingPage+"/erase", "texts-forget", strings.Join(chosen, " "), "Chiesto", http.StatusOK,
+		"!zzold", "zzkept")
+
+	ExpectHidden(t, "public", r.readNowAndThen(&http.Client{}, published), oldWording, "zzkept", "Testo cancellato")
+	ExpectHidden(t, "association", r.readNowAndThen(r.association(), published), oldWording, "[erased]")
+	ExpectHidden(t, "inside", r.readNowAndThen(administrator.Client, published), oldWording, "Testo cancellato", "1 volta")
+	ExpectHidden(t, "subscriber", r.deliveries(), oldWording, "Testo cancellato")
+	if found := r.operator.SearchKinds("zzold", 0); found != "" {
+		t.Errorf("the search finds %q by an erased word, want nothing", found)
+	}
+	if d := cmp.Diff(roles, r.roles(), protocmp.Transform()); d != "" {
+		t.Errorf("roles after the erasure (-want +got):\n%s", d)
+	}
+
+	meeting := MustCallAs[apiv1.SessionView](r.operator, &apiv1.GetSessionRequest{Workspace: DSM, Session: wordingSession})
+	if state := meeting.Session.Approval.GetState(); state != apiv1.MinutesState_MINUTES_STATE_APPROVED {
+		t.Errorf("the minutes are %v after the erasure, want them still approved", state)
+	}
+
+	then := timestamppb.New(published)
+	counts := []uint32{
+		r.countErasures(&apiv1.EvidencePeriod{To: then}), r.countErasures(&apiv1.EvidencePeriod{From: then}),
+		r.countErasures(&apiv1.EvidencePeriod{KnownAt: then}),
+	}
+	if d := cmp.Diff([]uint32{1, 0, 0}, counts); d != "" {
+		t.Errorf("erasures of the meeting's period, of a later one, and as known before (-want +got):\n%s", d)
+	}
+
+	// Neither the file from before the erasure nor a correction brings a text back, also after a restart.
+	r.Stop()
+	r.Start()
+	r.operator = r.Operator()
+	r.importMinutes(r.minutesFile())
+	r.importMinutes(strings.Replace(oldFile, "zzkept", "zznew", 1))
+	ExpectTexts(t, "the minutes file", r.minutesFile(), "!zzold", "zznew", "[erased]")
+}
+
+func TestForgetWordingDestroysOnlyTheGroupsWordings(t *testing.T) {
+	t.Parallel()
+
+	r := openWordingRecord(t, "Incontro", "Punto")
+	MustCallAs[commandv1.Receipt](r.operator,
+		&commandv1.OpenInitiative{Workspace: DSM, Initiative: "altro", Title: ClearText("Altro gruppo")})
+	r.operator.SendAll(closeWordingSession, &commandv1.EndInitiative{Workspace: DSM, Initiative: Orari, Reason: ClearText("Fine")})
+	list := func(initiative string) []*apiv1.ErasableWording {
+		request := &apiv1.ListWordingsRequest{Workspace: DSM, Initiative: initiative}
+		return MustCallAs[apiv1.ListWordingsResponse](r.operator, request).Wordings
+	}
+
+	ofOtherGroup := list("altro")[0].Ids
+	forget := &commandv1.ForgetWording{Workspace: DSM, Initiative: Orari, Wordings: ofOtherGroup, Reason: ClearText("Chiesto")}
+	ExpectCode(t, "another group's title", r.operator.Call(forget, &commandv1.Receipt{}), "initiative/wording-unknown")
+
+	otherKey, _ := hex.DecodeString(ofOtherGroup[0])
+	forget.Wordings, forget.Keys = list(Orari)[0].Ids, [][]byte{otherKey}
+	r.operator.SendAll(forget, forget)
+
+	got := []any{r.operator.Initiative().Initiative.Title, list("altro")[0].Text, r.countErasures(nil)}
+	if d := cmp.Diff([]any{"[erased]", "Altro gruppo", uint32(1)}, got); d != "" {
+		t.Errorf("the titles of both groups, and the number of erasures (-want +got):\n%s", d)
+	}
 }

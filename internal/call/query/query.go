@@ -59,6 +59,8 @@ var (
 	PersonalTexts = declare[*apiv1.WordsOfRequest, *apiv1.WordsOfResponse]("words_of")
 	// UncutNotes returns the commands that cut a participant's name out of the notes that still contain it.
 	UncutNotes = declare[*apiv1.WordsOfRequest, *apiv1.UncutNotes]("uncut_notes")
+	// WordingKeys returns the ids of the encryption keys that ForgetWording destroys.
+	WordingKeys = declare[*apiv1.WordingKeysRequest, *apiv1.WordingKeysResponse]("wording_keys")
 	// Overdue returns the personal data whose retention period has ended.
 	Overdue = declare[*apiv1.OverdueRequest, *apiv1.OverdueResponse]("overdue")
 )

@@ -9,6 +9,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -92,6 +93,9 @@ func (r Report) Print(w io.Writer, allFindings bool) error {
 	}
 
 	printFindings(w, r.Findings.Findings, allFindings)
+	if n := r.Findings.WordingErasures; n > 0 {
+		printRow(w, "  "+terminal.Sentence("report/erasures", "n", strconv.Itoa(int(n))))
+	}
 	if r.Figures == nil {
 		return nil
 	}

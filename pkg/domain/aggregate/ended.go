@@ -34,7 +34,7 @@ func outlastsGroup(cmd *commandv1.Command) bool {
 		*commandv1.Command_WithdrawContribution, *commandv1.Command_HideContribution,
 		*commandv1.Command_WithdrawDocument, *commandv1.Command_HideDocument, *commandv1.Command_DeleteAnswerText:
 		return true
-	case *commandv1.Command_ForgetParticipant, *commandv1.Command_ForgetContribution,
+	case *commandv1.Command_ForgetParticipant, *commandv1.Command_ForgetContribution, *commandv1.Command_ForgetWording,
 		*commandv1.Command_ForgetDocument, *commandv1.Command_ForgetNotes, *commandv1.Command_ForgetAnswers:
 		return true
 	case *commandv1.Command_EndMembership, *commandv1.Command_ResumeMembership, *commandv1.Command_ConfirmPerson,

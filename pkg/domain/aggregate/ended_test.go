@@ -60,7 +60,7 @@ func TestEndedGroupAcceptsOnlyPersonalRights(t *testing.T) {
 		"StateConsents", "NameParticipant", "ChooseTutor", "WithdrawContribution", "HideContribution", "WithdrawDocument",
 		"HideDocument", "DeleteAnswerText", "ForgetParticipant", "ForgetContribution", "ForgetDocument", "ForgetAnswers",
 		"ForgetNotes", "EndMembership", "ResumeMembership", "ConfirmPerson", "MergeSeats", "SplitSeats",
-		"RecordVisit", "WithdrawVisit",
+		"RecordVisit", "WithdrawVisit", "ForgetWording",
 	}
 
 	ledger, refused := newTestLedger(), 0

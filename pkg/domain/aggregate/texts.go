@@ -112,8 +112,10 @@ var sealedTexts = map[protoreflect.FullName]textRule{
 	"PassageWritten.stated_in":     {ownedByGroup, staysAsRecord},
 }
 
-func ruleOfText(field protoreflect.FieldDescriptor) textRule {
-	return sealedTexts[protoreflect.FullName(field.ContainingMessage().Name()+"."+field.Name())]
+func ruleOfText(field protoreflect.FieldDescriptor) textRule { return sealedTexts[textName(field)] }
+
+func textName(field protoreflect.FieldDescriptor) protoreflect.FullName {
+	return protoreflect.FullName(field.ContainingMessage().Name() + "." + field.Name())
 }
 
 type textRule struct {

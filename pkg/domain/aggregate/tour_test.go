@@ -98,6 +98,9 @@ var tour = []proto.Message{
 		{Paragraph: "a", Text: reason, Names: []*commandv1.NameInParagraph{{Participant: "u1", Name: reason}}},
 	}},
 	&commandv1.ForgetNotes{Workspace: "dsm", Session: "csm:s1", Paragraphs: []string{"a"}, Reason: reason},
+	&commandv1.ForgetWording{
+		Workspace: "dsm", Initiative: "csm", Wordings: []string{"6b"}, Keys: [][]byte{[]byte("k")}, Reason: reason,
+	},
 	&commandv1.PostponeItem{Workspace: "dsm", Session: "csm:s1", Item: "csm:i1"},
 	&commandv1.RefuseItem{Workspace: "dsm", Item: "csm:i1", Reason: reason},
 	&commandv1.AdmitItem{Workspace: "dsm", Item: "csm:i1", Reason: reason},

@@ -112,3 +112,17 @@ func (s *State) Voters() []string { return slices.DeleteFunc(s.ActiveMembers(), 
 
 // AnyForgotten reports whether any member was erased.
 func (s *State) AnyForgotten() bool { return s.anyForgotten }
+
+// forgetWording returns no event if every text is gone already. The texts belong to many aggregates, so the gateway
+// has looked up their keys.
+func forgetWording(c *commandv1.ForgetWording) (proto.Message, error) {
+	switch {
+	case len(c.Wordings) == 0:
+		return nil, decider.Refuse("initiative/wording-unknown")
+	case c.Reason.GetSealed() == nil:
+		return nil, decider.Refuse("initiative/wording-without-reason")
+	case len(c.Keys) == 0:
+		return nil, nil
+	}
+	return &eventv1.WordingForgotten{Reason: c.Reason.GetSealed(), DestroyedKeys: c.Keys}, nil
+}

@@ -56,3 +56,14 @@ func TestErasedSeatStaysInTheEvidence(t *testing.T) {
 		after.When(cmd).Refused("initiative/forgotten")
 	}
 }
+
+func TestForgetWordingNeedsTextsAndReason(t *testing.T) {
+	t.Parallel()
+
+	given, ids, keys := scenario(t).Given(opened), []string{"6b"}, [][]byte{[]byte("k")}
+	given.When(&commandv1.ForgetWording{Wordings: ids, Keys: keys, Reason: words}).
+		Then(&eventv1.WordingForgotten{Reason: sealed, DestroyedKeys: keys})
+	given.When(&commandv1.ForgetWording{Wordings: ids, Reason: words}).Then()
+	given.When(&commandv1.ForgetWording{Keys: keys, Reason: words}).Refused("initiative/wording-unknown")
+	given.When(&commandv1.ForgetWording{Wordings: ids, Keys: keys}).Refused("initiative/wording-without-reason")
+}

@@ -155,6 +155,8 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		return emit(s.resumeMembership(c.ResumeMembership))
 	case *commandv1.Command_ForgetParticipant:
 		return emit(s.forget(c.ForgetParticipant))
+	case *commandv1.Command_ForgetWording:
+		return emit(forgetWording(c.ForgetWording))
 
 	case *commandv1.Command_TakeTask:
 		return emit(s.saveTask(c.TakeTask, cmd.Actor))

@@ -19,6 +19,8 @@ import (
 
 // Routes lists the URL paths that this package serves, with their handlers.
 var Routes = []site.Route{
+	site.FormPageRoute("/w/{workspace}/i/{initiative}/erase", loadErasingPage),
+	site.FormPageRoute("/w/{workspace}/s/{session}/erase", loadErasingPage),
 	{Path: "/w/{workspace}/readers", Get: showEvaluators},
 	{
 		Path: "/w/{workspace}/data", Get: showPersonalDataPage,

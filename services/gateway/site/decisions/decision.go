@@ -37,6 +37,8 @@ type Input struct {
 	Public bool
 	// MayTakePart is true if the reader may take part in the group. Leads is true if the reader leads the meeting.
 	MayTakePart, Leads bool
+	// MayErase is true if the reader administers the group.
+	MayErase bool
 	// IsAddressee is true if the decision is a request that waits for the reader's answer.
 	IsAddressee bool
 	// GroupHasEnded is true if the group is read-only.
@@ -305,6 +307,11 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 	basePath := decisionPath(input.Workspace, view.Id)
 	if len(p.Roles) > 0 {
 		p.RolesExplanationHref = basePath + "/why"
+	}
+
+	if input.MayErase {
+		_, sessionID, _ := decision.Split(view.Id)
+		p.Links = append(p.Links, doc.Link{Text: loc.Say("page/erase"), Href: "/w/" + input.Workspace + "/s/" + sessionID + "/erase"})
 	}
 
 	addIf := func(applies bool, textKey, subpath string) {

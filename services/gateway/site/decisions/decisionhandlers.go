@@ -92,6 +92,7 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	input.Matter = firstDecision(roles).GetMatter()
 	input.Me, input.Leads = r.Caller().ParticipantIn(groupRef), reader.Leads
 	input.MayTakePart = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART
+	input.MayErase = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_ADMINISTER
 	input.GroupHasEnded = group.Group.GetInitiative().GetEndedAt() != nil
 
 	if input.IsAddressee, err = isAddressee(r, input); err != nil {

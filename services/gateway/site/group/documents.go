@@ -97,7 +97,11 @@ func (s pageState) archiveSection(heldCount, withFilesCount uint32) section {
 		rows = append(rows, row("page/group-files", "/documents/files", withFilesCount))
 	}
 
-	return section{Title: s.Say("page/group-archive"), Rows: rows}
+	archive := section{Title: s.Say("page/group-archive"), Rows: rows}
+	if s.AdministersData {
+		archive.Links = []link{s.pageLink("page/erase", "/erase")}
+	}
+	return archive
 }
 
 func (s pageState) jointDocumentRow(document *apiv1.GroupDocument) doc.Row {

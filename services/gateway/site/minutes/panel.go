@@ -103,6 +103,9 @@ func (b builder) formLinks() (links doc.Line) {
 	if isParticipant || viewer.Facilitates {
 		links = append(links, b.Link("page/to-documents", b.path("/documents")))
 	}
+	if viewer.AdministersData {
+		links = append(links, b.Link("page/erase", b.path("/erase")))
+	}
 	switch {
 	case !viewer.Leads || b.groupHasEnded():
 	case session.GetClosedAt() != nil:

@@ -48,6 +48,8 @@ type Input struct {
 	Indicators *apiv1.GetFiguresResponse
 	// Findings lists the problems that the audit rules found in the period's decisions.
 	Findings []*apiv1.FindingView
+	// WordingErasures is how often an administrator erased texts of the period.
+	WordingErasures uint32
 	// MainResults contains each department's main result (the median role of service users), with the data behind it and
 	// any warnings about it.
 	MainResults *apiv1.ListHeadlinesResponse
@@ -114,7 +116,7 @@ func (r report) annexes() []doc.Block {
 	}
 
 	return append(blocks,
-		r.Section("findings", "page/report-findings", r.findings()...),
+		r.Section("findings", "page/report-findings", append(r.findings(), r.erasuresNote()...)...),
 		r.Section("method", "page/report-method", r.methodologyAnnex()...),
 	)
 }

@@ -76,3 +76,10 @@ func (r report) actionsSection(
 
 	return doc.NewSection("act", title, doc.Numbered(lines[:min(maxActions, len(lines))]))
 }
+
+func (r report) erasuresNote() []doc.Block {
+	if r.input.WordingErasures == 0 {
+		return nil
+	}
+	return []doc.Block{r.Paragraph("page/report-erasures", "n", r.input.WordingErasures)}
+}

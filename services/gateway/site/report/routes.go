@@ -163,7 +163,7 @@ func (in *Input) loadEvidence(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	in.Findings = findings.Findings
+	in.Findings, in.WordingErasures = findings.Findings, findings.WordingErasures
 
 	roles, err := rpc.ListRoles.Call(ctx, r.API, rolesRequest(workspace, filter))
 	if err != nil {
@@ -281,7 +281,7 @@ func (in *TerritoryInput) Load(ctx context.Context, api TerritoryQueries) error 
 			findings, err := api.ListFindings(ctx, &apiv1.ListFindingsRequest{
 				Period: period(), Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind, Counted: true,
 			})
-			in.Counts = findings.GetCounts()
+			in.Counts, in.WordingErasures = findings.GetCounts(), findings.GetWordingErasures()
 			return err
 		},
 		func() (err error) {

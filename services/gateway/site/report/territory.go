@@ -103,7 +103,7 @@ func (r territoryReport) territoryAnnexes() []doc.Block {
 		r.Section("departments", "page/territory-departments", r.departmentsTable()...),
 		r.Section("all-cautions", "page/cautions-by-department", r.warningsByDepartment()),
 		r.Section("strength", "page/report-strength", r.influenceIndicators()...),
-		r.Section("findings", "page/report-findings", r.findings()...),
+		r.Section("findings", "page/report-findings", append(r.findings(), r.erasuresNote()...)...),
 		r.Section("method", "page/report-method", r.methodologyAnnex()...),
 	)
 }

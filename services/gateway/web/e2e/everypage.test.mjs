@@ -100,6 +100,7 @@ const visits = {
   "/w/{workspace}/s/{session}/projector": [{ session: running, isAlias: true }],
   "/w/{workspace}/s/{session}/themes": [{ session: focusGroup }],
   "/w/{workspace}/s/{session}/minutes": [mainPage(), ofMember({ session: running })],
+  "/w/{workspace}/s/{session}/erase": [{ whole }],
   "/w/{workspace}/s/{session}/minutes/annex": [ofMember()],
   "/w/{workspace}/s/{session}/minutes/large": [{ isAlias: true }],
   "/w/{workspace}/s/{session}/lead": [ofMember({ session: running })],

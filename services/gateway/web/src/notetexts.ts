@@ -4,6 +4,6 @@ import { has, t } from "./words";
 
 export const notesInLanguage = (json: string): string =>
   json.replace(/"\[(withdrawn|erased)\]"/g, (stable, note: string) => {
-    const key = `web/wording-${note}`;
+    const key = note === "erased" ? "web/wording-erased" : "web/wording-withdrawn";
     return has(key) ? JSON.stringify(t(key)) : stable;
   });

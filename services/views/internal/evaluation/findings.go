@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
@@ -44,6 +45,12 @@ func (q *Queries) listFindings(
 			continue
 		}
 
+		erasures, err := s.countErasures(ctx, d.Workspace)
+		if err != nil {
+			return nil, err
+		}
+		resp.WordingErasures += erasures
+
 		findings := factsPerDepartment[i].Findings(s.from, s.to, s.asOf)
 		if req.Code != "" {
 			findings = slices.DeleteFunc(findings, func(f evidence.Finding) bool { return string(f.Code) != req.Code })
@@ -74,6 +81,28 @@ func (q *Queries) listFindings(
 	})
 
 	return resp, nil
+}
+
+// countErasures counts one command once, however many texts it erased.
+func (s *selection) countErasures(ctx context.Context, ws *store.Workspace) (count uint32, err error) {
+	initiatives, err := s.readInitiatives(ctx, ws)
+	if err != nil {
+		return 0, err
+	}
+
+	query := sqlq.On(ctx, ws.DB).Query(`SELECT initiative, count(DISTINCT seq) FROM erased
+		WHERE erased_at <= ? AND (? OR written_at >= ?) AND (? OR written_at < ?) GROUP BY initiative`,
+		s.asOf.UnixMilli(), s.from.IsZero(), s.from.UnixMilli(), s.to.IsZero(), s.to.UnixMilli())
+	var initiativeID string
+	var inInitiative uint32
+	err = query.EachInto([]any{&initiativeID, &inInitiative}, func() error {
+		if everMatched, _ := s.matchesInitiative(findInitiative(initiatives, initiativeID)); everMatched {
+			count += inInitiative
+		}
+		return nil
+	})
+
+	return count, err
 }
 
 // countFindings counts a department's findings (signs of obstructed participation) by code. findings must be sorted by

@@ -1,5 +1,5 @@
-// Package personal answers the queries about personal data: all data about one person, and the data that is older than
-// the department's retention periods.
+// Package personal answers the queries about personal data: all data about one person, the wordings that can be erased,
+// and the data that is older than the department's retention periods.
 package personal
 
 import (
@@ -31,9 +31,10 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 		bus.Handle(query.OwnMeetings, store.CaughtUp(s, listOwnMeetings)),
 		bus.Handle(query.PersonalTexts, store.CaughtUp(s, listTextKeys)),
 		bus.Handle(query.UncutNotes, store.CaughtUp(s, listUncutNotes)),
+		bus.Handle(query.ListWordings, store.AtSequence(s, listWordings)),
+		bus.Handle(query.WordingKeys, store.CaughtUp(s, listWordingKeys)),
 		bus.Handle(query.GetRetention, store.WithReader(s, getRetention)),
 		bus.Handle(query.Overdue, store.CaughtUp(s, listOverdue)),
-		bus.Handle(query.ListWordings, store.CaughtUp(s, listNoWordings)),
 	}
 }
 

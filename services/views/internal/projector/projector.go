@@ -168,6 +168,9 @@ func (b *batch) project(
 
 	for _, event := range commit.Events {
 		agg.RuleHistory.Note(seq, event)
+		if err := b.writeErasure(ctx, agg.ID, seq, event); err != nil {
+			return err
+		}
 	}
 
 	if initiativeKey, ok := agg.InitiativeKey(); ok {

@@ -136,12 +136,13 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 			return decider.Refuse("people/answer-incomplete")
 		}
 
+		erased := &d.ws.Current().database.erased
 		for i, words := range resp.Words {
 			if isWithdrawn[i] {
 				d.decrypted = append(d.decrypted, audience.InPlaceOfWithdrawn(req.Words[i].Field))
 				continue
 			}
-			if words.Gone && req.Words[i].Field == "question" {
+			if erased.covers(req.Words[i], words) {
 				d.decrypted = append(d.decrypted, gaptext.Erased)
 				continue
 			}
@@ -187,7 +188,7 @@ func (d *Decrypter) truncate(text string) string {
 }
 
 // Text returns the plain text of an encrypted text, once Fetch has decrypted it. It returns "" if the text is empty,
-// was not fetched, must not be shown, or was erased.
+// was not fetched, must not be shown, or has lost its key. An erased wording or title is gaptext.Erased.
 func (d *Decrypter) Text(text decider.Words) string {
 	if text.Sealed == nil || d.reader.Withholds(text, d.group) {
 		return ""

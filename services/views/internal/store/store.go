@@ -110,6 +110,7 @@ type database struct {
 	runner          *projection.Runner
 	projector       *projector.Projector
 	keysToDestroy   pendingKeys // encryption keys of withdrawn texts that are not destroyed yet
+	erased          erasedKeys
 	results         resultCache
 	rosters         *lru.Cache[string, roster] // by initiative
 	locationCache   resultCache                // each aggregate's row id and last sequence, by its kind and id
@@ -383,6 +384,9 @@ func (s *Store) startProjection(workspaceID string) (*database, error) {
 	if d.keysToDestroy.keys, err = allKeysToDestroy(s.ctx, db.Read()); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+	if err := d.erased.load(s.ctx, db.Read()); err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
 
 	// Note where the log ends now, so that the first queries can wait for the tables to catch up. Errors in reading the
 	// log are ignored here, because the projection reports them.
@@ -435,6 +439,7 @@ func (s *Store) projectionView(d *database) projection.View {
 			recordedAt := recorded.Commit.GetRecordedAt().AsTime()
 			s.steadyClock.Saw(recordedAt)     // advances the clock, which must never be behind a commit
 			d.writingUpTo.Store(recorded.Seq) // suspends the lookup cache during the write
+			d.erased.note(recorded.Commit)
 		}
 		return projectBatch(ctx, tx, id, batch)
 	}

@@ -200,6 +200,15 @@ CREATE TABLE IF NOT EXISTS destroyed (
   key_id BLOB PRIMARY KEY
 ) STRICT, WITHOUT ROWID;
 
+-- The keys of the wordings and titles that an administrator has erased. They are also in the table destroyed.
+CREATE TABLE IF NOT EXISTS erased (
+  key_id     BLOB PRIMARY KEY,
+  initiative TEXT NOT NULL,
+  seq        INTEGER NOT NULL,          -- of the erasure
+  erased_at  INTEGER NOT NULL,          -- unix ms
+  written_at INTEGER NOT NULL           -- unix ms
+) STRICT, WITHOUT ROWID;
+
 -- One row for each thing in the lists of a group, in the order in which their pages are read.
 CREATE TABLE IF NOT EXISTS listed (
   aggregate  INTEGER PRIMARY KEY,

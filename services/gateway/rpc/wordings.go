@@ -1,0 +1,19 @@
+package rpc
+
+import (
+	"context"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/access"
+)
+
+// findWordingKeys replaces the client's keys, because the ledger cannot tell whose they are.
+func (api *API) findWordingKeys(ctx context.Context, _ *access.Request, cmd *commandv1.ForgetWording) error {
+	resp, err := bus.Call(ctx, api.Conn, query.WordingKeys,
+		&apiv1.WordingKeysRequest{Workspace: cmd.Workspace, Initiative: cmd.Initiative, Wordings: cmd.Wordings})
+	cmd.Keys = resp.GetKeys()
+	return err
+}
