@@ -5,6 +5,7 @@ import (
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/session"
 )
 
 // hiding is what an aggregate without sides remembers of its origin.
@@ -58,6 +59,11 @@ func (a *Aggregate) Release() *Aggregate {
 // agreement closes at once and can be taken back without a trace, so that one of a single person would show their side.
 func RolesWaitForMeeting(vote *decision.State) bool {
 	return decision.WithoutVote(vote.Charter.GetRule()) && vote.HeldLive()
+}
+
+// RolesWait reports whether members and the public do not yet get the roles of sides in a decision of this meeting.
+func RolesWait(vote *decision.State, meeting *session.State) bool {
+	return RolesWaitForMeeting(vote) && meeting.Phase != session.Closed
 }
 
 // withRoomBySide is WithRoom for an open vote in which only some sides vote. Its voters are named in any case, and

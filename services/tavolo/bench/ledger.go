@@ -114,8 +114,8 @@ func insertFakeDecisions(ctx context.Context, dbPath string) (err error) {
 				`INSERT INTO decision (aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at,
 					due_end, kind, first_seq, rules, posed_at, opened_at, question_commit, summary, held_here)
 				VALUES (?, ?, ?, 'd', 1, 4, 1, 0, ?, ?, 0, 1, ?, 'roles/1', 0, 0, '', x'', 0)`,
-				`INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason)
-				VALUES ('` + evidence.Strict + `', ?, ?, ?, 1, ?, ?)`,
+				`INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason, waits)
+				VALUES ('` + evidence.Strict + `', ?, ?, ?, 1, ?, ?, 0)`,
 			} {
 				s, err := tx.PrepareContext(ctx, statement)
 				if err != nil {
@@ -154,8 +154,8 @@ func insertFakeDecisions(ctx context.Context, dbPath string) (err error) {
 	return db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.ExecContext(ctx, `INSERT INTO tally
 			SELECT who, initiative, strftime('%Y', closed_at / 1000, 'unixepoch') * 12
-				+ strftime('%m', closed_at / 1000, 'unixepoch') - 1, kind, role, reason, count(*)
-			FROM (SELECT * FROM ledger UNION ALL SELECT who, closed_at, decision, '', kind, role, reason FROM ledger)
+				+ strftime('%m', closed_at / 1000, 'unixepoch') - 1, kind, role, reason, 0, count(*)
+			FROM (SELECT * FROM ledger UNION ALL SELECT who, closed_at, decision, '', kind, role, reason, 0 FROM ledger)
 			GROUP BY 1, 2, 3, 4, 5, 6`)
 		return err
 	})

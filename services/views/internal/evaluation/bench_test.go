@@ -29,7 +29,7 @@ func BenchmarkRoleLedger(b *testing.B) {
 				return err
 			}
 			if _, err := tx.Exec(
-				`INSERT INTO ledger VALUES (?, ?, ?, 'csm', 0, 'decisive', 'binding_vote')`, evidence.Strict, n+1, n,
+				`INSERT INTO ledger VALUES (?, ?, ?, 'csm', 0, 'decisive', 'binding_vote', 0)`, evidence.Strict, n+1, n,
 			); err != nil {
 				return err
 			}

@@ -185,7 +185,7 @@ func (c *countQuery) splitIntoMonths() (firstMonth, endMonth int64, partialMonth
 // runGrouped appends c's filter and a GROUP BY clause to query, runs it, and caches the result. query must select five
 // columns: initiative, month, role, reason and a count.
 func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) ([]roleCount, error) {
-	filter, filterArgs := c.filterSQL()
+	filter, filterArgs := c.filterSQL(ctx)
 	query += filter + " GROUP BY 1, 2, 3, 4"
 	args = append(args, filterArgs...)
 
@@ -196,9 +196,10 @@ func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) 
 	})
 }
 
-func (c *countQuery) filterSQL() (conditions string, args []any) {
+func (c *countQuery) filterSQL(ctx context.Context) (conditions string, args []any) {
+	conditions = " AND " + store.Released(ctx, "waits")
 	if c.filtersByInitiative {
-		conditions = " AND initiative IN (" + sqlq.Repeat("?", len(c.initiatives)) + ")"
+		conditions += " AND initiative IN (" + sqlq.Repeat("?", len(c.initiatives)) + ")"
 		for _, id := range c.initiatives {
 			args = append(args, id)
 		}
@@ -282,26 +283,26 @@ func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role)
 	}
 
 	args := []any{c.stakeholders, c.from, c.to, string(best), string(worst)} // ?1 to ?5
-	kindFilter := ""
+	filter := " AND " + store.Released(ctx, "ledger.waits")
 	if c.sessionKind != 0 {
-		kindFilter = " AND ledger.kind = ?6"
+		filter += " AND ledger.kind = ?6"
 		args = append(args, c.sessionKind)
 	}
 	for _, id := range c.initiatives {
 		args = append(args, id)
 	}
 
-	return store.Cached(c.ws, fmt.Sprint("latest with ", kindFilter, args), func() (map[role.Role]string, error) {
+	return store.Cached(c.ws, fmt.Sprint("latest with ", filter, args), func() (map[role.Role]string, error) {
 		// The subquery x finds the latest closing time for each role (r) and initiative (i), with one index lookup
 		// each. A single condition on all initiatives would cause a scan. The joins then fetch the decisions' ids.
 		query := sqlq.On(ctx, c.ws.DB).Query(`SELECT x.role, a.key FROM (
 				SELECT r.column1 AS role, i.column1 AS initiative, (
 					SELECT closed_at FROM ledger INDEXED BY ledger_by_role WHERE who = ?1 AND initiative = i.column1
-						AND role = r.column1 AND closed_at >= ?2 AND closed_at < ?3`+kindFilter+`
+						AND role = r.column1 AND closed_at >= ?2 AND closed_at < ?3`+filter+`
 					ORDER BY closed_at DESC LIMIT 1) AS closed_at
 				FROM (VALUES (?4) UNION VALUES (?5)) r CROSS JOIN (VALUES `+sqlq.Repeat("(?)", len(c.initiatives))+`) i
 			) x JOIN ledger ON who = ?1 AND ledger.closed_at = x.closed_at AND ledger.role = x.role
-				AND ledger.initiative = x.initiative`+kindFilter+`
+				AND ledger.initiative = x.initiative`+filter+`
 			JOIN aggregate a ON a.id = decision ORDER BY ledger.closed_at DESC, decision`, args...)
 
 		latestByRole := map[role.Role]string{}
@@ -403,7 +404,7 @@ func (s *selection) readPage(ctx context.Context, query countQuery, counts []rol
 		}
 	}
 
-	filter, args := query.filterSQL()
+	filter, args := query.filterSQL(ctx)
 	if s.Role != "" {
 		filter += " AND (role, reason) IN (VALUES " + sqlq.Repeat("(?, ?)", len(matchingRoles)) + ")"
 		for r := range matchingRoles {

@@ -202,11 +202,6 @@ func (q *Queries) newSelection(
 			continue
 		}
 
-		groupID := cmp.Or(req.Initiative, tables.InitiativeID(req.Session))
-		if s.asOf, err = ws.RolesReleasedUntil(ctx, groupID, s.asOf); err != nil {
-			return nil, err
-		}
-
 		region, existed, err := s.regionInPeriod(ctx, ws)
 		if err != nil {
 			return nil, err

@@ -240,7 +240,8 @@ func (s *selection) summarizeRoles(ctx context.Context, d department, opts summa
 
 	// The request needs only the department's total, without the ids of its decisions. That is small enough to cache.
 	cacheKey := fmt.Sprint("aggregates ", s.stakeholders, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(),
-		opts.minDecisions, s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session)
+		opts.minDecisions, s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session,
+		" ", store.Released(ctx, "waits"))
 	return store.Cached(d.Workspace, cacheKey, func() (departmentSummaries, error) {
 		rolePerDecision, err := s.decisionRoles(ctx, d)
 		summaries := evidence.SummarizeBy(opts.level, rolePerDecision, opts.minDecisions)
@@ -304,10 +305,18 @@ func paginate[Row any](rows []Row, skip, limit uint32) []Row {
 }
 
 func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDecision []evidence.Line, err error) {
+	// In one snapshot, so that a decision which is recomputed has not meanwhile become one whose roles wait.
+	snapshot, seq, end, err := d.Begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
+
 	var where tables.Where
 	where.Add("r.who = ?", s.stakeholders)
 	where.Add("d.phase = ?", int(decision.Closed))
 	where.Add("d.closed_at <= ?", s.asOf.UnixMilli())
+	where.Require(store.Released(ctx, "d.waits"))
 	where.AddIf(s.Initiative != "", "d.initiative = ?", s.Initiative)
 	where.AddIf(s.Session != "", "d.session = ?", s.Session)
 	where.AddIf(!s.from.IsZero(), "d.closed_at >= ?", s.from.UnixMilli())
@@ -321,7 +330,7 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDec
 		joins += " LEFT JOIN facet f ON f.key = d.session"
 	}
 
-	query := sqlq.On(ctx, d.DB).Query(`SELECT d.initiative, d.session, d.own, d.closed_at, d.last_at, d.aggregate,
+	query := sqlq.On(ctx, snapshot.DB).Query(`SELECT d.initiative, d.session, d.own, d.closed_at, d.last_at, d.aggregate,
 		r.role, r.reason, coalesce(g.scope, 0), coalesce(g.area, 0)
 		FROM decision d JOIN ledger r ON r.closed_at = d.closed_at AND r.decision = d.aggregate`+
 		joins+where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
@@ -346,7 +355,7 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDec
 		return rolePerDecision, err
 	}
 
-	return s.recomputePastRoles(ctx, d, rolePerDecision, outdated)
+	return s.recomputePastRoles(ctx, snapshot, seq, rolePerDecision, outdated)
 }
 
 // decisionToRecompute identifies a decision that changed after the requested time. The role that the stakeholder group
@@ -380,11 +389,11 @@ const pastRoleCacheSize = 32768
 // decisions that changed after s.asOf. Each of these gets the role that applied at s.asOf, or is removed if the group
 // had no role then.
 func (s *selection) recomputePastRoles(
-	ctx context.Context, d department, roles []evidence.Line, outdated []decisionToRecompute,
+	ctx context.Context, snapshot *store.Workspace, currentSeq uint64, roles []evidence.Line, outdated []decisionToRecompute,
 ) ([]evidence.Line, error) {
-	cache, currentSeq := s.queries.pastRoleCache, d.Sequence()
+	cache := s.queries.pastRoleCache
 	cacheKey := func(r *evidence.Line) pastRoleKey {
-		return pastRoleKey{workspace: d.ID, decision: r.Decision, stakeholders: s.stakeholders,
+		return pastRoleKey{workspace: snapshot.ID, decision: r.Decision, stakeholders: s.stakeholders,
 			asOfMilli: s.asOf.UnixMilli()}
 	}
 	shouldDropDecision := map[string]bool{}
@@ -405,7 +414,7 @@ func (s *selection) recomputePastRoles(
 		}
 	}
 
-	history := d.AsOf(s.asOf)
+	history := snapshot.AsOf(s.asOf)
 	err := history.Each(ctx, uncachedRowIDs, func(i int) error {
 		decisionFacts, err := history.Case(ctx, uncached[i].Decision)
 		if err != nil {

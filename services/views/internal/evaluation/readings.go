@@ -34,6 +34,7 @@ const (
 type initiativeFactsKey struct {
 	workspaceID, initiativeID string
 	asOfMilli                 int64
+	forMembers                bool // without the decisions whose roles wait
 	readsSince                time.Time
 }
 
@@ -51,7 +52,7 @@ type departmentFactsKey struct {
 	scope                     eventv1.Scope
 	area                      eventv1.Area
 	stage                     eventv1.Stage
-	onlyPublic                bool
+	onlyPublic, forMembers    bool
 	readsSince                time.Time
 }
 
@@ -126,6 +127,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 
 	cacheKey := departmentFactsKey{workspaceID: d.ID, initiativeID: s.Initiative,
 		scope: s.Scope, area: s.Area, stage: s.Stage, onlyPublic: s.onlyPublic, readsSince: s.readsSince}
+	_, cacheKey.forMembers = store.Member(ctx)
 	cached, isCached := s.queries.departmentCache.Get(cacheKey)
 	if !isCached || !slices.Equal(cached.inputs, factsPerInitiative) { // a changed initiative has a new pointer
 		cached = cachedDepartmentFacts{inputs: factsPerInitiative, combined: evidence.Join(factsPerInitiative...)}
@@ -145,6 +147,7 @@ func (s *selection) initiativeFacts(
 	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
 ) (*evidence.Reading, error) {
 	cacheKey := initiativeFactsKey{workspaceID: ws.ID, initiativeID: progress.initiativeID, readsSince: s.readsSince}
+	_, cacheKey.forMembers = store.Member(ctx)
 	if progress.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
 		cacheKey.asOfMilli = s.asOf.UnixMilli()
 	}
@@ -175,17 +178,26 @@ func (s *selection) initiativeFacts(
 func readFactsPerAggregate(
 	ctx context.Context, ws *store.Workspace, initiativeID string, changedSince, asOf time.Time,
 ) (allFacts []evidence.Part, err error) {
+	// In one snapshot, so that a decision which is recomputed has not meanwhile become one whose roles wait.
+	snapshot, _, end, err := ws.Begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
+
+	const waits = `EXISTS (SELECT 1 FROM decision d WHERE d.aggregate = part.aggregate AND d.waits)`
+
 	// since and last_at are the times of the aggregate's first and last event. The stored facts may also depend on
 	// other aggregates; beside_at is the time of the last such event.
 	statement := `SELECT aggregate, session, max(last_at, beside_at) > ?1, body FROM part
-		WHERE initiative = ?2 AND since <= ?1`
+		WHERE initiative = ?2 AND since <= ?1 AND ` + store.Released(ctx, waits)
 	arguments := []any{asOf.UnixMilli(), initiativeID}
 	if !changedSince.IsZero() {
 		statement += ` AND aggregate IN (SELECT aggregate FROM part WHERE initiative = ?2 AND last_at >= ?3
 			UNION SELECT id FROM aggregate WHERE kind = 'initiative' AND key = ?2)`
 		arguments = append(arguments, changedSince.UnixMilli())
 	}
-	query := sqlq.On(ctx, ws.DB).Query(statement, arguments...)
+	query := sqlq.On(ctx, snapshot.DB).Query(statement, arguments...)
 
 	var outdatedIDs []int64
 	var outdatedSessions []string
@@ -208,7 +220,7 @@ func readFactsPerAggregate(
 		return nil, err
 	}
 
-	history := ws.AsOf(asOf)
+	history := snapshot.AsOf(asOf)
 	err = history.Each(ctx, outdatedIDs, func(i int) error {
 		aggregateFacts, err := history.ReportSummary(ctx, outdatedIDs[i], outdatedSessions[i])
 		allFacts = append(allFacts, aggregateFacts)

@@ -53,14 +53,9 @@ func (r decisionLister) list(
 // serviceUsersRole reads the table "ledger", which stores the role of each stakeholder group (the column "who") in each
 // decision.
 func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listEntry) (role string, err error) {
-	if _, isMember := store.Member(ctx); isMember {
-		if isWithheld, err := ws.WithholdsRoles(ctx, row.ID, row.Decision); isWithheld {
-			return "", err
-		}
-	}
-
 	const serviceUsers = evidence.Strict // in the narrow sense, without relatives and employees
-	const query = `SELECT coalesce((SELECT role FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?), '')`
+	query := `SELECT coalesce((SELECT role FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?
+		AND ` + store.Released(ctx, "waits") + `), '')`
 	err = sqlq.On(ctx, ws.DB).Query(query, serviceUsers, row.Decision.ClosedAt.UnixMilli(), row.rowID).Scan(&role)
 	return role, err
 }

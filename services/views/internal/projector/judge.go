@@ -271,13 +271,14 @@ func implementationDeadline(vote *decision.State) (due int64) {
 
 const upsertDecision = `INSERT INTO decision (
 		aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq,
-		rules, posed_at, opened_at, question, question_commit, titles, summary, asked, held_here, matter)
-	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+		rules, posed_at, opened_at, question, question_commit, titles, summary, asked, held_here, matter, waits)
+	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 	ON CONFLICT (aggregate) DO UPDATE SET item = excluded.item, phase = excluded.phase, outcome = excluded.outcome,
 		stated = excluded.stated, closed_at = excluded.closed_at, last_at = excluded.last_at, due_end = excluded.due_end,
 		kind = excluded.kind, rules = excluded.rules, posed_at = excluded.posed_at, opened_at = excluded.opened_at,
 		question = excluded.question, question_commit = excluded.question_commit, titles = excluded.titles,
-		summary = excluded.summary, asked = excluded.asked, held_here = excluded.held_here, matter = excluded.matter`
+		summary = excluded.summary, asked = excluded.asked, held_here = excluded.held_here, matter = excluded.matter,
+		waits = excluded.waits`
 
 // writeDecision adds the resulting changes of the monthly role counts to counts, which the caller writes later.
 func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts roleCountDeltas) (err error) {
@@ -296,6 +297,7 @@ func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts r
 	}
 	if d.meeting.Session != nil {
 		newRoles.sessionKind = int32(d.meeting.Session.Kind)
+		newRoles.waits = aggregate.RolesWait(vote, d.meeting.Session)
 	}
 
 	err = sqlq.On(ctx, b.tx).Exec(upsertDecision,
@@ -305,7 +307,7 @@ func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts r
 		int64(vote.FirstSeq), d.rulesVersion, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt),
 		listing.Question, listing.QuestionCommit, listing.Titles, listing.Summary,
 		evidence.AskedUsers(vote),
-		vote.HeldLive(), int32(vote.MatterClaim()),
+		vote.HeldLive(), int32(vote.MatterClaim()), newRoles.waits,
 	)
 	if err != nil {
 		return err

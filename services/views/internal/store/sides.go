@@ -2,12 +2,10 @@ package store
 
 import (
 	"context"
-	"time"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/session"
 	"tavolo/services/views/internal/tables"
 )
 
@@ -36,7 +34,7 @@ func (w *Workspace) load(ctx context.Context, rowID int64, key aggregate.Key, la
 type readerKey struct{}
 
 // AllSides returns a context in which a member's query loads all sides. It is for the roles of sides and the figures
-// about them: the query must ask WithholdsRoles or RolesReleasedUntil, and the gateway passes on only a fixed part
+// about them: the query must ask WithholdsRoles or Released, and the gateway passes on only a fixed part
 // (access/sides.go).
 func AllSides(ctx context.Context) context.Context {
 	if reader, isMember := bus.Member(ctx); isMember {
@@ -72,45 +70,15 @@ func (w *Workspace) WithholdsRoles(ctx context.Context, decisionID string, vote 
 
 	_, sessionID, _ := decision.Split(decisionID)
 	meeting, err := w.Get(bus.WithAllSides(ctx), aggregate.Session, sessionID)
-	return err != nil || meeting.Session.Phase != session.Closed, err
+	return err != nil || aggregate.RolesWait(vote, meeting.Session), err
 }
 
-// RolesReleasedUntil returns asOf, or for a member the last moment before it whose totals of roles in a group include
-// none that is withheld. If a stand-in has led a meeting that is not closed, that is before its opening, because they
-// could record an earlier agreement while the query runs. An empty groupID means all groups.
-func (w *Workspace) RolesReleasedUntil(ctx context.Context, groupID string, asOf time.Time) (time.Time, error) {
-	if _, isMember := Member(ctx); !isMember {
-		return asOf, nil
+// Released returns an SQL condition that leaves out the decisions whose roles the reader does not get yet. waits is an
+// SQL expression for the column of that name. The projector writes it together with the roles, so a statement never
+// sees one without the other. A cached result needs the condition in its key.
+func Released(ctx context.Context, waits string) string {
+	if _, isMember := Member(ctx); isMember {
+		return "NOT " + waits
 	}
-
-	const unclosed = `id IN (SELECT aggregate FROM link WHERE relation = ?1 AND (?2 = '' OR target = ?2))`
-	ctx = bus.WithAllSides(ctx)
-	meetings, err := w.listWhere(ctx, unclosed, string(tables.UnclosedSessionToGroup), groupID)
-	if err != nil {
-		return asOf, err
-	}
-
-	stopBefore := func(at time.Time) {
-		// The tables store milliseconds.
-		if before := at.Truncate(time.Millisecond).Add(-time.Millisecond); !at.IsZero() && before.Before(asOf) {
-			asOf = before
-		}
-	}
-	for _, meeting := range meetings {
-		if len(meeting.Session.Leads) > 0 {
-			stopBefore(meeting.Session.OpenedAt)
-		}
-
-		votes, err := w.List(ctx, aggregate.Decision, meeting.ID)
-		if err != nil {
-			return asOf, err
-		}
-		for _, vote := range votes {
-			if aggregate.RolesWaitForMeeting(vote.Decision) {
-				stopBefore(vote.Decision.ClosedAt)
-			}
-		}
-	}
-
-	return asOf, nil
+	return "TRUE"
 }

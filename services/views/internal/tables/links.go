@@ -30,7 +30,6 @@ const (
 	SessionToLeader           Relation = "led"
 	BreakoutToPlenary         Relation = "part"
 	ClosedSessionToGroup      Relation = "held"     // only for plenary sessions; Link.At is the opening time
-	UnclosedSessionToGroup    Relation = "unclosed" // the session is prepared, open or called off
 	SessionToLaterSession     Relation = "approved" // the later session approved the minutes
 	DisputedDecisionToGroup   Relation = "contested"
 	AgreementToSession        Relation = "agreed"    // the agreement was held in Tavolo in the session
@@ -110,8 +109,6 @@ func Links(agg *aggregate.Aggregate) []Link {
 			for _, itemID := range meeting.Items {
 				addWithTime(ClosedSessionToItem, itemID, meeting.ClosedAt)
 			}
-		} else if meeting.Phase != session.Unknown {
-			add(UnclosedSessionToGroup, initiativeID)
 		}
 	case aggregate.Decision:
 		if vote := agg.Decision; vote.Disputed && vote.Phase != decision.Struck {
