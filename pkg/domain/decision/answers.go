@@ -2,7 +2,6 @@ package decision
 
 import (
 	"maps"
-	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -112,8 +111,8 @@ func countAnswers(s *State, c *commandv1.CountAgreementAnswers, room Room) (prot
 			denied++
 		} else if elector := s.answerer(participant, room.canonicalID); elector != nil {
 			confirmed++
-			strictUsers += uint32(oneIf(elector.Constituency == "user" && !elector.EmployedByDepartment))
-			broadUsers += uint32(oneIf(slices.Contains([]string{"user", "family", "psw"}, elector.Constituency)))
+			strictUsers += uint32(oneIf(StrictUsers.Includes(StatedCapacity(elector))))
+			broadUsers += uint32(oneIf(BroadUsers.Includes(StatedCapacity(elector))))
 		}
 	}
 

@@ -186,7 +186,7 @@ func roleFindings(d *aggregate.Aggregate, c *role.Case, judgements []role.Judgem
 	findingsByCode := map[Code]*Finding{}
 	for _, judgement := range judgements {
 		isIndividualUser := slices.ContainsFunc(c.Participants, func(p role.Participant) bool {
-			return p.ID == judgement.Who && isUserInBroadSense(p.Constituency)
+			return p.ID == judgement.Who && IsServiceUser(Broad, p.Capacity())
 		})
 		if !isIndividualUser && !IsUserGroup(judgement.Who) {
 			continue
@@ -274,7 +274,7 @@ func isStaff(p role.Participant) bool {
 	if p.Constituency == "professional" || p.Constituency == "director" {
 		return true
 	}
-	return p.EmployedByDepartment && !isUserInBroadSense(p.Constituency)
+	return p.EmployedByDepartment && !IsServiceUser(Broad, p.Capacity())
 }
 
 func staffEntryFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
@@ -293,7 +293,7 @@ func staffEntryFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
 	userBallots := 0
 	for _, e := range d.Decision.Electors {
 		ballot, voted := d.Decision.Ballots[e.Participant]
-		if !voted || !isUserInBroadSense(e.Constituency) {
+		if !voted || !IsServiceUser(Broad, decision.StatedCapacity(e)) {
 			continue
 		}
 		userBallots++
@@ -343,7 +343,11 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 	initialElectorate := decision.NewPoll(vote.Charter.Rule, electorsAtOpening(vote))
 
 	memberFilterByGroup := map[string]func(decision.Voter) bool{
-		Broad: func(v decision.Voter) bool { return isUserInBroadSense(v.Constituency) },
+		Broad: func(v decision.Voter) bool {
+			capacity := decision.StatedCapacity(vote.ElectorOf(v.Participant))
+			capacity.Constituency = v.Constituency // the voter may have declared another since the opening
+			return IsServiceUser(Broad, capacity)
+		},
 	}
 	for _, voter := range finalElectorate.Voters {
 		group := constituencyGroupID(voter.Constituency)

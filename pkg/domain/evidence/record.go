@@ -179,11 +179,12 @@ func AskedUsers(d *decision.State) (audience int) {
 		}
 
 		for _, asked := range decision.AskedIn(source) {
+			side := decision.Capacity{Constituency: asked.Constituency, EmployedByDepartment: asked.People <= asked.Employed}
 			switch {
 			case source.Questionnaire == "" || asked.People == 0:
-			case asked.Constituency == role.User && asked.People > asked.Employed: // some users are not employees
+			case IsServiceUser(Strict, side):
 				audience = AskedStrict
-			case isUserInBroadSense(asked.Constituency):
+			case IsServiceUser(Broad, side):
 				audience = max(audience, AskedBroad)
 			}
 		}
@@ -203,27 +204,7 @@ func inPeriod(instant, from, to time.Time) bool {
 // IsServiceUser reports whether a person or organisation counts as a service user. The definition is narrow (Strict) or
 // wide (Broad). c holds their constituency (stakeholder group) and whether the department employs them.
 func IsServiceUser(whoCountsAsUser string, c decision.Capacity) bool {
-	// An organisation counts if every constituency that it represents counts.
-	if representedGroups := c.Sides(); len(representedGroups) > 0 {
-		for _, code := range representedGroups {
-			if !IsServiceUser(whoCountsAsUser, decision.Capacity{
-				Constituency: code, EmployedByDepartment: c.EmployedByDepartment,
-			}) {
-				return false
-			}
-		}
-		return true
-	}
-
-	if whoCountsAsUser == Broad {
-		return isUserInBroadSense(c.Constituency)
-	}
-
-	return c.Constituency == role.User && !c.EmployedByDepartment
-}
-
-func isUserInBroadSense(constituency string) bool {
-	return constituency == role.User || constituency == role.Family || constituency == role.PSW
+	return decision.UserView(whoCountsAsUser).Includes(c)
 }
 
 // Findings returns the workspace's irregularities between from and to, for an auditor to look at. timeline holds the

@@ -173,12 +173,12 @@ type Participant struct {
 	onlyInElectorate bool
 }
 
-func (p *Participant) representsOnly(constituencies []string) bool {
-	if len(p.SpeaksFor) == 0 {
-		return slices.Contains(constituencies, p.Constituency)
+// Capacity returns the participant's side and employment, and whom an organisation speaks for.
+func (p Participant) Capacity() decision.Capacity {
+	return decision.Capacity{
+		Constituency: p.Constituency, EmployedByDepartment: p.EmployedByDepartment,
+		SpeaksFor: strings.Join(p.SpeaksFor, " "),
 	}
-	isUnlisted := func(code string) bool { return !slices.Contains(constituencies, code) }
-	return !slices.ContainsFunc(p.SpeaksFor, isUnlisted)
 }
 
 // Party is a person, or a group of participants, whose role in a decision is determined.
@@ -246,8 +246,8 @@ func (c *Case) Parties() []Party {
 func (c *Case) listParties() []Party {
 	parties := make([]Party, 0, len(c.Participants)+8) // the extra capacity is for the groups
 	ids := make([]string, len(c.Participants))         // each one-person party slices its Members from this array
-	serviceUsers := Party{Who: StrictUsers, Sits: []string{User}, Users: true, Group: true}
-	usersAndAllies := Party{Who: "users:broad", Sits: []string{User, Family, PSW}, Users: true, Group: true}
+	serviceUsers := Party{Who: StrictUsers, Sits: decision.StrictUsers.Sides(), Users: true, Group: true}
+	usersAndAllies := Party{Who: string(decision.BroadUsers), Sits: decision.BroadUsers.Sides(), Users: true, Group: true}
 	groupsByConstituency := map[string]*Party{}
 
 	for i := range c.Participants {
@@ -256,10 +256,10 @@ func (c *Case) listParties() []Party {
 		if !p.Unnamed {
 			parties = append(parties, Party{Who: p.ID, Members: ids[i : i+1 : i+1]})
 		}
-		if p.representsOnly(serviceUsers.Constituencies()) && !p.EmployedByDepartment {
+		if decision.StrictUsers.Includes(p.Capacity()) {
 			serviceUsers.Members = append(serviceUsers.Members, p.ID)
 		}
-		if p.representsOnly(usersAndAllies.Constituencies()) {
+		if decision.BroadUsers.Includes(p.Capacity()) {
 			usersAndAllies.Members = append(usersAndAllies.Members, p.ID)
 		}
 
@@ -374,7 +374,7 @@ func (f *roleFacts) addGeneralFlags() {
 }
 
 func (p *Participant) isEmployedRepresentative() bool {
-	return p != nil && p.EmployedByDepartment && slices.Contains([]string{User, Family, PSW}, p.Constituency)
+	return p != nil && p.EmployedByDepartment && slices.Contains(decision.BroadUsers.Sides(), p.Constituency)
 }
 
 // isQuorumCritical reports whether a decision was reached, and the quorum would not have been met without the party's

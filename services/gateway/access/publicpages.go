@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tavolo/internal/gaptext"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -52,14 +53,9 @@ func PublicRoles(decision *apiv1.DecisionView, roles []*apiv1.Judgement) (public
 
 func groupSize(electors []*eventv1.Elector, group string) (size int) {
 	for _, elector := range electors {
-		var isMember bool
-		switch group {
-		case evidence.Strict:
-			isMember = elector.Constituency == "user" && !elector.EmployedByDepartment
-		case evidence.Broad:
-			isMember = slices.Contains([]string{"user", "family", "psw"}, elector.Constituency)
-		default:
-			isMember = group == "constituency:"+elector.Constituency
+		isMember := group == "constituency:"+elector.Constituency
+		if evidence.IsUserGroup(group) {
+			isMember = evidence.IsServiceUser(group, decision.StatedCapacity(elector))
 		}
 		if isMember {
 			size++

@@ -9,6 +9,21 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
+func TestPublicRoles_CountWhomOrganisationsSpeakFor(t *testing.T) {
+	t.Parallel()
+
+	for speaksFor, want := range map[string]int{"user": 1, "family": 0} {
+		for _, side := range []string{"association", "user"} {
+			vote := &apiv1.DecisionView{Electors: []*eventv1.Elector{
+				{Constituency: "user"}, {Constituency: side, SpeaksFor: []string{speaksFor}},
+			}}
+			if got := PublicRoles(vote, []*apiv1.Judgement{{Who: evidence.Strict}}); len(got) != want {
+				t.Errorf("beside a user, %s speaks for %s: got %d public roles, want %d", side, speaksFor, len(got), want)
+			}
+		}
+	}
+}
+
 func TestPublicRoles_OmitSmallGroups(t *testing.T) {
 	t.Parallel()
 

@@ -3,6 +3,7 @@ package coding
 import (
 	"slices"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -16,33 +17,25 @@ import (
 // spoke is the set of ids of the participants who spoke on the agenda item. userDefinition is evidence.Strict, or
 // evidence.Broad to count families and peer support workers as service users too.
 func countParticipation(
-	decision *apiv1.DecisionView, members []*apiv1.ParticipantView, spoke map[string]bool, userDefinition string,
+	vote *apiv1.DecisionView, members []*apiv1.ParticipantView, spoke map[string]bool, userDefinition string,
 ) (counts Participation) {
-	userConstituencies := []string{"user"}
-	if userDefinition == evidence.Broad {
-		userConstituencies = append(userConstituencies, "family", "psw")
+	isServiceUser := func(who decision.Affiliated) bool {
+		return evidence.IsServiceUser(userDefinition, decision.StatedCapacity(who))
 	}
-	isNonUser := func(constituency string) bool { return !slices.Contains(userConstituencies, constituency) }
-	isServiceUser := func(constituency string, speaksFor []string, isEmployed bool) bool {
-		if userDefinition == evidence.Strict && isEmployed { // excludes employees of the department
-			return false
-		}
-		if len(speaksFor) == 0 {
-			speaksFor = []string{constituency}
-		}
-		return !slices.ContainsFunc(speaksFor, isNonUser) // an organisation must speak only for service users
+	isNonUser := func(side string) bool {
+		return !evidence.IsServiceUser(userDefinition, decision.Capacity{Constituency: side})
 	}
 
-	votedByID := actualVoters(decision)
-	hasTotals := decision.Tally.GetFor()+decision.Tally.GetAgainst()+decision.Tally.GetAbstain() > 0
+	votedByID := actualVoters(vote)
+	hasTotals := vote.Tally.GetFor()+vote.Tally.GetAgainst()+vote.Tally.GetAbstain() > 0
 	counts.HasOnlyTotals = len(votedByID) == 0 && hasTotals
-	hasOutcomeFromMinutes := decision.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED
-	counts.IsAgreement = decision.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_AGREEMENT
-	isOutside := decision.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_ELSEWHERE
+	hasOutcomeFromMinutes := vote.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED
+	counts.IsAgreement = vote.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_AGREEMENT
+	isOutside := vote.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_ELSEWHERE
 	counts.ConsensusClaimed = hasOutcomeFromMinutes && len(votedByID) == 0 && !hasTotals && !counts.IsAgreement && !isOutside
 
 	// Imported minutes may count voters without naming them. Each has one vote.
-	for constituency, voterCount := range decision.Unnamed {
+	for constituency, voterCount := range vote.Unnamed {
 		counts.AllWeight += uint64(voterCount)
 		if !isNonUser(constituency) {
 			counts.EligibleCount += int(voterCount)
@@ -51,16 +44,16 @@ func countParticipation(
 	}
 
 	mayVote, isElector := map[string]bool{}, map[string]bool{}
-	for _, voter := range export.Voters(decision) {
+	for _, voter := range export.Voters(vote) {
 		mayVote[voter.Participant] = true
 		counts.AllWeight += max(voter.Weight, 1)
 	}
 
-	for _, elector := range export.Electors(decision) {
+	for _, elector := range export.Electors(vote) {
 		id, proxy := elector.Participant, elector.Proxy
 		isElector[id] = true
 		countIf(&counts.Undeclared, elector.Constituency == "" && len(elector.SpeaksFor) == 0)
-		if !isServiceUser(elector.Constituency, elector.SpeaksFor, elector.EmployedByDepartment) {
+		if !isServiceUser(elector) {
 			continue
 		}
 
@@ -74,7 +67,7 @@ func countParticipation(
 		if elector.Standing == eventv1.Standing_STANDING_CONSULTED {
 			counts.Asked++
 			isOwnAdvice := func(advice *eventv1.AdviceGiven) bool { return advice.Participant == id }
-			countIf(&counts.Advised, slices.ContainsFunc(decision.Advice, isOwnAdvice) || isOutside && elector.Present)
+			countIf(&counts.Advised, slices.ContainsFunc(vote.Advice, isOwnAdvice) || isOutside && elector.Present)
 		}
 		countIf(&counts.Recused, elector.Recused)
 		countIf(&counts.InformedOnlyCount, elector.Standing == eventv1.Standing_STANDING_INFORMED)
@@ -85,7 +78,7 @@ func countParticipation(
 
 	for _, member := range members {
 		id := member.Participant
-		if spoke[id] && !isElector[id] && isServiceUser(member.Constituency, member.SpeaksFor, member.EmployedByDepartment) {
+		if spoke[id] && !isElector[id] && isServiceUser(member) {
 			counts.Spoke++
 			counts.SpokeWithoutVote++
 		}

@@ -5,8 +5,8 @@ import (
 	"math"
 	"net/url"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
@@ -83,9 +83,9 @@ func organisationsPage(loc doc.Locale, viewer forms.Viewer, group *apiv1.Initiat
 const expertsPerProfessional = 3
 
 func (b *pageBuilder) addDelegateStatistics() {
-	constituencyByID := map[string]string{}
+	capacities := map[string]decision.Capacity{}
 	for _, participant := range b.group.GetParticipants() {
-		constituencyByID[participant.Participant] = participant.Constituency
+		capacities[participant.Participant] = decision.StatedCapacity(participant)
 	}
 
 	// Peers are service users, relatives and peer support workers. The page's texts call them "experts".
@@ -99,10 +99,10 @@ func (b *pageBuilder) addDelegateStatistics() {
 		unfilledPositions += max(0, int(participant.GetDelegation().GetSeats())-len(delegates))
 
 		for _, delegate := range delegates {
-			switch constituencyByID[delegate] {
-			case role.User, role.Family, role.PSW:
+			switch capacity := capacities[delegate]; {
+			case decision.BroadUsers.Includes(capacity):
 				peerDelegates++
-			case "professional", "director":
+			case capacity.Constituency == "professional", capacity.Constituency == "director":
 				staffDelegates++
 			}
 		}

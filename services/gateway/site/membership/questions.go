@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -61,7 +62,7 @@ var sideQuestion = question{
 		switch {
 		case sideSource(member) == nil:
 			return ""
-		case member.EmployedByDepartment && slices.Contains([]string{"user", "family", "psw"}, member.Constituency):
+		case member.EmployedByDepartment && slices.Contains(decision.BroadUsers.Sides(), member.Constituency):
 			return member.Constituency + employedSuffix
 		}
 		return cmp.Or(member.Constituency, sideUnsaid)
