@@ -172,6 +172,28 @@ func TestAnswersAboutAnAgreementStaySecret(t *testing.T) {
 	ExpectCode(t, "a late answer", e.devices["Piero"].Call(answer, &commandv1.Receipt{}), "decision/takes-no-answers")
 }
 
+func TestMemberIsWarnedWhereFewCanAnswer(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	seat := func(participant string) {
+		e.send(e.devices["Marta"], &commandv1.SeatParticipants{
+			Workspace: DSM, Session: notedSession, Seats: []*eventv1.ParticipantSeated{{Participant: participant}},
+		})
+	}
+	seat(e.devices["Marta"].AddByName("Hanna", "user"))
+	e.agree(0)
+	e.enter(apiv1.Grant_GRANT_TAKE_PART, &apiv1.EnterRequest{Name: "Zita"})
+	seat(e.ids["Zita"])
+	e.agree(1)
+
+	request := &apiv1.ListOwnAgreementsRequest{Workspace: DSM, Session: notedSession, Participant: e.ids["Ada"]}
+	own := MustCallAs[apiv1.ListOwnAgreementsResponse](e.devices["Ada"], request).Agreements
+	if len(own) != 2 || !own[0].FewCanAnswer || own[1].FewCanAnswer {
+		t.Errorf("Ada's agreements = %v, want a warning with four phones and none with five", own)
+	}
+}
+
 func TestCardHolderConfirmsNoAgreement(t *testing.T) {
 	t.Parallel()
 

@@ -355,6 +355,24 @@ func TestWrongTapIsUndoneWithoutFinding(t *testing.T) {
 	e.try(t, takeBack).Refused("decision/outcome-fixed")
 }
 
+func TestFewCanAnswer_CountsOnlyThoseWhoCan(t *testing.T) {
+	t.Parallel()
+
+	const guest, recorder, absent = "f1", "p1", "u6"
+	present := []string{"u1", "u2", "u3", "u4", "u5", guest, recorder}
+	e := newEvening(t, members(append(present, absent)...), present...)
+	withGuest := agreement(groupDecides)
+	withGuest.WithoutSay = []string{guest}
+	e.must(withGuest)
+
+	for fifth, want := range map[string]bool{"u5": false, guest: true, recorder: true, absent: true} {
+		signedIn := []string{"u1", "u2", "u3", "u4", fifth}
+		if got := e.decision(d1).FewCanAnswer(signedIn, func(id string) string { return id }); got != want {
+			t.Errorf("with %s as the fifth: FewCanAnswer = %v, want %v", fifth, got, want)
+		}
+	}
+}
+
 func TestAnswersAreReleasedFromFiveOn(t *testing.T) {
 	t.Parallel()
 

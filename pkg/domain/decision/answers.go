@@ -120,7 +120,7 @@ func countAnswers(s *State, c *commandv1.CountAgreementAnswers, room Room) (prot
 	counted := &eventv1.AgreementAnswersCounted{
 		Answers: &eventv1.AgreementAnswers{AnyDenied: denied > 0}, DestroyedKeys: s.answerKeys(),
 	}
-	if confirmed+denied >= threshold {
+	if !s.areFewAnswers(int64(confirmed + denied)) {
 		counted.Answers.Confirmed, counted.Answers.Denied = &confirmed, &denied
 	}
 	// With a denial, knowing that a service user confirmed would narrow down who denied.

@@ -24,6 +24,8 @@ type Member struct {
 	Name                 decider.Words
 	Constituency         string
 	EmployedByDepartment bool
+	// EnrolledThemselves is true if the member came in by invitation, and no one else added them.
+	EnrolledThemselves bool
 	// SideSource says who recorded Constituency and EmployedByDepartment.
 	SideSource Source
 	// Body is the kind of organisation (as in "public body"), such as "association". It is empty for a person.
@@ -143,6 +145,7 @@ func (s *State) evolveEnrolled(e *eventv1.ParticipantEnrolled, f decider.Fact) {
 		Participant: e.Participant, Ref: f.SealedText("ref", e.Ref), Name: f.SealedText("name", e.Name),
 		Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment, SideSource: sideSource,
 		Body: e.Body, SpeaksFor: strings.Join(e.SpeaksFor, " "), Since: f.Event.OccurredAt.AsTime(),
+		EnrolledThemselves: sourceKind(f.Actor, e.Participant) == OwnAnswer,
 	})
 }
 

@@ -59,8 +59,28 @@ func newSource(f decider.Fact, participant string) Source {
 // SignedInBefore reports whether a member is known to have signed in before a time, with an identity that no one else
 // could use.
 func (m *Member) SignedInBefore(at time.Time) bool {
-	isOwn := func(source Source) bool { return source.Kind == OwnAnswer && source.At.Before(at) }
-	return isOwn(m.SideSource) || slices.ContainsFunc(m.Consents, func(c Consent) bool { return isOwn(c.Source) })
+	return m.signedIn(func(when time.Time) bool { return when.Before(at) })
+}
+
+func (m *Member) signedIn(isEarlyEnough func(time.Time) bool) bool {
+	isOwn := func(source Source) bool { return source.Kind == OwnAnswer && isEarlyEnough(source.At) }
+	return m.EnrolledThemselves && isEarlyEnough(m.Since) || isOwn(m.SideSource) ||
+		slices.ContainsFunc(m.Consents, func(c Consent) bool { return isOwn(c.Source) })
+}
+
+// SignedInMembers returns the canonical ids of the current members who are known to have an identity that no one else
+// could use. The log misses a member whom a facilitator added, until that member answers a question in person.
+func (s *State) SignedInMembers() (people []string) {
+	for i := range s.Members {
+		member := &s.Members[i]
+		person := &s.Members[s.indexByID[s.CanonicalID(member.Participant)]]
+		if !person.Forgotten && !person.Ending.Ended() && member.signedIn(func(time.Time) bool { return true }) {
+			people = append(people, person.Participant)
+		}
+	}
+
+	slices.Sort(people)
+	return slices.Compact(people)
 }
 
 // needsNoProof reports whether a facilitator could have recorded the answer without the member.

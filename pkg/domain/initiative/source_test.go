@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/initiative"
@@ -89,5 +90,33 @@ func TestPeopleAddedByNameAreNotAskedYet(t *testing.T) {
 	}
 	if d := cmp.Diff([]int{2, 1, 0}, got); d != "" {
 		t.Errorf("OpenQuestions (-want +got):\n%s", d)
+	}
+}
+
+func TestSignedInMembers_NeedAnIdentityOfTheirOwn(t *testing.T) {
+	t.Parallel()
+
+	added, invited := decidertest.By(marta, hannaListed), decidertest.By(hanna, hannaListed)
+	again := &eventv1.Actor{Participant: "again", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	duplicate := decidertest.By(again, &eventv1.ParticipantEnrolled{Participant: "again"})
+	merged := &eventv1.SeatsMerged{Participant: "again", Into: "hanna"}
+	left := &eventv1.MembershipEnded{Participant: "hanna", End: eventv1.MembershipEnd_MEMBERSHIP_END_LEFT}
+
+	for name, test := range map[string]struct {
+		events []proto.Message
+		want   []string
+	}{
+		"added by a facilitator":   {events: []proto.Message{added}},
+		"answered with a card":     {events: []proto.Message{added, decidertest.By(hannasCard, hannasName(true))}},
+		"answered in person":       {[]proto.Message{added, decidertest.By(hanna, hannasName(true))}, []string{"hanna"}},
+		"invited, and not asked":   {[]proto.Message{invited}, []string{"hanna"}},
+		"came in twice":            {[]proto.Message{invited, duplicate, merged}, []string{"hanna"}},
+		"added, and came in later": {[]proto.Message{added, duplicate, merged}, []string{"hanna"}},
+		"left the group":           {events: []proto.Message{invited, left}},
+	} {
+		got := scenario(t).Given(opened).Given(test.events...).State().SignedInMembers()
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s: SignedInMembers (-want +got):\n%s", name, diff)
+		}
 	}
 }

@@ -62,8 +62,8 @@ type BallotForm struct {
 	Notes []string
 	// Command is the UUID in the form's hidden field "command". It ensures that a form sent twice counts once.
 	Command string
-	// Secret is true for a secret vote. The form submits it, so that ballotRetryPage can say who will see the vote.
-	Secret bool
+	// Secret is true for a secret vote. The form submits both, so that ballotRetryPage can say who will see the vote.
+	Secret, FewCanVote bool
 	// Consent is true for the voting method "consent", in which a proposal passes unless someone objects. The choices
 	// then have different labels.
 	Consent bool
@@ -187,7 +187,7 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 	}
 	form.Command = input.NewCommandID()
 	form.Notes = ballotHints(people.Locale, decision)
-	form.Secret = decision.Charter.GetBoxed()
+	form.Secret, form.FewCanVote = decision.Charter.GetBoxed(), decision.GetBox().GetFewCanVote()
 
 	if len(decision.Options) > 0 {
 		seed := decision.Id + " " + ownBallot.Participant // each voter gets their own stable order
@@ -255,7 +255,11 @@ func ballotHints(loc doc.Locale, decision *apiv1.DecisionView) (hints []string) 
 
 	switch {
 	case decision.Charter.GetBoxed():
-		hints = append(hints, loc.Say("page/who-reads-secret-ballot"), loc.Say("page/secret-limit"))
+		promise := "page/who-reads-secret-ballot"
+		if decision.GetBox().GetFewCanVote() {
+			promise = "page/few-may-guess"
+		}
+		hints = append(hints, loc.Say(promise), loc.Say("page/secret-limit"))
 		if len(decision.PaperCodes) > 0 {
 			hints = append(hints, loc.Say("page/secret-codes"))
 		}
@@ -281,8 +285,8 @@ func hasVoted(ballot *apiv1.OwnBallot) bool {
 // the round number of a decision by consent, or "" for other voting methods.
 type SubmittedBallot struct {
 	FormID, Participant, Choice, ConsentRound string
-	// Secret is true if the form says that the vote is secret. It only selects texts; it does not affect the vote.
-	Secret bool
+	// Secret and FewCanVote repeat what the form said. They only select texts, and do not affect the vote.
+	Secret, FewCanVote bool
 }
 
 // parseConsentRound returns 0 if the field has no number, as in forms from older versions.
@@ -305,7 +309,9 @@ func ballotRetryPage(loc doc.Locale, workspace, decisionID string, sent Submitte
 	}
 
 	// The labels and hints depend on the kind of vote, so build a minimal decision from the form's hidden fields.
-	minimalDecision := &apiv1.DecisionView{Id: decisionID, Charter: &eventv1.Charter{Boxed: sent.Secret}}
+	minimalDecision := &apiv1.DecisionView{
+		Id: decisionID, Charter: &eventv1.Charter{Boxed: sent.Secret}, Box: &apiv1.BoxView{FewCanVote: sent.FewCanVote},
+	}
 	usesConsent := sent.ConsentRound != ""
 	if usesConsent {
 		minimalDecision.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}
@@ -314,7 +320,7 @@ func ballotRetryPage(loc doc.Locale, workspace, decisionID string, sent Submitte
 	form := BallotForm{
 		Participant: sent.Participant, Open: true, Title: loc.Say("page/not-sent-choice"), Command: sent.FormID,
 		Consent: usesConsent, Round: parseConsentRound(sent.ConsentRound), Button: loc.Say("page/send-again"),
-		Secret: sent.Secret, Notes: ballotHints(loc, minimalDecision),
+		Secret: sent.Secret, FewCanVote: sent.FewCanVote, Notes: ballotHints(loc, minimalDecision),
 	}
 	for _, value := range choiceValues {
 		form.Choices = append(form.Choices, Choice{

@@ -144,7 +144,7 @@ func showBallotError(r *site.Request, err error) {
 
 		submitted := SubmittedBallot{
 			FormID: form.Get("command"), Participant: form.Get("participant"), Choice: form.Get("choice"),
-			ConsentRound: form.Get("consent"), Secret: form.Has("secret"),
+			ConsentRound: form.Get("consent"), Secret: form.Has("secret"), FewCanVote: form.Get("secret") == "few",
 		}
 		if retryPage, ok := ballotRetryPage(r.Locale(), r.Workspace(), r.PathValue("decision"), submitted); ok {
 			if writeErr := r.OfferRetry(refusal, retryPage); writeErr == nil {

@@ -237,12 +237,19 @@ func TestFormOfAnotherPerson_IsRefused(t *testing.T) {
 }
 
 // The page for sending a ballot again is built from the form alone, also after a second failure.
-func TestUnsentSecretBallot_IsStillCalledSecret(t *testing.T) {
+func TestUnsentSecretBallot_KeepsItsPromiseOrWarning(t *testing.T) {
+	const promise, warning = "page/who-reads-secret-ballot", "page/few-may-guess"
+	t.Run("many can vote", func(t *testing.T) { expectOnEveryBallot(t, &apiv1.BoxView{}, promise, warning) })
+	t.Run("few can vote", func(t *testing.T) { expectOnEveryBallot(t, &apiv1.BoxView{FewCanVote: true}, warning, promise) })
+}
+
+func expectOnEveryBallot(t *testing.T, box *apiv1.BoxView, wanted, unwanted string) {
 	server := StartVoting(t)
 	Return(server, query.GetDecision, &apiv1.DecisionView{
-		Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Charter: &eventv1.Charter{Boxed: true},
+		Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Charter: &eventv1.Charter{Boxed: true}, Box: box,
 	})
 	page := server.Get(BallotPage, Ada...).WantOK()
+	page.WantBody(html.EscapeString(doc.Locale("it").Say(wanted)))
 	Refuse(server, query.GetDecision, "bus/unavailable", "service", "views")
 
 	hiddenField := regexp.MustCompile(`type="hidden" name="(\w+)" value="([^"]*)"`)
@@ -253,7 +260,8 @@ func TestUnsentSecretBallot_IsStillCalledSecret(t *testing.T) {
 		}
 
 		page = cast(server, form, "Accept-Language", "en").WantStatus(http.StatusServiceUnavailable)
-		page.WantBody(html.EscapeString(doc.Locale("en").Say("page/who-reads-secret-ballot")))
+		page.WantBody(html.EscapeString(doc.Locale("en").Say(wanted)))
+		page.WantBodyWithout(html.EscapeString(doc.Locale("en").Say(unwanted)))
 		page.WantBodyWithout(html.EscapeString(doc.Locale("en").Say("page/who-reads-open-ballot")))
 	}
 }

@@ -224,6 +224,8 @@ test("A member says in the room that it was not so, and changes nothing yet", as
   const card = olgaPage.locator(".vouch", { hasText: "«Compriamo una macchina nuova.»" });
   await card.getByText("Marta ha scritto che eravate d'accordo:").waitFor();
   await card.getByText("Ha deciso il gruppo. Riguarda un servizio.").waitFor();
+  await card.getByText("gli altri possono indovinare").waitFor();
+  assert.doesNotMatch(await card.innerText(), /solo i totali/, "a promise where few can answer");
   await inspect(olgaPage, "it");
   await tidy(olgaPage, "member-room");
 

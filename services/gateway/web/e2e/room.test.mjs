@@ -138,7 +138,7 @@ test("A tap on a button that just changed does nothing", async () => {
 
 test("A participant reports anonymously that they did not understand", async () => {
   await ada.getByRole("button", { name: "Non ho capito" }).click();
-  await ada.locator(".line").getByText("Chi facilita lo vede. Nessuno sa che sei tu.").waitFor();
+  await ada.locator(".line").getByText("Chi facilita lo vede, senza il tuo nome.").waitFor();
   const signal = lead.getByText("1 persona non ha capito.");
   await signal.waitFor();
   assert.ok((await signal.boundingBox()).y < 200, "signals are at the top of the facilitator's phone");

@@ -22,7 +22,7 @@ func OwnAgreement(
 	view := &apiv1.OwnAgreement{
 		Decision: agreement.ID, Wording: decrypt(state.Question), DecidedAt: Time(state.ClosedAt),
 		Version: state.PosedSeq, RecordedBy: group.CanonicalID(state.RecordedBy),
-		Summary: Summary(state, now, decrypt),
+		Summary: Summary(state, now, decrypt), FewCanAnswer: state.FewCanAnswer(group.SignedInMembers(), group.CanonicalID),
 	}
 	for _, member := range group.Members {
 		if member.Participant == view.RecordedBy && !group.SaysNo(member.Participant, initiative.NameInMinutes) {

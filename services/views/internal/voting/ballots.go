@@ -9,6 +9,7 @@ import (
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/store"
@@ -163,7 +164,7 @@ func addReceipts(ctx context.Context, ws *store.Workspace, decisionID string, ba
 	return turnout != nil
 }
 
-func ballotBoxView(vote *decision.State) *apiv1.BoxView {
+func ballotBoxView(vote *decision.State, group *initiative.State) *apiv1.BoxView {
 	countResult := vote.SecretResult()
 	endedWithoutCount := vote.Phase != decision.Open && countResult == nil
 	if vote.Box == nil || endedWithoutCount {
@@ -174,6 +175,9 @@ func ballotBoxView(vote *decision.State) *apiv1.BoxView {
 	view := &apiv1.BoxView{
 		Ballots: uint32(len(receipts)), TookPart: countResult.GetTookPart(),
 		Telling: countResult.Disclosure(),
+	}
+	if vote.Phase == decision.Open {
+		view.FewCanVote = vote.FewCanVote(group.SignedInMembers(), group.CanonicalID)
 	}
 	for _, receipt := range receipts {
 		view.Receipts = append(view.Receipts, hex.EncodeToString(receipt))

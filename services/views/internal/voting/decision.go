@@ -84,7 +84,7 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		Undecided: counted.NoDecisionReason(), Count: d.countResult, Corrections: uint32(vote.Corrections),
 		Unnamed: vote.Unnamed(),
 		Lot:     lotView(vote),
-		Box:     ballotBoxView(vote), KeyLost: vote.KeyLost,
+		Box:     ballotBoxView(vote, d.group), KeyLost: vote.KeyLost,
 		// Whether someone disputes how the decision was recorded, who does, and their objection.
 		Contested: vote.Disputed, ContestedBy: vote.DisputedBy, Contest: decrypt(vote.Dispute),
 	}

@@ -56,7 +56,7 @@ export function Choose({ desk, who, voted, busy, limit, trouble, cast, leave }: 
       }}
     >
       <p class="note d-block">
-        {t("web/secret-who-sees")} {d.closesAt && closes(d)}
+        {t(d.box?.fewCanVote ? "web/secret-few" : "web/secret-who-sees")} {d.closesAt && closes(d)}
       </p>
       <fieldset class="big-choices" ref={inPlace} aria-describedby={lacks ? `${id}-wrong` : undefined}>
         <legend>

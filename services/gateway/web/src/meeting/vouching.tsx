@@ -51,7 +51,7 @@ interface Props {
 }
 
 export function Vouch({ workspace, participant, agreement, done }: Props) {
-  const { decision = "", version = "0", summary = {} } = agreement;
+  const { decision = "", version = "0", summary = {}, fewCanAnswer } = agreement;
   const [answer, setAnswer] = useState(agreement.confirmed);
   const sending = useSending();
   const writer = agreement.recordedByName || t("web/vouch-note-taker");
@@ -83,6 +83,7 @@ export function Vouch({ workspace, participant, agreement, done }: Props) {
             <p class="vouch-claim">
               {whose(summary)} {aboutWords(summary.matter)}
             </p>
+            {fewCanAnswer && <p>{t("web/vouch-few")}</p>}
             <Button look="plain" busy={sending.busy} onClick={() => send(true)}>
               {t("web/vouch-yes")}
             </Button>
@@ -91,11 +92,11 @@ export function Vouch({ workspace, participant, agreement, done }: Props) {
             </Button>
             <Refused sending={sending} />
             {isWithheld && <p class="hint">{t("web/vouch-withheld")}</p>}
-            <p class="hint">{t("web/vouch-secret", { who: writer })}</p>
+            {!fewCanAnswer && <p class="hint">{t("web/vouch-secret", { who: writer })}</p>}
           </>
         ) : (
           <>
-            {!answer && !isSecret && <p>{t("web/vouch-then")}</p>}
+            {!answer && !isSecret && <p>{t(fewCanAnswer ? "web/vouch-few" : "web/vouch-then")}</p>}
             <Button look="small" onClick={() => setAnswer(undefined)}>
               {t("web/vouch-change")}
             </Button>
