@@ -118,7 +118,7 @@ func (p *requestPage) hasLink() bool {
 }
 
 func (p *requestPage) name(participant string) string {
-	return doc.NewFacilitatorPeople(p.loc, p.box.group.GetParticipants()).Name(participant)
+	return doc.NewGroupPeople(p.loc, p.box.group.GetParticipants()).Name(participant)
 }
 
 func (p *requestPage) addSending() {

@@ -13,9 +13,10 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// People formats the names and quotations of participants for a page, and respects their privacy choices. A participant
-// who refused to be named appears under an alias. A participant who refused to be quoted has their words replaced by a
-// note. People who were imported from paper minutes were never asked for consent, so nothing about them is withheld.
+// People formats the names and quotations of participants for a page, and respects their privacy choices. Its
+// constructor says whether a participant who refused to be named appears under an alias. A participant who refused to be
+// quoted has their words replaced by a note. People who were imported from paper minutes were never asked for consent,
+// so nothing about them is withheld.
 type People struct {
 	Locale
 	ByID map[string]*apiv1.ParticipantView
@@ -24,7 +25,7 @@ type People struct {
 	// isForMembersOnly is true if only group members read the page. Unlike the minutes, such a page also names people
 	// who have not yet been asked for their consent.
 	isForMembersOnly bool
-	// namesEveryone is true on a page that only facilitators read, which also names those who refused.
+	// namesEveryone shows each name that the reader received, also of a participant who refused.
 	namesEveryone bool
 	// Unnamed shows every participant under an alias, because the group chose minutes without names.
 	Unnamed bool
@@ -42,17 +43,18 @@ func NewPeople(loc Locale, participants []*apiv1.ParticipantView) People {
 	return people
 }
 
-// NewGroupPeople returns a formatter of participants' names and quotations, for a page that only group members read.
-// Unlike NewPeople, it also names and quotes people who have not been asked for their consent yet.
-func NewGroupPeople(loc Locale, participants []*apiv1.ParticipantView) People {
+// NewHandoutPeople returns a formatter for what one reader shows or hands to the whole group. Unlike NewPeople, it also
+// names and quotes people who have not been asked for their consent yet.
+func NewHandoutPeople(loc Locale, participants []*apiv1.ParticipantView) People {
 	p := NewPeople(loc, participants)
 	p.isForMembersOnly = true
 	return p
 }
 
-// NewFacilitatorPeople returns a formatter of participants' names for a page that only facilitators read.
-func NewFacilitatorPeople(loc Locale, participants []*apiv1.ParticipantView) People {
-	p := NewGroupPeople(loc, participants)
+// NewGroupPeople returns a formatter for the reader's own screen. It hides no name, because the gateway has removed
+// those that the reader may not have: a facilitator reads all, and a member none of those who refused.
+func NewGroupPeople(loc Locale, participants []*apiv1.ParticipantView) People {
+	p := NewHandoutPeople(loc, participants)
 	p.namesEveryone = true
 	return p
 }
@@ -68,7 +70,7 @@ func (p People) Name(id string) string {
 		return p.Say("page/forgotten")
 	case participant.Name == "" && participant.Ref == "":
 		return p.Say("page/somebody")
-	case participant.Name == "" || p.Unnamed || (!p.namesEveryone && p.refusedConsent(participant, initiative.NameInMinutes)):
+	case participant.Name == "" || p.Unnamed || p.withholdsName(participant):
 		return p.Alias(participant)
 	}
 
@@ -88,7 +90,11 @@ func (p People) HidesName(id string) bool {
 	}
 
 	isNameless := participant.Name == "" && (participant.Ref == "" || generatedShortID.MatchString(participant.Ref))
-	return isNameless || p.refusedConsent(participant, initiative.NameInMinutes)
+	return isNameless || p.withholdsName(participant)
+}
+
+func (p People) withholdsName(participant *apiv1.ParticipantView) bool {
+	return !p.namesEveryone && p.refusedConsent(participant, initiative.NameInMinutes)
 }
 
 // generatedShortID matches the short participant ids that Tavolo generates. People who joined by invitation get "t" and

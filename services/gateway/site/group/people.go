@@ -49,9 +49,6 @@ func (s pageState) peoplePage(
 	group *apiv1.InitiativeView, access *apiv1.ListGrantsResponse, pageURL *url.URL, pageNumber uint32,
 ) listPage {
 	names := doc.NewGroupPeople(s.Locale, group.GetParticipants())
-	if s.Facilitates {
-		names = doc.NewFacilitatorPeople(s.Locale, group.GetParticipants())
-	}
 	people, organisations := splitMembers(group)
 	sortKey := func(member *apiv1.ParticipantView) string {
 		if member.Participant == s.Me {

@@ -57,7 +57,7 @@ func loadAttendancePage(r *site.Request, form url.Values) (attendancePage, error
 func buildAttendancePage(
 	loc doc.Locale, group *apiv1.InitiativeView, meeting *apiv1.SessionView, form url.Values,
 ) attendancePage {
-	names := doc.NewFacilitatorPeople(loc, group.Participants)
+	names := doc.NewGroupPeople(loc, group.Participants)
 	page := attendancePage{
 		Title: loc.Say("page/attendance"), Command: site.NewFormID(), Reason: form.Get("reason"),
 		NeedsReason: meeting.Session.GetClosedAt() != nil,

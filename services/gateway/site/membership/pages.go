@@ -108,7 +108,7 @@ func memberPage(
 	loc doc.Locale, reader forms.Viewer, group *apiv1.InitiativeView, person *apiv1.ParticipantView, leaving departure,
 ) forms.Page {
 	page := forms.Page{
-		Kind: group.Initiative.GetTitle(), Title: doc.NewFacilitatorPeople(loc, group.Participants).Name(person.Participant),
+		Kind: group.Initiative.GetTitle(), Title: doc.NewGroupPeople(loc, group.Participants).Name(person.Participant),
 		Links:   doc.Line{loc.Link("page/membership", memberListPath(reader.Workspace, group.Initiative.GetId()))},
 		Problem: reader.Problem,
 	}

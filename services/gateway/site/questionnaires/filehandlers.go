@@ -165,7 +165,7 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 		r.API.LogRead(r.Context(), request)
 	}
 
-	table, err := answersTable(view, anonymousRows.GetRows(), doc.NewGroupPeople(r.Locale(), group.GetParticipants()))
+	table, err := answersTable(view, anonymousRows.GetRows(), doc.NewHandoutPeople(r.Locale(), group.GetParticipants()))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -112,7 +112,7 @@ func resultPage(loc doc.Locale, view *apiv1.QuestionnaireView, people []*apiv1.P
 		page.Notes = append(page.Notes, loc.Say("page/ask-for-evaluators"))
 	}
 
-	names := newRespondentNames(doc.NewGroupPeople(loc, people), view)
+	names := newRespondentNames(doc.NewHandoutPeople(loc, people), view)
 	for _, question := range view.Questions {
 		page.Results = append(page.Results, questionResult(names, view, question))
 	}

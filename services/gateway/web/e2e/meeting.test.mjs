@@ -69,7 +69,7 @@ test("The session is opened, and people say that they are there", async (t) => {
   for (const { page } of [ada, piero]) await press(page, "Sono qui");
   await everybody((page) => sees(page, /^Ci sono 3 persone|^3 su \d+$/));
   // Somebody without a device is marked, and given an office.
-  await fromMenu(giulia.page, "Parti e incarichi dei presenti");
+  await fromMenu(giulia.page, "Incarichi dei presenti");
   const mark = giulia.page.getByRole("checkbox", { name: /^Bruno|^u2|assente/ }).first(), size = await mark.boundingBox();
   assert.ok(size.width >= 24 && size.height >= 24, `who is here is marked with ${size.width} by ${size.height} px`);
   await mark.click();
@@ -77,6 +77,7 @@ test("The session is opened, and people say that they are there", async (t) => {
   await giulia.page.getByRole("button", { name: "Incarichi Piero" }).click();
   await giulia.page.getByRole("checkbox", { name: "Segreteria" }).click();
   await until("Piero to be the secretary", async () => (await view()).seats.find((s) => s.participant === piero.participant)?.offices?.includes("OFFICE_SECRETARY"));
+  assert.doesNotMatch(await giulia.page.getByRole("dialog").textContent(), /Chi usa i servizi|Familiari|Parte non dichiarata/, "sides on a screen that neighbours see");
   await look(t, giulia.page, "marking");
   await press(giulia.page, "Torna agli appunti");
   await becomes(() => ada.page.locator("#console-menu").count(), 0, "only whoever facilitates leads");

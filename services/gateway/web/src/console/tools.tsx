@@ -2,13 +2,11 @@
 import { deskOf } from "../deciding/desk";
 import { NewDecision } from "../deciding/newdecision";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { runs } from "../me";
 import { important, prepare } from "../meeting/agenda";
 import { Contributions } from "../meeting/contributions";
 import { RoundChoices, Thumbs } from "../meeting/forms";
 import { current } from "../meeting/here";
 import { HandOver } from "../meeting/leading";
-import { PeopleList } from "../meeting/people";
 import { OwnPresence } from "../meeting/presence";
 import { Loaded } from "../parts/loaded";
 import { titleOf } from "../parts/summary";
@@ -115,17 +113,9 @@ function MeetingTool({ book, name }: { book: Book; name: ToolName }) {
   }
 }
 
-// People keeps the names folded under each side, because the room may see this screen.
 function People({ book }: { book: Book }) {
-  const { seats = [], sides = [] } = book.view;
-  const present = seats.filter((seat) => seat.present);
-  const readsSides = runs(book.workspace, book.initiative);
-
   return (
     <>
-      {present.length > 0 && (
-        <PeopleList level="h3" folded presence list={present} sides={readsSides ? undefined : sides} />
-      )}
       {book.takesPart && book.present && (
         <div class="acts">
           <OwnPresence here={book} />

@@ -2,8 +2,8 @@
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Check, Choice, Field, Select } from "../parts/form";
 import { Many } from "../parts/many";
-import { type People as Names, byConstituency, called, named, toChoose } from "../parts/people";
-import { type Key, constituency, t } from "../words";
+import { type People as Names, called, named, toChoose } from "../parts/people";
+import { type Key, t } from "../words";
 import { type Chair, type Part, type Plan, partOf } from "./plan";
 
 const parts: [Part, Key][] = [
@@ -26,14 +26,7 @@ export function People({ plan, set, roll, all, mine }: PeopleProps) {
         { value: "room", label: t("web/who-room", { n: there.length }), hint: t("web/who-room-what") }, { value: "enrolled", label: t("web/who-enrolled", { n: roll.length }), hint: t("web/who-enrolled-what") },
         { value: "listed", label: t("web/who-listed"), hint: t("web/who-listed-what") },
       ]} />
-      <Many all={shown} name={called} first={shown.length}>
-        {(found) => byConstituency(found).map(([code, members]) => (
-          <fieldset key={code} class="roll">
-            <legend>{constituency(code)}</legend>
-            <Many all={members}>{(some) => some.map((p) => <One key={p.participant} plan={plan} p={p} all={all} change={change} />)}</Many>
-          </fieldset>
-        ))}
-      </Many>
+      <Many all={shown} name={called} first={24}>{(some) => some.map((p) => <One key={p.participant} plan={plan} p={p} all={all} change={change} />)}</Many>
       {away.length > 0 && (
         <details class="fold" open={gives.length > 0}>
           <summary>{t("web/proxies")}</summary>

@@ -9,7 +9,7 @@ import { Empty } from "../parts/screen";
 import { constituency, duration, label, t, withWords } from "../words";
 import { kept } from "../parts/kept";
 import { type Writing, draftKey, wordsLeft } from "./draft";
-import type { Here } from "./here";
+import { type Here, showsSide } from "./here";
 import { type Said, amendedBy, isGone, numbered, replied, repliesTo, unanswered } from "./said";
 import { Unsent } from "./unsent";
 
@@ -48,7 +48,7 @@ const wording = () => withWords(import("./wording"), "entering");
 const writings: Writing[] = ["answer", "amend", "take", "word"];
 
 function Contribution({ here, item, c, said, writes }: { here: Here; item: ItemViewJson; c: Said; said: Said[]; writes: boolean }) {
-  const sits = here.all.get(c.by ?? "")?.constituency, id = (n: number | undefined) => `c-${item.id}-${n}`;
+  const author = here.all.get(c.by ?? ""), sits = author && showsSide(here, author) && author.constituency, id = (n: number | undefined) => `c-${item.id}-${n}`;
   const [form, setForm] = useState<Writing | undefined>(() => writes ? writings.find((f) => kept(draftKey(here, item, f, c)) !== undefined) : undefined);
   const later = amendedBy(said, c), own = here.takesPart && (c.by === here.mine || c.enteredBy === here.mine);
   return (

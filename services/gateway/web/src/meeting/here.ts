@@ -1,7 +1,7 @@
 // Where somebody is and what they can do here: the session as it stands, and the person at this device. The gateway decides; this only keeps buttons away
 // that would be refused.
 import type { ItemViewJson, ParticipantViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { may, seat } from "../me";
+import { may, runs, seat } from "../me";
 import { type People, people } from "../parts/people";
 import { initiativeOf } from "../route";
 
@@ -40,6 +40,11 @@ export function hereOf(workspace: string, view: SessionViewJson, others: Partici
     open: phase === "SESSION_PHASE_OPEN", prepared: phase === "SESSION_PHASE_PREPARED", closed: phase === "SESSION_PHASE_CLOSED", off: phase === "SESSION_PHASE_CALLED_OFF",
   };
 }
+
+// showsSide reports whether a side may stand beside a name. Facilitators, and the person herself, also receive a side
+// that its owner did not agree to show.
+export const showsSide = (here: Here, p: ParticipantViewJson): boolean =>
+  p.consents?.some((c) => c.consent === "capacity_beside_name" && c.given) ?? !(runs(here.workspace, here.initiative) || p.participant === here.mine);
 
 // current gives the item that the meeting is at.
 export const current = (view: SessionViewJson): ItemViewJson | undefined => (view.items ?? []).find((i) => i.id === view.currentItem);

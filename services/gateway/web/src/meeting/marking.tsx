@@ -6,9 +6,9 @@ import { useGroup } from "../live";
 import { runs } from "../me";
 import { Button } from "../parts/form";
 import { Many } from "../parts/many";
-import { byConstituency, called } from "../parts/people";
+import { called } from "../parts/people";
 import { Loading, Problem } from "../parts/screen";
-import { constituency, label, t } from "../words";
+import { label, t } from "../words";
 import { Trouble, useDoing } from "./doing";
 import type { Here } from "./here";
 import { Newcomer } from "./newcomer";
@@ -24,14 +24,10 @@ function Roll({ here, roll }: { here: Here; roll: InitiativeViewJson }) {
   return (
     <>
     {runs(here.workspace, here.initiative) && <Newcomer here={here} />}
-    <Many all={there} name={called} first={there.length}>
-      {(found) => (runs(here.workspace, here.initiative) ? byConstituency(found) : [[undefined, found] as const]).map(([code, list]) => (
-        <fieldset key={code} class="roll">
-          <legend class="h6">{code === undefined ? t("web/there") : constituency(code)}</legend>
-          <Many all={list}>{(some) => <ul class="lines">{some.map((p) => <Line key={p.participant} here={here} p={p} />)}</ul>}</Many>
-        </fieldset>
-      ))}
-    </Many>
+    <fieldset class="roll">
+      <legend class="h6">{t("web/there")}</legend>
+      <Many all={there} name={called} first={24}>{(some) => <ul class="lines">{some.map((p) => <Line key={p.participant} here={here} p={p} />)}</ul>}</Many>
+    </fieldset>
     </>
   );
 }
@@ -42,6 +38,7 @@ const offices: Office[] = ["OFFICE_FACILITATOR", "OFFICE_CHAIR", "OFFICE_SECRETA
 function Line({ here, p }: { here: Here; p: ParticipantViewJson }) {
   const doing = useDoing(), [open, setOpen] = useState(false), id = `o-${p.participant}`;
   const seat = here.all.get(p.participant ?? ""), present = seat?.present ?? false, held = seat?.offices ?? [], name = called(p);
+  const state = present ? [t(seat?.elsewhere ? "web/elsewhere" : "web/room-present"), ...held.map((o) => label("office", o))] : [t("web/room-away")];
   const of = { workspace: here.workspace, session: here.session };
   const sit = (list: OfficeJson[]) => void doing.tell("SessionService/SeatParticipants", { ...of, seats: [{ participant: p.participant ?? "", offices: list }] });
   const turn = (office: Office) => sit(held.includes(office) ? held.filter((o) => o !== office) : [...held, office]);
@@ -53,7 +50,7 @@ function Line({ here, p }: { here: Here; p: ParticipantViewJson }) {
           if (present) void doing.tell("SessionService/UnseatParticipant", { ...of, participant: p.participant ?? "" });
           else sit(held);
         }} />
-        <label for={`here-${p.participant}`}><span class="who">{name}</span> <span class="note">{t(present ? "web/room-present" : "web/room-away")}</span></label>
+        <label for={`here-${p.participant}`}><span class="who">{name}</span> <span class="note">{state.join(", ")}</span></label>
       </div>
       {present && <Button look="small" expanded={open} onClick={() => setOpen(!open)}>{t("web/room-offices")} <span class="visually-hidden">{name}</span></Button>}
       <fieldset id={id} class="ask" hidden={!open || !present}>

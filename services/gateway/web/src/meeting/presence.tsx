@@ -1,4 +1,4 @@
-// Who is in the room, by perspective; coming and going; and, for whoever facilitates, the way to mark others.
+// Who is in the room; coming and going; and, for whoever facilitates, the way to mark others.
 import { useState } from "preact/hooks";
 import { runs } from "../me";
 import { Button } from "../parts/form";
@@ -22,7 +22,7 @@ export function Presence({ here }: { here: Here }) {
     <>
       {!here.closed && there.length > 0 && <p>{t("web/room-there-n", { n: there.length })}</p>}
       {own?.namesake ? <p>{t("web/room-namesake", { name: called(own) })}</p> : null}
-      {seats.length === 0 ? <Empty>{t("web/nobody-there")}</Empty> : <PeopleList level="h3" list={seats} presence={!here.closed} sides={runs(here.workspace, here.initiative) ? undefined : here.view.sides ?? []} />}
+      {seats.length === 0 ? <Empty>{t("web/nobody-there")}</Empty> : <PeopleList here={here} />}
       {!here.closed && (
         <div class="acts">
           {here.takesPart && (here.present ? <OwnPresence here={here} /> : <SeatYourself here={here} />)}

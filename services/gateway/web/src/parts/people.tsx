@@ -17,7 +17,7 @@ export function named(all: People, participant: string | undefined): string {
 }
 
 // alias returns what stands for a person whose name is not shown. site/doc/people.go has the same rule, and explains it.
-export function alias({ ref = "" }: ParticipantViewJson): string {
+function alias({ ref = "" }: ParticipantViewJson): string {
   const [, n = ref, hex] = /^(?:t(\d+)|p-([\da-f]{4})[\da-f]{6})$/.exec(ref) ?? [];
   return /^\S+$/.test(ref) ? t("web/participant-n", { n: hex ? String(Number.parseInt(hex, 16)) : n }) : ref || t("web/somebody");
 }
@@ -33,10 +33,3 @@ export const toChoose = <T extends { participant?: string }>(list: T[], name: (o
 // onWall is how people are called where everybody reads: whoever refuses that their name is shown goes by their alias, also on the screen of who leads.
 export const onWall = (list: ParticipantViewJson[] | undefined): ParticipantViewJson[] => (list ?? []).map((p) =>
   (p.consents ?? []).some((c) => c.consent === "name_in_minutes" && !c.given && !c.unasked) ? { ...p, name: "" } : p);
-
-// byConstituency groups people in the order in which their constituencies first appear.
-export function byConstituency(list: ParticipantViewJson[]): [string, ParticipantViewJson[]][] {
-  const groups = new Map<string, ParticipantViewJson[]>();
-  for (const p of list) groups.set(p.constituency ?? "", [...groups.get(p.constituency ?? "") ?? [], p]);
-  return [...groups];
-}

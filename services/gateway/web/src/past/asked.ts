@@ -1,6 +1,6 @@
 // Values read from a document are guesses until a person confirms them. The day, the attendance and each decision
 // are confirmed separately, because they can change a role.
-import { constituency, list, t } from "../words";
+import { list, t } from "../words";
 import { own } from "../typed";
 import { possibleGuests } from "./guests";
 import { lacksKind, lacksMatter } from "./kind";
@@ -25,6 +25,7 @@ export const aboutPeople = (m: Meeting): string[] =>
   Object.keys(m.lines).filter((key) => /^(here|away|proxy|others)$|^(side|known):/.test(key));
 
 // guessesAboutPeople words what was read about the attendance, except about people who have been removed since.
+// It leaves sides to the sheet of people, because neighbours see the notebook.
 export function guessesAboutPeople(m: Meeting): string[] {
   const guess = (key: string): string => {
     if (key === "others") return unnamedIn(m) > 0 ? t("web/people-others", { n: unnamedIn(m) }) : "";
@@ -35,10 +36,10 @@ export function guessesAboutPeople(m: Meeting): string[] {
     if (key === "here") return `${t("web/past-present")} ${people.length}`;
     if (key === "away") return `${t("web/past-absent")} ${who}`;
     if (key === "proxy") return `${t("web/past-proxy")} ${list(people.map((p) => withHolder(m, p)))}`;
-    return key.startsWith("known:") ? t("web/past-is-member", { who }) : `${constituency(key.slice(5))}: ${who}`;
+    return t(key.startsWith("known:") ? "web/past-is-member" : "web/past-sides-read", { who });
   };
 
-  return aboutPeople(m).map(guess).filter(Boolean);
+  return [...new Set(aboutPeople(m).map(guess).filter(Boolean))];
 }
 
 function withHolder(m: Meeting, p: Person): string {
