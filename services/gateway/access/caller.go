@@ -184,3 +184,13 @@ func (c Caller) MembershipIn(target InitiativeRef) *apiv1.Membership {
 func (c Caller) Evaluates(target InitiativeRef) bool {
 	return c.GrantIn(target) == apiv1.Grant_GRANT_READ && c.MembershipIn(target) == nil
 }
+
+// WithholdsSecrets reports whether the caller holds their seat in a group on another person's word.
+func (c Caller) WithholdsSecrets(target InitiativeRef) bool {
+	return c.MembershipIn(target).GetSecretsWithheld()
+}
+
+// MissesSecrets reports whether there is any secret of the caller's seat in a group that their device does not read.
+func (c Caller) MissesSecrets(target InitiativeRef) bool {
+	return c.WithholdsSecrets(target) || c.MembershipIn(target).GetSecondWithheld()
+}

@@ -19,16 +19,6 @@ import (
 
 const withheldSide = "side"
 
-// WithholdsSecrets reports whether the caller holds their seat in a group on another person's word.
-func (c Caller) WithholdsSecrets(target InitiativeRef) bool {
-	return c.MembershipIn(target).GetSecretsWithheld()
-}
-
-// MissesSecrets reports whether there is any secret of the caller's seat in a group that their device does not read.
-func (c Caller) MissesSecrets(target InitiativeRef) bool {
-	return c.WithholdsSecrets(target) || c.MembershipIn(target).GetSecondWithheld()
-}
-
 func (c Caller) secretName(target InitiativeRef, parts ...string) string {
 	return strings.Join(append([]string{target.Workspace, c.ParticipantIn(target)}, parts...), " ")
 }

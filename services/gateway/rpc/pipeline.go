@@ -46,7 +46,9 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 	var response proto.Message
 	var err error
 	if method.isCommand() {
-		response, err = api.sendNotingSecrets(ctx, method, req, commandID)
+		response, err = api.sendNotingSecrets(ctx, req, commandID, func(id string) (*commandv1.Receipt, error) {
+			return api.sendCommand(ctx, method, req, id)
+		})
 	} else {
 		response, err = api.sendAndRedact(ctx, method, req.Reader(), req.Message, nil)
 	}

@@ -20,17 +20,17 @@ import (
 // sendNotingSecrets sends a command, and notes that its secrets now come from the caller's device. The earlier notes go
 // first, so that no other device reads the new values as its own.
 func (api *API) sendNotingSecrets(
-	ctx context.Context, method *Method, req *access.Request, commandID string,
+	ctx context.Context, req *access.Request, commandID string, send func(id string) (*commandv1.Receipt, error),
 ) (*commandv1.Receipt, error) {
 	note := &peoplev1.NoteSecretsRequest{Secrets: req.EnteredSecrets()}
 	if !req.Caller.NotesSecrets || len(note.Secrets) == 0 {
-		return api.sendCommand(ctx, method, req, commandID)
+		return send(commandID)
 	}
 
 	if _, err := CallPeople(ctx, api, peoplecall.NoteSecrets, note); err != nil {
 		return nil, err
 	}
-	receipt, err := api.sendCommand(ctx, method, req, commandID)
+	receipt, err := send(commandID)
 	if err != nil || !req.Caller.MissesSecrets(req.Target()) {
 		return receipt, err
 	}
@@ -41,7 +41,7 @@ func (api *API) sendNotingSecrets(
 		if !isSetting(req.Message) {
 			return receipt, nil
 		}
-		if receipt, err = api.sendCommand(ctx, method, req, newCommandID()); err != nil {
+		if receipt, err = send(newCommandID()); err != nil {
 			return nil, err
 		}
 	}
