@@ -13,7 +13,8 @@ export function Received({ rules, received = [], receivedLeftOut = 0, listsDecis
             {received.map(({ id, name = "", region, role, asOf = "", rules: theirs, summaryOnly }) => (
               <li key={id}>
                 {t("web/figures-received-one", {
-                  name: (region ? `${name} (${region})` : name) +
+                  name:
+                    (region ? `${name} (${region})` : name) +
                     (summaryOnly ? `: ${t(role ? (`role/${role}` as Key) : "web/figures-received-few")}` : ""),
                   day: day(asOf),
                 })}
