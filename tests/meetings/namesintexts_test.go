@@ -144,6 +144,12 @@ func TestAMembersDownloadHasTheTextsThatNameHer(t *testing.T) {
 			Text: ClearText("Chiamare Piero"),
 		})
 
+	// An erased text comes before the others, and must not shift them.
+	wordings := MustCallAs[apiv1.ListWordingsResponse](e.operator, &apiv1.ListWordingsRequest{Workspace: DSM, Initiative: Orari})
+	e.send(e.operator, &commandv1.ForgetWording{
+		Workspace: DSM, Initiative: Orari, Wordings: wordings.Wordings[0].Ids, Reason: ClearText("Chiesto"),
+	})
+
 	for _, address := range []string{"/me/data.html", "/me/data.json"} {
 		download := piero.ExpectPage(address, nil, http.StatusOK, "Piero teme il pullman. Preferisce il treno.",
 			"Pranzo da Piero e […]", "Festa di Piero", "Il caffè di Piero", "Chiamare Piero")

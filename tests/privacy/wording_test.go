@@ -263,6 +263,8 @@ func TestAdministratorErasesAHarmfulWording(t *testing.T) {
 		t.Fatalf("the page offers %d texts, want the meeting, the item, the wording with its task, and the note", len(chosen))
 	}
 	administrator.Submit(meetingPage+"/erase", "texts-forget", "", "Chiesto", http.StatusUnprocessableEntity)
+	administrator.Submit(meetingPage+"/erase", "texts-forget", strings.Join(chosen[:3], " "), "Chiesto",
+		http.StatusUnprocessableEntity, "La stessa frase sta anche negli appunti")
 	administrator.Submit(meetingPage+"/erase", "texts-forget", strings.Join(chosen, " "), "Chiesto", http.StatusOK,
 		"!zzold", "zzkept")
 

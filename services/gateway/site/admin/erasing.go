@@ -44,6 +44,9 @@ func loadErasingPage(r *site.Request, viewer forms.Viewer) (site.FormPage, error
 			if form.Subject == "" {
 				return r.Say("page/erase-lacks-text")
 			}
+			if len(texts.repeatingParagraphs(strings.Fields(form.Subject))) > 0 {
+				return r.Say("page/erase-repeated")
+			}
 			return ""
 		},
 		Before: func(form forms.Submission, send site.SendCommand) error {
@@ -115,7 +118,8 @@ func (t erasableTexts) page(loc doc.Locale, viewer forms.Viewer) forms.Page {
 	page.After = []doc.Block{loc.Note("page/erase-copies")}
 
 	sent := viewer.RejectedInput
-	options := t.options(loc, strings.Fields(sent.Subject))
+	chosen := strings.Fields(sent.Subject)
+	options := t.options(loc, append(chosen, t.repeatingParagraphs(chosen)...))
 	if len(options) == 0 {
 		return page.NoteIfEmpty(loc)
 	}
@@ -154,14 +158,43 @@ func (t erasableTexts) options(loc doc.Locale, chosen []string) (options []forms
 	}
 
 	for _, paragraph := range t.paragraphs {
-		var text strings.Builder
-		for _, part := range paragraph.Parts {
-			text.WriteString(cmp.Or(part.Text, markedtext.Ellipsis))
-		}
-		if text.Len() > 0 {
-			add(loc.Say("page/erase-notes"), text.String(), paragraphPrefix+paragraph.Id)
+		if text := paragraphText(paragraph); text != "" {
+			add(loc.Say("page/erase-notes"), text, paragraphPrefix+paragraph.Id)
 		}
 	}
 
 	return options
+}
+
+func paragraphText(paragraph *apiv1.NoteParagraph) string {
+	var text strings.Builder
+	for _, part := range paragraph.Parts {
+		text.WriteString(cmp.Or(part.Text, markedtext.Ellipsis))
+	}
+	return text.String()
+}
+
+// repeatingParagraphs returns the paragraphs that are not chosen, although they have the sentence of a chosen decision.
+// The minutes print such a sentence only once, so erasing the decision alone would make it appear.
+func (t erasableTexts) repeatingParagraphs(chosen []string) (ids []string) {
+	for _, paragraph := range t.paragraphs {
+		isRepeated := func(wording *apiv1.ErasableWording) bool {
+			return slices.Contains(chosen, wording.Ids[0]) && slices.Contains(wording.Kinds, "decision") &&
+				hasSentence(paragraphText(paragraph), wording.Text)
+		}
+		if id := paragraphPrefix + paragraph.Id; !slices.Contains(chosen, id) && slices.ContainsFunc(t.wordings, isRepeated) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// hasSentence allows for gaps, because notes and wordings do not hide the same names.
+func hasSentence(paragraph, wording string) bool {
+	bare := func(text markedtext.Text) string { return strings.Trim(text.Typed(), " \n.!?") }
+	return slices.ContainsFunc(markedtext.Plain(wording).Sentences(), func(wanted markedtext.Text) bool {
+		return slices.ContainsFunc(markedtext.Plain(paragraph).Sentences(), func(sentence markedtext.Text) bool {
+			return markedtext.Fills(bare(wanted), bare(sentence)) || markedtext.Fills(bare(sentence), bare(wanted))
+		})
+	})
 }

@@ -41,7 +41,11 @@ func (g *groupTexts) add(agg *aggregate.Aggregate) {
 		g.items = append(g.items, agg)
 	case aggregate.Decision:
 		_, sessionID, _ := decision.Split(agg.ID)
-		for _, words := range []decider.Words{agg.Decision.Question, agg.Decision.Summary().Amendment} {
+		wordings := []decider.Words{agg.Decision.Question, agg.Decision.Summary().Amendment}
+		for _, option := range agg.Decision.Options {
+			wordings = append(wordings, option.Title)
+		}
+		for _, words := range wordings {
 			g.texts = append(g.texts, groupText{kind: "wording", session: sessionID, words: words})
 		}
 	case aggregate.Initiative:

@@ -41,8 +41,8 @@ type Decrypter struct {
 	queued         []decider.Words
 	positions      map[textKey]int // the index of each text in encrypted and decrypted
 	encrypted      []*peoplev1.SealedWords
-	decrypted      []string          // the plain texts so far; decrypted[i] belongs to encrypted[i]
-	marked         []markedtext.Text // the same texts with their names; only for a person's own data
+	decrypted      []string                // the plain texts so far; decrypted[i] belongs to encrypted[i]
+	marked         map[int]markedtext.Text // the texts with their names, by position; only for a person's own data
 	decryptedBytes int
 	markedNames    []markedtext.Person
 }
@@ -56,7 +56,9 @@ func newTextKey(text decider.Words) textKey {
 }
 
 // Decrypter returns a decrypter for one response.
-func (w *Workspace) Decrypter() *Decrypter { return &Decrypter{ws: w, positions: map[textKey]int{}} }
+func (w *Workspace) Decrypter() *Decrypter {
+	return &Decrypter{ws: w, positions: map[textKey]int{}, marked: map[int]markedtext.Text{}}
+}
 
 // In tells d the group of its texts. Without the group's consents, no text that has an author is shown.
 func (d *Decrypter) In(group *initiative.State) *Decrypter {
@@ -152,10 +154,10 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 				return err
 			}
 
-			d.decrypted = append(d.decrypted, d.truncate(typed.Text(text)))
 			if d.reader.IsOwnData() {
-				d.marked = append(d.marked, markedtext.FromOffsets(words))
+				d.marked[len(d.decrypted)] = markedtext.FromOffsets(words)
 			}
+			d.decrypted = append(d.decrypted, d.truncate(typed.Text(text)))
 		}
 	}
 
@@ -206,7 +208,7 @@ func (d *Decrypter) Marked(text decider.Words) markedtext.Text {
 	if text.Sealed == nil {
 		return nil
 	}
-	if i, isQueued := d.positions[newTextKey(text)]; isQueued && i < len(d.marked) {
+	if i, isQueued := d.positions[newTextKey(text)]; isQueued {
 		return d.marked[i]
 	}
 

@@ -97,13 +97,17 @@ function Question({ way, answer }: { way: Way; answer: (leaves: boolean) => void
 const shortened = (words: string): string =>
   [...words].length > maxLength ? `${[...words].slice(0, maxLength).join("")}…` : words;
 
+// One entry of the notebook can wait as several commands.
+const isFirstWithItsWords = ({ kind, words }: Work, i: number, all: Work[]): boolean =>
+  kind !== "entries" || !words || all.findIndex((other) => other.words === words) === i;
+
 // WorkList quotes nothing on a shared device, where the next person is already looking.
 function WorkList({ work }: { work: Work[] }) {
   const kinds = [...new Set(work.map(({ kind }) => kind))];
   return (
     <ul hidden={kinds.length === 0}>
       {kinds.map((kind) => {
-        const ofKind = work.filter((one) => one.kind === kind);
+        const ofKind = work.filter((one) => one.kind === kind).filter(isFirstWithItsWords);
         const quoted = me.value?.shared ? [] : ofKind.filter(({ words }) => words).slice(0, maxQuoted);
         return (
           <li key={kind}>
