@@ -1,5 +1,5 @@
 // An evaluator asks a department about the record of a decision, the facilitator finds the question on the start page
-// and answers, and both read a correction with its reason.
+// and answers, and both read the reason of a correction.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { evaluatorIn } from "./evaluated.mjs";
@@ -49,7 +49,7 @@ test("A department answers an evaluator beside the record", async (t) => {
   await inspectInItalian(page, (text) => t.diagnostic(`inquiry: ${text}`));
 });
 
-test("A correction stands beside the old value with its reason", async () => {
+test("A correction has its reason, and only inside the group the old wording", async () => {
   const { file } = await tavolo.call("MinutesService/ExportMinutes", {
     workspace,
     session: `${initiative}:2026-03-05`,
@@ -60,9 +60,17 @@ test("A correction stands beside the old value with its reason", async () => {
     file: Buffer.from(text).toString("base64"),
     because: "La domanda era scritta male.",
   });
-  await turn(page, `/w/${workspace}/d/${decision}`);
-  const table = page.locator("details", { hasText: "Il verbale e le prove" });
-  await table.locator("summary").first().click();
-  await table.getByText("La domanda era scritta male.").waitFor();
-  assert.match(await table.innerText(), /Aprire[\s\S]*Tenere aperto/);
+  const corrections = async (reader) => {
+    await turn(reader, `/w/${workspace}/d/${decision}`);
+    const table = reader.locator("details", { hasText: "Il verbale e le prove" });
+    await table.locator("summary").first().click();
+    await table.getByText("La domanda era scritta male.").waitFor();
+    return table.innerText();
+  };
+  assert.doesNotMatch(await corrections(page), /Aprire/);
+
+  const leads = await browser.newContext({ reducedMotion: "reduce" });
+  await signIn(leads, tavolo, { name: "Gaia" });
+  assert.match(await corrections(await open(leads, tavolo.base, "/", "it")), /Aprire[\s\S]*Tenere aperto/);
+  await leads.close();
 });

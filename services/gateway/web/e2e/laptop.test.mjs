@@ -46,8 +46,15 @@ const everythingStored = (page) =>
     return found.join("\n");
   });
 
-const copyGoes = (page, why) =>
-  becomes(async () => /^(cache|worker|database) /m.test(await everythingStored(page)), false, `the copy stays ${why}`);
+// copyGoes reads only names, because opening a cache that has just been deleted would create it again.
+function copyGoes(page, why) {
+  const left = () =>
+    page.evaluate(async () => {
+      const workers = (await navigator.serviceWorker.getRegistrations()).map(({ scope }) => scope);
+      return [...(await caches.keys()), ...workers, ...(await indexedDB.databases()).map(({ name }) => name)].join();
+    });
+  return becomes(async () => `left ${why}: ${await left()}`, `left ${why}: `);
+}
 
 test("The browser stores no refusal, consent or side, and only this meeting", async () => {
   const earlier = await committee.hold([trip]);
