@@ -256,7 +256,8 @@ func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 		}
 
 		mentions++
-		hasHistory := strings.Contains(path, "/minutes") || strings.Contains(route.Path, "{decision}")
+		hasHistory := strings.Contains(path, "/minutes") || strings.Contains(route.Path, "{decision}") ||
+			strings.HasSuffix(path, "/erase")
 		if !hasWording || hasQuestion && l.question != l.wording && !hasHistory {
 			t.Errorf("%s shows the first question, want %q", path, l.wording)
 		}
@@ -300,9 +301,9 @@ func (l *decisionLife) checkFeed(t *testing.T, server *NodeServer, total int) {
 	if got := last.GetEntry().GetSummary().GetState(); got != l.state {
 		t.Errorf("state in the feed = %q, want %q", got, l.state)
 	}
-	if _, atom := server.Get(token, "/v1/feeds/atom"); !strings.Contains(string(atom), l.wording) ||
+	if _, atom := server.Get(token, "/v1/feeds/atom"); strings.Contains(string(atom), l.wording) == (l.state == "struck") ||
 		l.wording != l.question && strings.Contains(string(atom), l.question) {
-		t.Errorf("the Atom feed is %s, want only the wording %q", atom, l.wording)
+		t.Errorf("the Atom feed is %s, want only the wording %q, and none if it is struck", atom, l.wording)
 	}
 }
 

@@ -264,7 +264,7 @@ func TestAdministratorErasesAHarmfulWording(t *testing.T) {
 	}
 	administrator.Submit(meetingPage+"/erase", "texts-forget", "", "Chiesto", http.StatusUnprocessableEntity)
 	administrator.Submit(meetingPage+"/erase", "texts-forget", strings.Join(chosen[:3], " "), "Chiesto",
-		http.StatusUnprocessableEntity, "La stessa frase sta anche negli appunti")
+		http.StatusUnprocessableEntity, "The notes have the same sentence")
 	administrator.Submit(meetingPage+"/erase", "texts-forget", strings.Join(chosen, " "), "Chiesto", http.StatusOK,
 		"!zzold", "zzkept")
 

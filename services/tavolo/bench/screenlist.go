@@ -61,6 +61,7 @@ var reportNamePattern = regexp.MustCompile(strings.Join([]string{
 	`EvidenceService/(GetFigures|ListTrends|ListShares|Compare|GetTable3|ListEvents|ListRevisions)`,
 	`figures\.txt`, `/audit`, `^/public/\{workspace\}/figures`,
 	`findings`, `ListFindings`, `ListHeadlines`, `ListPersonRoles`, // they count all years of their period
+	`/erase\b`, `ListWordings`, // they offer every version of a group's texts
 }, "|"))
 
 // Resources returns every page, feed, file and API query that the server offers. It recognizes reports and exports by
