@@ -306,7 +306,7 @@ async function openVote(notebook, question) {
 
   await notebook.setViewportSize(laptop);
   await press(notebook, "Next");
-  await choose(notebook, "The group");
+  await choose(notebook, "We decide it");
   await press(notebook, "Open the vote");
   await notebook.locator(".vote-sheet").waitFor({ state: "detached" });
 }
