@@ -44,8 +44,8 @@ func loadErasingPage(r *site.Request, viewer forms.Viewer) (site.FormPage, error
 			if form.Subject == "" {
 				return r.Say("page/erase-lacks-text")
 			}
-			if len(texts.repeatingParagraphs(strings.Fields(form.Subject))) > 0 {
-				return r.Say("page/erase-repeated")
+			if paragraph := texts.repeatingParagraph(strings.Fields(form.Subject)); paragraph != "" {
+				return r.Say("page/erase-repeated", "text", typed.Isolate(paragraph))
 			}
 			return ""
 		},
@@ -118,8 +118,7 @@ func (t erasableTexts) page(loc doc.Locale, viewer forms.Viewer) forms.Page {
 	page.After = []doc.Block{loc.Note("page/erase-copies")}
 
 	sent := viewer.RejectedInput
-	chosen := strings.Fields(sent.Subject)
-	options := t.options(loc, append(chosen, t.repeatingParagraphs(chosen)...))
+	options := t.options(loc, strings.Fields(sent.Subject))
 	if len(options) == 0 {
 		return page.NoteIfEmpty(loc)
 	}
@@ -174,19 +173,20 @@ func paragraphText(paragraph *apiv1.NoteParagraph) string {
 	return text.String()
 }
 
-// repeatingParagraphs returns the paragraphs that are not chosen, although they have the sentence of a chosen decision.
+// repeatingParagraph returns a paragraph that is not chosen although it has the sentence of a chosen decision, or "".
 // The minutes print such a sentence only once, so erasing the decision alone would make it appear.
-func (t erasableTexts) repeatingParagraphs(chosen []string) (ids []string) {
+func (t erasableTexts) repeatingParagraph(chosen []string) string {
 	for _, paragraph := range t.paragraphs {
+		text := paragraphText(paragraph)
 		isRepeated := func(wording *apiv1.ErasableWording) bool {
 			return slices.Contains(chosen, wording.Ids[0]) && slices.Contains(wording.Kinds, "decision") &&
-				hasSentence(paragraphText(paragraph), wording.Text)
+				hasSentence(text, wording.Text)
 		}
-		if id := paragraphPrefix + paragraph.Id; !slices.Contains(chosen, id) && slices.ContainsFunc(t.wordings, isRepeated) {
-			ids = append(ids, id)
+		if !slices.Contains(chosen, paragraphPrefix+paragraph.Id) && slices.ContainsFunc(t.wordings, isRepeated) {
+			return text
 		}
 	}
-	return ids
+	return ""
 }
 
 // hasSentence allows for gaps, because notes and wordings do not hide the same names.
