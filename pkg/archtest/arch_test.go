@@ -66,9 +66,8 @@ var allowedImports = []struct {
 		"tavolo/pkg/natsfiles", []string{"tavolo/pkg/decider", "tavolo/internal/atomicfile", "tavolo/internal/filelock"},
 		"files can be read without a server; package bus uses this one",
 	},
-	{"tavolo/services/tavolo", []string{"tavolo/"}, "the commands of the program"},
-	{"tavolo/internal/program/", []string{"tavolo/"}, "the one place where the services meet"},
-	{"tavolo/internal/systemtest", []string{"tavolo/"}, "it starts the whole program for tests"},
+	{"tavolo/services/tavolo", sharedAnd("tavolo/services/", "tavolo/examples"), "the program is the one place where the services meet"},
+	{"tavolo/tests/systemtest", sharedAnd("tavolo/services/", "tavolo/examples"), "it starts the whole program for tests"},
 	{"tavolo/tests/", nil, "tests only"},
 	{
 		"tavolo/services/tavolo/bench",
@@ -146,7 +145,7 @@ var libraryUsers = []struct {
 	only    []string
 	reason  string
 }{
-	{"github.com/nats-io/nats-server", []string{"tavolo/pkg/bus", "tavolo/pkg/natsfiles", "tavolo/internal/systemtest"}, "they run the server, and let it write its files"},
+	{"github.com/nats-io/nats-server", []string{"tavolo/pkg/bus", "tavolo/pkg/natsfiles", "tavolo/tests/systemtest"}, "they run the server, and let it write its files"},
 	{"github.com/klauspost/compress", []string{"tavolo/pkg/natsfiles"}, "the framing of the server's snapshots"},
 	{"github.com/mattn/go-sqlite3", []string{"tavolo/pkg/sqlite"}, "SQLite is opened the one right way"},
 	{
@@ -158,7 +157,7 @@ var libraryUsers = []struct {
 		"github.com/gorilla/websocket",
 		[]string{
 			"tavolo/services/gateway/live", "tavolo/services/gateway/files",
-			"tavolo/services/gateway/internal/gatewaytest", "tavolo/services/tavolo/bench", "tavolo/internal/systemtest",
+			"tavolo/services/gateway/internal/gatewaytest", "tavolo/services/tavolo/bench", "tavolo/tests/systemtest",
 		},
 		"only the gateway speaks with browsers; the bench is a crowd of them",
 	},
@@ -169,7 +168,7 @@ var libraryUsers = []struct {
 	{
 		"connectrpc.com/connect",
 		[]string{
-			"tavolo/services/gateway/reply", "tavolo/services/gateway/rpc", "tavolo/internal/program/terminal",
+			"tavolo/services/gateway/reply", "tavolo/services/gateway/rpc", "tavolo/services/tavolo/terminal",
 			"tavolo/proto/tavolo/api/v1/apiv1connect", "tavolo/services/tavolo/bench",
 		},
 		"the gateway serves the API, the command line calls it, and the bench measures Connect alone",
@@ -189,7 +188,7 @@ var libraryUsers = []struct {
 	{"github.com/alecthomas/kong", []string{"tavolo/services/tavolo"}, "only the program has a command line"},
 	{"github.com/xuri/excelize", []string{"tavolo/pkg/draft", "tavolo/pkg/export"}, "workbooks are written in one place, and read in one"},
 	{"github.com/pdfcpu/pdfcpu", []string{"tavolo/pkg/draft"}, "only the reader of documents unlocks PDFs"},
-	{"go.yaml.in/yaml", []string{"tavolo/pkg/minutes", "tavolo/internal/program/natsconfig", "tavolo/internal/program/demo", "tavolo/internal/systemtest"}, "minutes files, the passwords of an outside server, and the year of the demo"},
+	{"go.yaml.in/yaml", []string{"tavolo/pkg/minutes", "tavolo/services/tavolo/natsconfig", "tavolo/services/tavolo/demo", "tavolo/tests/systemtest"}, "minutes files, the passwords of an outside server, and the year of the demo"},
 }
 
 // impure lists packages that the domain rules must not reach, even indirectly. math/rand is allowed, because
@@ -216,12 +215,6 @@ func violations(p pkg) []string {
 			return strings.HasPrefix(i, o)
 		}) {
 			found = append(found, p.ImportPath+" imports "+i+": "+allowedImports[best].reason)
-		}
-		if strings.HasPrefix(i, "tavolo/internal/program/") && !assemblesProgram(p.ImportPath) {
-			found = append(found, p.ImportPath+" imports "+i+": only the commands use the parts of the program")
-		}
-		if i == "tavolo/internal/systemtest" {
-			found = append(found, p.ImportPath+" imports "+i+" outside a test")
 		}
 		for _, d := range libraryUsers {
 			if strings.HasPrefix(i, d.library) && !slices.Contains(d.only, p.ImportPath) {
@@ -250,15 +243,33 @@ func violations(p pkg) []string {
 	return found
 }
 
-func assemblesProgram(path string) bool {
-	return path == "tavolo/services/tavolo" || path == "tavolo/internal/systemtest" ||
-		strings.HasPrefix(path, "tavolo/internal/program/")
-}
-
 func TestImportsFollowTable(t *testing.T) {
 	for _, p := range packages(t) {
 		for _, v := range violations(p) {
 			t.Error(v)
+		}
+	}
+}
+
+// floors lists the top folders from the bottom up. The libraries in pkg/ and internal/ share one floor.
+var floors = [][]string{{"proto/", "examples"}, {"pkg/", "internal/"}, {"services/"}, {"services/tavolo"}, {"tests/"}}
+
+func floorOf(importPath string) (highest int) {
+	for floor, folders := range floors {
+		if slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(importPath, "tavolo/"+folder) }) {
+			highest = floor
+		}
+	}
+	return highest
+}
+
+// A row of allowedImports cannot make an exception to this.
+func TestImportsGoOneWay(t *testing.T) {
+	for _, p := range packages(t) {
+		for _, imported := range p.Imports {
+			if floorOf(imported) > floorOf(p.ImportPath) {
+				t.Errorf("%s imports %s, which stands above it", p.ImportPath, imported)
+			}
 		}
 	}
 }
@@ -281,7 +292,13 @@ func TestImportRulesDetectViolations(t *testing.T) {
 			ImportPath: "tavolo/services/tavolo/bench", Doc: "x", Imports: []string{"tavolo/services/ledger"},
 		},
 		"a service imports a part of the program": {
-			ImportPath: "tavolo/services/ledger", Doc: "x", Imports: []string{"tavolo/internal/program/node"},
+			ImportPath: "tavolo/services/ledger", Doc: "x", Imports: []string{"tavolo/services/tavolo/node"},
+		},
+		"internal imports a service": {
+			ImportPath: "tavolo/internal/region", Doc: "x", Imports: []string{"tavolo/services/tavolo/terminal"},
+		},
+		"the program imports the helpers of tests": {
+			ImportPath: "tavolo/services/tavolo/node", Doc: "x", Imports: []string{"tavolo/tests/systemtest"},
 		},
 		"a package in no row": {ImportPath: "tavolo/elsewhere", Doc: "x"},
 	} {

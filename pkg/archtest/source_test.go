@@ -66,7 +66,7 @@ func parseFile(t *testing.T, files *token.FileSet, path string) *ast.File {
 }
 
 func isTest(path string) bool {
-	return strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, "internal/systemtest/")
+	return strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, "tests/systemtest/")
 }
 
 var testFunction = regexp.MustCompile(`\nfunc (Test\w+)\(`)

@@ -6,7 +6,7 @@
 //	<folder>/moved                   where the backups go now, if no longer here
 //	<folder>/parts/3f/3f9a…          the content with that SHA-256, stored once for all backups
 //
-// internal/program/backups defines which files belong to a backup, and in which order they are read.
+// services/tavolo/backups defines which files belong to a backup, and in which order they are read.
 package backup
 
 import (

@@ -183,7 +183,7 @@ func readTranslations(t *testing.T, book string) map[string]translations {
 func TestRequestedExportLabelsExist(t *testing.T) {
 	t.Parallel()
 
-	sources := readSources(t, "pkg/export") + readSources(t, "services") + readSources(t, "internal/program")
+	sources := readSources(t, "pkg/export") + readSources(t, "services")
 	matches := regexp.MustCompile(`LabelsFor\("([^"]*[^"/])"[,)]`).FindAllStringSubmatch(sources, -1)
 	if len(matches) == 0 {
 		t.Fatal("found no call of export.LabelsFor with a literal in the source, want some")

@@ -3,10 +3,10 @@ package main
 import (
 	"context"
 
-	"tavolo/internal/program/terminal"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/terminal"
 )
 
 // sendCommandCmd implements `tavolo act`, which sends one API command to a running server as the operator. The server

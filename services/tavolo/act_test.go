@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // The operator can run the commands of the API, under the same rules, but cannot speak, vote or agree for a

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/minutes"
+	. "tavolo/tests/systemtest"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")

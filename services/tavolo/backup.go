@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"tavolo/internal/program/backups"
-	"tavolo/internal/program/terminal"
+	"tavolo/services/tavolo/backups"
+	"tavolo/services/tavolo/terminal"
 )
 
 // serviceDirsFlag defines --data-of, which gives the data folders of services that run separately.

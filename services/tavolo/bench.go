@@ -5,12 +5,12 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/benchhost"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
+	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/benchhost"
+	"tavolo/services/tavolo/terminal"
 )
 
 // benchCmd implements `tavolo bench`, which runs the benchmarks of package bench on this machine.

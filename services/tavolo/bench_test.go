@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // Benchmarks write tables and charters by hand, whose form changes over time. So each runs here with the least work,

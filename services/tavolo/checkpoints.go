@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/history"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/terminal"
 )
 
 // verifyCmd implements `tavolo verify`. It checks the signed checkpoints in an exported file, without a server. With

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 func TestCompletion_ListsMatchingCommands(t *testing.T) {

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/doctor"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/bus"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/doctor"
+	"tavolo/services/tavolo/terminal"
 )
 
 // doctorCmd implements `tavolo doctor`, which checks a running or stopped installation and prints advice for each

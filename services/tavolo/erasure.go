@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/program/importer"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/importer"
+	"tavolo/services/tavolo/terminal"
 )
 
 // retentionCmd implements `tavolo retention`, which shows how long a department keeps personal data. Given a new

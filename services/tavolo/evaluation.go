@@ -11,14 +11,14 @@ import (
 	"strings"
 
 	"tavolo/internal/atomicfile"
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/printer"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/export"
 	"tavolo/pkg/releases"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/printer"
+	"tavolo/services/tavolo/terminal"
 )
 
 // reportCmd implements `tavolo report`, which prints the participation report for evaluators.

@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 	"time"
 
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/figurefiles"
 	"tavolo/pkg/history"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/terminal"
 )
 
 // figuresCmd implements `tavolo figures`. A department with its own server writes its aggregate figures to a signed

@@ -12,12 +12,12 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
 )
 
 // Flags that several commands share.

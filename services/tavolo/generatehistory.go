@@ -5,11 +5,11 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/program/importer"
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/sample"
+	"tavolo/services/tavolo/importer"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
 )
 
 // maxYears and maxGroups limit generated sample data to a few times the size of any real department.

@@ -10,8 +10,8 @@ import (
 	"github.com/alecthomas/kong"
 	"golang.org/x/term"
 
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/catalogue"
+	"tavolo/services/tavolo/terminal"
 )
 
 // The help texts are in the catalogue (cli-help.json). The catalogue key is help/<command> for a command, and

@@ -15,8 +15,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/catalogue"
+	. "tavolo/tests/systemtest"
 )
 
 var (
@@ -32,14 +32,15 @@ func findEnglish(text string) string {
 	return englishWord.FindString(flagName.ReplaceAllString(text, ""))
 }
 
-// inspectSource visits the syntax of the command line: this package and those below internal, without tests.
+// inspectSource visits the syntax of the command line: this package and those below it, without tests.
+// The benchmarks are left out, because their tables exist only in English.
 func inspectSource(t *testing.T, visit func(file string, n ast.Node)) {
 	t.Helper()
 
 	own, _ := filepath.Glob("*.go")
-	internal, _ := filepath.Glob("../../internal/program/*/*.go")
-	for _, name := range append(own, internal...) {
-		if strings.HasSuffix(name, "_test.go") {
+	below, _ := filepath.Glob("*/*.go")
+	for _, name := range append(own, below...) {
+		if strings.HasSuffix(name, "_test.go") || filepath.Dir(name) == "bench" {
 			continue
 		}
 

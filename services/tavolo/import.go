@@ -7,13 +7,13 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/importer"
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/minutes"
 	"tavolo/pkg/sample"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/importer"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
 )
 
 // importCmd implements `tavolo import`, which appends the meetings in minutes files to the event log.

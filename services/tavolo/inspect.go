@@ -8,11 +8,11 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/idscan"
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/idscan"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
 	"tavolo/services/views"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"tavolo/internal/program/localfile"
+	"tavolo/services/tavolo/localfile"
 )
 
 // On a machine where the Debian package is installed, a command without --data uses the data folder and the settings of

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 func TestInstalledSettings_ApplyOnlyWithoutDataFolder(t *testing.T) {

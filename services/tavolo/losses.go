@@ -7,10 +7,10 @@ import (
 	"io/fs"
 	"os"
 
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/terminal"
 )
 
 // findLoss returns the field of losses that lets a start pass a refusal, and the flag that sets it. The field is nil if

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
+	"tavolo/services/tavolo/terminal"
 )
 
 func answering(answers string) *terminal.Terminal {

@@ -2,7 +2,7 @@
 // had which role in each decision and why.
 //
 // This package defines the subcommands and their flags, with one file per topic; help.go explains where their help
-// texts are. The packages below internal/program do the work, and its package node wires the services together.
+// texts are. The packages below this one do the work, and package node wires the services together.
 package main
 
 import (
@@ -17,8 +17,8 @@ import (
 	mangokong "github.com/alecthomas/mango-kong"
 	kongcompletion "github.com/jotaen/kong-completion"
 
-	"tavolo/internal/program/docreader"
-	"tavolo/internal/program/terminal"
+	"tavolo/services/tavolo/docreader"
+	"tavolo/services/tavolo/terminal"
 )
 
 // commands defines the command line. The help shows the groups in this order.

@@ -13,8 +13,8 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/google/go-cmp/cmp"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/catalogue"
+	. "tavolo/tests/systemtest"
 )
 
 // These tests compare the documents with the program's commands, flags and routes. pkg/archtest does the same for

@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/terminal"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/terminal"
 )
 
 // userCmd implements `tavolo user`, which lists the members of a department or an initiative. Given a person's name, it

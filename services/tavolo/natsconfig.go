@@ -3,10 +3,10 @@ package main
 import (
 	"context"
 
-	"tavolo/internal/program/backups"
-	"tavolo/internal/program/natsconfig"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/bus"
+	"tavolo/services/tavolo/backups"
+	"tavolo/services/tavolo/natsconfig"
+	"tavolo/services/tavolo/terminal"
 )
 
 // natsConfigCmd implements `tavolo nats-config`, which writes the configuration and the passwords for an external NATS

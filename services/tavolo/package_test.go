@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 func TestPackage_TrustsOnlyLocalProxy(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/program/terminal"
+	"tavolo/services/tavolo/terminal"
 )
 
 // A developer builds the program with `go install`, which leaves out the web pages.

@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // A list of areas is accepted as Notepad saves it. A faulty one stops the start, with the name of the file and the

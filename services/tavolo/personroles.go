@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strconv"
 
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/printer"
-	"tavolo/internal/program/terminal"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/printer"
+	"tavolo/services/tavolo/terminal"
 )
 
 // A short id can stand for another person in each group.

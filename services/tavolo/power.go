@@ -3,9 +3,9 @@ package main
 import (
 	"os"
 
-	"tavolo/internal/program/importer"
-	"tavolo/internal/program/printer"
-	"tavolo/internal/program/terminal"
+	"tavolo/services/tavolo/importer"
+	"tavolo/services/tavolo/printer"
+	"tavolo/services/tavolo/terminal"
 )
 
 // powerCmd implements `tavolo power`, which computes each voter's voting power under a voting rule, before any vote

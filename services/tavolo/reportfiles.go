@@ -11,13 +11,13 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/figurefiles"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
 )
 
 func withSignedFiles(ctx context.Context, t *terminal.Terminal, paths []string, use func(apiclient.Client) error) error {

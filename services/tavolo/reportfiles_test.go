@@ -12,12 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/program/node"
-	"tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/figurefiles"
 	"tavolo/pkg/history"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/services/tavolo/node"
+	"tavolo/tests/systemtest"
 )
 
 func must[T any](value T, err error) T {

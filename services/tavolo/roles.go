@@ -11,15 +11,15 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/importer"
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/printer"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/importer"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/printer"
+	"tavolo/services/tavolo/terminal"
 )
 
 // rolesCmd implements `tavolo roles`, which lists who had which role (none, consultative or decisive) in each recorded

@@ -14,18 +14,18 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/program/backups"
-	"tavolo/internal/program/demo"
-	"tavolo/internal/program/importer"
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/upkeep"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/web"
+	"tavolo/services/tavolo/backups"
+	"tavolo/services/tavolo/demo"
+	"tavolo/services/tavolo/importer"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
 )
 
 // serveCmd implements `tavolo serve`, which runs the server.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 func TestFeedsNATSURL_RefusesUnusableAddresses(t *testing.T) {

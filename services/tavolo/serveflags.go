@@ -14,10 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/program/localfile"
-	"tavolo/internal/program/natsconfig"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/territory"
@@ -25,6 +21,10 @@ import (
 	"tavolo/pkg/outside"
 	"tavolo/services/gateway/access"
 	"tavolo/services/people"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/natsconfig"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
 )
 
 func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err error) {

@@ -8,10 +8,10 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/services/tavolo/terminal"
 )
 
 // tokenCmd implements `tavolo token`, which lists, creates and revokes API tokens with limited permissions.

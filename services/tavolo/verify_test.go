@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // An evaluator keeps the minutes of a meeting, and later checks from files alone whether the record was changed.

@@ -1,8 +1,8 @@
 package main
 
 import (
-	"tavolo/internal/program/terminal"
 	"tavolo/pkg/domain/role"
+	"tavolo/services/tavolo/terminal"
 )
 
 // version is also read by deploy/package/version.sh. Raise it for each release: the machines of a cluster compare it.

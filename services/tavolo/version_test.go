@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 // The package manager replaces an installed program only if the version of the new package is higher.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/history"
+	. "tavolo/tests/systemtest"
 )
 
 // An attacker with access to the disk puts back an older copy of the record, so that a decision disappears, or

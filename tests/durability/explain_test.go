@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
+	. "tavolo/tests/systemtest"
 )
 
 // A record says that it went on from a copy. The operator explains it; the entry stays, and each reader sees both.

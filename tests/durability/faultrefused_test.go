@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/faults"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // The disk refuses writes during a meeting: one write or sync, or all of them for a while. The server may refuse

@@ -17,11 +17,11 @@ import (
 	"testing"
 	"time"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/faults"
 	"tavolo/pkg/history"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // The fault laboratory runs the whole program, unchanged, on a disk that forgets, refuses and lies (package faults).

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/history"
+	. "tavolo/tests/systemtest"
 )
 
 // These tests do to a data folder what happens in practice: a restore by root, a forgotten part, a copy of a folder

@@ -10,9 +10,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	. "tavolo/tests/systemtest"
 )
 
 func smallDisk(t *testing.T, size int) string {

@@ -12,10 +12,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/faults"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // A life is a recorded series of meetings for the fault laboratory (faults_test.go): people enter, speak, vote and

@@ -9,12 +9,12 @@ import (
 	"sync"
 	"time"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/history"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	. "tavolo/tests/systemtest"
 )
 
 // What people do in a life of the fault laboratory (life_test.go), and the facts that follow from it.

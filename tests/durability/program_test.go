@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
+	. "tavolo/tests/systemtest"
 )
 
 // These tests run the whole program as its users do: real NATS, real SQLite, and separate processes, some of which

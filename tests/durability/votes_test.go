@@ -9,14 +9,14 @@ import (
 	"testing"
 
 	"tavolo/internal/everycheck"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/internal/testport"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // The server is killed again and again while a whole room votes. Every acknowledged ballot must be at the sequence in

@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // Two departments, each with its own Tavolo, exchange a file. The administrator of the first one restores an older

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 func (g *askingGroup) askForTexts(id string, count int) {

@@ -9,11 +9,11 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/program/benchhost"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/benchhost"
+	. "tavolo/tests/systemtest"
 )
 
 // An assembly of two thousand sends its electorate by name over HTTP, as the web client does: with the charter, with

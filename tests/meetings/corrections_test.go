@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // Programs may send corrections without a reason. Every reader then learns that there is none.

@@ -6,11 +6,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/program/demo"
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/demo"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {

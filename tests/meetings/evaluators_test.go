@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	. "tavolo/tests/systemtest"
 )
 
 var (

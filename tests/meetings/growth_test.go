@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"tavolo/internal/everycheck"
-	"tavolo/internal/program/benchhost"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/sample"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/benchhost"
 	"tavolo/services/views"
+	. "tavolo/tests/systemtest"
 )
 
 // No screen reads more rows from a long history than from a shorter one with the same last years. The shorter one

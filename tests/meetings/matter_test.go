@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 func (e *notedMeeting) agreeOnOwnActivities() {

@@ -18,12 +18,12 @@ import (
 	"tavolo/internal/everycheck"
 	"tavolo/internal/gaptext"
 	"tavolo/internal/markedtext"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/minutes"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // Random meetings through every service: `tavolo audit` must find the same roles in the exported minutes as the

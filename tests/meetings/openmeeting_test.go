@@ -4,10 +4,10 @@ import (
 	"net/http"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 func TestOpenMeetingLeavesOtherGroupsFiguresAlone(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"tavolo/internal/region"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/figurefiles"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 func TestRegionQuotesOnlyWhatThePublicReads(t *testing.T) {

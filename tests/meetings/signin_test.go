@@ -12,12 +12,12 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call/peoplecall"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // Tests of entering and signing in, with all services: real NATS, real SQLite, real HTTP.

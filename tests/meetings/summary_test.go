@@ -19,14 +19,14 @@ import (
 
 	"tavolo/internal/everycheck"
 	"tavolo/internal/outcometext"
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 // Seeded lives of decisions, each in a department of its own, are read through every query of the contract, every

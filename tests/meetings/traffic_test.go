@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"tavolo/internal/everycheck"
-	"tavolo/internal/program/benchhost"
-	. "tavolo/internal/systemtest"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/benchhost"
+	. "tavolo/tests/systemtest"
 )
 
 // What one participant does sends less than a kilobyte to each other phone, however many participants there are and

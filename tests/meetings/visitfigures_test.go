@@ -9,9 +9,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	. "tavolo/tests/systemtest"
 )
 
 func firstPage(reader *Browser, knownAt *timestamppb.Timestamp) *apiv1.FirstPage {

@@ -20,13 +20,13 @@ import (
 
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/everycheck"
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 // A group lives through a drawn year on a whole server. After each step, every reader must agree with one model.

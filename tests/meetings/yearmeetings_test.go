@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"tavolo/internal/call/peoplecall"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // This file has the steps of the drawn year that hold meetings and let days pass.

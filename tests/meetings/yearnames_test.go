@@ -12,10 +12,10 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/internal/everycheck"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // This file puts members' names into the texts of the drawn year, and searches for them outside the group

@@ -9,10 +9,10 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // This file writes notes in each meeting of the drawn year, and corrects them after whatever happens to their people. It

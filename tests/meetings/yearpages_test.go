@@ -14,9 +14,9 @@ import (
 	"golang.org/x/net/html"
 	"google.golang.org/protobuf/encoding/protojson"
 
-	. "tavolo/internal/systemtest"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // This file has the readers of the drawn year that read English words and files, as people do.

@@ -3,10 +3,10 @@ package meetings
 import (
 	"slices"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // This file has the steps of the drawn year in which people come, change and go.

@@ -12,10 +12,10 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // yearReader compares one place with the model. Whatever it fetches is also searched for what its reader may not know.

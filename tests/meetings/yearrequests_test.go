@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	. "tavolo/internal/systemtest"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // This file has the steps of the drawn year in the life of a request.

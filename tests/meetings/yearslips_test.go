@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"time"
 
-	. "tavolo/internal/systemtest"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // This file has the steps of the drawn year in which a meeting does not end as planned (docs/rules/offline.md). They

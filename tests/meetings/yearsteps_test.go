@@ -3,9 +3,9 @@ package meetings
 import (
 	"fmt"
 
-	. "tavolo/internal/systemtest"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // yearStep is something that a group does. play tells both the server and the model, or returns false if the step does

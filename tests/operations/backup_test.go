@@ -13,13 +13,13 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // The server records items without a pause while backups run. The restored record must have every item that was

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"testing"
 
-	"tavolo/internal/program/backups"
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/backups"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // startWithOutsideServer starts all services in this process, with the log on a NATS server of its own and the example

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/program/backups"
-	. "tavolo/internal/systemtest"
+	"tavolo/services/tavolo/backups"
+	. "tavolo/tests/systemtest"
 )
 
 // On a packaged installation, the service's user can write to the data folder and to the folder of the backups, not

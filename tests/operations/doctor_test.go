@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // The commands name no data folder and no server, as on a machine with the package.

@@ -11,18 +11,18 @@ import (
 	"testing"
 
 	"tavolo/internal/erased"
-	"tavolo/internal/program/backups"
-	"tavolo/internal/program/inventory"
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/backups"
+	"tavolo/services/tavolo/inventory"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // drilled is an installation that backs up in this process, and keeps one backup.

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/program/backups"
-	"tavolo/internal/program/inventory"
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/backup"
+	"tavolo/services/tavolo/backups"
+	"tavolo/services/tavolo/inventory"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 var (

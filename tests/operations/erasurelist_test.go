@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"tavolo/internal/erased"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // The data folder is put back without `tavolo restore`, so only the second copy of the list can tell what was erased.

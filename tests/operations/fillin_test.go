@@ -10,15 +10,15 @@ import (
 	"testing"
 
 	"tavolo/internal/erased"
-	"tavolo/internal/program/inventory"
-	"tavolo/internal/program/terminal"
 	"tavolo/internal/sqlq"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/sqlite"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/inventory"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 func startFilledCanary(t *testing.T) *canary {

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 // Three machines on loopback run what `tavolo cluster` writes, behind HAProxy with the generated backend:

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // Machine 2 leads, while the proxy prefers gateway 1. The steps share one cluster, because its start is slow.

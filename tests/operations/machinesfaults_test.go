@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	. "tavolo/tests/systemtest"
 )
 
 var (

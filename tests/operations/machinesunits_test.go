@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 // service is a process that is started again by the rules of its unit file, as systemd does.

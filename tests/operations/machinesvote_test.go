@@ -12,13 +12,13 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/program/natsconfig"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/natsconfig"
+	. "tavolo/tests/systemtest"
 )
 
 const (

@@ -3,7 +3,7 @@ package operations
 import (
 	"testing"
 
-	"tavolo/internal/systemtest"
+	"tavolo/tests/systemtest"
 )
 
 func TestMain(m *testing.M) { systemtest.Main(m) }

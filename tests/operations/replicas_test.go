@@ -4,9 +4,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/internal/program/natsconfig"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
+	"tavolo/services/tavolo/natsconfig"
+	. "tavolo/tests/systemtest"
 )
 
 // The operator's command reaches the logs, the timers and the ballots of a running server with the secrets file, and

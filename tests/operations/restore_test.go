@@ -14,13 +14,13 @@ import (
 	"testing"
 
 	"tavolo/internal/erased"
-	"tavolo/internal/program/backups"
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/backups"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // An operator at a terminal goes back to a backup while Tavolo runs, and types nothing but answers.

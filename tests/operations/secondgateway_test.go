@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
+	. "tavolo/tests/systemtest"
 )
 
 // An operator starts a second gateway with the signing key of the first, as documented. Nothing is lost, so the record

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // systemd must not repeat a refused start every two seconds, but restart the service after a crash and while the NATS

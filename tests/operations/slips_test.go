@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // These tests make an operator's slips. Afterwards nothing is lost and every erasure holds, or Tavolo refuses.

@@ -12,12 +12,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // The accounts, wishes, rights and followers that people add and take away during the sequences.

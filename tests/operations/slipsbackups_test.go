@@ -9,14 +9,14 @@ import (
 	"strings"
 	"syscall"
 
-	"tavolo/internal/program/backups"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/tavolo/backups"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // The slips with backups and copies, and the rule that judges all slips.

@@ -11,9 +11,9 @@ import (
 	"syscall"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/faults"
+	. "tavolo/tests/systemtest"
 )
 
 // Damaged bytes, and kills during an erasure. Both happen on one machine.

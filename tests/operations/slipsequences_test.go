@@ -18,11 +18,11 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // An operator's acts and slips during a meeting, on one machine and on three. After each, everything that was confirmed

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 // Installations for the laboratories of slips and of machines. A host runs what systemd would: the units and settings that `tavolo cluster`

@@ -12,9 +12,9 @@ import (
 	"testing"
 
 	"tavolo/internal/everycheck"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/sqlite"
+	. "tavolo/tests/systemtest"
 )
 
 // knownLosses are the sequences after which a released version lost content, or brought erased content back.

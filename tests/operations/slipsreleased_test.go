@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/backup"
+	. "tavolo/tests/systemtest"
 )
 
 // Each archive has two backups and a list of --forgotten that a released version wrote; never regenerate one. Two people

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 const erasures, corrections, restoresCompared, redChecks = "erasures", "corrections", "restores compared", "red checks"

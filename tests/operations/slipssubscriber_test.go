@@ -9,12 +9,12 @@ import (
 	"sync"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	. "tavolo/tests/systemtest"
 )
 
 const (

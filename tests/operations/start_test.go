@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 func TestStart_ComparesWithNewestBackup(t *testing.T) {

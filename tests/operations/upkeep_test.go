@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/datadir"
+	. "tavolo/tests/systemtest"
 )
 
 // A sample year is recorded, backed up, and restored in a drill. The status page shows both dates. No metric has a

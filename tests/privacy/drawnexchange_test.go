@@ -12,13 +12,13 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	. "tavolo/internal/systemtest"
 	rules "tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/disclosure"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
+	. "tavolo/tests/systemtest"
 )
 
 // Two servers get the same drawn commands, and differ only in that two people have each other's side. After each

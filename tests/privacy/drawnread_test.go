@@ -17,13 +17,13 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/program/benchhost"
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/benchhost"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 // drawnGroup is the data folder of a stopped server with a group of eleven, and the devices that act and read in it.

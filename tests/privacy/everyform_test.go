@@ -11,12 +11,12 @@ import (
 	"golang.org/x/net/html"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway"
 	gatewaysite "tavolo/services/gateway/site"
+	. "tavolo/tests/systemtest"
 )
 
 // The test takes its pages from the routing table, so it covers a new form without a change here, if the meeting offers

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	. "tavolo/tests/systemtest"
 )
 
 const statusOK = "200 "

@@ -5,10 +5,10 @@ import (
 	"sync"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // Tests of people who try to exceed their permissions, with all services running.

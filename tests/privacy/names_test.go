@@ -12,10 +12,10 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/internal/gaptext"
-	"tavolo/internal/program/inventory"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/inventory"
+	. "tavolo/tests/systemtest"
 )
 
 // The test of docs/rules/names.md. namesrecord_test.go holds the meeting, and package systemtest reads everything.

@@ -16,11 +16,11 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 // Three departments hold the same meeting, except that the choices are exchanged among the nine voters. Everything

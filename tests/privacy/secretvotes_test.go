@@ -20,14 +20,14 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/node"
 	"tavolo/services/views"
+	. "tavolo/tests/systemtest"
 )
 
 // Twelve people vote in secret twice, with the same result but with their choices exchanged. All that is recorded and

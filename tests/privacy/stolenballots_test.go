@@ -12,12 +12,12 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"
 	"tavolo/services/people"
+	. "tavolo/tests/systemtest"
 )
 
 // An attacker copied every sealed ballot while votes were open, and later has every disk, every backup and every

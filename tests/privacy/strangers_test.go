@@ -12,11 +12,11 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
 
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 // subjectIDs has the values for the fields that say what a request is about, by their name.

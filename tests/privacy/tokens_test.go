@@ -11,12 +11,12 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/examples"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/natsfiles"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
+	. "tavolo/tests/systemtest"
 )
 
 // Each token of a program allows the methods whose row names its right, and nothing else. A withdrawn one allows

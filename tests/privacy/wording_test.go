@@ -17,11 +17,11 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 // The tests of "Only the wording that stands now" in docs/rules/names.md. Every text that must go contains "zzold".

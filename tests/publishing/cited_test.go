@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 // citedFolder has a data folder of b7d9d42e and the citations that this version made of it, without their server. A

@@ -21,7 +21,7 @@ import (
 	"github.com/nats-io/nats.go"
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 // One reader for each channel by which associations can read the feeds: pages, server-sent events, WebSockets,

@@ -22,12 +22,12 @@ import (
 
 	"tavolo/internal/call/query"
 	"tavolo/internal/everycheck"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // Tests that follow the feeds of a whole server as associations do: over every channel, with readers that die, and

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	. "tavolo/tests/systemtest"
 )
 
 // A public group publishes decisions and is then closed. A new reader gets none of them in any form. A reader who

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	. "tavolo/tests/systemtest"
 )
 
 // A department with its own machine sends its figures to the machine of the region, whose pages count both.

@@ -15,11 +15,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 type listedDecision struct {

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/reply"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 type documentedParameter struct {

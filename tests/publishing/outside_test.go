@@ -15,12 +15,12 @@ import (
 	"github.com/nats-io/nats.go"
 	"go.yaml.in/yaml/v3"
 
-	"tavolo/internal/program/natsconfig"
-	. "tavolo/internal/systemtest"
 	"tavolo/internal/testport"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/services/tavolo/natsconfig"
+	. "tavolo/tests/systemtest"
 )
 
 // Tests with a NATS server that another party operates. It is a process of its own, started from what `tavolo

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	. "tavolo/tests/systemtest"
 )
 
 // Each step begins with a filled cache. The first request after the views have applied a command must show its effect.

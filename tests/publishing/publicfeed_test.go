@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 // A public feed needs only its address: no access code and no header. A department without public groups has no such

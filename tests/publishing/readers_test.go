@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 func TestFeedsPageShowsAddressOfEmbeddedNATS(t *testing.T) {

@@ -8,14 +8,14 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/internal/program/apiclient"
-	"tavolo/internal/program/monitor"
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 func TestTokenisticDepartments(t *testing.T) {

@@ -23,17 +23,17 @@ import (
 	"tavolo/internal/everycheck"
 	"tavolo/internal/italy"
 	"tavolo/internal/paths"
-	"tavolo/internal/program/importer"
-	"tavolo/internal/program/node"
-	"tavolo/internal/program/terminal"
 	"tavolo/internal/region"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/figurefiles"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/importer"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // regionServer is a server with some generated departments, and a person who evaluates them all.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	. "tavolo/internal/systemtest"
+	. "tavolo/tests/systemtest"
 )
 
 // volatileFields are fields that differ between responses: the time and the address of the request.

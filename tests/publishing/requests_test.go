@@ -10,12 +10,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/program/node"
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/bus"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
 )
 
 // recordRequests records two meetings of a public group, and leaves the second open.

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/internal/program/terminal"
-	. "tavolo/internal/systemtest"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/terminal"
+	. "tavolo/tests/systemtest"
 )
 
 // These tests read one vote in every public source, and combine what the sources reveal.

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"tavolo/examples"
-	. "tavolo/internal/systemtest"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	. "tavolo/tests/systemtest"
 )
 
 // Published figures stay the same after later corrections and late minutes, and the list of revisions gives the cause

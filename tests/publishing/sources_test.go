@@ -11,11 +11,11 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	. "tavolo/internal/systemtest"
 	"tavolo/pkg/minutes"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/tests/systemtest"
 )
 
 const exampleWithSources = "../../examples/sources/questionario.yaml"

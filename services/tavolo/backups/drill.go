@@ -1,0 +1,176 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"tavolo/pkg/backup"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/decider"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/inventory"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/node"
+	"tavolo/services/tavolo/terminal"
+)
+
+const (
+	// DrillPrefix begins the name of the temporary folder into which a drill (a test restore) extracts a backup.
+	DrillPrefix = ".drill-"
+	// abandonedFolderAge is the age at which a test restore's temporary folder counts as left by a killed process.
+	abandonedFolderAge = 24 * time.Hour
+)
+
+// Drill tests that the backup can be restored. It extracts the backup into a temporary folder, opens every text and file
+// that its record names, starts the services on it, replays the whole event log, and removes the folder. It does not
+// start services that contact other machines. version is the program's version.
+func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string) error {
+	if err := r.drill(ctx, t, version); err != nil {
+		return explainPermission(err, r.DataBackupDir, r.KeysDir, r.DataDir)
+	}
+	return t.Say("cli/backup-never-has")
+}
+
+// drill notes the result of every drill that was not interrupted, whichever step failed.
+func (r Restore) drill(ctx context.Context, t *terminal.Terminal, version string) error {
+	startedAt := time.Now()
+	var opened inventory.Inventory
+	data, keys, err := r.selectArchives()
+	if err == nil {
+		opened, err = r.tryRestore(ctx, t, data, keys, version)
+	}
+	if ctx.Err() != nil {
+		return cmp.Or(err, ctx.Err())
+	}
+
+	if noteErr := r.noteDrill(data, backup.Drill{At: startedAt, Passed: err == nil}); noteErr != nil {
+		t.Warn("cli/drill-not-noted", "error", noteErr)
+	}
+	if err != nil {
+		return err
+	}
+
+	commitsText, workspacesText := data.countsAsText()
+	_ = t.Say("cli/drill-done", "time", terminal.Minute(data.info.TakenAt),
+		"commits", commitsText, "workspaces", workspacesText, "seconds", int(time.Since(startedAt).Seconds()+1))
+	return t.Say("cli/drill-opened", "texts", opened.Texts, "files", opened.Files)
+}
+
+func (r Restore) tryRestore(
+	ctx context.Context, t *terminal.Terminal, data, keys *archive, version string,
+) (opened inventory.Inventory, err error) {
+	if !keys.hasDecryptionKeys() {
+		return opened, decider.Refuse("backup/without-keys", "folder", r.KeysDir)
+	}
+
+	drillDir, err := createDrillFolder(r.DirOf(bus.People))
+	if err != nil {
+		return opened, err
+	}
+	defer func() { err = errors.Join(err, removeRestored(drillDir)) }()
+
+	if err := extract(data, keys, drillDir); err != nil {
+		return opened, err
+	}
+
+	options := node.Options{Dir: drillDir, Services: node.QueryServices, Version: version, Logger: terminal.ErrorLogger(t.Err)}
+	if err := options.CheckVersion(); err != nil {
+		return opened, err
+	}
+	if opened, err = inventory.Take(ctx, drillDir); err != nil {
+		return opened, err
+	}
+	excuses, err := r.readExcuses(drillDir, data, keys)
+	if err != nil {
+		return opened, err
+	}
+
+	// A refused start comes first, because it names the cause of many gaps, such as the keys of another installation.
+	if err := node.With(ctx, options, func(nc *nats.Conn) error { return apiclient.AwaitViews(ctx, nc) }); err != nil {
+		return opened, err
+	}
+
+	inAccounts, err := findAccountGaps(ctx, drillDir)
+	if err != nil {
+		return opened, err
+	}
+	return opened, excuses.check(data.info.Name, append(opened.Gaps, inAccounts...))
+}
+
+// hasStatusPage reports whether the drill runs beside an installation, and not on a machine that only tries backups.
+func (r Restore) hasStatusPage() bool {
+	return localfile.Exists(filepath.Join(r.statusDir(), datadir.KeysFolder))
+}
+
+func (r Restore) triesOwnBackups() bool {
+	own := monitor.ReadBackupFolders(r.statusDir()).DataBackupDir
+	return r.hasStatusPage() && (own == "" || resolveLinks(own) == resolveLinks(r.DataBackupDir))
+}
+
+// noteDrill stores a result beside the backup and for the checks. tested is nil if no backup could be chosen.
+func (r Restore) noteDrill(tested *archive, result backup.Drill) error {
+	if tested != nil && r.mayWriteBeside(tested) {
+		// The folder may be read-only, and then its list of backups merely lacks this drill.
+		if path, err := tested.store.NoteDrill(tested.info.Name, result); err == nil {
+			_ = localfile.InheritOwner(path, r.DataBackupDir)
+		}
+	}
+	if result.Passed {
+		return r.notePassedDrill(tested, result.At)
+	}
+
+	isOfNewest := r.Name == "" || tested != nil && tested.isNewest
+	if !isOfNewest || !r.triesOwnBackups() {
+		return nil
+	}
+	return monitor.LastFailedDrill.WriteTime(r.statusDir(), time.Now())
+}
+
+func (r Restore) notePassedDrill(tested *archive, startedAt time.Time) (err error) {
+	if !r.hasStatusPage() {
+		return nil
+	}
+
+	dir := r.statusDir()
+	if tested.isNewest && r.triesOwnBackups() {
+		err = monitor.LastFailedDrill.Remove(dir)
+	}
+	// A backup notes its own time only if it has both the event log and the keys. Where the two are backed up on
+	// different machines, only a drill shows that they fit.
+	if tested.isNewest && !localfile.Exists(filepath.Join(dir, datadir.KeysPart)) {
+		err = errors.Join(err, monitor.LastBackup.WriteTime(dir, tested.info.TakenAt))
+	}
+	return errors.Join(err, monitor.LastDrill.WriteTime(dir, startedAt))
+}
+
+// createDrillFolder first removes the folders that killed drills left behind, because they contain keys.
+func createDrillFolder(dataDir string) (string, error) {
+	parent := dataDir // the service's user can write only there
+	if _, err := os.Stat(dataDir); errors.Is(err, fs.ErrNotExist) {
+		parent = filepath.Dir(dataDir)
+	}
+
+	leftovers, err := filepath.Glob(filepath.Join(parent, DrillPrefix+"*"))
+	if err != nil {
+		return "", err
+	}
+
+	for _, dir := range leftovers {
+		if info, err := os.Stat(dir); err == nil && time.Since(info.ModTime()) > abandonedFolderAge {
+			if err := removeRestored(dir); err != nil {
+				return "", err
+			}
+		}
+	}
+
+	return os.MkdirTemp(parent, DrillPrefix)
+}

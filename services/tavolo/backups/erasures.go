@@ -1,0 +1,114 @@
+package backups
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"tavolo/internal/erased"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/datadir"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/terminal"
+)
+
+const erasureListPath = datadir.KeysFolder + "/" + erased.FileName
+
+// copyErasureList reads through and repairs the second copy of the list of erasures. It also tells the people service
+// where that copy belongs, so that the service adds each later erasure at once. An empty copy tells a restore that
+// nothing was erased.
+func (b Backup) copyErasureList(newest string) error {
+	dir, copyPath := b.DirOf(bus.People), erased.In(b.KeysDir)
+	if dir != b.statusDir() {
+		if err := monitor.NoteBackupFolders(dir, b.DataBackupDir, b.KeysDir, newest); err != nil {
+			return err
+		}
+	}
+
+	list, err := erased.Read(monitor.ErasureList(dir))
+	return errors.Join(err, list.SaveTo(copyPath), localfile.InheritOwner(copyPath, b.KeysDir))
+}
+
+// erasures is the union of every copy of the list of erasures that a restore can reach. The first start applies it.
+type erasures struct {
+	*erased.List
+	// damaged has the copies that could not be read in full.
+	damaged []string
+	// copiedAt is when the copy beside the newest keys was last known to be complete. It is zero if there is none.
+	copiedAt time.Time
+}
+
+func (s *sources) erasureLists() (paths []string) {
+	for _, dir := range s.keysDirs {
+		paths = append(paths, erased.In(dir))
+	}
+	return paths
+}
+
+// presentErasureLists returns the lists in the destination. An interrupted restore may have moved the newest one aside.
+func (r Restore) presentErasureLists() (paths []string) {
+	dir := r.DirOf(bus.People)
+	if monitor.IsTestCopy(dir) && !r.keepsTestErasures { // what a test has erased still exists in the original
+		return nil
+	}
+
+	replaced, _ := filepath.Glob(filepath.Join(dir, monitor.ReplacedPrefix+"*"))
+	for _, folder := range append(slices.DeleteFunc(replaced, monitor.IsTestCopy), dir) {
+		paths = append(paths, monitor.ErasureList(folder))
+	}
+	return paths
+}
+
+// collectErasures also saves the list in the restored folder keysDir.
+func (r Restore) collectErasures(s *sources, keysDir string) (erasures, error) {
+	e := erasures{List: &erased.List{}}
+
+	for _, path := range append(s.erasureLists(), r.presentErasureLists()...) {
+		if e.MergeFile(path) != nil {
+			e.damaged = append(e.damaged, path)
+		}
+	}
+	if info, err := os.Stat(erased.In(s.keysDir)); err == nil {
+		e.copiedAt = slices.MaxFunc([]time.Time{info.ModTime(), s.keys[0].info.TakenAt}, time.Time.Compare)
+	}
+
+	// The list only grows, so the newest backup has all of it unless the file was once lost or damaged.
+	seen := map[string]bool{}
+	for i, keys := range s.keys {
+		file, exists := keys.file(erasureListPath)
+		if !exists || seen[file.SHA256] {
+			continue
+		}
+		seen[file.SHA256] = true
+
+		content, err := keys.store.Content(file)
+		if err == nil {
+			err = e.Merge(keys.info.Name, content)
+		}
+		if err != nil && i == 0 {
+			e.damaged = append(e.damaged, keys.info.Name)
+		}
+	}
+
+	return e, e.SaveTo(erased.In(keysDir))
+}
+
+// namesAccount is true also if the account was erased in only one workspace, which deletes it unless it has another.
+func (e erasures) namesAccount(account string) bool {
+	return slices.ContainsFunc(e.People(), func(person erased.Entry) bool { return person.Account == account })
+}
+
+func (e erasures) report(t *terminal.Terminal, s *sources) {
+	for _, name := range e.damaged {
+		t.Warn("cli/restore-list-damaged", "file", name)
+	}
+
+	if e.copiedAt.IsZero() {
+		t.Warn("cli/restore-without-list", "folder", s.keysDir, "time", terminal.Minute(s.keys[0].info.TakenAt))
+	} else {
+		_ = t.Say("cli/restore-list", "folder", s.keysDir, "time", terminal.Minute(e.copiedAt))
+	}
+}

@@ -1,0 +1,139 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"tavolo/pkg/backup"
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/decider"
+	"tavolo/services/tavolo/apiclient"
+	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/terminal"
+)
+
+// A restore never overwrites anything. If the operator agrees, it stops Tavolo and moves the present data into a
+// subfolder, once the backup has proved to be whole.
+
+// entriesInTheWay returns what a data folder has besides the checkpoints, which stay to show what the backup lacks.
+func entriesInTheWay(dir string) (names []string, err error) {
+	entries, err := os.ReadDir(dir)
+	for _, entry := range entries {
+		name := entry.Name()
+		isOwnFolder := strings.HasPrefix(name, monitor.RestoringPrefix) || strings.HasPrefix(name, monitor.ReplacedPrefix)
+		if !isOwnFolder && name != datadir.CheckpointsFolder && name != "lost+found" {
+			names = append(names, name)
+		}
+	}
+	return names, err
+}
+
+func (r *Restore) prepareFolders(ctx context.Context, t *terminal.Terminal, chosen backup.List) error {
+	var occupied []string
+	for _, dir := range r.Dirs() {
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			return err
+		}
+
+		leftovers, _ := filepath.Glob(filepath.Join(dir, monitor.RestoringPrefix+"*"))
+		names, err := entriesInTheWay(dir)
+		for _, leftover := range leftovers {
+			err = errors.Join(err, removeRestored(leftover))
+		}
+		if err != nil {
+			return err
+		}
+		if len(names) > 0 {
+			occupied = append(occupied, dir)
+		}
+	}
+
+	switch {
+	case len(occupied) == 0:
+		return nil
+	case !t.CanAsk():
+		return decider.Refuse("backup/folder-not-empty", "folder", occupied[0])
+	case r.Systemctl == nil && r.runningFolder() != "":
+		return terminal.Refuse("cli/restore-still-running", "folder", r.runningFolder())
+	}
+
+	if lost := r.lostCommits(chosen); lost > 0 {
+		_ = t.Say("cli/restore-would-lose", "commits", terminal.Count("cli/n-commits", lost))
+	}
+	name := monitor.ReplacedPrefix + backup.Name(time.Now())
+	agrees, err := t.Confirm(ctx, "cli/restore-ask-replace",
+		"folder", strings.Join(occupied, ", "), "name", name, "time", terminal.Minute(chosen.TakenAt))
+	if err == nil && !agrees {
+		return terminal.Refuse("cli/restore-declined")
+	}
+
+	r.replacedFolder = name
+	return err
+}
+
+func (r Restore) runningFolder() string {
+	if i := slices.IndexFunc(r.Dirs(), apiclient.IsRunning); i >= 0 {
+		return r.Dirs()[i]
+	}
+	return ""
+}
+
+// stopService also stops a service that is not running, because systemd may be about to restart it.
+func (r Restore) stopService(ctx context.Context) error {
+	if r.Systemctl != nil {
+		command := []string{"stop", "tavolo"}
+		if len(r.Dirs()) > 1 {
+			command = append(command, "tavolo-single")
+		}
+		_ = r.Systemctl(ctx, command...) // the locks show below whether it worked
+	}
+
+	if dir := r.runningFolder(); dir != "" {
+		return terminal.Refuse("cli/restore-still-running", "folder", dir)
+	}
+	return nil
+}
+
+// makeRoom moves the present data aside. If it cannot move one entry, such as a mount point, it moves all back.
+func (r Restore) makeRoom(t *terminal.Terminal) (err error) {
+	if r.replacedFolder == "" {
+		return nil
+	}
+
+	var undo []func()
+	defer func() {
+		if err != nil {
+			for _, step := range slices.Backward(undo) {
+				step()
+			}
+		}
+	}()
+
+	for _, dir := range r.Dirs() {
+		names, err := entriesInTheWay(dir)
+		aside := filepath.Join(dir, r.replacedFolder)
+		if err = errors.Join(err, os.Mkdir(aside, 0o700), localfile.InheritOwner(aside, dir)); err != nil {
+			return err
+		}
+		undo = append(undo, func() { _ = os.Remove(aside) })
+
+		for _, name := range names {
+			from, to := filepath.Join(dir, name), filepath.Join(aside, name)
+			if err := os.Rename(from, to); err != nil {
+				return terminal.Refuse("cli/restore-cannot-move", "file", from, "reason", terminal.FileErrorReason(err))
+			}
+			undo = append(undo, func() { _ = os.Rename(to, from) })
+		}
+	}
+
+	for _, dir := range r.Dirs() {
+		_ = t.Say("cli/restore-replaced", "folder", filepath.Join(dir, r.replacedFolder))
+	}
+	return nil
+}

@@ -1,0 +1,419 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"tavolo/internal/region"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/documents"
+	"tavolo/pkg/releases"
+	"tavolo/pkg/vault"
+	"tavolo/services/ballots"
+	"tavolo/services/clerk"
+	"tavolo/services/feeds"
+	"tavolo/services/gateway"
+	"tavolo/services/gateway/web"
+	"tavolo/services/ledger"
+	"tavolo/services/people"
+	"tavolo/services/tavolo/docreader"
+	"tavolo/services/tavolo/importer"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/natsconfig"
+	"tavolo/services/views"
+)
+
+const (
+	// kekCheckInterval is how often a node checks whether the key-encryption key is due for rotation.
+	kekCheckInterval = time.Hour
+	// stopTimeout limits how long shutdown waits for open connections, or for the release of the leader's lease.
+	stopTimeout = 5 * time.Second
+)
+
+// startServices starts the configured services in dependency order. It runs the start-up checks of the event log and
+// the keys right after the service that lastBeforeChecks names.
+func (n *Node) startServices(ctx context.Context) error {
+	order := []string{bus.People, bus.Ledger, bus.Views, bus.Ballots, bus.Clerk, bus.Feeds, bus.Gateway}
+	lastBeforeChecks := bus.People // once this service runs, the key store is open and nothing writes to the log yet
+	if n.tookOver() {
+		// The checks wait for every workspace's log. After a failover, run them later, so that voting resumes first.
+		// That is safe, because this machine has a complete copy of the former leader's keys.
+		order = []string{bus.People, bus.Ballots, bus.Views, bus.Clerk, bus.Feeds} // a standby has no ledger or gateway
+		lastBeforeChecks = bus.Views
+	}
+
+	for _, serviceName := range order {
+		if serviceName == bus.Views {
+			if err := n.repeatWithdrawals(ctx); err != nil {
+				return err
+			}
+		}
+
+		if n.options.runs(serviceName) {
+			if err := n.startService(ctx, serviceName); err != nil {
+				return fmt.Errorf("%s: %w", serviceName, err)
+			}
+		}
+
+		if serviceName == lastBeforeChecks && !n.options.Temporary {
+			if err := n.checkStoredData(ctx); err != nil {
+				return err
+			}
+		}
+
+		if serviceName == bus.Ledger && n.signer != nil { // signing may first append to the log, which needs the ledger
+			if err := n.signCheckpoints(ctx); err != nil {
+				return err
+			}
+		}
+	}
+
+	return nil
+}
+
+func (n *Node) startService(ctx context.Context, service string) error {
+	o := n.options
+	lacksBallotBoxPassword := !o.embedsNATS() && o.Secrets[bus.Box] == ""
+	if service == bus.Ballots && lacksBallotBoxPassword {
+		o.Logger.Info("serve: secret voting is disabled because the NATS secrets file has no password for the ballot box; " +
+			"run tavolo nats-config")
+		return nil
+	}
+
+	nc, err := n.Dial(service)
+	if err != nil {
+		return err
+	}
+
+	if n.leadership != nil {
+		bus.Guard(nc, n.leadership.leader.Check) // rejects requests once the standby machine may have taken over
+	}
+
+	switch service {
+	case bus.People:
+		return n.startPeople(ctx, nc)
+	case bus.Ledger:
+		return n.startLedger(nc)
+	case bus.Views:
+		return n.startViews(ctx, nc)
+	case bus.Ballots:
+		return n.startBallots(ctx, nc)
+	case bus.Clerk:
+		return n.startClerk(ctx, nc)
+	case bus.Feeds:
+		return n.startFeeds(ctx, nc)
+	default:
+		return n.startGateway(nc)
+	}
+}
+
+func (n *Node) startPeople(ctx context.Context, nc *nats.Conn) error {
+	erasureReaderFunc, err := n.newErasureReader(ctx)
+	if err != nil {
+		return err
+	}
+
+	o := n.options
+	clock, _ := o.safeClock() // the error is only for the ledger, which uses it to reject writes
+	n.people, err = people.Start(people.Options{
+		Conn: nc, Dir: o.path(datadir.KeysFolder), Logger: o.Logger, Now: clock, Mirror: n.mirror(),
+		PublicURL: cmp.Or(o.PublicURL, "http://"+o.Listen), Mail: o.Mail, Login: o.Login,
+		Loopback: o.AllowLoopback, NewsInterval: o.NoticeCheckInterval, ErasureListCopy: o.ErasureListCopy,
+		RecordedErasures: erasureReaderFunc, OutboundProxy: o.OutboundProxy, Hold: o.Hold,
+		KeysBackupDir: func() string { return monitor.ErasureCopyDir(o.Dir) },
+	})
+	if err != nil {
+		return err
+	}
+	n.onClose(n.people.Stop)
+
+	if n.leadership != nil {
+		return n.serveStandbyState(nc)
+	}
+
+	return nil
+}
+
+// The ledger rejects writes while the disk is nearly full or a clock jump is unconfirmed.
+func (n *Node) startLedger(nc *nats.Conn) error {
+	o := n.options
+	if !o.embedsNATS() {
+		if err := bus.CheckServer(nc); err != nil {
+			return err
+		}
+	}
+
+	checkWritable := n.diskCheck()
+	if _, clockJumpErr := o.safeClock(); clockJumpErr != nil {
+		checkWritable = func() error { return clockJumpErr }
+	}
+
+	service, err := ledger.Start(ledger.Options{
+		Conn: nc, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Replicas: o.replicas(),
+		CheckDiskSpace: checkWritable,
+	})
+	if err != nil {
+		return err
+	}
+
+	n.stopOnClose(service.Stop)
+	return nil
+}
+
+func (n *Node) startViews(ctx context.Context, nc *nats.Conn) error {
+	if prepared := n.leadership; prepared != nil {
+		n.onClose(prepared.views.Stop)
+		bus.Guard(prepared.viewsConn, prepared.lease.Valid) // rejects queries once the leader's lease is lost
+		return prepared.views.Serve(ctx)
+	}
+
+	logReaderConn, err := n.Dial(bus.Reader)
+	if err != nil {
+		return err
+	}
+
+	service, err := views.Start(ctx, n.options.viewsOptions(nc, logReaderConn))
+	if err != nil {
+		return err
+	}
+
+	n.onClose(service.Stop)
+	return nil
+}
+
+func (o Options) viewsOptions(conn, logReaderConn *nats.Conn) views.Options {
+	options := views.Options{
+		Conn: conn, Reader: logReaderConn, Dir: o.path("views"), Clock: o.Clock, Version: o.Version, Logger: o.Logger,
+		Partitions: o.Partitions, StatisticsDir: o.path(datadir.FiguresFolder),
+	}
+	if isServer := o.Listen != ""; isServer {
+		options.Fetcher = &region.Fetcher{
+			AllowLoopback: o.AllowLoopback, Allowed: o.Receivers, Proxy: o.OutboundProxy, Hold: o.Hold,
+		}
+	}
+	return options
+}
+
+// startBallots starts the ballots service, which handles secret votes. The ballots and people services share a
+// key-encryption key (KEK). If both run in this process, startBallots also schedules the rotation of that key.
+func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
+	o := n.options
+	ballotBoxConn, err := n.Dial(bus.Box)
+	if err != nil {
+		return err
+	}
+
+	var kek *vault.KEK
+	if n.people != nil {
+		kek = n.people.KEK()
+	} else if kek, err = people.ReadKEK(o.path(datadir.KeysFolder)); err != nil {
+		return err
+	}
+
+	service, err := ballots.Start(ctx, ballots.Options{
+		Conn: nc, BallotsConn: ballotBoxConn,
+		Dir: o.path(datadir.BallotsFolder), AnswersDir: o.path(datadir.AnswersFolder),
+		KEK: kek, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Blind: o.BlindVotes,
+		Replicas: o.replicas(), Mirror: n.mirror(), TakenOver: n.tookOver(),
+	})
+	if err != nil {
+		return err
+	}
+	n.onClose(service.Stop)
+
+	if n.people != nil && !o.Temporary {
+		n.runPeriodically(kekCheckInterval, func() {
+			if err := n.people.RotateKEK(context.WithoutCancel(ctx), service.Rewrap); err != nil {
+				o.Logger.Warn("serve: failed to rotate the key-encryption key; retrying in an hour", "error", err)
+			}
+		})
+	}
+
+	return nil
+}
+
+func (n *Node) startClerk(ctx context.Context, nc *nats.Conn) error {
+	o := n.options
+	scheduler, err := clerk.Start(ctx, clerk.Options{
+		Conn: nc, Clock: o.Clock, Logger: o.Logger, Replicas: o.replicas(), FirstIdleCheck: o.FirstIdleCheck,
+	})
+	if err != nil {
+		return err
+	}
+
+	n.stopOnClose(scheduler.Stop)
+	return nil
+}
+
+func (n *Node) startFeeds(ctx context.Context, nc *nats.Conn) (err error) {
+	o := n.options
+	feedOptions := feeds.Options{
+		Conn: nc, IssuerSeed: n.issuerSeed, Dir: o.path("feeds"), PublicURL: o.PublicURL, Version: o.Version,
+		Loopback: o.AllowLoopback, AllowedInternalAddrs: o.Receivers,
+		Clock: o.Clock, Logger: o.Logger, Mirror: n.mirror(), SummaryInterval: o.NoticeCheckInterval,
+		LocalURL: "http://" + o.Listen, Hold: o.Hold,
+	}
+	if n.people != nil {
+		feedOptions.Erased = n.people.Erased()
+	}
+	if o.RetryImmediately {
+		feedOptions.Retry = func(int) time.Duration { return time.Millisecond }
+	}
+
+	if n.issuerSeed != "" {
+		if feedOptions.ExternalConn, err = n.dialFeedPublisher(); err != nil {
+			return err
+		}
+	}
+
+	service, err := feeds.Start(ctx, feedOptions)
+	if err != nil {
+		return err
+	}
+
+	n.onClose(service.Stop)
+	return nil
+}
+
+func (n *Node) dialFeedPublisher() (*nats.Conn, error) {
+	o := n.options
+	if o.NATSReaders == "" {
+		return n.Dial(bus.Herald)
+	}
+
+	nc, err := bus.DialCluster(o.NATSReaders, bus.Herald, o.Secrets[bus.Herald], o.Secrets[bus.CA])
+	if err == nil {
+		n.conns = append(n.conns, nc)
+	}
+
+	return nc, err
+}
+
+func (o Options) baseGatewayOptions() gateway.Options {
+	return gateway.Options{
+		Version: o.Version, Logger: o.Logger, MaxPages: o.MaxPages, BlindVotes: o.BlindVotes, Limits: o.Limits,
+		Listen: o.Listen, PublicURL: o.PublicURL, TrustedProxies: o.Proxies, TLSCert: o.TLSCert, TLSKey: o.TLSKey,
+		Web: web.Handler(), Style: web.Style(), ClientVersion: web.Script(), Sentence: catalogue.Sentence,
+	}
+}
+
+func (n *Node) startGateway(nc *nats.Conn) (err error) {
+	o := n.options
+	gatewayOptions := o.baseGatewayOptions()
+	gatewayOptions.Conn = nc
+	gatewayOptions.ExtractMinutes = docreader.Read
+	gatewayOptions.Import = importer.Importer{Conn: nc}.ImportUpload
+
+	if gatewayOptions.OperatorToken, err = o.token(datadir.OperatorTokenFile, natsconfig.OperatorToken); err != nil {
+		return err
+	}
+	if gatewayOptions.MetricsToken, err = o.token(datadir.MetricsTokenFile, natsconfig.MetricsToken); err != nil {
+		return err
+	}
+	if gatewayOptions.ReadersURL, err = feedReadersURL(o, n.Server); err != nil {
+		return err
+	}
+	if gatewayOptions.PublishedCounts, err = n.openDisclosureStore(); err != nil {
+		return err
+	}
+
+	gatewayOptions.Documents = documents.Open(o.path(datadir.FilesFolder), n.diskCheck())
+	if err := n.startMonitor(gatewayOptions.MetricsToken); err != nil {
+		return err
+	}
+	gatewayOptions.Health, gatewayOptions.Probe = n.monitor.State, n.monitor.Probe
+	if n.monitor.Cluster != nil {
+		gatewayOptions.ReachesMajority = n.monitor.ReachesCluster
+	}
+	if n.disk != nil {
+		gatewayOptions.Warn = n.disk.CheckLow
+	}
+	if n.signer != nil {
+		gatewayOptions.Checkpoint = n.signer.ProveCurrent
+		gatewayOptions.WriteCommitHashes = n.signer.WriteHistory
+		gatewayOptions.SigningKey = n.signer.Key()
+	}
+
+	o.closeDatePage() // after a clock jump, a temporary "confirm the date" page may still occupy the port
+	if n.Gateway, err = gateway.Start(gatewayOptions); err != nil {
+		return err
+	}
+
+	n.onClose(n.stopGateway)
+	return nil
+}
+
+func (n *Node) stopGateway() error {
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+
+	err := n.Gateway.Stop(ctx)
+	if errors.Is(err, context.DeadlineExceeded) { // a client kept a connection open, perhaps without any request
+		n.options.Logger.Warn("gateway: shutdown timed out; the remaining client connections were closed")
+		return nil
+	}
+
+	return err
+}
+
+// diskCheck returns a function that fails when the disk is nearly full, or the files of the record are gone. It returns
+// nil if this node does not watch a disk.
+func (n *Node) diskCheck() func() error {
+	if n.disk == nil {
+		return nil
+	}
+	return func() error { return cmp.Or(n.logFiles.check(), n.disk.Check()) }
+}
+
+// openDisclosureStore opens the store for statistical disclosure control, which records the counts of people that were
+// already published. It returns nil with an external NATS server, because the gateways then share no data folder.
+// Exports then omit all counts of people.
+func (n *Node) openDisclosureStore() (*releases.Store, error) {
+	if !n.options.embedsNATS() {
+		n.options.Logger.Info(
+			"gateway: exports omit counts of people, because disclosure control is unavailable with an external NATS server")
+		return nil, nil
+	}
+
+	disclosureStore, err := releases.Open(n.options.Dir)
+	if err != nil {
+		return nil, err
+	}
+
+	n.onClose(disclosureStore.Close)
+	return disclosureStore, nil
+}
+
+func feedReadersURL(o Options, server *bus.Server) (string, error) {
+	if o.FeedsNATSURL != "" {
+		return o.FeedsNATSURL, nil
+	}
+	if o.FeedsNATS == "" || server == nil {
+		return "", nil
+	}
+
+	address, err := url.Parse(server.URL()) // has the actual port, even if port 0 was configured
+	if err != nil {
+		return "", err
+	}
+
+	host, _, err := net.SplitHostPort(o.FeedsNATS)
+	if err != nil {
+		return "", err
+	}
+	if net.ParseIP(host).IsUnspecified() {
+		host = "" // the server listens on all interfaces, so the gateway inserts the host name
+	}
+
+	address.Host = net.JoinHostPort(host, address.Port())
+	return address.String(), nil
+}

@@ -1,0 +1,189 @@
+package printer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/territory"
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/files"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/report"
+	"tavolo/services/tavolo/terminal"
+)
+
+// SummaryPagePrinter prints the first page of the participation report as plain text.
+type SummaryPagePrinter struct {
+	Queries report.TerritoryQueries
+	// WithoutServer omits the link to the whole report.
+	WithoutServer bool
+	Server        string
+	Workspace     string // empty means all workspaces that the caller may read
+	Period        *apiv1.EvidencePeriod
+	// From and To limit the report's period. Events that happened after AsOf or were recorded after KnownAt are
+	// ignored. All four repeat the times in Period, formatted for the link to the full report. Each may be empty.
+	From, To, AsOf, KnownAt string
+}
+
+// Print prints the report's summary page, followed by the URL of the full report.
+func (p SummaryPagePrinter) Print(ctx context.Context, w io.Writer) error {
+	overview, err := p.Queries.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{Workspace: p.Workspace, Period: p.Period})
+	if err != nil {
+		return err
+	}
+
+	// Pin the remaining queries to the instant of this response. They need not wait for the read models to catch up.
+	p.Period.AsOf, p.Period.CaughtUp = overview.AsOf, false
+
+	var page doc.Document
+	path := "/report"
+	hasOtherServers := len(overview.Received) > 0 || overview.ReceivedLeftOut > 0
+	if p.Workspace != "" || len(overview.Rows) == 1 && !hasOtherServers && len(p.Period.Regions) == 0 {
+		input := report.Input{
+			From: p.From, To: p.To, Who: overview.Who, Rules: overview.Rules, AsOf: overview.AsOf, KnownAt: overview.KnownAt,
+			Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
+		}
+		if len(overview.Rows) > 0 {
+			input.OverallRoles = overview.Rows[0]
+		}
+		workspace := cmp.Or(p.Workspace, input.OverallRoles.GetKey())
+		path = "/w/" + url.PathEscape(workspace) + path
+		page, err = p.departmentPage(ctx, workspace, input)
+	} else {
+		var input report.TerritoryInput
+		if input, err = p.territoryInput(ctx); err == nil {
+			page = report.TerritoryFirstPage(doc.Locale(terminal.Language()), input)
+		}
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := doc.Text(w, page); err != nil || p.WithoutServer {
+		return err
+	}
+
+	address := strings.TrimRight(p.Server, "/") + path + p.queryString()
+	_, err = fmt.Fprintf(w, "\n%s\n", terminal.Sentence("report/full", "address", address))
+	return err
+}
+
+func (p SummaryPagePrinter) departmentPage(
+	ctx context.Context, workspace string, input report.Input,
+) (page doc.Document, err error) {
+	period := p.Period
+	input.MainResults, err = p.Queries.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
+	if err != nil {
+		return page, err
+	}
+
+	regionAsOf := export.PlacedAt(period, period.AsOf.AsTime())
+	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{AsOf: regionAsOf, KnownAt: period.KnownAt})
+	if err != nil {
+		return page, err
+	}
+
+	input.Workspace = &apiv1.WorkspaceView{Id: workspace, Name: workspace}
+	for _, view := range list.Workspaces {
+		if view.Id == workspace {
+			input.Workspace = view
+		}
+	}
+
+	return report.DepartmentFirstPage(doc.Locale(terminal.Language()), input), nil
+}
+
+func (p SummaryPagePrinter) territoryInput(ctx context.Context) (input report.TerritoryInput, err error) {
+	input = report.TerritoryInput{Name: territoryName(p.Period.Regions), Input: report.Input{
+		From: p.From, To: p.To, Who: cmp.Or(p.Period.Who, evidence.Strict), Query: p.queryString(),
+		Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
+	}}
+	if regions := p.Period.Regions; len(regions) == 1 {
+		region, _ := territory.Find(regions[0])
+		input.Place = "region/" + region.Code
+	}
+
+	if err := input.Load(ctx, p.Queries); err != nil {
+		return input, err
+	}
+
+	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
+		OtherMachines: true, AsOf: export.PlacedAt(p.Period, input.AsOf.AsTime()), KnownAt: p.Period.KnownAt,
+	})
+	input.Departments = list.GetWorkspaces()
+	return input, err
+}
+
+// WriteTerritory writes the whole report of the selected territory, without links, in one of doc.Formats.
+func (p SummaryPagePrinter) WriteTerritory(ctx context.Context, w io.Writer, format doc.Format) error {
+	input, err := p.territoryInput(ctx)
+	if err != nil {
+		return err
+	}
+
+	locale := doc.Locale(terminal.Language())
+	return format.Write(w, locale, report.Territory(locale, input).WithoutLinks())
+}
+
+func territoryName(regions []string) string {
+	placeName := func(code, fallback string) string {
+		place, found := files.TerritoryByCode(code)
+		switch {
+		case !found:
+			return fallback
+		case terminal.Language() == catalogue.English:
+			return place.En
+		}
+		return place.It
+	}
+
+	if len(regions) == 0 {
+		return placeName("", "")
+	}
+
+	var names []string
+	for _, name := range regions {
+		region, _ := territory.Find(name)
+		names = append(names, placeName("region/"+region.Code, name))
+	}
+
+	return strings.Join(names, ", ")
+}
+
+func (p SummaryPagePrinter) queryString() string {
+	values := url.Values{}
+	for name, value := range map[string]string{"from": p.From, "to": p.To, "asOf": p.AsOf, "knownAt": p.KnownAt} {
+		if value != "" {
+			values.Set(name, value)
+		}
+	}
+
+	// A link with both asOf and knownAt must always show the same numbers. If it names no calculation method, the
+	// server uses the method of an older release. So name the current method.
+	if p.AsOf != "" && p.KnownAt != "" {
+		values.Set("figures", files.CurrentMethodVersion)
+	}
+	if regions := p.Period.Regions; len(regions) == 1 && p.Workspace == "" {
+		if region, found := territory.Find(regions[0]); found {
+			values.Set("place", "region/"+region.Code)
+		}
+	}
+	if p.Period.Origin != apiv1.Origin_ORIGIN_UNSPECIFIED {
+		values.Set("origin", p.Period.Origin.String())
+	}
+	if p.Period.Who == evidence.Broad {
+		values.Set("who", evidence.Broad)
+	}
+
+	if len(values) == 0 {
+		return ""
+	}
+	return "?" + values.Encode()
+}

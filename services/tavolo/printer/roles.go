@@ -1,0 +1,189 @@
+package printer
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"math/big"
+	"slices"
+	"strings"
+	"time"
+
+	"tavolo/internal/italy"
+	"tavolo/internal/outcometext"
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/role"
+	"tavolo/pkg/minutes"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/tavolo/terminal"
+)
+
+// maxFractionLength is the longest voting power, in characters, that a table shows as an exact fraction. Longer ones
+// are shown as percentages, because in a large group a fraction can have hundreds of digits.
+const maxFractionLength = 24
+
+// Roles writes the role (decisive, consultative or none) that each person and group had in each decision. format is
+// "table", "json" or "csv".
+func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
+	output := minutes.AnswerOf(list)
+	switch format {
+	case "json":
+		return output.WriteJSON(w)
+	case "csv":
+		return output.WriteCSV(w)
+	}
+
+	var usedReasons []string
+	for i, decision := range output.Decisions {
+		if i > 0 {
+			_, _ = fmt.Fprintln(w)
+		}
+
+		printDecisionHeading(w, list.Decisions[i], decision.ClosedAt)
+		if statedOutcome := decision.StatedOutcome; statedOutcome != "" && statedOutcome != decision.Outcome {
+			printSentence(w, "cli/stated-otherwise", "outcome", terminal.Sentence("outcome/"+string(statedOutcome)))
+		}
+
+		table := terminal.NewTable(w)
+		for _, row := range decision.Roles {
+			rule := fmt.Sprintf("R%d %s", row.Rule, row.Reason)
+			printRow(table, "  "+row.Who, roleLabel(row.Role), rule, shortenPower(row.Power), strings.Join(row.Flags, " "))
+			if !slices.Contains(usedReasons, row.Reason) {
+				usedReasons = append(usedReasons, row.Reason)
+			}
+		}
+		if err := table.Flush(); err != nil {
+			return err
+		}
+	}
+
+	if err := printReasons(w, usedReasons); err != nil {
+		return err
+	}
+	if len(output.Decisions) == 0 {
+		printSentence(w, "cli/no-decisions")
+	}
+
+	footer := output.Rules + ", " + output.AsOf.Format(time.RFC3339)
+	if output.KnownAt != nil {
+		footer += ", " + terminal.Sentence("cli/known-at", "when", output.KnownAt.Format(time.RFC3339))
+	}
+
+	_, err := fmt.Fprintf(w, "\n%s\n", footer)
+	return err
+}
+
+func printDecisionHeading(w io.Writer, decision *apiv1.DecisionRoles, closedAt time.Time) {
+	question := typed.Isolate(feedv1.Wording(decision))
+	_, _ = fmt.Fprintf(w, "%s  %s\n", DecisionID(decision), question)
+
+	summary := cmp.Or(decision.Summary, &feedv1.Summary{State: feedv1.State(decision)})
+	words := outcometext.Of(terminal.Language(), summary, outcometext.Names{})
+	result := words.Label
+	if choice := choiceText(decision); choice != "" && words.Whose == "" {
+		result = choice
+	} else if choice != "" {
+		result = choice + " – " + words.Label
+	}
+
+	_, _ = fmt.Fprintf(w, "%s, %s\n", result, italy.Day(closedAt))
+	if sentences := words.Sentences(); sentences != "" {
+		printRow(w, typed.Isolate(sentences))
+	}
+}
+
+// DecisionID returns the full id of a decision.
+func DecisionID(decision *apiv1.DecisionRoles) string {
+	return decision.Initiative + ":" + decision.Session + ":" + decision.Id
+}
+
+// choiceText returns "" for a yes-or-no question.
+func choiceText(decision *apiv1.DecisionRoles) string {
+	joinTitles := func(ids, titles []string) string {
+		names := apiv1.Titles(ids, titles)
+		for i, name := range names {
+			names[i] = typed.Isolate(name)
+		}
+		return strings.Join(names, ", ")
+	}
+
+	switch {
+	case len(decision.Winners) > 0:
+		return terminal.Sentence("cli/chosen", "what", joinTitles(decision.Winners, decision.WinnerTitles))
+	case len(decision.Tied) > 0:
+		return terminal.Sentence("cli/chosen-level", "what", joinTitles(decision.Tied, decision.TiedTitles))
+	case decision.Options > 0 && decision.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
+		return terminal.Sentence("cli/chosen-nothing")
+	}
+
+	return ""
+}
+
+func shortenPower(fraction string) string {
+	if power, ok := new(big.Rat).SetString(fraction); ok && len(fraction) > maxFractionLength {
+		return percent(power)
+	}
+	return cmp.Or(fraction, "-")
+}
+
+func printReasons(w io.Writer, reasons []string) error {
+	if len(reasons) == 0 {
+		return nil
+	}
+
+	_, _ = fmt.Fprintln(w)
+	table := terminal.NewTable(w)
+	for _, reason := range reasons {
+		printRow(table, reason, terminal.Sentence("reason/"+reason))
+	}
+
+	return table.Flush()
+}
+
+// RoleSummary writes the median role of service users over many decisions. format is "table" or "json".
+func RoleSummary(w io.Writer, format string, response *apiv1.SummariseRolesResponse) error {
+	switch format {
+	case "json":
+		return WriteMessage(w, response)
+	case "csv":
+		return terminal.Refuse("cli/roles-summary-not-csv")
+	}
+
+	labelOrDash := func(code string) string {
+		if code == "" {
+			return "-"
+		}
+		return roleLabel(code)
+	}
+
+	table := terminal.NewTable(w)
+	for _, row := range response.Summaries {
+		decisionsPerRole := formatDistribution(row.Distribution, "decisive", "consultative", "none")
+		excluded := terminal.Text("cli/roles-excluded", "n", sum(row.Excluded))
+		roleRange := terminal.Text("cli/roles-range", "best", labelOrDash(row.Best), "worst", labelOrDash(row.Worst))
+		printRow(table, row.Who, roleLabel(row.Role), fmt.Sprint("n=", row.Included), decisionsPerRole, excluded, roleRange)
+	}
+
+	return table.Flush()
+}
+
+// Rules prints the rules that determine a role, in the order in which they are tried. The first matching rule wins.
+func Rules(w io.Writer, lang string) error {
+	sentence := func(key string, args ...string) string { return catalogue.CommandLine.Say(lang, key, args...) }
+	_, _ = fmt.Fprintln(w, sentence("rules/intro", "version", role.Version))
+
+	table := terminal.NewTable(w)
+	for _, rule := range role.Rules {
+		id := fmt.Sprintf("R%d", rule.ID)
+		for _, result := range rule.Gives {
+			reason := string(result.Reason)
+			printRow(table, id, sentence("role/"+string(result.Role)), reason, sentence("reason/"+reason))
+			id = ""
+		}
+	}
+
+	return table.Flush()
+}

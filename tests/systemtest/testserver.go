@@ -1,0 +1,198 @@
+package systemtest
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"net/http"
+	"net/http/cookiejar"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/uuid"
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/bus"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/tavolo/benchhost"
+	"tavolo/services/tavolo/importer"
+	"tavolo/services/tavolo/monitor"
+	"tavolo/services/tavolo/node"
+)
+
+// TestServer is a running server and its log output.
+type TestServer struct {
+	T    *testing.T
+	Node *node.Node
+	Dir  string
+	Log  *LogBuffer
+}
+
+func StartTestServer(t *testing.T, dir string) *TestServer {
+	t.Helper()
+	server := &TestServer{T: t, Dir: dir, Log: &LogBuffer{}}
+
+	var err error
+	if server.Node, err = StartNode(t.Context(), node.Options{
+		Dir: dir, Services: node.AllServices, Listen: "127.0.0.1:0", Temporary: true,
+		Logger: slog.New(slog.NewJSONHandler(server.Log, nil)),
+	}); err != nil {
+		t.Fatal(err)
+	}
+
+	t.Cleanup(server.Close)
+
+	return server
+}
+
+func (srv *TestServer) Close() {
+	if err := srv.Node.Close(); err != nil {
+		srv.T.Error(err)
+	}
+}
+
+func (srv *TestServer) URL() string { return "http://" + srv.Node.Gateway.Addr() }
+
+// Operator returns a device with the operator's token.
+func (srv *TestServer) Operator() *Browser {
+	return &Browser{Server: srv, Client: OperatorClient(srv.T, srv.Dir)}
+}
+
+// Browser is the device of one person: it stores cookies, and sends the origin of the page.
+type Browser struct {
+	Server *TestServer
+	Client *http.Client
+}
+
+func (srv *TestServer) Browser() *Browser {
+	jar, err := cookiejar.New(nil)
+	if err != nil {
+		srv.T.Fatal(err)
+	}
+	return &Browser{Server: srv, Client: &http.Client{Jar: jar}}
+}
+
+// Call calls a method of the API. code is the error code of a refusal, or empty.
+func (b *Browser) Call(request, response proto.Message) (code string) {
+	b.Server.T.Helper()
+	code, err := TryCall(b.Client, b.Server.URL(), request, response)
+	if err != nil {
+		b.Server.T.Fatalf("call with %T: %v", request, err)
+	}
+	return code
+}
+
+// MustCallAs is Browser.Call for requests that must succeed.
+func MustCallAs[A any, PA interface {
+	*A
+	proto.Message
+}](b *Browser, request proto.Message) PA {
+	b.Server.T.Helper()
+	response := PA(new(A))
+	if code := b.Call(request, response); code != "" {
+		b.Server.T.Fatalf("%T was refused with %s, want success", request, code)
+	}
+	return response
+}
+
+const (
+	DSM   = "dsm-esempio"
+	Orari = "csm-orari"
+)
+
+func NewID() string { return uuid.Must(uuid.NewV7()).String() }
+
+// InviteFirst creates the invitation of the first facilitator, as serve does.
+func (srv *TestServer) InviteFirst() (secret string) {
+	srv.T.Helper()
+	nc, err := srv.Node.Dial(bus.Operator)
+	if err != nil {
+		srv.T.Fatal(err)
+	}
+
+	secret, hash := rpc.NewInvitation()
+	response, err := bus.Call(srv.T.Context(), nc, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: hash})
+	if err != nil || !response.Needed {
+		srv.T.Fatalf("first invitation = %v, %v; want it to be needed", response, err)
+	}
+
+	return secret
+}
+
+// StartWithExample returns a server with the example minutes, and the browser of its first facilitator, Giulia.
+func StartWithExample(t *testing.T) (*TestServer, *Browser) {
+	t.Helper()
+	server := StartTestServer(t, filepath.Join(t.TempDir(), "data"))
+	RecordExamples(t, server.Node)
+
+	giulia := server.Browser()
+	MustCallAs[apiv1.MeView](giulia, &apiv1.EnterRequest{
+		Secret: server.InviteFirst(), Name: "Giulia", Id: NewID(),
+	})
+
+	return server, giulia
+}
+
+func (b *Browser) Invite(grant apiv1.Grant) *apiv1.InvitationMade {
+	b.Server.T.Helper()
+	return MustCallAs[apiv1.InvitationMade](b, &apiv1.InviteRequest{Workspace: DSM, Initiative: Orari, Grant: grant})
+}
+
+func (b *Browser) Enter(secret, name string) *apiv1.MeView {
+	b.Server.T.Helper()
+	return MustCallAs[apiv1.MeView](b, &apiv1.EnterRequest{Secret: secret, Name: name, Constituency: "user", Id: NewID()})
+}
+
+func (b *Browser) Initiative() *apiv1.InitiativeView {
+	b.Server.T.Helper()
+	return MustCallAs[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: Orari})
+}
+
+// FindParticipant returns a participant of the view, or an empty one.
+func FindParticipant(view *apiv1.InitiativeView, participant string) *apiv1.ParticipantView {
+	for _, p := range view.Participants {
+		if p.Participant == participant {
+			return p
+		}
+	}
+	return &apiv1.ParticipantView{}
+}
+
+// AwaitView waits until the views show a change. It has to poll, because entering returns no sequence.
+func AwaitView(t *testing.T, b *Browser, what string, condition func(*apiv1.InitiativeView) bool) {
+	t.Helper()
+	for range 1000 {
+		view := b.Initiative()
+		if condition(view) {
+			return
+		}
+		MustCallAs[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{
+			Workspace: DSM, Initiative: Orari, AtLeastSequence: view.Sequence,
+		})
+	}
+
+	t.Fatalf("the views never showed %s", what)
+}
+
+// RecordExamples records the example minutes, as `tavolo serve --demo` does.
+func RecordExamples(t *testing.T, n *node.Node) {
+	t.Helper()
+	if err := (benchhost.Node{Node: n}).RecordExamples(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Version is the version of servers that run inside a test.
+const Version = "0.0.0-test"
+
+// StartNode starts services in the test's process. On a folder that the built program has used, they take its version,
+// because an older one would refuse to start.
+func StartNode(ctx context.Context, options node.Options) (*node.Node, error) {
+	options.Version = cmp.Or(monitor.ReadVersion(options.Dir).Release, Version)
+	return node.Start(ctx, options)
+}
+
+var ClearText = importer.ClearText
