@@ -70,7 +70,7 @@ var allowedImports = []struct {
 	{"tavolo/tests/systemtest", sharedAnd("tavolo/services/", "tavolo/examples"), "it starts the whole program for tests"},
 	{"tavolo/tests/", nil, "tests only"},
 	{
-		"tavolo/services/tavolo/bench",
+		"tavolo/services/tavolo/bench/",
 		sharedAnd("tavolo/examples", "tavolo/services/gateway", "tavolo/services/views"),
 		"the program starts what is measured and hands it over",
 	},
