@@ -2,7 +2,9 @@ version: "3"
 
 # Every command that a person or CI runs. `go tool -modfile=deploy/tools.mod task` lists them.
 vars:
-  TASK: go tool -modfile=deploy/tools.mod task
+  # The running program itself: with the flags below, `go tool` would compile it a second time.
+  TASK: "{{shellQuote .TASK_EXE}}"
+  TESTALL: TESTALL_TASK={{.TASK}} go run ./deploy/testall
   BUF: npx --yes --package=@bufbuild/buf@1.75.0 buf
   NFPM: go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.43.0
   GO_BUILD: go build $REBUILD -trimpath -ldflags="-s -w"
@@ -47,9 +49,9 @@ tasks:
     generates: [tavolo]
 
   test:
-    desc: Everything that must hold before a change lands.
+    desc: The tests of the client, of the screens in a browser, and of the Go code.
     deps: [build, test-programs]
-    cmds: [go run ./deploy/testall]
+    cmds: ["{{.TESTALL}}"]
 
   test-long:
     desc: The same tests with every variant, language and random draw. Run it before a release.
@@ -62,8 +64,8 @@ tasks:
     cmds: [deploy/test-programs.sh]
 
   changed:
-    desc: The quick tests beside the files that changed since the last commit. It names what it leaves for `task test`.
-    cmds: [go run ./deploy/testall changed]
+    desc: The quick tests beside the files that changed since the last commit. It names what it leaves out.
+    cmds: ["{{.TESTALL}} changed"]
 
   go-tests:
     desc: Every Go test, and the slowest of them.
@@ -79,14 +81,14 @@ tasks:
       - go tool -modfile=deploy/tools.mod gotestsum tool slowest --num=12 --jsonfile {{.EVENTS}}
 
   e2e:
-    desc: The web client, its types, and its screens in a real browser (Chromium).
+    desc: The web client, and its screens in a real browser (Chromium).
     cmds: [{task: client-tests}, {task: browser-tests}]
 
   client-tests:
-    desc: The types and unit tests of the web client.
+    desc: The unit tests of the web client.
     deps: [client]
     dir: services/gateway/web
-    cmds: [npm run --silent check]
+    cmds: [node check.mjs]
 
   browser-tests:
     desc: The screens in a real browser (Chromium).
@@ -109,13 +111,28 @@ tasks:
     cmds: [node shots.mjs]
 
   check:
-    desc: Format, vet, staticcheck; Biome for new TypeScript (under a minute when warm).
+    desc: Every check of the source, the contract and the libraries. It goes on after a failure.
     deps: [client]
-    cmds:
-      - task: format
-      - go vet ./...
-      - go tool -modfile=deploy/tools.mod staticcheck ./...
-      - cmd: cd services/gateway/web && {{.BIOME}} ci --no-errors-on-unmatched
+    cmds: ["{{.TESTALL}} each format types biome proto-lint proto-breaking generated vulnerable vet staticcheck"]
+
+  vet:
+    desc: Refuse what go vet finds.
+    cmds: [go vet ./...]
+
+  staticcheck:
+    desc: Refuse what staticcheck finds.
+    cmds: [go tool -modfile=deploy/tools.mod staticcheck ./...]
+
+  types:
+    desc: Refuse TypeScript with wrong types.
+    deps: [client]
+    dir: services/gateway/web
+    cmds: [node_modules/.bin/tsc --noEmit]
+
+  biome:
+    desc: Refuse what Biome finds in new TypeScript.
+    dir: services/gateway/web
+    cmds: ["{{.BIOME}} ci --no-errors-on-unmatched"]
 
   format:
     desc: Refuse Go files that gofmt would change.
@@ -126,10 +143,15 @@ tasks:
     desc: The contract. Lint, no breaking change against what was published, generated code is what the contract says.
     preconditions:
       - {sh: "command -v npx", msg: "node is missing (20 or newer): buf is fetched with npx. On Debian: apt-get install nodejs npm"}
-    cmds:
-      - "{{.BUF}} lint"
-      - "{{.BUF}} breaking --against proto/landed.binpb"
-      - task: generated
+    cmds: [{task: proto-lint}, {task: proto-breaking}, {task: generated}]
+
+  proto-lint:
+    desc: Refuse a contract that breaks the conventions of buf.
+    cmds: ["{{.BUF}} lint"]
+
+  proto-breaking:
+    desc: Refuse a contract that breaks the published one.
+    cmds: ["{{.BUF}} breaking --against proto/landed.binpb"]
 
   generated:
     desc: Refuse generated code that is not what the contract says.
@@ -221,3 +243,8 @@ tasks:
   advisories:
     desc: Look for known vulnerabilities in what the program and the client contain. Says what could not be checked.
     cmds: ["{{.RELEASE_GO}} go run ./deploy/advisories"]
+
+  vulnerable:
+    desc: Refuse what `task advisories` finds, but with the installed Go, which spares compiling everything again.
+    deps: [client]
+    cmds: [go run ./deploy/advisories]

@@ -17,7 +17,7 @@ type goPackage struct {
 	dependencies []string
 }
 
-// quickRun is what `task changed` does about a change, and what it leaves for `task test`.
+// quickRun is what `task changed` does about a change, and what it leaves out.
 type quickRun struct {
 	suites []testSuite
 	left   []string
@@ -35,7 +35,7 @@ func runChanged() error {
 
 	plan := planQuickRun(files, packages)
 	err = run([][]testSuite{plan.suites})
-	fmt.Printf("\nLeft for `task test`:\n  %s\n", strings.Join(plan.left, "\n  "))
+	fmt.Printf("\nLeft for `task test` and `task check`:\n  %s\n", strings.Join(plan.left, "\n  "))
 	return err
 }
 
@@ -84,7 +84,7 @@ func planQuickRun(files []string, packages []goPackage) (plan quickRun) {
 	}
 	plan.suites = append(plan.suites, taskSuite("formatting", "format"))
 	if touches("services/gateway/web/") || touches("pkg/catalogue/") {
-		plan.suites = append(plan.suites, taskSuite("client tests", "client-tests"))
+		plan.suites = append(plan.suites, taskSuite("client tests", "client-tests"), taskSuite("types", "types"))
 	}
 	if touches("proto/") {
 		plan.suites = append(plan.suites, taskSuite("contract", "proto"))
@@ -94,7 +94,7 @@ func planQuickRun(files []string, packages []goPackage) (plan quickRun) {
 		plan.left = append(plan.left, fmt.Sprintf("the Go tests of %d packages that depend on the change, in %s",
 			len(dependents), strings.Join(topFolders(dependents), ", ")))
 	}
-	plan.left = append(plan.left, "the tests of the whole system, and the browser tests", "vet, staticcheck and Biome")
+	plan.left = append(plan.left, "the tests of the whole system, and the browser tests", "vet, staticcheck, Biome and advisories")
 
 	return plan
 }

@@ -1,7 +1,8 @@
-// Testall runs every check and test of the project and reports how long each suite took.
+// Testall runs suites of tests or checks, goes on after a failure, and reports how long each suite took.
 //
 // `task test` runs it in the folder of the project, after building the program. `task changed` runs only the tests beside
-// the changed files (changed.go). The end of the output shows where the time went, and which tests failed.
+// the changed files (changed.go), and `task check` names its own tasks. The end of the output shows where the time went,
+// and which tests failed.
 package main
 
 import (
@@ -24,6 +25,9 @@ type testSuite struct {
 
 func taskSuite(name string, args ...string) testSuite {
 	taskRunner := []string{"go", "tool", "-modfile=deploy/tools.mod", "task"}
+	if running := os.Getenv("TESTALL_TASK"); running != "" { // set by Taskfile.yml
+		taskRunner = []string{running}
+	}
 	return testSuite{name: name, command: slices.Concat(batchModePrefix, taskRunner, args)}
 }
 
@@ -37,27 +41,36 @@ var batchModePrefix = func() []string {
 }()
 
 // A stage is a list of test suites that run concurrently. The stages run one after the other. The Go tests keep all
-// processors busy. The browser tests often wait, so the small suites share their stage.
-var fullRunStages = [][]testSuite{
-	{
-		taskSuite("checks", "check", "proto"), taskSuite("client tests", "client-tests"),
-		// Run this with the installed Go, because `task advisories` may recompile everything with another toolchain.
-		{name: "advisories", command: slices.Concat(batchModePrefix, []string{"go", "run", "./deploy/advisories"})},
-		taskSuite("browser tests", "browser-tests"),
-	},
+// processors busy. The browser tests often wait, so the client's tests share their stage.
+var testStages = [][]testSuite{
+	{taskSuite("client tests", "client-tests"), taskSuite("browser tests", "browser-tests")},
 	{taskSuite("Go tests", "go-tests", "--", "-count=1")},
 }
 
 func main() {
-	runTests := func() error { return run(fullRunStages) }
-	if slices.Equal(os.Args[1:], []string{"changed"}) {
-		runTests = runChanged
+	var err error
+	switch args := os.Args[1:]; {
+	case len(args) == 0:
+		err = run(testStages)
+	case args[0] == "changed":
+		err = runChanged()
+	case args[0] == "each":
+		err = run(stagePerTask(args[1:]))
+	default:
+		err = errors.New("usage: testall [changed | each TASK...]")
 	}
 
-	if err := runTests(); err != nil {
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+}
+
+func stagePerTask(tasks []string) (stages [][]testSuite) {
+	for _, task := range tasks {
+		stages = append(stages, []testSuite{taskSuite(task, task)})
+	}
+	return stages
 }
 
 // run runs the stages in order, also after a failure. It then prints a table of durations and the failed tests.
