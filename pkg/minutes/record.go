@@ -94,7 +94,7 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 		const forImportDiff = true
 		omitNothing := func(string, string) bool { return false } // a comparison needs all names and texts
 		baseline.Session = r.buildFile(decrypt, forImportDiff, omitNothing)
-		baseline.Notes = r.paragraphs(decrypt)
+		baseline.Notes, baseline.MarkedNotes = r.paragraphs(decrypt)
 		baseline.Acts = r.actOrigins(shortIDs, baseline.Session.sessionEnd())
 		for _, seat := range r.extraAttendanceEntries(forImportDiff) {
 			baseline.OnlyMentioned = append(baseline.OnlyMentioned, shortIDs[seat.Participant])
@@ -308,7 +308,7 @@ func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent cons
 		f.Initiative.StandingRule = new(exportStandingRule(defaultRule, decrypt))
 	}
 
-	paragraphs := r.paragraphs(decrypt)
+	paragraphs, _ := r.paragraphs(decrypt)
 	if !forImportDiff {
 		f.OpeningNotes = shownTexts(paragraphs[notesKey(session.Opening)])
 		f.ClosingNotes = shownTexts(paragraphs[notesKey(session.Closing)])

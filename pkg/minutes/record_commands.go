@@ -70,6 +70,8 @@ type Recorded struct {
 	HeldHere []string
 	// Notes holds the paragraphs of the session's notes, by the short id of their item.
 	Notes map[string][]RecordedParagraph
+	// MarkedNotes holds those paragraphs with the marks that a correction keeps, by their id.
+	MarkedNotes map[string]markedtext.Text
 	// Acts says where the acts of the session's decisions come from, by the decision's local id.
 	Acts map[string]ActOrigins
 	// OnlyMentioned lists the short ids of the participants of Session who are not on the attendance list, such as the

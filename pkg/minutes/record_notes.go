@@ -27,23 +27,23 @@ type RecordedParagraph struct {
 	Typed, Shown string
 	// Forgotten marks a paragraph that was deleted for good.
 	Forgotten bool `json:",omitempty"`
-	// Marked has the marks that a correction keeps.
-	Marked    markedtext.Text `json:",omitempty"`
-	HasLayout bool            `json:",omitempty"`
+	HasLayout bool `json:",omitempty"`
 }
 
-func (r *Record) paragraphs(decrypt Open) (byItem map[string][]RecordedParagraph) {
+func (r *Record) paragraphs(decrypt Open) (byItem map[string][]RecordedParagraph, markedByID map[string]markedtext.Text) {
 	notes := markedtext.OpenNotes(r.Initiative, r.Session, decrypt)
 	shown := markedtext.ShowNotes(notes, audience.MinutesFile.Privacy(r.Initiative))
 	bullets := markedtext.Bullets(notes, shown)
+	markedByID = make(map[string]markedtext.Text, len(notes))
 	for i, note := range notes {
+		markedByID[note.ID] = note.Today
 		appendToMap(&byItem, notesKey(note.Item), RecordedParagraph{
 			ID: note.ID, Version: note.Version, Forgotten: note.Forgotten,
-			Typed: note.Stored.Typed(), Shown: bullets[i] + shown[i].String(), Marked: note.Today, HasLayout: note.Layout != nil,
+			Typed: note.Stored.Typed(), Shown: bullets[i] + shown[i].String(), HasLayout: note.Layout != nil,
 		})
 	}
 
-	return byItem
+	return byItem, markedByID
 }
 
 // notesKey returns the short id of an item. The key of the notes outside all items can be no item's id.
@@ -104,7 +104,7 @@ func (p *importPlan) editNotes(key string, texts []string) (edits []*commandv1.P
 	var replaced markedtext.Text
 	for _, r := range recorded {
 		if !slices.ContainsFunc(texts, r.equals) {
-			replaced = replaced.Append(r.Marked).Append(markedtext.Plain("\n"))
+			replaced = replaced.Append(p.baseline.MarkedNotes[r.ID]).Append(markedtext.Plain("\n"))
 		}
 	}
 

@@ -30,6 +30,7 @@ type loggedStateJSON struct {
 	Places       []workspace.Place   `json:",omitempty"` // history of the regions that the department belonged to
 
 	Notes         map[string][]RecordedParagraph `json:",omitempty"`
+	MarkedNotes   map[string]markedtext.Text     `json:",omitempty"`
 	Acts          map[string]ActOrigins          `json:",omitempty"`
 	OnlyMentioned []string                       `json:",omitempty"`
 	MarkedNames   []markedtext.Person            `json:",omitempty"`
@@ -45,7 +46,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided,
 		FixedSources: r.FixedSources, HeldHere: r.HeldHere, Places: r.regionHistory, Notes: r.Notes,
 		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, MarkedNames: r.MarkedNames, AsApproved: r.AsApproved,
-		MarkedTexts: r.MarkedTexts,
+		MarkedTexts: r.MarkedTexts, MarkedNotes: r.MarkedNotes,
 	}
 
 	if r.Session != nil {
@@ -73,6 +74,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		StandingRules: state.StandingRules, Decided: state.Decided, FixedSources: state.FixedSources,
 		HeldHere: state.HeldHere, regionHistory: state.Places, Notes: state.Notes, AsApproved: state.AsApproved,
 		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned, MarkedNames: state.MarkedNames, MarkedTexts: state.MarkedTexts,
+		MarkedNotes: state.MarkedNotes,
 	}
 
 	if len(state.Session) == 0 {

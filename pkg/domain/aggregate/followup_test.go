@@ -253,7 +253,7 @@ func TestSharedTaskStaysWithTheOthers(t *testing.T) {
 	e.try(t, byMember("u2", takeOver)).Refused("initiative/task-of-another")
 
 	e.must(byMember("u1", takeOver))
-	if task := e.task(1); task.Participant != "u2" || len(task.Others) > 0 || task.Due != "2099-01-01" {
+	if task := e.task(1); task.Participant != "u2" || len(task.Others()) > 0 || task.Due != "2099-01-01" {
 		t.Errorf("task = %+v, want only u2, and the same day", task)
 	}
 }

@@ -70,7 +70,7 @@ func (e evening) lateKinds() (kinds []late.Kind) {
 			changes = agg.Item.LateChanges
 		case aggregate.Initiative:
 			for _, task := range agg.Initiative.Tasks {
-				changes = append(changes, task.LateChanges...)
+				changes = append(changes, task.LateChanges()...)
 			}
 		case aggregate.Decision:
 			for _, change := range agg.Decision.LateChanges {

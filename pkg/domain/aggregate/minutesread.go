@@ -99,10 +99,10 @@ func lapseIfDenied(vote *Aggregate, count []*eventv1.Event, load Load, at *times
 		return nil, err
 	}
 
-	adoption := meeting.Session.Adoption
-	if !vote.after(count).Decision.IsDenied() || !slices.Contains(adoption.UnreadAnswers, vote.ID) {
+	wasUnread := meeting.Session.MinutesApproved() && slices.Contains(meeting.Session.UnreadAnswers, vote.ID)
+	if !wasUnread || !vote.after(count).Decision.IsDenied() {
 		return nil, nil
 	}
-	lapse := &eventv1.ApprovalLapsed{InSession: adoption.BySession, Denied: true}
+	lapse := &eventv1.ApprovalLapsed{InSession: meeting.Session.Adoption.BySession, Denied: true}
 	return []SideEffect{{Key: meeting.Key, Events: decider.Events(at, lapse)}}, nil
 }

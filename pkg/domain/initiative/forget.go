@@ -73,7 +73,7 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 		task := &s.Tasks[i]
 		switch {
 		case !task.Open():
-		case task.Participant == e.Participant && len(task.Others) == 0:
+		case task.Participant == e.Participant && len(task.Others()) == 0:
 			task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_DROPPED, f.Event.OccurredAt.AsTime()
 		case slices.Contains(task.People(), e.Participant):
 			s.evolveTaskEnded(s.givenBack(task, e.Participant), f)

@@ -26,8 +26,6 @@ type Task struct {
 	Text   decider.Words
 	// Participant is the person to whom the task is assigned. It is empty for an unassigned task.
 	Participant string
-	// Others do the task together with Participant.
-	Others []string
 	// Decision is the id of the decision or request that the task belongs to, or empty.
 	Decision string
 	// Due is the due date in the form yyyy-mm-dd, or empty.
@@ -43,12 +41,38 @@ type Task struct {
 	// ChangedAt and ChangedSeq mark the last change of what the minutes say about the task. Doing it is no such change.
 	ChangedAt  time.Time
 	ChangedSeq uint64
-	Reviews    []TaskReview
-	// LateChanges has the changes that facilitators made after its meeting had closed.
-	LateChanges late.Changes
-	// textKeys has the ids of the keys of Text and of its earlier wordings.
+	// shared is a pointer because Task is released as comparable. Copies of a task share it, so change it only through
+	// ownLists.
+	shared *taskLists
+}
+
+type taskLists struct {
+	others      []string
+	reviews     []TaskReview
+	lateChanges late.Changes
+	// textKeys has the ids of the keys of the task's text and of its earlier wordings.
 	textKeys [][]byte
 }
+
+func (t *Task) lists() taskLists {
+	if t.shared == nil {
+		return taskLists{}
+	}
+	return *t.shared
+}
+
+// ownLists separates the task's lists from those of its copies. The caller may replace a list, but not modify it.
+func (t *Task) ownLists() *taskLists {
+	lists := t.lists()
+	t.shared = &lists
+	return t.shared
+}
+
+// Others returns the people who do the task together with Participant.
+func (t *Task) Others() []string { return t.lists().others }
+
+// LateChanges returns the changes that facilitators made after the task's meeting had closed.
+func (t *Task) LateChanges() late.Changes { return t.lists().lateChanges }
 
 // Open reports whether the task is still to be done.
 func (t *Task) Open() bool { return t.End == eventv1.TaskEnd_TASK_END_UNSPECIFIED }
@@ -58,7 +82,7 @@ func (t *Task) People() []string {
 	if t.Participant == "" {
 		return nil
 	}
-	return append([]string{t.Participant}, t.Others...)
+	return append([]string{t.Participant}, t.Others()...)
 }
 
 // DoesTask reports whether a participant does a task, also under the id of a merged duplicate.
@@ -111,8 +135,8 @@ func (s *State) saveTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Mes
 	if event.Session == "" && event.Item == "" { // keep the original meeting and item
 		event.Session, event.Item = task.Session, task.Item
 	}
-	if len(task.Others) > 0 && len(c.Others) == 0 && s.DoesTask(task, c.Participant) {
-		event.Participant, event.Others = task.Participant, task.Others // the sender may not know that tasks can be shared
+	if len(task.Others()) > 0 && len(c.Others) == 0 && s.DoesTask(task, c.Participant) {
+		event.Participant, event.Others = task.Participant, task.Others() // the sender may not know that tasks can be shared
 	}
 	if task.Open() && task.equals(event) {
 		return nil, nil
@@ -128,7 +152,7 @@ func (s *State) changeTask(c *commandv1.ChangeTask, actor *eventv1.Actor) (proto
 	}
 
 	event := &eventv1.TaskTaken{
-		Number: c.Number, Text: c.Text.GetSealed(), Participant: task.Participant, Others: task.Others, Due: task.Due,
+		Number: c.Number, Text: c.Text.GetSealed(), Participant: task.Participant, Others: task.Others(), Due: task.Due,
 		Session: task.Session, Item: task.Item, Decision: task.Decision, KeepsEnd: true,
 	}
 	if c.Due != nil {
@@ -162,7 +186,7 @@ func (s *State) differOnlyIn(before, after []string, participant string) bool {
 
 // equals reports whether an event would leave the task as it is. An event without a text keeps the task's.
 func (t *Task) equals(e *eventv1.TaskTaken) bool {
-	return e.Text == nil && t.Participant == e.Participant && slices.Equal(t.Others, e.Others) && t.Due == e.Due &&
+	return e.Text == nil && t.Participant == e.Participant && slices.Equal(t.Others(), e.Others) && t.Due == e.Due &&
 		t.Session == e.Session && t.Item == e.Item
 }
 
@@ -237,7 +261,7 @@ func (s *State) endTask(c *commandv1.EndTask, actor *eventv1.Actor) (proto.Messa
 // givenBack returns the event by which one person leaves a task. The others keep it.
 func (s *State) givenBack(task *Task, participant string) *eventv1.TaskEnded {
 	event := &eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK}
-	if len(task.Others) > 0 {
+	if len(task.Others()) > 0 {
 		event.GivenBackBy = s.CanonicalID(participant)
 	}
 	return event
@@ -251,15 +275,16 @@ func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
 	}
 
 	task := &s.Tasks[i]
+	lists := task.ownLists()
 	task.Participant, task.Due, task.Session, task.Item = e.Participant, e.Due, e.Session, e.Item
 	task.ChangedAt, task.ChangedSeq = f.Event.OccurredAt.AsTime(), f.Seq
-	task.Others, task.Decision = e.Others, e.Decision
-	task.LateChanges = task.LateChanges.With(f, change, e.Item)
+	lists.others, task.Decision = e.Others, e.Decision
+	lists.lateChanges = lists.lateChanges.With(f, change, e.Item)
 	if !e.KeepsEnd {
 		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 	}
 	if e.Text != nil {
-		task.Text, task.textKeys = f.SealedText("text", e.Text), slices.Concat(task.textKeys, decider.Keys(e.Text))
+		task.Text, lists.textKeys = f.SealedText("text", e.Text), slices.Concat(lists.textKeys, decider.Keys(e.Text))
 	}
 }
 
@@ -267,7 +292,7 @@ func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
 // state before the event.
 func (s *State) KeysTakenBack(event *eventv1.Event) [][]byte {
 	if ended := event.GetTaskEnded(); ended.GetTakenBack() && ended.Number > 0 && int(ended.Number) <= len(s.Tasks) {
-		return s.Tasks[ended.Number-1].textKeys
+		return s.Tasks[ended.Number-1].lists().textKeys
 	}
 	return nil
 }
@@ -279,6 +304,7 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 	}
 
 	task, at := &s.Tasks[e.Number-1], f.Event.OccurredAt.AsTime()
+	lists := task.ownLists()
 	if e.End != eventv1.TaskEnd_TASK_END_DONE {
 		task.ChangedAt, task.ChangedSeq = at, f.Seq
 	}
@@ -286,9 +312,9 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 		remaining := slices.DeleteFunc(task.People(), func(id string) bool {
 			return e.GivenBackBy == "" || s.CanonicalID(id) == e.GivenBackBy
 		})
-		task.Participant, task.Others = "", nil
+		task.Participant, lists.others = "", nil
 		if len(remaining) > 0 {
-			task.Participant, task.Others = remaining[0], remaining[1:]
+			task.Participant, lists.others = remaining[0], remaining[1:]
 		}
 		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 		return
@@ -296,10 +322,10 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 
 	task.End, task.EndedAt = e.End, at
 	if e.End == eventv1.TaskEnd_TASK_END_DROPPED {
-		task.LateChanges = task.LateChanges.With(f, late.TaskDropped, task.Item)
+		lists.lateChanges = lists.lateChanges.With(f, late.TaskDropped, task.Item)
 	}
 	if e.TakenBack {
-		task.Text, task.textKeys = decider.Words{}, nil
+		task.Text, lists.textKeys = decider.Words{}, nil
 	}
 }
 

@@ -22,9 +22,12 @@ type TaskReview struct {
 	endedTask bool
 }
 
+// Reviews returns what meetings heard about the task.
+func (t *Task) Reviews() []TaskReview { return t.lists().reviews }
+
 // ReviewIn returns what a session heard about the task. Its Step is 0 if the session has not reviewed it.
 func (t *Task) ReviewIn(sessionID string) TaskReview {
-	for _, review := range t.Reviews {
+	for _, review := range t.Reviews() {
 		if review.Session == sessionID {
 			return review
 		}
@@ -61,13 +64,14 @@ func (s *State) evolveTaskReviewed(e *eventv1.TaskReviewed, actor *eventv1.Actor
 		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 	}
 
-	task.Reviews = slices.DeleteFunc(slices.Clone(task.Reviews), func(r TaskReview) bool { return r.Session == e.InSession })
+	reviews := slices.DeleteFunc(slices.Clone(task.Reviews()), func(r TaskReview) bool { return r.Session == e.InSession })
 	if e.Step != 0 {
 		endsTask := e.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE && task.Open()
-		task.Reviews = append(task.Reviews, TaskReview{
+		reviews = append(reviews, TaskReview{
 			Session: e.InSession, Step: e.Step, By: actor.GetParticipant(), endedTask: endsTask,
 		})
 	}
+	task.ownLists().reviews = reviews
 }
 
 // TasksOf returns the tasks that belong to a decision or a request, without dropped ones.

@@ -66,9 +66,9 @@ func (s *State) evolveProgress(f decider.Fact) {
 	case *eventv1.Event_MinutesAdopted:
 		s.Adoption = Adoption{
 			At: e.MinutesAdopted.ApprovedAt.AsTime(), BySession: e.MinutesAdopted.InSession,
-			Seq: f.Seq, RecordedAt: f.RecordedAt, UnreadAnswers: e.MinutesAdopted.UnreadAnswers,
+			Seq: f.Seq, RecordedAt: f.RecordedAt,
 		}
-		s.Lapse = nil
+		s.UnreadAnswers, s.Lapse = e.MinutesAdopted.UnreadAnswers, nil
 	case *eventv1.Event_ApprovalLapsed:
 		s.Adoption, s.Lapse = Adoption{}, e.ApprovalLapsed
 	case *eventv1.Event_VoteBegun:

@@ -24,8 +24,6 @@ type Adoption struct {
 	// Seq and RecordedAt identify the commit of the approval. The minutes show the record up to it.
 	Seq        uint64
 	RecordedAt time.Time
-	// UnreadAnswers lists the agreements whose count lets the approval lapse if it shows a denial.
-	UnreadAnswers []string
 }
 
 // MinutesApproved reports whether the group has approved the minutes.

@@ -94,6 +94,8 @@ type State struct {
 	Approvals []Approval
 	// Adoption is the group's approval of the minutes. Reopening or correcting the session voids it.
 	Adoption Adoption
+	// UnreadAnswers lists the agreements whose count lets the last approval lapse if it shows a denial.
+	UnreadAnswers []string
 	// Lapse is the last approval that did not count. It is nil if there was none, or another has followed.
 	Lapse *eventv1.ApprovalLapsed
 	// Lead is the id of the participant who is the meeting's leader. It is empty if the group's facilitators lead it.

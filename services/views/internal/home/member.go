@@ -33,7 +33,7 @@ func (p *groupPage) addTasks() {
 }
 
 func (p *groupPage) isMyOpenTask(task initiative.Task) bool {
-	return task.Open() && (p.isMe(task.Participant) || slices.ContainsFunc(task.Others, p.isMe))
+	return task.Open() && (p.isMe(task.Participant) || slices.ContainsFunc(task.Others(), p.isMe))
 }
 
 func (p *groupPage) addEndorsements() {

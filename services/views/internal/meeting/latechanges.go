@@ -60,7 +60,7 @@ func (r *sessionRecord) lateChangesOf(
 	}
 	for i := range r.group.Initiative.Tasks {
 		task := &r.group.Initiative.Tasks[i]
-		for _, change := range task.LateChanges {
+		for _, change := range task.LateChanges() {
 			changes = append(changes, lateChange{Change: change, task: task})
 		}
 	}

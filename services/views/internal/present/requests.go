@@ -98,7 +98,7 @@ func Tasks(group *initiative.State, tasks []initiative.Task, decrypt Decrypt) (v
 			Due: task.Due, Session: task.Session, Item: task.Item, Decision: task.Decision, TakenAt: Time(task.TakenAt),
 			End: task.End, EndedAt: Time(task.EndedAt), ChangedAt: Time(task.ChangedAt),
 		}
-		for _, other := range task.Others {
+		for _, other := range task.Others() {
 			view.Others = append(view.Others, group.CanonicalID(other))
 		}
 		views = append(views, view)

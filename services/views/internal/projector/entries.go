@@ -153,7 +153,7 @@ func (b *batch) meetingOfStep(
 func meetingsOfTasks(tasks []initiative.Task) (sessionIDs []string) {
 	for _, task := range tasks {
 		sessionIDs = append(sessionIDs, task.Session)
-		for _, review := range task.Reviews {
+		for _, review := range task.Reviews() {
 			if review.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE {
 				sessionIDs = append(sessionIDs, review.Session)
 			}
