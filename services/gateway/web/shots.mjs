@@ -27,7 +27,7 @@ const sides = {
   Mino: "professional",
 };
 
-// The Italian guide shows its three pictures in Italian.
+// The Italian guides show their pictures in Italian.
 const stories = {
   en: {
     suffix: "",
@@ -35,11 +35,11 @@ const stories = {
     group: "Day centre committee",
     meeting: "Monthly meeting",
     place: "Main room, ground floor",
-    items: ["Opening on Saturdays", "The spring trip"],
+    items: ["A walk on Saturdays", "The spring trip"],
     notes: [
       [
-        "Ada says that weekends are the hardest days. Hanna can cover the mornings.",
-        "We open on Saturday mornings, from next month.",
+        "Ada says that weekends are the hardest days. Hanna knows an easy path.",
+        "We walk on Saturday mornings, from next month.",
       ],
       ["Bruno suggests the lake, and Carla the sea.", "We go to the lake by train."],
     ],
@@ -50,11 +50,11 @@ const stories = {
     group: "Comitato del Centro diurno",
     meeting: "Incontro del mese",
     place: "Sala grande, piano terra",
-    items: ["Aprire il sabato", "La gita di primavera"],
+    items: ["Camminare il sabato", "La gita di primavera"],
     notes: [
       [
-        "Per Ada il fine settimana è il momento più duro. Hanna può coprire le mattine.",
-        "Apriamo il sabato mattina, dal mese prossimo.",
+        "Per Ada il fine settimana è il momento più duro. Hanna conosce un sentiero facile.",
+        "Camminiamo il sabato mattina, dal mese prossimo.",
       ],
       ["Bruno propone il lago, Carla il mare.", "Andiamo al lago in treno."],
     ],
