@@ -19,7 +19,7 @@ type benchCmd struct {
 	Rounds int    `default:"5"`
 	Dir    string `type:"path"`
 	// Only selects a single benchmark.
-	Only string `enum:"all,append,projection,ledger,votes,rooms,screens,line,feeds,power,process,survey,people,notes,years" default:"all"`
+	Only string `enum:"all,append,projection,ledger,votes,rooms,screens,line,feeds,power,process,survey,people,entering,notes,years" default:"all"`
 	// Year is the path of a data folder that holds a year of sample data. If it is set, the command measures only the
 	// report pages, on that data.
 	Year string `type:"existingdir" placeholder:"DIR"`

@@ -74,7 +74,7 @@ var measurements = []struct {
 	{"screens", onNode("screens", benchBroadcast)}, {"line", onNode("line", benchTraffic)},
 	{"feeds", onNode("feeds", benchFeeds)}, {"power", benchPower}, {"process", benchProcess},
 	{"survey", onNode("survey", benchSurvey)}, {"people", onNode("people", benchPeople)},
-	{"notes", onNode("notes", benchNotes)},
+	{"entering", benchEntering}, {"notes", onNode("notes", benchNotes)},
 }
 
 func onNode(
@@ -122,7 +122,7 @@ func useSmallestSizes() {
 	wsClientCount, resultsPerRound = 5, 1
 	MeetingSizes = []MeetingSize{{Name: "a small meeting", People: 5, Items: 2, Contributions: 4, votes: 1}}
 	largeMeetingVoters = 5
-	feedClientCount, phoneMeetingVoters = 3, 5
+	feedClientCount, phoneMeetingVoters, enteringPeople = 3, 5, 3
 	auditFileCount = 20
 	surveyOrganisations, surveyQuestions, ballotsBeforeSurvey = 3, 2, 3
 	joinGroupSizes, respondentCounts = [2]int{3, 6}, [2]int{3, 6}

@@ -19,6 +19,8 @@ import (
 type MeetingSize struct {
 	Name                                string
 	People, Items, Contributions, votes int
+	// attendees is how many of the group's People come to the meeting, or 0 if all do.
+	attendees int
 }
 
 // MeetingSizes are the meetings whose network traffic is measured: a typical one, a large one and a long one.

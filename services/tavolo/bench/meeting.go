@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -108,6 +109,7 @@ func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*
 		return nil, err
 	}
 
+	meeting.attendees = min(size.attendees, size.People)
 	commands := meeting.sessionCommands("Assemblea")
 
 	var items []string
@@ -149,6 +151,7 @@ type Meeting struct {
 	Workspace, Session, Item string
 	// People has the pseudonyms of the participants.
 	People        []string
+	attendees     int        // how many of them come, or 0 if all do
 	Conn          *nats.Conn // connected with the rights of the server's operator
 	announcements chan announcement
 	// VoteCount counts the votes that were opened, to give each a new id.
@@ -264,7 +267,7 @@ func (r *Meeting) awaitViews(ctx context.Context) error {
 
 func (r *Meeting) sessionCommands(title string) []proto.Message {
 	var seats []*eventv1.ParticipantSeated
-	for _, participant := range r.People {
+	for _, participant := range r.People[:cmp.Or(r.attendees, len(r.People))] {
 		seats = append(seats, &eventv1.ParticipantSeated{Participant: participant})
 	}
 

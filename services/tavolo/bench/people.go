@@ -29,19 +29,22 @@ func benchPeople(ctx context.Context, node Node, _ string, rounds int) (rows []R
 	for scenarioIndex, scenario := range []struct {
 		what, target string
 		sizes        [2]int
+		attendees    int
 		prepare      func(context.Context, *Meeting, *VotingMeeting) (measuredCall func() error, err error)
 	}{
 		// "Room" means meeting. "< 10 of the floor" allows ten times the cost in the smaller group.
-		{"entering a room of %d people", "", joinGroupSizes, prepareEntering},
-		{"the result of a questionnaire with %d named answers", "< 10 of the floor", respondentCounts, prepareResultPage("")},
-		{"that result of %d answers with all names", "< 10 of the floor", respondentCounts, prepareResultPage("?all")},
-		{"a named answer and a reading of the meeting, among %d people", "< 1.2 of the floor", respondentCounts,
+		{"entering a room of %d people", "", joinGroupSizes, 0, prepareEntering},
+		{"the result of a questionnaire with %d named answers", "< 10 of the floor", respondentCounts, 0, prepareResultPage("")},
+		{"that result of %d answers with all names", "< 10 of the floor", respondentCounts, 0, prepareResultPage("?all")},
+		{"a named answer and a reading of the meeting, among %d people", "< 1.2 of the floor", respondentCounts, 0,
 			prepareAnswering},
+		{"reading an unchanged meeting of ten, in a group of %d that gave named answers", "< 1.2 of the floor",
+			respondentCounts, 10, prepareReading},
 	} {
 		var millisBySize [2][]float64
 		for sizeIndex, people := range scenario.sizes {
 			meetingIndex := scenarioIndex*len(scenario.sizes) + sizeIndex
-			meeting, err := OpenMeeting(ctx, node, meetingIndex, MeetingSize{People: people, Items: 1})
+			meeting, err := OpenMeeting(ctx, node, meetingIndex, MeetingSize{People: people, Items: 1, attendees: scenario.attendees})
 			if err != nil {
 				return nil, err
 			}
@@ -126,6 +129,23 @@ func prepareAnswering(ctx context.Context, meeting *Meeting, api *VotingMeeting)
 	}, err
 }
 
+// prepareReading has the whole group answer a questionnaire on the meeting's item. The returned function loads the meeting
+// as a member.
+func prepareReading(ctx context.Context, meeting *Meeting, api *VotingMeeting) (func() error, error) {
+	secret, err := meeting.invite(ctx, api)
+	if err != nil {
+		return nil, err
+	}
+
+	device := &Device{}
+	if err := meeting.enter(ctx, device, api.Address, secret); err != nil {
+		return nil, err
+	}
+
+	_, err = meeting.recordNamedAnswers(ctx)
+	return func() error { return meeting.load(ctx, device) }, err
+}
+
 func (r *Meeting) invite(ctx context.Context, api *VotingMeeting) (secret string, err error) {
 	initiativeID, _, _ := strings.Cut(r.Session, ":")
 	invitation, err := api.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
@@ -187,7 +207,7 @@ func prepareResultPage(query string) func(context.Context, *Meeting, *VotingMeet
 func (r *Meeting) recordNamedAnswers(ctx context.Context) (string, error) {
 	initiative, _, _ := strings.Cut(r.Session, ":")
 	id := initiative + ":orari"
-	_, err := r.Record(ctx, &commandv1.OpenQuestionnaire{
+	open := &commandv1.OpenQuestionnaire{
 		Workspace: r.Workspace, Questionnaire: id, Title: clearText("Gli orari"),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_PRESENT,
 		Session: r.Session, ClosesAt: timestamppb.New(time.Now().AddDate(0, 0, 1)),
@@ -195,8 +215,11 @@ func (r *Meeting) recordNamedAnswers(ctx context.Context) (string, error) {
 			Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: clearText("Quando?"),
 			Options: []*commandv1.NewOption{{Title: clearText("Di mattina")}, {Title: clearText("Di sera")}},
 		}},
-	})
-	if err != nil {
+	}
+	if r.attendees > 0 {
+		open.Respondents, open.Session, open.Item = eventv1.Respondents_RESPONDENTS_GROUP, "", r.Item
+	}
+	if _, err := r.Record(ctx, open); err != nil {
 		return "", err
 	}
 

@@ -38,9 +38,8 @@ func (v *VotingMeeting) sendCommand(ctx context.Context, procedure string, body 
 	return device.callWithRetry(procedure, NewCommandID(), body)
 }
 
-// Fill creates a workspace with a group and an open session. It then lets the given number of people accept an
-// invitation on their own devices and join the session.
-func (v *VotingMeeting) Fill(ctx context.Context, people int) error {
+// open creates a workspace with a group and an open session, and returns the secret of an invitation to the group.
+func (v *VotingMeeting) open(ctx context.Context) (secret string, err error) {
 	type object = map[string]any
 	for _, step := range []struct {
 		method string
@@ -59,17 +58,23 @@ func (v *VotingMeeting) Fill(ctx context.Context, people int) error {
 		}},
 	} {
 		if _, err := v.sendCommand(ctx, step.method, step.body); err != nil {
-			return err
+			return "", err
 		}
 	}
 
 	invitation, err := v.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
 		object{"workspace": VotingWorkspace, "initiative": votingInitiativeID})
+	return JSONString(invitation, "secret"), err
+}
+
+// Fill opens the meeting, and lets the given number of people accept an invitation on their own devices and join it.
+func (v *VotingMeeting) Fill(ctx context.Context, people int) error {
+	secret, err := v.open(ctx)
 	if err != nil {
 		return err
 	}
 
-	secret := JSONString(invitation, "secret")
+	type object = map[string]any
 	v.people = make([]*Device, people)
 	for i := range v.people {
 		v.people[i] = &Device{}
