@@ -43,12 +43,10 @@ const (
 	readerCacheKiB = 512
 	// maxReaders is the maximum number of concurrent reads. Further reads wait.
 	maxReaders = 4
-	// maxIdleReaders limits the idle read connections that stay open.
-	maxIdleReaders = 2
 	// readerIdleTime is the time after which an idle connection is closed.
 	readerIdleTime = time.Minute
-	// cachedStatements is how many prepared statements each connection caches; a projector uses about twenty.
-	cachedStatements = 32
+	// cachedStatements is how many prepared statements each connection caches; letting one person in takes about forty.
+	cachedStatements = 64
 	// busyTimeout limits how long a connection waits for another process that has locked the file, for example an
 	// operator's shell.
 	busyTimeout = 5 * time.Second
@@ -126,7 +124,7 @@ func Open(path string, options Options) (*DB, error) {
 
 	db.writer.SetMaxOpenConns(1)
 	db.readers.SetMaxOpenConns(maxReaders)
-	db.readers.SetMaxIdleConns(maxIdleReaders)
+	db.readers.SetMaxIdleConns(maxReaders) // a new connection must parse the schema and compile its statements
 	db.readers.SetConnMaxIdleTime(readerIdleTime)
 
 	if err := db.initialize(options); err != nil {
@@ -404,6 +402,7 @@ func (c connector) Driver() driver.Driver                        { return c.sqli
 // connect opens no connection before the first use. With secureDelete, SQLite overwrites files before it truncates or
 // deletes them.
 func connect(path string, params url.Values, secureDelete bool, pragmas []string) *sql.DB {
+	registerStablePlans()
 	if secureDelete {
 		registerErasing()
 		params.Set("vfs", erasingVFS)
