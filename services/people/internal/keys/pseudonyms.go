@@ -29,7 +29,7 @@ func (s *Store) pseudonyms(
 	err := sqlq.Write(ctx, s.db, func(tx sqlq.Conn) (err error) {
 		table := pseudonymTable{tx: tx, indexKey: s.indexKey, workspace: workspace, initiative: initiative}
 		for _, shortID := range shuffled {
-			if pseudonymByShortID[shortID], _, err = table.findOrCreate(shortID, drawn[shortID]); err != nil {
+			if pseudonymByShortID[shortID], err = table.findOrCreate(shortID, drawn[shortID]); err != nil {
 				return err
 			}
 		}
@@ -44,21 +44,21 @@ func (s *Store) pseudonyms(
 	return pseudonyms, err
 }
 
-// NewParticipant allocates the initiative's next free short id that starts with letter, such as t4, and creates a
+// NewParticipant allocates a free short id of the initiative that starts with letter, such as t4, and creates a
 // pseudonym for it.
 func (s *Store) NewParticipant(
 	ctx context.Context, workspace, initiative, letter string,
 ) (shortID, pseudonym string, err error) {
 	err = sqlq.Write(ctx, s.db, func(tx sqlq.Conn) (err error) {
 		table := pseudonymTable{tx: tx, indexKey: s.indexKey, workspace: workspace, initiative: initiative}
-		for number := 1; ; number++ {
-			shortID = letter + strconv.Itoa(number)
-			var isNew bool
-			pseudonym, isNew, err = table.findOrCreate(shortID, "")
-			if err != nil || isNew {
-				return err
-			}
+		number, err := table.freeNumber(letter)
+		if err != nil {
+			return err
 		}
+
+		shortID = letter + strconv.Itoa(number)
+		pseudonym, err = table.findOrCreate(shortID, "")
+		return err
 	})
 
 	return shortID, pseudonym, err
@@ -72,20 +72,50 @@ type pseudonymTable struct {
 	workspace, initiative string
 }
 
-func (t pseudonymTable) findOrCreate(shortID, drawn string) (pseudonym string, isNew bool, err error) {
-	shortIDHash := vault.BlindIndex(t.indexKey, t.workspace, t.initiative, shortID)
-	found, err := t.tx.Query(`SELECT pseudonym FROM participant
-		WHERE workspace = ? AND initiative = ? AND blind_index = ?`, t.workspace, t.initiative, shortIDHash).
+func (t pseudonymTable) hash(shortID string) []byte {
+	return vault.BlindIndex(t.indexKey, t.workspace, t.initiative, shortID)
+}
+
+func (t pseudonymTable) find(shortID string) (pseudonym string, found bool, err error) {
+	found, err = t.tx.Query(`SELECT pseudonym FROM participant
+		WHERE workspace = ? AND initiative = ? AND blind_index = ?`, t.workspace, t.initiative, t.hash(shortID)).
 		Find(&pseudonym)
+	return pseudonym, found, err
+}
+
+// freeNumber returns 1, or a free number that follows a used one. Hashes have no order, so it doubles its guess until one
+// is free, and then bisects.
+func (t pseudonymTable) freeNumber(letter string) (free int, err error) {
+	for used := 0; free != used+1; {
+		guess := (used + free) / 2
+		if free == 0 {
+			guess = max(1, 2*used)
+		}
+
+		_, isUsed, err := t.find(letter + strconv.Itoa(guess))
+		switch {
+		case err != nil:
+			return 0, err
+		case isUsed:
+			used = guess
+		default:
+			free = guess
+		}
+	}
+	return free, nil
+}
+
+func (t pseudonymTable) findOrCreate(shortID, drawn string) (string, error) {
+	pseudonym, found, err := t.find(shortID)
 	if err != nil || found {
-		return pseudonym, false, err
+		return pseudonym, err
 	}
 
 	if pseudonym, err = t.unusedPseudonym(drawn); err != nil {
-		return "", false, err
+		return "", err
 	}
-	return pseudonym, true, t.tx.Exec(`INSERT INTO participant (workspace, initiative, blind_index, pseudonym, created)
-		VALUES (?, ?, ?, ?, ?)`, t.workspace, t.initiative, shortIDHash, pseudonym, time.Now().Unix())
+	return pseudonym, t.tx.Exec(`INSERT INTO participant (workspace, initiative, blind_index, pseudonym, created)
+		VALUES (?, ?, ?, ?, ?)`, t.workspace, t.initiative, t.hash(shortID), pseudonym, time.Now().Unix())
 }
 
 // unusedPseudonym returns the pseudonym that a client drew if it is a UUIDv7 that no one in the workspace has, and

@@ -338,3 +338,14 @@ func BenchmarkSealOneWord(b *testing.B) {
 		seal(s, text)
 	}
 }
+
+func TestEnrol_NumbersUnnamedPeopleAfterTheUsedIDs(t *testing.T) {
+	t.Parallel()
+	s := Start(t)
+	s.Enrol("orari", "u1", "t1", "t2", "t3", "t4", "t5", "t7")
+
+	for initiative, want := range map[string][]string{"orari": {"t6", "t8", "t9"}, "accoglienza": {"t1", "t2", "t3"}} {
+		resp := OK(Call(s, peoplecall.Enrol, &peoplev1.EnrolRequest{Workspace: "dsm", Initiative: initiative, Unnamed: 3}))(t)
+		WantEqual(t, "new short ids in "+initiative, resp.ChosenRefs, want)
+	}
+}
