@@ -123,6 +123,33 @@ func TestCalmChangesArriveAfterThePause(t *testing.T) {
 	Eventually(t, "the last change arrives", func() bool { return socket.Next().Sequence == "8" })
 }
 
+// A group's document is read twice. While people arrive, each second read finds a change and asks for another.
+func TestSecondReadWaitsForThePause(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t, calmPause(time.Hour))
+	var pageReads, programReads atomic.Uint64
+	Respond(server, query.GetInitiative, func(req *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error) {
+		reads := &programReads
+		if req.Recent {
+			reads = &pageReads
+		}
+		sequence := reads.Add(1)
+		return &apiv1.InitiativeView{Sequence: sequence, EndedBy: fmt.Sprint(sequence)}, nil
+	})
+
+	page, program := server.Dial(), server.Dial()
+	page.Send(`{"subscribe":{"workspace":"dsm","topic":"recent:orari","lines":true}}`)
+	page.Expect("snapshot", "recent:orari", "1", "")
+	page.Expect("change", "recent:orari", "2", "") // the first push does not wait
+
+	program.Subscribe("initiative:orari")
+	Eventually(t, "a topic without lines goes on", func() bool { return program.Next().Sequence == "4" })
+	if reads := pageReads.Load(); reads != 2 {
+		t.Errorf("the page's document was read %d times within the pause, want 2", reads)
+	}
+}
+
 // The views omit the seats whenever the gateway says that it knows them. Pages must not notice that.
 func TestSeatsAreReadAgainExceptAfterCalmChanges(t *testing.T) {
 	t.Parallel()

@@ -90,7 +90,11 @@ func (t *topic) scheduleFullRead() {
 func (t *topic) scheduleThrottledRead() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.readAfterThrottleInterval()
+}
 
+// The caller must hold t.mu.
+func (t *topic) readAfterThrottleInterval() {
 	wait := time.Until(t.lastPushAt.Add(t.hub.Limits.throttleInterval(len(t.subscribers))))
 	switch {
 	case t.hasDelayedRead:
@@ -106,7 +110,7 @@ func (t *topic) scheduleThrottledRead() {
 			// sequence to compare, so always rerun those.
 			isChangePending := t.announcedSequence > t.sequence
 			lacksSequence := t.result != nil && !t.result.hasSequence
-			if isChangePending || lacksSequence {
+			if isChangePending || lacksSequence || t.validRange.isEmpty() {
 				signal(t.changed)
 			}
 		})
@@ -338,18 +342,23 @@ func (t *topic) pushChange(result *queryResult, sequence uint64, patch json.RawM
 		t.pastVersions = append(t.pastVersions, version{validRange: t.validRange, patchToNext: message})
 	}
 
+	t.lastPushAt = time.Now()
 	t.setCurrent(result, sequence)
 	t.trimPastVersions()
 	t.broadcast(message)
-	t.lastPushAt = time.Now()
 }
 
 func (t *topic) setCurrent(result *queryResult, sequence uint64) {
 	// The result may already include commits after sequence, unless the query reads from one database snapshot.
 	isSequenceInexact := !t.hasExactSequence && result.hasSequence
 	// Run the query again to learn a sequence at which this result is certainly valid (see confirmUnchanged). Do so
-	// only if the sequence has advanced, or a result that changes without commits would loop forever.
-	if isSequenceInexact && sequence > t.sequence {
+	// only if the sequence has advanced, or a result that changes without commits would loop forever. While people
+	// arrive, each such read finds a change, so it must not overtake the throttle.
+	switch {
+	case !isSequenceInexact || sequence <= t.sequence:
+	case t.key.elementwise:
+		t.readAfterThrottleInterval()
+	default:
 		t.scheduleFullRead()
 	}
 

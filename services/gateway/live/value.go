@@ -20,8 +20,8 @@ import (
 // To save work, it reuses the unchanged parts of an earlier result: previous is the earlier version of the message, or
 // nil, and previousJSON is its JSON object.
 func messageToJSON(message, previous protoreflect.Message, previousJSON map[string]any) (map[string]any, error) {
-	if isUnchanged, err := sameEncoding(message, previous); isUnchanged || err != nil {
-		return previousJSON, err
+	if previous != nil && proto.Equal(message.Interface(), previous.Interface()) {
+		return previousJSON, nil
 	}
 
 	toEncode := message
@@ -71,21 +71,6 @@ func messageToJSON(message, previous protoreflect.Message, previousJSON map[stri
 	}
 
 	return object, nil
-}
-
-func sameEncoding(message, previous protoreflect.Message) (bool, error) {
-	if previous == nil || proto.Size(message.Interface()) != proto.Size(previous.Interface()) {
-		return false, nil
-	}
-
-	options := proto.MarshalOptions{Deterministic: true}
-	encoded, err := options.Marshal(message.Interface())
-	if err != nil {
-		return false, err
-	}
-
-	previousEncoded, err := options.Marshal(previous.Interface())
-	return bytes.Equal(encoded, previousEncoded), err
 }
 
 // holdsMessages reports whether a field holds nested messages that become JSON objects. It is false for map fields, and for

@@ -32,6 +32,8 @@ func eventEffects(event *eventv1.Event) effects {
 	case *eventv1.Event_BallotCast, *eventv1.Event_AdviceGiven, *eventv1.Event_HandRaised, *eventv1.Event_HandLowered,
 		*eventv1.Event_ParticipantSeated, *eventv1.Event_ParticipantLeft:
 		return highVolume | sessionRoles | sessionSummary
+	case *eventv1.Event_ParticipantEnrolled, *eventv1.Event_ConsentStated:
+		return highVolume | usual
 	case *eventv1.Event_ItemMarked:
 		return highVolume | itemSummary
 
