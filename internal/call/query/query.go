@@ -23,6 +23,8 @@ var (
 	LedSessions = declare[*apiv1.LeadsRequest, *apiv1.LeadsResponse]("leads")
 	// NamedPeople returns the members whose names the notes of a meeting can contain.
 	NamedPeople = declare[*apiv1.NamedPeopleRequest, *apiv1.NamedPeople]("named_people")
+	// KnownMembers returns the members of a group whose names the others can read.
+	KnownMembers = declare[*apiv1.NamedPeopleRequest, *apiv1.NamedPeople]("known_members")
 	// Document is the query for opening a file that is attached to a meeting. It returns the file's decryption key.
 	Document = declare[*apiv1.DocumentRequest, *apiv1.DocumentResponse]("document")
 	// Dates is the query for the proposed dates of a meeting, which participants choose from in a poll.

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"rsc.io/qr"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
@@ -304,15 +305,8 @@ func (api *API) hasMemberNamed(ctx context.Context, invitation *apiv1.Invitation
 		return false, nil
 	}
 
-	target := access.InitiativeRef{Workspace: invitation.Workspace, Initiative: invitation.Initiative}
-	group, err := api.queryGroup(ctx, target)
-	if err != nil {
-		return false, err
-	}
-
-	return slices.ContainsFunc(group.Participants, func(p *apiv1.ParticipantView) bool {
-		isDuplicateOrErased := p.MergedInto != "" || p.Forgotten
-		refusedToShowName := access.HasConsent(p.Consents, initiative.NameInMinutes, false)
-		return !isDuplicateOrErased && !refusedToShowName && initiative.SameName(p.Name, name)
-	}), nil
+	members, err := bus.Call(audience.ForProgram(ctx), api.Conn, query.KnownMembers,
+		&apiv1.NamedPeopleRequest{Workspace: invitation.Workspace, Initiative: invitation.Initiative})
+	hasName := func(member *apiv1.NamedPerson) bool { return initiative.SameName(member.Name, name) }
+	return slices.ContainsFunc(members.GetPeople(), hasName), err
 }

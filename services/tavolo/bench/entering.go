@@ -108,6 +108,7 @@ func (a *assembly) enter(ctx context.Context, i int) (err error) {
 	}), "participant")
 	call(apiv1connect.InitiativeServiceGetInitiativeProcedure, "", object{
 		"workspace": VotingWorkspace, "initiative": votingInitiativeID, "withoutLists": true, "recent": true,
+		"people": []string{""}, "withoutNamesakes": true,
 	})
 	room := call(apiv1connect.SessionServiceGetSessionProcedure, "", object{
 		"workspace": VotingWorkspace, "session": votingSessionID, "withoutLists": true, "fewSeats": true,

@@ -29,6 +29,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 		bus.Handle(query.GetNotebook, store.AtSequence(s, getNotebook)),
 		bus.Handle(query.GetNotes, store.AtSequence(s, getNotes)),
 		bus.Handle(query.NamedPeople, store.CaughtUp(s, listNamedPeople)),
+		bus.Handle(query.KnownMembers, store.WithWorkspace(s, nil, listKnownMembers)),
 		bus.Handle(query.ListContributions, store.AtSequence(s, listContributions)),
 		bus.Handle(query.ListWorkingGroups, store.AtSequence(s, listWorkingGroups)),
 		bus.Handle(query.ListProposals, store.AtSequence(s, listProposals)),

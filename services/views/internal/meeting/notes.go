@@ -203,24 +203,28 @@ func listNamedPeople(ctx context.Context, ws *store.Workspace, req *apiv1.NamedP
 		}
 	}
 
+	var people []markedtext.Person
+	for _, group := range groups {
+		roster, err := ws.Roster(ctx, group)
+		if err != nil {
+			return nil, err
+		}
+		people = append(people, markedtext.Members(group.Initiative, meeting.Session, roster.Name)...)
+	}
+	for _, person := range people {
+		nameKey, _ := hex.DecodeString(person.NameKey)
+		resp.People = append(resp.People, &apiv1.NamedPerson{
+			Participant: person.ID, Name: person.Name, Distance: uint32(person.Distance), NameKey: nameKey,
+		})
+	}
+
 	decrypter := ws.Decrypter().KeepingMarks()
 	return resp, decrypter.Build(ctx, func(decrypt present.Decrypt) {
-		resp.People, resp.Paragraphs = nil, nil
 		if len(texts) > 0 {
-			members := markedtext.NewNames(markedtext.Members(groups[0].Initiative, meeting.Session, decrypt))
-			resp.Texts = storedTexts(texts, req, groups[0].Initiative, members, decrypter)
+			resp.Texts = storedTexts(texts, req, groups[0].Initiative, markedtext.NewNames(people), decrypter)
 		}
 		if len(req.Paragraphs) > 0 && len(groups) == 1 {
 			resp.Paragraphs = earlierWordings(markedtext.OpenNotes(groups[0].Initiative, meeting.Session, decrypt), req.Paragraphs)
-		}
-
-		for _, group := range groups {
-			for _, person := range markedtext.Members(group.Initiative, meeting.Session, decrypt) {
-				nameKey, _ := hex.DecodeString(person.NameKey)
-				resp.People = append(resp.People, &apiv1.NamedPerson{
-					Participant: person.ID, Name: person.Name, Distance: uint32(person.Distance), NameKey: nameKey,
-				})
-			}
 		}
 	})
 }

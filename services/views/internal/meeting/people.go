@@ -3,7 +3,6 @@ package meeting
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
@@ -20,7 +19,7 @@ import (
 func membersWithNamesakes(group *initiative.State, selected []string, decrypt present.Decrypt) []*apiv1.ParticipantView {
 	views := memberViews(group, selected, decrypt)
 	namesakeNumbers := numberNamesakes(group, enrolledAs(group, false), decrypt)
-	duplicates := possibleDuplicates(group, decrypt)
+	duplicates := possibleDuplicates(group, group.Members, decrypt)
 	for _, view := range views {
 		view.Namesake, view.Alike = namesakeNumbers[view.Participant], duplicates[view.Participant]
 	}
@@ -76,25 +75,20 @@ func enrolledViews(
 	return views
 }
 
-func seatViews(meeting *session.State, group *initiative.State, decrypt present.Decrypt) []*apiv1.ParticipantView {
-	isListed := make(map[string]bool, len(meeting.Seats))
-	for _, seat := range meeting.Seats {
-		isListed[seat.Participant] = seat.MergedInto == ""
-	}
-
-	return attendeeViews(meeting.Seats, group, numberNamesakes(group, isListed, decrypt), decrypt)
-}
-
-func attendeeViews(
-	seats []session.Seat, group *initiative.State, namesakeNumbers map[string]uint32, decrypt present.Decrypt,
-) (views []*apiv1.ParticipantView) {
+func attendeeViews(seats []session.Seat, group *initiative.State, decrypt present.Decrypt) (views []*apiv1.ParticipantView) {
 	if len(seats) == 0 {
 		return nil
 	}
 
-	memberNumbersByID := make(map[string]int, len(group.Members))
+	memberNumbersByID := make(map[string]int, len(seats))
+	for _, seat := range seats {
+		memberNumbersByID[seat.Participant] = 0
+	}
 	for i := range group.Members {
-		memberNumbersByID[group.Members[i].Participant] = i + 1
+		id := group.Members[i].Participant
+		if _, hasSeat := memberNumbersByID[id]; hasSeat {
+			memberNumbersByID[id] = i + 1
+		}
 	}
 
 	for _, seat := range seats {
@@ -110,7 +104,7 @@ func attendeeViews(
 		}
 
 		view := participantView(member, decrypt)
-		view.Participant, view.Number, view.Namesake = id, uint32(memberNumber), namesakeNumbers[id]
+		view.Participant, view.Number = id, uint32(memberNumber)
 		view.MergedInto = mergedInto(group, id)
 		view.Constituency, view.EmployedByDepartment = seat.Constituency, seat.EmployedByDepartment
 		view.SpeaksFor = seat.Sides()
@@ -223,112 +217,12 @@ func membersBySide(agg *aggregate.Aggregate, skip func(participant string) bool)
 	return present.CountByConstituency(agg, codes)
 }
 
-// numberNamesakes numbers the members who have the same name, as in "Anna (2)", and returns the numbers by pseudonym.
-// listed is the set of members who are displayed; nil means all. A member gets a number only if two displayed members
-// have that name.
-//
-// The numbers follow the order of enrolment among all members, so a person has the same number in every list. The
-// members' short ids cannot be shown instead, because they reveal the stakeholder group.
-func numberNamesakes(group *initiative.State, listed map[string]bool, decrypt present.Decrypt) map[string]uint32 {
-	idsByName := map[string][]string{}
-	for _, member := range group.Members {
-		name := strings.ToLower(strings.Join(strings.Fields(decrypt(member.Name)), " "))
-		if name != "" {
-			idsByName[name] = append(idsByName[name], member.Participant)
-		}
-	}
-
-	numbers := map[string]uint32{}
-	for _, sameNameIDs := range idsByName {
-		var listedIndexes []int
-		for i, id := range sameNameIDs {
-			if listed == nil || listed[id] {
-				listedIndexes = append(listedIndexes, i)
-			}
-		}
-
-		if len(listedIndexes) > 1 {
-			for _, i := range listedIndexes {
-				numbers[sameNameIDs[i]] = uint32(i + 1)
-			}
-		}
-	}
-
-	return numbers
-}
-
 func mergedInto(group *initiative.State, participant string) string {
 	if target := group.CanonicalID(participant); target != participant {
 		return target
 	}
 
 	return ""
-}
-
-// Two members qualify if their names are similar, unless the group has already merged them or confirmed that they are
-// different people.
-func possibleDuplicates(group *initiative.State, decrypt present.Decrypt) map[string][]string {
-	names := make([]string, len(group.Members))
-	for i := range group.Members {
-		names[i] = decrypt(group.Members[i].Name)
-	}
-
-	mergeable := func(m initiative.Member) bool {
-		isErased, hasLeft, isOrganisation := m.Forgotten, m.Ending.Ended(), m.OrganisationKind() != ""
-		return !isErased && !hasLeft && !isOrganisation && !m.Guest && mergedInto(group, m.Participant) == ""
-	}
-	duplicates := map[string][]string{}
-	for i, similarNameIndexes := range initiative.AlikeAmong(names) {
-		for _, j := range similarNameIndexes {
-			a, b := group.Members[i], group.Members[j]
-			if mergeable(a) && mergeable(b) && !group.TwoPeople(a.Participant, b.Participant) { // not known to differ
-				duplicates[a.Participant] = append(duplicates[a.Participant], b.Participant)
-			}
-		}
-	}
-
-	return duplicates
-}
-
-// duplicateAttendees returns an entry of the facilitator's to-do list (apiv1.Waiting) for each attendee of an open
-// session who may have joined twice, under similar names. It ignores people who never came to this session, because
-// they cannot vote twice in it.
-func duplicateAttendees(
-	meeting *session.State, group *initiative.State, decrypt present.Decrypt,
-) (todos []*apiv1.Waiting) {
-	if meeting.Phase != session.Open {
-		return nil
-	}
-
-	// attendeeIndex returns a person's index in the attendance list, or -1 if they never arrived.
-	attendeeIndex := func(id string) int {
-		return slices.IndexFunc(meeting.Seats, func(seat session.Seat) bool {
-			hasArrived := seat.MovedSeq != 0
-			return seat.Participant == id && hasArrived
-		})
-	}
-
-	for id, similarIDs := range possibleDuplicates(group, decrypt) {
-		if i := attendeeIndex(id); i < 0 || meeting.Seats[i].Left {
-			continue
-		}
-		for _, otherID := range similarIDs {
-			if attendeeIndex(otherID) >= 0 && group.EnrolledBefore(otherID, id) { // report only the newer member
-				duplicate := &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_TWICE, Participant: id, With: otherID}
-				todos = append(todos, duplicate)
-				break
-			}
-		}
-	}
-
-	slices.SortFunc(todos, func(a, b *apiv1.Waiting) int {
-		if group.EnrolledBefore(a.Participant, b.Participant) {
-			return -1
-		}
-		return 1
-	})
-
-	return todos
 }
 
 func tutoringFreshness(req *apiv1.GetTutoringRequest) store.Freshness {

@@ -132,7 +132,8 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	abridgedAttendees := shortAttendanceList(meeting, req.SeatOf)
 	view.SeatsOmitted = abridgedAttendees != nil
 
-	err = ws.Decrypter().In(group).Truncating().Build(ctx, func(decrypt present.Decrypt) {
+	decrypter := ws.Decrypter().In(group).Truncating()
+	err = decrypter.Build(ctx, func(decrypt present.Decrypt) {
 		view.Session = summaryWithApproval(record.meeting, record.contestedSessionIDs, decrypt, now)
 		if record.previousSession != nil {
 			view.PreviousMinutes = summaryWithApproval(record.previousSession, record.contestedSessionIDs, decrypt, now)
@@ -160,12 +161,11 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 				todo.Name = decrypt(findByID(record.proposals, todo.Item).Item.Title)
 			}
 		}
-		view.Guests = attendeeViews(meeting.Guests, group, nil, decrypt)
+		view.Guests = attendeeViews(meeting.Guests, group, decrypt)
 		if view.SeatsOmitted {
-			view.Seats = attendeeViews(abridgedAttendees, group, nil, decrypt)
+			view.Seats = attendeeViews(abridgedAttendees, group, decrypt)
 		} else if mustSendAttendance {
-			view.Seats = seatViews(meeting, group, decrypt)
-			view.Waiting = slices.Concat(todos, duplicateAttendees(meeting, group, decrypt))
+			view.Seats = attendeeViews(meeting.Seats, group, decrypt)
 		}
 
 		view.Questionnaires = record.sources.ForSession(record.meeting.ID, decrypt, now)
@@ -176,6 +176,13 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	})
 	if err != nil {
 		return nil, err
+	}
+
+	if mustSendAttendance && !view.SeatsOmitted {
+		view.Waiting = slices.Concat(todos, duplicateAttendees(meeting, group, decrypter.Text))
+		if err := numberSeatedNamesakes(ctx, ws, record.group, view.Seats); err != nil {
+			return nil, err
+		}
 	}
 
 	record.sources.AddTurnout(ctx, ws, view.Questionnaires)

@@ -11,23 +11,12 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/session"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/tables"
 )
 
 // This file finds the facts that package audience needs to show a text. They come from the current
 // tables, also for a query about the past, and never from the query.
-
-// maxRosters is the number of groups of a workspace whose members' names stay in memory. Without them, each public list
-// would decrypt the members of all its groups.
-const maxRosters = 1024
-
-// roster holds the names of a group's present and former members, as of the group's commit seq.
-type roster struct {
-	seq   int64
-	names *markedtext.Names
-}
 
 // origins has the aggregates of each commit id. An id has several only if a client reused it.
 type origins map[string][]aggregate.Key
@@ -163,32 +152,4 @@ func (w *Workspace) sourceOfReport(
 
 	source.Waits = !meeting.Session.IsReleased()
 	return source, nil
-}
-
-func (w *Workspace) membersNames(ctx context.Context, groupID string) (*markedtext.Names, error) {
-	key := aggregate.Key{Kind: aggregate.Initiative, ID: groupID}
-	_, seq, err := w.Locate(ctx, key)
-	if err != nil {
-		return nil, err
-	}
-	if cached, ok := w.database.rosters.Get(groupID); ok && cached.seq == seq {
-		return cached.names, nil
-	}
-
-	group, err := w.Loader(ctx)(key)
-	if err != nil {
-		return nil, err
-	}
-
-	decrypter := w.Decrypter()
-	for _, member := range group.Initiative.Members {
-		decrypter.Add(member.Name)
-	}
-	if err := decrypter.Fetch(audience.ForProgram(ctx)); err != nil {
-		return nil, err
-	}
-
-	names := markedtext.NewNames(markedtext.Members(group.Initiative, &session.State{}, decrypter.Text))
-	w.database.rosters.Add(groupID, roster{seq: seq, names: names})
-	return names, nil
 }

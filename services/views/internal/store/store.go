@@ -112,8 +112,8 @@ type database struct {
 	keysToDestroy   pendingKeys // encryption keys of withdrawn texts that are not destroyed yet
 	erased          erasedKeys
 	results         resultCache
-	rosters         *lru.Cache[string, roster] // by initiative
-	locationCache   resultCache                // each aggregate's row id and last sequence, by its kind and id
+	rosters         *lru.Cache[string, *Roster] // by initiative
+	locationCache   resultCache                 // each aggregate's row id and last sequence, by its kind and id
 	rowLists        resultCache
 	writingUpTo     atomic.Uint64       // the sequence of the last commit that the projector has begun to write
 	lag             atomic.Pointer[lag] // nil while the tables are current
@@ -378,7 +378,7 @@ func (s *Store) startProjection(workspaceID string) (*database, error) {
 	}
 
 	d := &database{db: db, projector: projector.New(), aggregates: tables.NewCache[int64, sizedAggregate](maxAggregates)}
-	d.rosters = tables.NewCache[string, roster](maxRosters)
+	d.rosters = tables.NewCache[string, *Roster](maxRosters)
 
 	// Queue the encryption keys of all withdrawn texts for destruction again, in case an older key store was restored.
 	destroyed, err := projector.AllToDestroy(s.ctx, db.Read())

@@ -8,7 +8,8 @@ export async function runningNow(
   account = "",
 ): Promise<string | undefined> {
   if (!initiative || !session) return session;
-  const query = ask("InitiativeService/GetInitiative", groupOf(workspace, initiative), undefined, account),
+  const withoutNames = { ...groupOf(workspace, initiative), people: [""], withoutNamesakes: true }, // "" is no one
+    query = ask("InitiativeService/GetInitiative", withoutNames, undefined, account),
     group = await query.catch(() => undefined),
     open = (group?.sessions ?? []).filter((s) => s.phase === "SESSION_PHASE_OPEN" && !s.forgotten);
   return open.some((s) => s.id === session) ? session : (open.at(-1)?.id ?? session);
