@@ -220,7 +220,7 @@ test("People answer a date poll with and without a seat", async () => {
   await lead.getByText("Chi ha risposto").click();
   await lead.getByText("Bruno").waitFor();
   await photograph(lead, "dates-numbers");
-  await lead.getByRole("button", { name: /^Scegli domenica 15 marzo|^Scegli .*15 marzo/ }).click();
+  await lead.getByRole("button", { name: /^Scegli questo giorno: .*15 marzo/ }).click();
   await becomes(() => lead.locator(".option-bars .won").innerText(), /15 marzo.*il giorno scelto/s);
   await page.reload();
   await page.getByText(/Il giorno è scelto: .*15 marzo/).waitFor();

@@ -155,6 +155,24 @@ test("No word stands in a component", () => {
   for (const file of sources.filter((f) => f.endsWith(".tsx"))) assert.deepEqual(visible(read(file)), [], file);
 });
 
+// A person who uses voice control says the words that she sees (WCAG 2.5.3). Axe finds this only in the states that it visits.
+test("A button's spoken name contains its visible words", () => {
+  const control = /<(Button|button|a|summary)\b(?:(?!<\/?\1\b).)*?<\/\1>/gs;
+  const spokenKey = /\b(?:name|aria-label)=\{t\("([^"]+)"/;
+  const shownKey = />\s*\{t\("([^"]+)"[^<>]*\}\s*<\/\w+>$/;
+  const pairs = [...contents.values()]
+    .flatMap((source) => source.match(control) ?? [])
+    .map((element) => ({ spoken: spokenKey.exec(element)?.[1] ?? "", shown: shownKey.exec(element)?.[1] ?? "" }))
+    .filter(({ spoken, shown }) => spoken && shown);
+  assert.ok(pairs.length >= 20, `got ${pairs.length} buttons with a name of their own, want at least 20`);
+
+  for (const l of languages) {
+    const wordsIn = (key: string) => render(all[l]![key]!, l, {}).toLowerCase().match(/\p{L}+/gu)?.join(" ") ?? "";
+    const mismatched = pairs.filter(({ spoken, shown }) => !wordsIn(spoken).includes(wordsIn(shown)));
+    assert.deepEqual(mismatched, [], `in ${l}`);
+  }
+});
+
 test("A count chooses the form, and a missing argument shows as an ellipsis", () => {
   const people = { one: "{{.n}} persona", other: "{{.n}} persone" };
   assert.equal(render(people, "it", { n: 1 }), "1 persona");
