@@ -9,7 +9,7 @@ import { inspect } from "node:util";
 
 // One more than processors, because tests also wait. With even more, each test costs more processor time.
 const mostWorkers = Math.min(availableParallelism() + 1, 8);
-const longestRun = 30 * 60_000; // milliseconds
+const longestRun = (process.env.EVERY_CHECK ? 90 : 30) * 60_000; // milliseconds
 const slowestShown = 12;
 
 const named = process.argv.slice(2).map((file) => resolve(file));
