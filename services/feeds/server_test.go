@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call"
 	"tavolo/internal/call/announce"
@@ -71,7 +72,8 @@ func newTestServer(t testing.TB) *testServer {
 
 	server.views, server.gateway = server.connect(bus.Views), server.connect(bus.Gateway)
 	stop, err := bus.ServeEndpoints(server.views, bus.Views, "0.0.0",
-		bus.Handle(query.FindEntries, findNoEntries),
+		bus.Handle(query.FindEntries, server.findEntries), bus.Handle(query.PublicDecisions, publicDecisions),
+		bus.Handle(query.PublicMeetings, noMeetings),
 		bus.Handle(query.FeedEntries, server.feedEntries), bus.Handle(query.ListWorkspaces, server.listWorkspaces))
 	if err != nil {
 		t.Fatal(err)
@@ -132,6 +134,7 @@ func (server *testServer) release(ws string, sequences ...uint64) {
 		entry := &feedv1.Entry{
 			Id: feed.ID(ws, seq), About: feed.ID(ws, seq), Kind: feedv1.EntryKind_ENTRY_KIND_RECORDED, Sequence: seq,
 			Workspace: ws, Initiative: "i", Decision: "i:s:d", Outcome: eventv1.Outcome_OUTCOME_ADOPTED,
+			RecordedAt: timestamppb.New(server.now),
 		}
 		server.entries[ws] = append(server.entries[ws], &feedv1.ReleasedEntry{Released: seq, Entry: entry})
 	}
@@ -178,8 +181,28 @@ func (server *testServer) feedEntries(_ context.Context, request *feedv1.FeedEnt
 	return response, nil
 }
 
-func findNoEntries(context.Context, *feedv1.FindEntriesRequest) (*feedv1.FindEntriesResponse, error) {
-	return &feedv1.FindEntriesResponse{}, nil
+// findEntries finds entries only if the filter names their group.
+func (server *testServer) findEntries(_ context.Context, request *feedv1.FindEntriesRequest) (*feedv1.FindEntriesResponse, error) {
+	server.mu.Lock()
+	defer server.mu.Unlock()
+
+	response := &feedv1.FindEntriesResponse{}
+	for _, released := range server.entries[request.Filter.Workspace] {
+		if request.Filter.Initiative == "i" && released.Entry.Sequence <= request.UpToSequence {
+			response.Sequences = append(response.Sequences, released.Entry.Sequence)
+		}
+	}
+	return response, nil
+}
+
+// publicDecisions returns one decision, whose id is the label and the part that the request selects.
+func publicDecisions(_ context.Context, request *apiv1.PublicDecisionsRequest) (*apiv1.ListGroupDecisionsResponse, error) {
+	row := &apiv1.GroupDecision{Decision: &apiv1.DecisionSummary{Id: request.Label + "/" + request.Part}}
+	return &apiv1.ListGroupDecisionsResponse{Decisions: []*apiv1.GroupDecision{row}}, nil
+}
+
+func noMeetings(context.Context, *apiv1.PublicMeetingsRequest) (*apiv1.PublicMeetingsResponse, error) {
+	return &apiv1.PublicMeetingsResponse{}, nil
 }
 
 func (server *testServer) listWorkspaces(context.Context, *apiv1.ListWorkspacesRequest) (*apiv1.ListWorkspacesResponse, error) {
@@ -187,7 +210,8 @@ func (server *testServer) listWorkspaces(context.Context, *apiv1.ListWorkspacesR
 	defer server.mu.Unlock()
 	response := &apiv1.ListWorkspacesResponse{}
 	for ws := range server.entries {
-		response.Workspaces = append(response.Workspaces, &apiv1.WorkspaceView{Id: ws})
+		groups := []*apiv1.InitiativeSummary{{Id: "i", Public: !server.closed[ws]}}
+		response.Workspaces = append(response.Workspaces, &apiv1.WorkspaceView{Id: ws, Initiatives: groups})
 	}
 	return response, nil
 }

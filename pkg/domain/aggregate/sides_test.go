@@ -1,0 +1,113 @@
+package aggregate_test
+
+import (
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+func (e evening) group() *aggregate.Aggregate {
+	return e.aggregates[aggregate.Key{Kind: aggregate.Initiative, ID: "csm"}]
+}
+
+func (e evening) vote() *aggregate.Aggregate {
+	return e.aggregates[aggregate.Key{Kind: aggregate.Decision, ID: d1}]
+}
+
+func (e evening) readBy(member string, whole *aggregate.Aggregate) *aggregate.Aggregate {
+	return whole.WithoutSides(member, e.group().Initiative)
+}
+
+func TestMemberReadsOnlyOwnAndShownSides(t *testing.T) {
+	t.Parallel()
+
+	e := eveningOfSix(t, nil)
+	f1 := &eventv1.Actor{Participant: "f1", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	e.must(agreement(groupDecides), decidertest.Asked(f1, &commandv1.StateConsents{
+		Workspace: "dsm", Initiative: "csm", Participant: "f1",
+		Consents: []*eventv1.ConsentStated{{Consent: initiative.CapacityBesideName, Version: 1, Given: true}},
+	}))
+
+	for reader, want := range map[string]map[string]string{
+		"u1": {"member u1": "user", "member f1": "family", "seat u1": "user", "seat f1": "family", "voter u1": "user"},
+		"":   {"member f1": "family", "seat f1": "family"},
+	} {
+		got := map[string]string{}
+		for _, member := range e.readBy(reader, e.group()).Initiative.Members {
+			got["member "+member.Participant] = member.Constituency
+		}
+		for _, seat := range e.readBy(reader, e.meetingAt(first)).Session.Seats {
+			got["seat "+seat.Participant] = seat.Constituency
+		}
+		for _, elector := range e.readBy(reader, e.vote()).Decision.Electors {
+			got["voter "+elector.Participant] = elector.Constituency
+		}
+		maps.DeleteFunc(got, func(_, side string) bool { return side == "" })
+
+		if d := cmp.Diff(want, got); d != "" {
+			t.Errorf("sides that %q reads (-want +got):\n%s", reader, d)
+		}
+	}
+}
+
+func TestMembersGetFiguresOnlyIfSidesCount(t *testing.T) {
+	t.Parallel()
+
+	for rule, want := range map[*eventv1.Rule]bool{bySides: true, byMajority: false} {
+		e := eveningOfSix(t, rule)
+		e.must(hands([]string{"u1"}))
+		whole, hidden := e.vote(), e.readBy("u1", e.vote())
+
+		if whole.HidesSides() || whole.Release() != whole {
+			t.Errorf("%v: a reader of all sides gets no figures, want them", rule.Method)
+		}
+		if hidden.WithoutFiguresBySide().Release() != nil || e.readBy("u1", e.group()).Release() != nil {
+			t.Errorf("%v: a member gets figures that wait, or those of the group; want none", rule.Method)
+		}
+		if got := hidden.Release() == whole; got != want || !hidden.HidesSides() {
+			t.Errorf("%v: a member gets figures = %t, want %t", rule.Method, got, want)
+		}
+	}
+}
+
+func TestOnlyRolesOfWholeOutcomesWait(t *testing.T) {
+	t.Parallel()
+
+	agreed, voted := eveningOfSix(t, nil), eveningOfSix(t, byMajority)
+	agreed.must(agreement(groupDecides))
+	agreed.wantRolesToWait(true, 0)
+	agreed.must(closeEvening)
+	agreed.wantRolesToWait(false, 0)
+
+	voted.must(&commandv1.PoseDecision{Workspace: "dsm", Decision: d1, Item: "csm:i1", Question: reason},
+		&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, WithGroupTerms: true},
+		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1}, closeVoting)
+	voted.wantRolesToWait(false, 0)
+}
+
+func TestPresetRulesShowMembersNoSides(t *testing.T) {
+	t.Parallel()
+
+	e := eveningOfSix(t, nil)
+	hasSide := func(elector *eventv1.Elector) bool { return elector.Constituency != "" }
+	showsSides := func(preset decision.PresetRule) bool { return slices.ContainsFunc(preset.Electors, hasSide) }
+	cannotOpen := func(preset decision.PresetRule) bool { return preset.OpenErr != nil }
+
+	if presets := aggregate.PresetRules(e.group(), e.meetingAt(first), decidertest.Now); !slices.ContainsFunc(presets, showsSides) {
+		t.Errorf("a facilitator gets %v, want electors with sides", presets)
+	}
+
+	presets := aggregate.PresetRules(e.readBy("u1", e.group()), e.readBy("u1", e.meetingAt(first)), decidertest.Now)
+	if len(presets) == 0 || slices.ContainsFunc(presets, showsSides) || slices.ContainsFunc(presets, cannotOpen) {
+		t.Errorf("a member gets %v, want rules that can open, without sides", presets)
+	}
+}

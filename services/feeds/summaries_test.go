@@ -1,0 +1,79 @@
+package feeds_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/feeds/internal/summary"
+)
+
+const day = 24 * time.Hour
+
+// serverWithNews has the entries 1 and 2 from eight days ago, and 3 and 4 from today.
+func serverWithNews(t *testing.T) *testServer {
+	server := newTestServer(t)
+	server.release("w", 1, 2)
+	server.advanceClock(8 * day)
+	server.release("w", 3, 4)
+
+	server.subscribe("t", nil)
+	eventually(t, "the entries", func() bool { return len(server.pull("t", 0, 50).Entries) == 4 })
+	return server
+}
+
+func TestSummary_CoversEachEntryOnce(t *testing.T) {
+	t.Parallel()
+
+	type coverage struct {
+		Period  time.Duration
+		Entries []uint64
+	}
+	server, group := serverWithNews(t), &feedv1.PublicFilter{Workspace: "w", Initiative: "i"}
+	yesterday := server.clock().Add(-day).Unix()
+
+	for name, test := range map[string]struct {
+		checked        int64
+		cursor, newest uint64
+		want           coverage
+	}{
+		"the first has the past week":         {0, 0, 4, coverage{7 * day, []uint64{4, 3}}},
+		"an old entry that was released late": {yesterday, 1, 4, coverage{day, []uint64{4, 3, 2}}},
+		"an entry that arrives meanwhile":     {yesterday, 2, 3, coverage{day, []uint64{3}}},
+		"nothing new":                         {yesterday, 4, 4, coverage{day, nil}},
+	} {
+		news := must[summary.News](t)(server.service.GatherNews(group, test.checked, test.cursor, test.newest))
+		got := coverage{Period: news.Now.Sub(news.Since)}
+		for _, entry := range news.Entries {
+			got.Entries = append(got.Entries, entry.Sequence)
+		}
+		if d := cmp.Diff(test.want, got); d != "" {
+			t.Errorf("%s (-want +got):\n%s", name, d)
+		}
+	}
+}
+
+func TestSummary_RemindsOnlyOfWhatTheListSelects(t *testing.T) {
+	t.Parallel()
+
+	server := serverWithNews(t)
+	for filter, want := range map[*feedv1.PublicFilter][]string{
+		{}:                     {"overdue/", "/waiting"},
+		{Label: "overdue"}:     {"overdue/", "overdue/waiting"},
+		{Label: "done"}:        {"done/waiting"},
+		{Part: "waiting"}:      {"overdue/waiting", "/waiting"},
+		{Part: "decided"}:      {"overdue/decided"},
+		{Initiative: "hidden"}: nil,
+	} {
+		news := must[summary.News](t)(server.service.GatherNews(filter, 0, 0, 4))
+		var got []string
+		for _, row := range append(news.Overdue, news.Waiting...) {
+			got = append(got, row.Decision.Id)
+		}
+		if d := cmp.Diff(want, got); d != "" {
+			t.Errorf("label and part of the reminders for {%v} (-want +got):\n%s", filter, d)
+		}
+	}
+}
