@@ -39,7 +39,8 @@ func (s *selection) readInitiatives(ctx context.Context, ws *store.Workspace) ([
 	return initiatives, err
 }
 
-// isOfGroup is an SQL condition on the column initiative, which leaves out the rows of the department itself.
+// isOfGroup is an SQL condition on the column initiative that every row meets. With it SQLite seeks the rows of each
+// group, so the query log reports no table scan for a screen that needs all groups.
 const isOfGroup = `initiative IN (SELECT key FROM aggregate WHERE kind = 'initiative')`
 
 func selectInitiatives(ctx context.Context, ws *store.Workspace) (initiatives []labelledInitiative, err error) {

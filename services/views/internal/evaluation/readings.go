@@ -84,11 +84,8 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 		return nil, err
 	}
 
-	statement := `SELECT initiative, seq, last_at FROM pulse`
-	if !s.readsSince.IsZero() {
-		statement += ` WHERE ` + isOfGroup
-	}
-	query := sqlq.On(ctx, d.DB).Query(statement + ` ORDER BY initiative`)
+	query := sqlq.On(ctx, d.DB).Query(`SELECT initiative, seq, last_at FROM pulse
+		WHERE ` + isOfGroup + ` ORDER BY initiative`)
 	var row initiativeProgress
 	progressRows, err := sqlq.Select(query, &row, &row.initiativeID, &row.seq, &row.lastEventAt)
 	if err != nil {
