@@ -21,16 +21,27 @@ import (
 	. "tavolo/tests/systemtest"
 )
 
-func startFilledCanary(t *testing.T) *canary {
+func startFilledCanary(t *testing.T) (group *canary, mailServer net.Listener) {
 	mailServer, err := net.Listen("tcp", "127.0.0.1:0") // it never responds
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = mailServer.Close() })
 
-	group := startCanary(t, "--smtp", "smtp://"+mailServer.Addr().String(), "--smtp-from", "tavolo@example.org")
+	group = startCanary(t, "--smtp", "smtp://"+mailServer.Addr().String(), "--smtp-from", "tavolo@example.org")
 	group.fillEveryField()
-	return group
+	return group, mailServer
+}
+
+// hangUp ends each connection at once, until the listener closes.
+func hangUp(listener net.Listener) {
+	for {
+		connection, err := listener.Accept()
+		if err != nil {
+			return
+		}
+		_ = connection.Close()
+	}
 }
 
 func (c *canary) backUpInto(record, keys string) (name string) {
@@ -66,7 +77,7 @@ func TestRestore_FillsInButRevivesNoErasure(t *testing.T) {
 	t.Parallel()
 
 	_, record, keys, older := BackupFolders(t)
-	group := startFilledCanary(t)
+	group, _ := startFilledCanary(t)
 	group.awaitViews()
 	first := group.backUpInto(record, keys)
 
@@ -144,7 +155,7 @@ func TestRestore_FromFormerFolderKnowsLaterErasures(t *testing.T) {
 
 	_, oldRecord, oldKeys, restored := BackupFolders(t)
 	_, record, keys, blind := BackupFolders(t)
-	group := startFilledCanary(t)
+	group, mailServer := startFilledCanary(t)
 	group.backUpInto(oldRecord, oldKeys)
 	group.sendCommand(group.operator, &commandv1.ForgetContribution{
 		Workspace: DSM, Item: canaryItem, Session: canarySession, Number: 1, Reason: ClearText("Offende"),
@@ -152,6 +163,7 @@ func TestRestore_FromFormerFolderKnowsLaterErasures(t *testing.T) {
 	group.awaitViews()
 	group.backUpInto(record, keys)
 	dropLists(t, oldKeys)
+	go hangUp(mailServer) // each doctor would wait 30 seconds for its greeting
 
 	restore := []string{"restore", "--from", oldRecord, "--keys-from", oldKeys, "--replacement", "--data"}
 	ExpectCommand(t, 0, "The keys and the erasures come from "+keys, append(restore, restored)...)
