@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { brotliCompressSync, constants, gzipSync } from "node:zlib";
+import { promisify } from "node:util";
+import { brotliCompress, constants, gzipSync } from "node:zlib";
 import * as esbuild from "esbuild";
 import { PurgeCSS } from "purgecss";
 import { copies } from "./copies.mjs";
@@ -171,10 +172,10 @@ writeFileSync(join(assets, entry.replace(/\.js$/, ".json")), JSON.stringify({
 }));
 
 // Packed as well as can be, once, for browsers that take it; who takes gzip only is served by the program itself (embed.go).
-for (const file of readdirSync(assets).filter((name) => /\.(css|js)$/.test(name))) {
+await Promise.all(readdirSync(assets).filter((name) => /\.(css|js)$/.test(name)).map(async (file) => {
   const data = readFileSync(join(assets, file));
-  writeFileSync(join(assets, `${file}.br`), brotliCompressSync(data, { params: { [constants.BROTLI_PARAM_MODE]: constants.BROTLI_MODE_TEXT, [constants.BROTLI_PARAM_SIZE_HINT]: data.length } }));
-}
+  writeFileSync(join(assets, `${file}.br`), await promisify(brotliCompress)(data, { params: { [constants.BROTLI_PARAM_MODE]: constants.BROTLI_MODE_TEXT, [constants.BROTLI_PARAM_SIZE_HINT]: data.length } }));
+}));
 
 console.log(`KB gzip: style ${kb(css)}, words ${kb(longest())} (${partsApart.map((p) => `${p} ${kb(longest(`-${p}`))}`).join(", ")})`);
 const tooHeavy = [];
