@@ -44,6 +44,7 @@ tasks:
     deps: [client]
     preconditions:
       - {sh: "command -v gcc", msg: "gcc is missing: SQLite is compiled with it. On Debian: apt-get install gcc"}
+    env: {GOGC: "400"} # the compiler and the linker need a seventh less processor time
     cmds: ["{{.GO_BUILD}} -o tavolo ./services/tavolo"]
     sources: ["go.mod", "go.sum", "pkg/**/*", "internal/**/*", "services/**/*.go", "services/**/*.sql", "proto/**/*.go", "examples/*", "services/gateway/site/**/*", "services/gateway/internal/**/*.html", "services/gateway/web/dist/**/*"]
     generates: [tavolo]
@@ -66,6 +67,11 @@ tasks:
   changed:
     desc: The quick tests beside the files that changed since the last commit. It names what it leaves out.
     cmds: ["{{.TESTALL}} changed"]
+
+  compile-tests:
+    desc: Compile the Go tests without linking them, when no other work wants the processors.
+    env: {GOGC: "400"}
+    cmds: [nice -n 19 go list -export -test ./... >/dev/null]
 
   go-tests:
     desc: Every Go test, and the slowest of them.
@@ -117,6 +123,7 @@ tasks:
 
   vet:
     desc: Refuse what go vet finds.
+    env: {GOGC: "400"}
     cmds: [go vet ./...]
 
   staticcheck:

@@ -41,9 +41,12 @@ var batchModePrefix = func() []string {
 }()
 
 // A stage is a list of test suites that run concurrently. The stages run one after the other. The Go tests keep all
-// processors busy. The browser tests often wait, so the client's tests share their stage.
+// processors busy. The browser tests often wait, so the client's tests and the compiler share their stage.
 var testStages = [][]testSuite{
-	{taskSuite("client tests", "client-tests"), taskSuite("browser tests", "browser-tests")},
+	{
+		taskSuite("client tests", "client-tests"), taskSuite("browser tests", "browser-tests"),
+		taskSuite("compiling", "compile-tests"),
+	},
 	{taskSuite("Go tests", "go-tests", "--", "-count=1")},
 }
 
