@@ -110,10 +110,6 @@ func (r *Meeting) holdAndCloseVote(ctx context.Context) (acknowledgedAt time.Tim
 		return acknowledgedAt, err
 	}
 
-	for len(r.announcements) > 0 { // drain the unused change notifications, so that the channel never fills up
-		<-r.announcements
-	}
-
 	time.Sleep(pauseBeforeResult)
 	_, err = r.closeVoting(ctx, id)
 

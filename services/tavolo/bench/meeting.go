@@ -7,12 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/internal/call/announce"
 	"tavolo/internal/call/ledgercall"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
@@ -150,53 +148,23 @@ func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*
 type Meeting struct {
 	Workspace, Session, Item string
 	// People has the pseudonyms of the participants.
-	People        []string
-	attendees     int        // how many of them come, or 0 if all do
-	Conn          *nats.Conn // connected with the rights of the server's operator
-	announcements chan announcement
+	People    []string
+	attendees int        // how many of them come, or 0 if all do
+	Conn      *nats.Conn // connected with the rights of the server's operator
 	// VoteCount counts the votes that were opened, to give each a new id.
 	VoteCount int
 }
 
-// announcement is a change notification from the views, with the time of its arrival.
-type announcement struct {
-	sequence   uint64
-	receivedAt time.Time
-}
-
-// OpenExampleMeeting imports the example minutes, and opens a new meeting of the group that they describe. The returned
-// Meeting collects the change notifications of its workspace.
+// OpenExampleMeeting imports the example minutes, and opens a new meeting of the group that they describe.
 func OpenExampleMeeting(ctx context.Context, node Node) (*Meeting, error) {
 	if err := node.RecordExamples(ctx); err != nil {
 		return nil, err
 	}
 
-	meeting := &Meeting{
-		Workspace: "dsm-esempio", Session: "csm-orari:2026-06-11", Item: "csm-orari:porta",
-		announcements: make(chan announcement, 1024),
-	}
+	meeting := &Meeting{Workspace: "dsm-esempio", Session: "csm-orari:2026-06-11", Item: "csm-orari:porta"}
 
 	var err error
 	if meeting.Conn, err = node.Dial(bus.Operator); err != nil {
-		return nil, err
-	}
-
-	notificationConn, err := node.Dial(bus.Gateway)
-	if err != nil {
-		return nil, err
-	}
-
-	changesInWorkspace := announce.Changed(meeting.Workspace, ">")
-	if _, err := notificationConn.Subscribe(changesInWorkspace, func(m *nats.Msg) {
-		now := time.Now()
-		if sequence, err := strconv.ParseUint(string(m.Data), 10, 64); err == nil {
-			meeting.announcements <- announcement{sequence, now}
-		}
-	}); err != nil {
-		return nil, err
-	}
-
-	if err := notificationConn.Flush(); err != nil { // makes sure that the subscription is active before the first change
 		return nil, err
 	}
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -32,8 +31,8 @@ const (
 	benchTimeout = 30 * time.Second
 )
 
-// benchBroadcast measures how soon the result of a vote reaches wsClientCount WebSocket clients. It times from the
-// acknowledgement of the closing command, and also from the views service's change notification ("announcement"). The
+// benchBroadcast measures how soon the result of a vote reaches wsClientCount WebSocket clients. It times from
+// sending the command that closes the vote, so it includes the sync of the log and the work of the views. The
 // baseline (printed as "floor") is a server that only writes the same prepared frame to as many sockets. In both cases
 // the clients share this process and its processors with the server.
 func benchBroadcast(ctx context.Context, node Node, _ string, rounds int) ([]ResultRow, error) {
@@ -58,21 +57,15 @@ func benchBroadcast(ctx context.Context, node Node, _ string, rounds int) ([]Res
 	}
 	defer tavoloClients.close()
 
-	var baselineTimes, fromAck, fromNotification clientDelays
+	var baselineTimes, tavoloTimes clientDelays
 	for range rounds {
 		for range resultsPerRound {
-			sentAt, acknowledgedAt, announcedAt, err := meeting.timeVoteClose(ctx, tavoloClients)
+			delays, err := meeting.timeVoteClose(ctx, tavoloClients)
 			if err != nil {
 				return nil, err
 			}
 
-			delays, err := tavoloClients.waitForFrames(sentAt)
-			if err != nil {
-				return nil, err
-			}
-
-			fromAck.add(shiftTimes(delays, sentAt, acknowledgedAt))
-			fromNotification.add(shiftTimes(delays, sentAt, announcedAt))
+			tavoloTimes.add(delays)
 
 			delays, err = baselineServer.write(baselineClients, tavoloClients.latestSampleFrame())
 			if err != nil {
@@ -83,19 +76,11 @@ func benchBroadcast(ctx context.Context, node Node, _ string, rounds int) ([]Res
 		}
 	}
 
-	label := func(suffix string) string {
-		return fmt.Sprintf("a result on every screen, %d clients, %s", wsClientCount, suffix)
-	}
+	label := fmt.Sprintf("a result on every screen, %d clients, from the command that closes the vote, ", wsClientCount)
 	return []ResultRow{
-		compareToBaseline(
-			label("from its announcement, p50"), "ms", "", "floor: a loop writing the same prepared frame to as many sockets",
-			baselineTimes.p50, fromNotification.p50,
-		),
-		compareToBaseline(label("from its announcement, p99"), "ms", "<= 1.5 x the floor", "",
-			baselineTimes.p99, fromNotification.p99),
-		compareToBaseline(label("from the command acknowledged, p50"), "ms", "", "", baselineTimes.p50, fromAck.p50),
-		compareToBaseline(label("from the command acknowledged, p99"), "ms", "<= 1.5 x the floor", "",
-			baselineTimes.p99, fromAck.p99),
+		compareToBaseline(label+"p50", "ms", "", "floor: a loop writing the same prepared frame to as many sockets",
+			baselineTimes.p50, tavoloTimes.p50),
+		compareToBaseline(label+"p99", "ms", "<= 1.5 x the floor", "", baselineTimes.p99, tavoloTimes.p99),
 	}, nil
 }
 
@@ -104,15 +89,6 @@ type clientDelays struct{ p50, p99 []float64 }
 
 func (s *clientDelays) add(delays []float64) {
 	s.p50, s.p99 = append(s.p50, median(delays)), append(s.p99, percentile(delays, 0.99))
-}
-
-// shiftTimes never returns a negative time.
-func shiftTimes(delays []float64, oldStart, newStart time.Time) []float64 {
-	delaysFromNewStart := slices.Clone(delays)
-	for i := range delaysFromNewStart {
-		delaysFromNewStart[i] = max(0, delaysFromNewStart[i]-millisecondsBetween(oldStart, newStart))
-	}
-	return delaysFromNewStart
 }
 
 // baselineWSServer is a minimal server that only accepts WebSockets and writes to them. benchBroadcast compares Tavolo
@@ -172,38 +148,19 @@ func (r *baselineWSServer) write(clients *wsClientSet, frame []byte) ([]float64,
 	return clients.waitForFrames(began)
 }
 
-func (r *Meeting) timeVoteClose(
-	ctx context.Context, viewers *wsClientSet,
-) (sentAt, acknowledgedAt, announcedAt time.Time, err error) {
+// timeVoteClose returns each viewer's delay in ms, from sending the command that closes a vote.
+func (r *Meeting) timeVoteClose(ctx context.Context, viewers *wsClientSet) ([]float64, error) {
 	id, _, err := r.openVote(ctx)
 	if err != nil {
-		return sentAt, acknowledgedAt, announcedAt, err
+		return nil, err
 	}
 
 	viewers.waitUntilQuiet()
-	for len(r.announcements) > 0 {
-		<-r.announcements
-	}
-
 	viewers.resetArrivalTimes()
-	sentAt = time.Now()
-	sequence, err := r.closeVoting(ctx, id)
-	acknowledgedAt = time.Now()
-
-	if err != nil {
-		return sentAt, acknowledgedAt, announcedAt, err
+	sentAt := time.Now()
+	if _, err := r.closeVoting(ctx, id); err != nil {
+		return nil, err
 	}
 
-	timeout := time.After(benchTimeout)
-	for {
-		select {
-		case a := <-r.announcements:
-			if a.sequence >= sequence {
-				return sentAt, acknowledgedAt, a.receivedAt, nil
-			}
-		case <-timeout:
-			return sentAt, acknowledgedAt, announcedAt,
-				errors.New("timed out waiting for the views service to announce the vote's result")
-		}
-	}
+	return viewers.waitForFrames(sentAt)
 }
