@@ -2,6 +2,7 @@ package survey
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -128,11 +129,23 @@ func (s Sources) AddTurnout(ctx context.Context, ws *store.Workspace, views []*a
 		state := s.questionnaires[i].Questionnaire
 		switch {
 		case state.RecordsNames():
-			view.Answered, _ = state.Turnout(ws.Now())
+			view.Answered = namedTurnout(ws, s.questionnaires[i])
 		case view.Open: // until the close, the ballots service stores each anonymous answer as a secret ballot
 			view.Answered = ws.Turnout(ctx, view.Questionnaire).GetBallots()
 		default:
 			view.Answered = state.Closing.GetAnswered()
 		}
 	}
+}
+
+// namedTurnout is cached, because it visits every respondent, and every reading of a meeting needs it.
+func namedTurnout(ws *store.Workspace, asked *aggregate.Aggregate) uint32 {
+	state, now := asked.Questionnaire, ws.Now()
+	// Merging two respondents changes their number, but not the questionnaire's sequence.
+	key := fmt.Sprint("turnout ", asked.ID, " ", asked.Seq, len(state.Respondents), state.HasEnded(now))
+	answered, _ := store.Cached(ws, key, func() (uint32, error) { // counting cannot fail
+		answered, _ := state.Turnout(now)
+		return answered, nil
+	})
+	return answered
 }
