@@ -17,7 +17,9 @@ export function useOwnLines(workspace: string, view: SessionViewJson | undefined
       .flatMap((i) => i.decisions ?? [])
       .filter((d) => d.turnout && d.phase === "DECISION_PHASE_OPEN"),
     sent = recordedIn(workspace),
-    slow = useSlowly(view?.sequence);
+    later = useSlowly(view?.sequence),
+    // In a blind vote, a request with the cookie must not happen to stand beside the ballot.
+    slow = votes.every((d) => d.box?.blind) || later;
   // These events can change one's own entries: a vote or a consent round began, a ballot was entered or cast, or a
   // person arrived or left.
   const begun = votes.map((d) => [d.id, d.consentRound, d.turnout?.entered, d.turnout?.proxies]),
