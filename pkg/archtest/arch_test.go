@@ -177,7 +177,7 @@ var libraryUsers = []struct {
 		"github.com/nats-io/nats.go/jetstream",
 		[]string{
 			"tavolo/pkg/bus", "tavolo/pkg/eventlog", "tavolo/pkg/projection", "tavolo/services/ballots", "tavolo/services/clerk",
-			"tavolo/services/tavolo/bench", "tavolo/pkg/standby", "tavolo/internal/messaging",
+			"tavolo/services/tavolo/bench", "tavolo/pkg/standby", "tavolo/internal/messaging", "tavolo/tests/systemtest",
 		},
 		"the log is read and written through eventlog; the bench measures its floor without it",
 	},

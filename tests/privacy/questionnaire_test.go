@@ -84,7 +84,7 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 
 	meeting.checkClosingCommit(id)
 	after := meeting.backupAndRestore()
-	meeting.expectNoKeyLeft([]*stolenVote{stolenCopy}, during, after)
+	meeting.expectNoKeyLeft([]*StolenVote{stolenCopy}, during, after)
 
 	for _, dir := range []string{during, after, meeting.Options.Dir} {
 		SearchFiles(t, dir, id, texts)
@@ -153,7 +153,7 @@ func (srv *probedMeeting) checkClosingCommit(id string) {
 	}
 
 	keys, query := 0, `SELECT subject FROM key WHERE record LIKE '`+closing.Id+`/%'`
-	srv.queryCopy(filepath.Join(srv.Options.Dir, datadir.KeysFolder, "keys.db"), query,
+	QueryCopy(srv.T, filepath.Join(srv.Options.Dir, datadir.KeysFolder, "keys.db"), query,
 		func(scan func(...any) error) error {
 			var subject string
 			err := scan(&subject)

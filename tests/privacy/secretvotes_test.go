@@ -108,7 +108,7 @@ type probedMeeting struct {
 	*MeetingServer
 	member, evaluator *Browser
 	logs              *LogBuffer // log output of the services
-	stolenVotes       []*stolenVote
+	stolenVotes       []*StolenVote
 	backupDuringVote  string // a backup that was made during an open vote
 }
 

@@ -2,19 +2,11 @@ package privacy
 
 import (
 	"bytes"
-	"crypto/hkdf"
-	"crypto/hpke"
-	"crypto/sha256"
-	"database/sql"
 	"encoding/hex"
 	"path/filepath"
-	"testing"
-
-	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
-	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"
 	"tavolo/services/people"
 	. "tavolo/tests/systemtest"
@@ -23,128 +15,14 @@ import (
 // An attacker copied every sealed ballot while votes were open, and later has every disk, every backup and every
 // export (INV-15). Package ballots tests the same for its own store, at more moments; here it is the whole program.
 
-// stolenVote is what an attacker can copy from an open vote.
-type stolenVote struct {
-	workspace, decision, box string
-	key                      vault.Key
-	wrapped                  []byte
-	sealed                   [][]byte
-}
-
-// countOpened tries a key as the secret of votes, and returns how many of the first ballots of each vote it opens. It
-// repeats the decryption in its own code, as an attacker would.
-func countOpened(t *testing.T, key vault.Key, votes []*stolenVote, ballots int) (n int) {
-	t.Helper()
-
-	seed, err := hkdf.Key(sha256.New, key[:], nil, "tavolo/box/1 key pair", 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	private, err := hpke.MLKEM768X25519().DeriveKeyPair(seed)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	for _, v := range votes {
-		for _, s := range v.sealed[:ballots] {
-			if _, err := hpke.Open(private, hpke.HKDFSHA256(), hpke.AES256GCM(),
-				[]byte("tavolo/ballot/1\x00"+v.workspace+"\x00"+v.decision+"\x00"+v.box), s); err == nil {
-				n++
-			}
-		}
-	}
-
-	return n
-}
-
-// stealVote copies the ballots of an open vote, and its key. The key must open all of them: otherwise the later
-// attempts would prove nothing.
-func (srv *probedMeeting) stealVote(decision string) *stolenVote {
+func (srv *probedMeeting) stealVote(decision string) *StolenVote {
 	srv.T.Helper()
-
-	vote, id := &stolenVote{workspace: srv.Room.Workspace, decision: decision}, []byte(nil)
-	srv.queryCopy(filepath.Join(srv.Options.Dir, datadir.BallotsFolder, "votes.db"),
-		`SELECT box, key_id, wrapped FROM vote WHERE decision = '`+decision+`'`, func(scan func(...any) error) error {
-			return scan(&vote.box, &id, &vote.wrapped)
-		})
-
-	kek, err := people.ReadKEK(filepath.Join(srv.Options.Dir, datadir.KeysFolder))
-	if err == nil {
-		vote.key, err = kek.Unwrap(vault.Owner{
-			Workspace: vote.workspace, Record: "vote " + decision + " " + vote.box,
-		}, vault.KeyID(id), vote.wrapped)
-	}
-
-	if err != nil {
-		srv.T.Fatal(err)
-	}
 
 	nc, err := srv.Node.Dial(bus.Box)
 	if err != nil {
 		srv.T.Fatal(err)
 	}
-
-	js, err := jetstream.New(nc)
-	if err != nil {
-		srv.T.Fatal(err)
-	}
-
-	s, err := js.Stream(srv.T.Context(), "BOX")
-	if err != nil {
-		srv.T.Fatal(err)
-	}
-
-	info, err := s.Info(srv.T.Context(), jetstream.WithSubjectFilter("box."+vote.box+".b.*"))
-	if err != nil {
-		srv.T.Fatal(err)
-	}
-
-	for subject := range info.State.Subjects {
-		m, err := s.GetLastMsgForSubject(srv.T.Context(), subject)
-		if err != nil {
-			srv.T.Fatal(err)
-		}
-		vote.sealed = append(vote.sealed, m.Data)
-	}
-
-	if n := countOpened(srv.T, vote.key, []*stolenVote{vote}, len(vote.sealed)); n != len(srv.Room.People) ||
-		n != len(vote.sealed) {
-		srv.T.Fatalf("%s: of %d ballots its key opens %d, want one for each voter", decision, len(vote.sealed), n)
-	}
-
-	return vote
-}
-
-func (srv *probedMeeting) queryCopy(path, query string, visit func(scan func(...any) error) error) {
-	srv.T.Helper()
-
-	copied := filepath.Join(srv.T.TempDir(), filepath.Base(path))
-	if err := sqlite.Copy(srv.T.Context(), path, copied); err != nil {
-		srv.T.Fatal(err)
-	}
-
-	db, err := sqlite.Open(copied, sqlite.Options{})
-	if err != nil {
-		srv.T.Fatal(err)
-	}
-	defer func() { _ = db.Close() }()
-
-	var rows *sql.Rows
-	if rows, err = db.Read().QueryContext(srv.T.Context(), query); err != nil {
-		srv.T.Fatal(err)
-	}
-	defer func() { _ = rows.Close() }()
-
-	for rows.Next() {
-		if err := visit(rows.Scan); err != nil {
-			srv.T.Fatal(err)
-		}
-	}
-
-	if err := rows.Err(); err != nil {
-		srv.T.Fatal(err)
-	}
+	return StealVote(srv.T, srv.Options.Dir, nc, srv.Room.Workspace, decision, len(srv.Room.People))
 }
 
 func (srv *probedMeeting) backupAndRestore() string {
@@ -161,7 +39,7 @@ const maxKeyFileBytes = 256
 
 // expectNoKeyLeft tries every key that is left on one ballot of each vote, because all ballots of a vote have the same
 // key. It also searches every file for that key.
-func (srv *probedMeeting) expectNoKeyLeft(votes []*stolenVote, copies ...string) {
+func (srv *probedMeeting) expectNoKeyLeft(votes []*StolenVote, copies ...string) {
 	srv.T.Helper()
 
 	remainingKeys := map[vault.Key]bool{}
@@ -171,7 +49,7 @@ func (srv *probedMeeting) expectNoKeyLeft(votes []*stolenVote, copies ...string)
 			srv.T.Fatal(err)
 		}
 
-		srv.queryCopy(filepath.Join(dir, datadir.KeysFolder, "keys.db"),
+		QueryCopy(srv.T, filepath.Join(dir, datadir.KeysFolder, "keys.db"),
 			`SELECT key_id, workspace, subject, record, wrapped_dek FROM key WHERE wrapped_dek IS NOT NULL`,
 			func(scan func(...any) error) error {
 				var id, wrapped []byte
@@ -188,8 +66,8 @@ func (srv *probedMeeting) expectNoKeyLeft(votes []*stolenVote, copies ...string)
 		ForEachFile(srv.T, dir, func(path string, content []byte) {
 			files++
 			for _, v := range votes {
-				if bytes.Contains(content, v.key[:]) || bytes.Contains(content, v.wrapped) {
-					srv.T.Errorf("the key of %s is still in %s", v.decision, path)
+				if bytes.Contains(content, v.Key[:]) || bytes.Contains(content, v.Wrapped) {
+					srv.T.Errorf("the key of %s is still in %s", v.Decision, path)
 				}
 			}
 
@@ -213,7 +91,7 @@ func (srv *probedMeeting) expectNoKeyLeft(votes []*stolenVote, copies ...string)
 	}
 
 	for key := range remainingKeys {
-		if n := countOpened(srv.T, key, votes, 1); n > 0 {
+		if n := CountOpened(srv.T, key, votes, 1); n > 0 {
 			srv.T.Errorf("a key that is left opens ballots of %d votes", n)
 		}
 	}
