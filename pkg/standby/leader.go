@@ -31,6 +31,7 @@ const (
 	// The paths of the small files that are replicated in addition to the databases. KEK means key-encryption key.
 	kekFile, erasureListFile, feedsKeyFile = "keys/kek", "keys/forgotten", "feeds/key"
 	retiredKEKPattern, answersFolder       = "keys/kek-*", "answers"
+	acceptedLossFile                       = "keys/unreadable.json"
 )
 
 // Leader replicates the services' databases and key files to the standby machine. It implements sqlite.Mirror.
@@ -352,7 +353,7 @@ func (l *Leader) copySmallFiles() error {
 		return err
 	})
 
-	for _, name := range append(names, kekFile, erasureListFile, feedsKeyFile) {
+	for _, name := range append(names, kekFile, erasureListFile, acceptedLossFile, feedsKeyFile) {
 		sendErr := l.File(filepath.Join(l.root, name)) // File sends a file to the standby
 		err = errors.Join(err, sendErr)
 	}

@@ -30,10 +30,8 @@ type excuses struct {
 
 // readExcuses reads the extracted backup in dir, and the installation beside which the drill runs.
 func (r Restore) readExcuses(dir string, data, keys *archive) (excuses, error) {
-	found := excuses{givenUp: monitor.ReadGivenUp(dir, r.statusDir())}
-	if manifest := datadir.ReadManifest(filepath.Join(dir, datadir.LogFolder, datadir.ManifestFile)); manifest != nil {
-		found.keysLostUpTo = manifest.Unreadable
-	}
+	manifest := datadir.ReadManifest(filepath.Join(dir, datadir.LogFolder, datadir.ManifestFile))
+	found := excuses{givenUp: monitor.ReadGivenUp(dir, r.statusDir()), keysLostUpTo: datadir.ReadUnreadable(dir, manifest)}
 	if data.info.Name == keys.info.Name {
 		found.copyBegan, found.copyEnded = data.info.TakenAt.Truncate(time.Second), time.Now()
 	}

@@ -141,13 +141,13 @@ func (n *Node) checkLogAndKeys(ctx context.Context) error {
 
 	// keysLostUpTo maps a workspace to a commit sequence. Texts up to that commit may be unreadable, because their keys
 	// are lost. The operator has accepted that loss.
-	var keysLostUpTo map[string]uint64
-	if n.manifest != nil {
-		keysLostUpTo = n.manifest.Unreadable
-	}
+	keysLostUpTo := datadir.ReadUnreadable(o.Dir, n.manifest)
 	if n.people != nil {
 		if keysLostUpTo, err = n.checkKeys(ctx, log, keysLostUpTo); err != nil {
 			return err
+		}
+		if err := datadir.WriteUnreadable(o.Dir, keysLostUpTo); err != nil { // a full disk must not prevent the start
+			o.Logger.Warn("serve: failed to note the accepted loss beside the keys; the next start tries again", "error", err)
 		}
 	}
 

@@ -58,6 +58,9 @@ func (n *Node) checkKeys(
 
 	acceptedUpTo = maps.Collect(maps.All(acceptedUpTo)) // a copy that is not nil
 	for i, workspace := range workspaces {
+		if end := newestKeys[i].sequence; end > 0 && acceptedUpTo[workspace] > end { // an older log was restored
+			acceptedUpTo[workspace] = end
+		}
 		if len(newestKeys[i].keyIDs) == 0 {
 			continue
 		}
