@@ -1,6 +1,6 @@
 // Package gaptext has what readers get in place of a candidate's name, and of a text that waits for the close of its
-// meeting, was withdrawn or was erased (docs/rules/names.md). The API and the files for programs have one stable form of
-// each, which pages, feeds and e-mail translate. The web client has a twin (src/gaps.ts).
+// meeting, was withdrawn, erased or lost (docs/rules/names.md). The API and the files for programs have one stable form
+// of each, which pages, feeds and e-mail translate. The web client has a twin (src/notetexts.ts).
 package gaptext
 
 import (
@@ -21,10 +21,13 @@ const (
 	Withdrawn = "[withdrawn]"
 	// Erased replaces, for every reader, a text whose key was destroyed.
 	Erased = "[erased]"
+	// Lost replaces a text that no person erased, but whose key is missing or damaged.
+	Lost = "[text lost]"
 )
 
 var catalogueKeys = map[string]string{
 	Waiting: "page/wording-waits", Withdrawn: "page/wording-withdrawn", Erased: "page/wording-erased",
+	Lost: "page/wording-lost",
 }
 
 // IsNote reports whether a text is the stable form of a note that replaces a whole text.
@@ -51,6 +54,9 @@ func IsWaiting(text string) bool { return isInAnyLanguage(text, Waiting) }
 
 // IsErased reports whether a text is Erased, or one of its translations, which a form may have sent back.
 func IsErased(text string) bool { return isInAnyLanguage(text, Erased) }
+
+// IsLost reports whether a text is Lost, or one of its translations.
+func IsLost(text string) bool { return isInAnyLanguage(text, Lost) }
 
 func isInAnyLanguage(text, note string) bool {
 	isTranslation := func(lang string) bool { return text == Wording(lang, note) }

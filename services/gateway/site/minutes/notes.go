@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/gaptext"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -17,7 +18,9 @@ func (b builder) notes(item *apiv1.ItemView) []doc.Block {
 			continue
 		}
 		for _, wording := range append(b.correctedWordings(decision), decisionWording(decision)) {
-			paragraphs = withoutLastSentence(paragraphs, wording)
+			if !gaptext.IsLost(wording) { // a lost paragraph reads the same, but repeats nothing
+				paragraphs = withoutLastSentence(paragraphs, wording)
+			}
 		}
 	}
 	return doc.Prose(paragraphs)

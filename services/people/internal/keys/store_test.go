@@ -161,7 +161,7 @@ func TestDestroyedKeyIsGoneAtOnce(t *testing.T) {
 	changeRow(s, `UPDATE key SET wrapped_dek = NULL, destroyed_at = 1700000000 WHERE key_id = ?`, sealed[0].Sealed.KeyId)
 	changeRow(s, `DELETE FROM key WHERE key_id = ?`, sealed[1].Sealed.KeyId)
 
-	wantOpened(s, "texts with a destroyed, a deleted and an intact key", sealed, gone, gone, readable(text.Text))
+	wantOpened(s, "texts with a destroyed, a deleted and an intact key", sealed, gone, undecryptable, readable(text.Text))
 	WantEqual(t, "log", s.Log.String(), "")
 }
 

@@ -160,7 +160,8 @@ func (t encryptionHandler) open(ctx context.Context, req *peoplev1.OpenRequest) 
 	return resp, nil
 }
 
-// decrypt returns each plaintext, or sets Gone if its key was destroyed or is unknown.
+// decrypt returns each plaintext, or sets Gone if its key was destroyed. A key that the store never had, and that the list
+// of erasures does not name, is lost: that result is empty without Gone, because no person erased the text.
 //
 // If the key exists but decryption fails, the ciphertext was modified, moved to another field, or written by a newer
 // version. That result is empty and the failure is only logged, so that one damaged text does not make a whole
@@ -178,11 +179,11 @@ func (t encryptionHandler) decrypt(ctx context.Context, req *peoplev1.OpenReques
 	resp := &peoplev1.OpenResponse{Words: make([]*peoplev1.OpenedWords, len(req.Words))}
 	var failedKeyIDs []string
 	for i, text := range req.Words {
-		keyRow := storedByID[string(keyIDs[i])]
-		isWellFormedID := len(keyIDs[i]) == len(vault.KeyID{})
-		decrypted := &peoplev1.OpenedWords{Gone: isWellFormedID && keyRow.wrapped == nil}
+		keyRow, hasRow := storedByID[string(keyIDs[i])]
+		decrypted := &peoplev1.OpenedWords{}
 		resp.Words[i] = decrypted
-		if decrypted.Gone {
+		if isWellFormedID := len(keyIDs[i]) == len(vault.KeyID{}); isWellFormedID && keyRow.wrapped == nil {
+			decrypted.Gone = hasRow || t.store.Erased.HasKey(keyIDs[i])
 			continue
 		}
 

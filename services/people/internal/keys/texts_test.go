@@ -177,10 +177,13 @@ func TestOtherWorkspaceCannotOpenAText(t *testing.T) {
 	WantEqual(t, "text in another workspace", opened[0], undecryptable)
 }
 
-func TestTextWithUnknownKeyIsGone(t *testing.T) {
+func TestUnknownKeyIsGoneOnlyIfErased(t *testing.T) {
 	t.Parallel()
 	s, other := Start(t), Start(t)
-	wantOpened(other, "text of another store", seal(s, annaSays("Vorrei che restasse tra noi.")), gone)
+	sealed := seal(s, annaSays("Vorrei che restasse tra noi."), annaSays("Anch'io."))
+
+	Must(other, peoplecall.Destroy, &peoplev1.DestroyRequest{Keys: [][]byte{sealed[1].Sealed.KeyId}})
+	wantOpened(other, "texts of another store", sealed, undecryptable, gone)
 	WantEqual(t, "log", other.Log.String(), "")
 }
 

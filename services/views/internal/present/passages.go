@@ -2,6 +2,7 @@ package present
 
 import (
 	"tavolo/internal/audience"
+	"tavolo/internal/gaptext"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/jointdocument"
 )
@@ -15,7 +16,10 @@ func PassageWording(
 		if group.IsErased(text.By) {
 			return ""
 		}
-		return decrypt(text.Words)
+		if words := decrypt(text.Words); words != gaptext.Lost { // later revisions would cut the note by their offsets
+			return words
+		}
+		return ""
 	})
 
 	wording.Text = audience.FinishPassage(wording.Text)

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -157,6 +158,9 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 				d.decrypted = append(d.decrypted, gaptext.Erased)
 				continue
 			}
+			if words.Text == "" && !words.Gone && isProse(req.Words[i].Field) {
+				words.Text = gaptext.Lost
+			}
 
 			text, err := d.show(ctx, req.Words[i], words, origins)
 			if err != nil {
@@ -171,6 +175,12 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 	}
 
 	return nil
+}
+
+// isProse reports whether a note can stand in for the texts of a field. It cannot for a name, a code or an address,
+// which other code compares or follows.
+func isProse(field string) bool {
+	return slices.Contains([]string{"question", "text", "title", "reason", "objection", "place", "purpose"}, field)
 }
 
 // countFitting returns at least one.
@@ -199,7 +209,8 @@ func (d *Decrypter) truncate(text string) string {
 }
 
 // Text returns the plain text of an encrypted text, once Fetch has decrypted it. It returns "" if the text is empty,
-// was not fetched, must not be shown, or has lost its key. An erased wording or title is gaptext.Erased.
+// was not fetched, must not be shown, or its key was destroyed. An erased wording or title is gaptext.Erased, and prose
+// whose key is lost is gaptext.Lost.
 func (d *Decrypter) Text(text decider.Words) string {
 	if text.Sealed == nil || d.reader.Withholds(text, d.group) {
 		return ""
