@@ -203,7 +203,7 @@ tasks:
     preconditions:
       - {sh: "test -x /usr/sbin/haproxy && command -v strace", msg: "HAProxy or strace is missing. On Debian: apt-get install haproxy strace"}
     cmds:
-      - go test -timeout 0 -run 'TestVoteSurvivesLossOfMachine|TestTwoFaultsInARowAskBeforeLoss|TestStatusReportsStoppedReplica|TestUpgradeKeepsPagesWorking' ./tests/operations -v -args -machines -machines-report=../../docs/reliability.md {{.CLI_ARGS}}
+      - go test -timeout 0 -run 'TestVoteSurvivesLossOfMachine|TestTwoFaultsInARowAskBeforeLoss|TestDestroyedKeysLeaveAllThreeDisks|TestSecretBallotsPerSecond|TestStatusReportsStoppedReplica|TestUpgradeKeepsPagesWorking' ./tests/operations -v -args -machines -machines-report=../../docs/reliability.md {{.CLI_ARGS}}
 
   slips:
     desc: Try an operator's acts and slips during a meeting, compare restores with a model, and write the figures into docs/reliability.md.

@@ -15,6 +15,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
+	"tavolo/pkg/bus"
+	"tavolo/services/tavolo/natsconfig"
 	. "tavolo/tests/systemtest"
 )
 
@@ -64,6 +68,23 @@ func (m *machine) eachWire(do func(*wire)) {
 	for _, w := range m.wires {
 		do(w)
 	}
+}
+
+// dial connects to the machine's NATS server until the test ends.
+func (m *machine) dial(secretsFile, user string) *nats.Conn {
+	m.t.Helper()
+
+	secrets, err := natsconfig.ReadSecrets(filepath.Join(m.dir, secretsFile))
+	if err != nil {
+		m.t.Fatal(err)
+	}
+
+	nc, err := bus.DialCluster("tls://"+m.address+":4222", user, secrets[user], secrets[bus.CA])
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	m.t.Cleanup(nc.Close)
+	return nc
 }
 
 // site is all three machines, behind one address.

@@ -266,6 +266,30 @@ func measureMachines(s *site) {
 	}
 }
 
+// Each phone casts its next ballot as soon as the last one is confirmed.
+func TestSecretBallotsPerSecond(t *testing.T) {
+	if !*allMachineFaults {
+		t.Skip("runs with -machines")
+	}
+
+	const ballotsPerPhone = 30
+	voting := startSite(t, Program(t).Path).openVote(phonesMeasured)
+	decision, begun := voting.secretIDs[0], time.Now()
+	for _, p := range voting.voters {
+		voting.running.Go(func() {
+			for range ballotsPerPhone {
+				voting.castSecret(p, decision)
+			}
+		})
+	}
+	voting.running.Wait()
+
+	ballots := voting.secretBallots.confirmed()
+	t.Logf("%.0f secret ballots a second (%d ballots of %d phones; %s)",
+		float64(ballots)/time.Since(begun).Seconds(), ballots, phonesMeasured, voting.secretBallots.delays(begun))
+	voting.expectWholeCount(decision)
+}
+
 // An operator's own nats-server lives on after a failed write, with the replica stopped.
 func TestStatusReportsStoppedReplica(t *testing.T) {
 	if !*allMachineFaults {

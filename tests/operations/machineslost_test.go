@@ -1,76 +1,95 @@
 package operations
 
 import (
-	"net/http"
+	"errors"
+	"fmt"
+	"io"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protojson"
+	"golang.org/x/sys/unix"
 
+	"tavolo/internal/gaptext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
 
+// leadsText is logged once a leader has passed the checks of its start.
+const leadsText = "runs the single-instance services"
+
 // writing is a note, an agreement and an account, all of which Tavolo has confirmed.
 type writing struct {
-	note, agreement, agreementID, name string
-	phone                              *http.Client
+	note, noteID, agreement, agreementID string
+	guest                                *voter
 }
 
 func (s *site) write(when string) writing {
 	s.t.Helper()
 	w := writing{
-		note: "Appunto " + when, agreement: "Accordo " + when, agreementID: LifeSession + ":" + when,
-		name: "Ospite " + strings.ToUpper(when), phone: NewPhone(),
+		note: "Appunto " + when, noteID: NewID(), agreement: "Accordo " + when, agreementID: LifeSession + ":" + when,
+		guest: s.enter("Ospite " + strings.ToUpper(when)),
 	}
 
-	operator, item, invitation := s.operator(nil), Orari+":punto", &apiv1.InvitationMade{}
-	s.mustCall(operator, &apiv1.InviteRequest{Workspace: DSM, Initiative: Orari}, invitation)
-	s.mustCall(w.phone, &apiv1.EnterRequest{
-		Secret: invitation.Secret, Name: w.name, Constituency: "user", Id: NewID(),
-	}, &apiv1.MeView{})
-	s.mustCall(operator, &commandv1.TakeNotes{
-		Workspace: DSM, Session: LifeSession, Item: item,
-		Edits: []*commandv1.ParagraphEdit{{Paragraph: NewID(), Text: ClearText(w.note)}},
+	s.mustCall(s.operator(nil), &commandv1.TakeNotes{
+		Workspace: DSM, Session: LifeSession, Item: votedItem,
+		Edits: []*commandv1.ParagraphEdit{{Paragraph: w.noteID, Text: ClearText(w.note)}},
 	}, &commandv1.Receipt{})
-	s.mustCall(operator, &commandv1.RecordAgreement{
-		Workspace: DSM, Decision: w.agreementID, Item: item, Wording: ClearText(w.agreement),
+	s.mustCall(s.operator(nil), &commandv1.RecordAgreement{
+		Workspace: DSM, Decision: w.agreementID, Item: votedItem, Wording: ClearText(w.agreement),
 		LastWord: eventv1.LastWord_LAST_WORD_GROUP,
 	}, &commandv1.Receipt{})
 	return w
 }
 
-// expectReadable reads a writing back as text. The agreement must be in the record even if its wording is lost.
-func (s *site) expectReadable(w writing, want bool) {
+// expectShown reads a writing back as text.
+func (s *site) expectShown(w writing, wantNote, wantAgreement, wantName string) {
 	s.t.Helper()
-	room, notes, me := &apiv1.SessionView{}, &apiv1.NotesView{}, &apiv1.MeView{}
-	s.until("the meeting has "+w.agreementID, time.Minute, func() bool {
-		s.mustCall(s.operator(nil), &apiv1.GetSessionRequest{Workspace: DSM, Session: LifeSession}, room)
-		return strings.Contains(protojson.Format(room), w.agreementID)
-	})
-	s.mustCall(s.operator(nil), &apiv1.GetNotesRequest{Workspace: DSM, Session: LifeSession}, notes)
-	s.mustCall(w.phone, &apiv1.GetMeRequest{}, me)
 
-	shown := protojson.Format(room) + protojson.Format(notes)
-	for _, text := range []string{w.note, w.agreement} {
-		if strings.Contains(shown, text) != want {
-			s.t.Errorf("%q is readable: %t, want %t", text, !want, want)
-		}
+	if got := s.decision(w.agreementID, 0).Question; got != wantAgreement {
+		s.t.Errorf("the agreement %q reads %q, want %q", w.agreement, got, wantAgreement)
 	}
-	if want && me.Name != w.name || !want && me.Name != "" {
-		s.t.Errorf("the phone of %q is signed in as %q", w.name, me.Name)
+
+	notes, me := &apiv1.NotesView{}, &apiv1.MeView{}
+	s.mustCall(s.operator(nil), &apiv1.GetNotesRequest{Workspace: DSM, Session: LifeSession}, notes)
+	if !slices.ContainsFunc(notes.Paragraphs, func(p *apiv1.NoteParagraph) bool {
+		return p.Id == w.noteID && p.Parts[0].Text == wantNote
+	}) {
+		s.t.Errorf("the notes are %v, want %q to read %q", notes.Paragraphs, w.note, wantNote)
+	}
+
+	if s.mustCall(w.guest.client, &apiv1.GetMeRequest{}, me); me.Name != wantName {
+		s.t.Errorf("the phone of %q is signed in as %q, want %q", w.guest.name, me.Name, wantName)
 	}
 }
 
+func (s *site) expectReadable(w writing) {
+	s.t.Helper()
+	s.expectShown(w, w.note, w.agreement, w.guest.name)
+}
+
+// decision waits until the meeting has a decision, as of a sequence or later.
+func (s *site) decision(id string, sequence uint64) *apiv1.DecisionView {
+	s.t.Helper()
+
+	room, position := &apiv1.SessionView{}, -1
+	s.until("the meeting has "+id, time.Minute, func() bool {
+		s.mustCall(s.operator(nil), &apiv1.GetSessionRequest{Workspace: DSM, Session: LifeSession, AtLeastSequence: sequence}, room)
+		position = slices.IndexFunc(room.Items[0].Decisions, func(d *apiv1.DecisionView) bool { return d.Id == id })
+		return position >= 0
+	})
+	return room.Items[0].Decisions[position]
+}
+
 // The standby is away, the leader's disk is lost for good, and the standby returns. What was written meanwhile has lost
-// its keys. Tavolo goes on only after the operator has accepted that, and then shows nothing in its place.
+// its keys. The operator follows "Without a standby" in docs/machines.md, and Tavolo goes on only after her answer.
 func TestTwoFaultsInARowAskBeforeLoss(t *testing.T) {
 	if !*allMachineFaults {
 		t.Skip("runs with -machines")
@@ -82,47 +101,111 @@ func TestTwoFaultsInARowAskBeforeLoss(t *testing.T) {
 	s.mustCall(s.operator(nil), &commandv1.SeatParticipants{
 		Workspace: DSM, Session: LifeSession, Seats: []*eventv1.ParticipantSeated{{Participant: voting.voters[0].pseudonym}},
 	}, &commandv1.Receipt{})
-	before := s.write("prima")
+	before, leaver := s.write("prima"), s.enter("Ermenegilda Zanfrognini")
+	openedBefore, closedAlone, openedAlone := voting.secretIDs[0], voting.secretIDs[1], LifeSession+":da-solo"
+	destroyed := append(s.stealName(leaver), voting.stealVote(closedAlone))
 
 	standby.end(syscall.SIGKILL)
-	alone := s.write("durante")
-	s.expectReadable(alone, true)
-	ExpectTexts(t, "/status without a standby", s.status(leader), standbyAwayText, "depend on one disk")
-	secretID := voting.secretIDs[0]
+	s.erase(leaver)
+	voting.expectWholeCount(closedAlone)
+	voting.open(openedAlone)
 	for _, p := range voting.voters {
-		voting.castSecret(p, secretID)
+		voting.castSecret(p, openedBefore)
+		voting.castSecret(p, openedAlone)
+	}
+	alone := s.write("durante")
+	s.expectReadable(alone)
+	ExpectTexts(t, "/status without a standby", s.status(leader), standbyAwayText, "depend on one disk")
+	s.expectOnlyOn("while the standby is away", destroyed, standby)
+
+	leader.loseDisk()
+	standby.takeOverAcceptingLoss()
+	s.expectReadable(before)
+	s.expectShown(alone, gaptext.Lost, gaptext.Lost, "")
+	voting.expectWholeCount(openedBefore)
+	s.until("the vote without a key is annulled", time.Minute, func() bool { return s.decision(openedAlone, 0).CancelledAt != nil })
+	s.expectOnlyOn("after the takeover", destroyed)
+
+	minutes, _ := Get(s.operator(nil), s.url()+"/w/"+DSM+"/s/"+LifeSession+"/minutes")
+	if n := strings.Count(minutes, "[Text lost in a server failure]"); n != 3 {
+		t.Errorf("the minutes show %d texts as lost, want the note, the agreement and the vote's question:\n%s", n, minutes)
 	}
 
-	leader.end(syscall.SIGKILL)
-	for _, lost := range []*unit{leader.nats, leader.front, leader.single} {
+	// No newer text hides the missing keys from the machine that replaces the lost one.
+	replacement := leader.services[singleService]
+	replacement.output.Take()
+	leader.start()
+	s.untilComplete()
+	standby.single.stop()
+	s.until("the new machine leads", time.Minute, func() bool { return replacement.output.Has(leadsText) })
+	backups := t.TempDir()
+	leader.expect(0, "", "backup", "--drill", "--to", backups+"/record", "--keys-to", backups+"/keys")
+	s.expectReadable(before)
+	s.expectReadable(s.write("dopo"))
+}
+
+func (m *machine) loseDisk() {
+	m.end(syscall.SIGKILL)
+	for _, lost := range []*unit{m.nats, m.front, m.single} {
 		if err := os.RemoveAll(lost.data); err != nil {
-			t.Fatal(err)
+			m.t.Fatal(err)
 		}
 	}
+}
 
-	standby.services[natsService].start()
-	standby.services[frontService].start()
-	standby.single.start().await("this replica is incomplete").stop()
-	refused := standby.single.start("--standby-take-over").await("folder/keys-older")
+func (m *machine) takeOverAcceptingLoss() {
+	m.services[natsService].start()
+	m.single.start().await("this replica is incomplete").stop()
+
+	// Both services read the variable from /etc/default/tavolo.
+	usual, front := m.settings, m.services[frontService]
+	const takeOver = "TAVOLO_STANDBY_TAKE_OVER=true"
+	m.settings, front.settings = append(slices.Clone(usual), takeOver), append(front.settings, takeOver)
+	defer func() { m.settings = usual }()
+
+	front.start()
+	refused := m.single.start().await("folder/keys-older")
 	<-refused.ended
-	ExpectTexts(t, "the refused start", refused.output.String(), "while it was away", "tavolo accept-loss")
-	standby.expect(terminal.ExitRefused, "asks a question", "accept-loss")
+	ExpectTexts(m.t, "the refused start", refused.output.String(), "while it was away", "tavolo accept-loss")
 
-	standby.single.start("--standby-take-over", "--accept-lost-keys").await("now the leader")
-	s.expectReadable(before, true)
-	s.expectReadable(alone, false)
-	s.expectReadable(s.write("dopo"), true)
-	voting.expectWholeCount(secretID)
+	printed := m.answerAtTerminal("yes", "accept-loss")
+	ExpectTexts(m.t, "tavolo accept-loss", printed, "The next start accepts this loss")
+	m.single.start().await(leadsText)
+}
+
+// answerAtTerminal types a command and the answer to its question, and returns what the terminal shows.
+func (h *host) answerAtTerminal(answer string, args ...string) string {
+	h.t.Helper()
+
+	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	defer keyboard.Close()
+
+	number, numberErr := unix.IoctlGetInt(int(keyboard.Fd()), unix.TIOCGPTN)
+	unlockErr := unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0)
+	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|syscall.O_NOCTTY, 0)
+	if err = errors.Join(numberErr, unlockErr, err); err != nil {
+		h.t.Fatalf("open a terminal: %v", err)
+	}
+
+	cmd := exec.Command(h.program, args...)
+	cmd.Env = append(os.Environ(), "TAVOLO_SETTINGS="+filepath.Join(h.dir, "machine.env"))
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = terminal, terminal, terminal
+	_, typeErr := fmt.Fprintln(keyboard, answer)
+	err = errors.Join(typeErr, cmd.Run(), terminal.Close())
+
+	printed, _ := io.ReadAll(keyboard) // ends with an error, because the terminal is closed
+	if err != nil {
+		h.t.Fatalf("tavolo %v: %v: %s", args, err, printed)
+	}
+	return string(printed)
 }
 
 // expectWholeCount closes a secret vote, and compares its totals with what the phones know.
 func (v *vote) expectWholeCount(decision string) {
-	s, closed, room := v.site, &commandv1.Receipt{}, &apiv1.SessionView{}
+	s, closed := v.site, &commandv1.Receipt{}
 	s.mustCall(s.operator(nil), &commandv1.CloseVoting{Workspace: DSM, Decision: decision}, closed)
-	s.mustCall(s.operator(nil), &apiv1.GetSessionRequest{
-		Workspace: DSM, Session: LifeSession, AtLeastSequence: closed.Sequence,
-	}, room)
-
-	decisions := room.Items[0].Decisions
-	v.expectTally(decisions[slices.IndexFunc(decisions, func(d *apiv1.DecisionView) bool { return d.Id == decision })])
+	v.expectTally(s.decision(decision, closed.Sequence))
 }

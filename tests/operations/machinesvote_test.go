@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,7 +16,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/natsconfig"
 	. "tavolo/tests/systemtest"
 )
 
@@ -33,13 +31,15 @@ const (
 	secretChanges, secretVotesMeasured = 40, 4
 	// outboxPause is the average pause of the client's outbox between two attempts (outbox.ts).
 	outboxPause = 2 * time.Second
+
+	votedItem = Orari + ":punto"
 )
 
 // voter is a person with a phone, who keeps changing an open and a secret ballot, and their name.
 type voter struct {
-	pseudonym string
-	client    *http.Client
-	name      string
+	account, pseudonym string
+	client             *http.Client
+	name               string
 
 	mu      sync.Mutex // guards choices
 	choices map[string]eventv1.Choice
@@ -116,44 +116,61 @@ func (s *site) openVote(phones int) *vote {
 	for len(v.secretIDs) == 0 || *allMachineFaults && len(v.secretIDs) < secretVotesMeasured {
 		v.secretIDs = append(v.secretIDs, fmt.Sprint(LifeSession, ":segreto-", len(v.secretIDs)))
 	}
-	item, receipt := Orari+":punto", &commandv1.Receipt{}
+	receipt := &commandv1.Receipt{}
 
 	s.mustCall(operator, &commandv1.PrepareSession{
 		Workspace: DSM, Session: LifeSession, Title: ClearText("Laboratorio"),
 	}, receipt)
-	s.mustCall(operator, &commandv1.ProposeItem{Workspace: DSM, Item: item, Title: ClearText("Punto")}, receipt)
-	s.mustCall(operator, &commandv1.SetAgenda{Workspace: DSM, Session: LifeSession, Items: []string{item}}, receipt)
+	s.mustCall(operator, &commandv1.ProposeItem{Workspace: DSM, Item: votedItem, Title: ClearText("Punto")}, receipt)
+	s.mustCall(operator, &commandv1.SetAgenda{Workspace: DSM, Session: LifeSession, Items: []string{votedItem}}, receipt)
 	s.mustCall(operator, &commandv1.OpenSession{Workspace: DSM, Session: LifeSession}, receipt)
 
-	var electors []*eventv1.Elector
 	for i := range phones {
-		invitation, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
-		s.mustCall(operator, &apiv1.InviteRequest{Workspace: DSM, Initiative: Orari}, invitation)
-		newcomer := &voter{client: NewPhone(), name: fmt.Sprint("Persona ", i), choices: map[string]eventv1.Choice{}}
-		newcomer.client.Timeout = 20 * time.Second
-		s.mustCall(newcomer.client, &apiv1.EnterRequest{
-			Secret: invitation.Secret, Name: newcomer.name, Constituency: "user", Id: NewID(),
-		}, me)
-		newcomer.pseudonym = me.Memberships[0].Participant
-		v.voters = append(v.voters, newcomer)
-		electors = append(electors, BindingElector(newcomer.pseudonym))
+		v.voters = append(v.voters, s.enter(fmt.Sprint("Persona ", i)))
 	}
-
 	for _, decision := range v.decisions() {
-		s.mustCall(operator, &commandv1.PoseDecision{
-			Workspace: DSM, Decision: decision, Item: item, Question: ClearText("Si fa?"),
-		}, receipt)
-		s.mustCall(operator, &commandv1.WriteCharter{
-			Workspace: DSM, Decision: decision, Charter: &eventv1.Charter{
-				Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Boxed: decision != v.openID,
-			},
-		}, receipt)
-		s.mustCall(operator, &commandv1.OpenVoting{
-			Workspace: DSM, Decision: decision, Electors: electors,
-		}, receipt)
+		v.open(decision)
 	}
 
 	return v
+}
+
+func (s *site) enter(name string) *voter {
+	s.t.Helper()
+
+	newcomer := &voter{client: NewPhone(), name: name, choices: map[string]eventv1.Choice{}}
+	newcomer.client.Timeout = 20 * time.Second
+
+	invitation, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
+	s.mustCall(s.operator(nil), &apiv1.InviteRequest{Workspace: DSM, Initiative: Orari}, invitation)
+	s.mustCall(newcomer.client, &apiv1.EnterRequest{
+		Secret: invitation.Secret, Name: name, Constituency: "user", Id: NewID(),
+	}, me)
+
+	newcomer.account, newcomer.pseudonym = me.Account, me.Memberships[0].Participant
+	return newcomer
+}
+
+// open starts a vote of all voters. It is secret unless it has the id openID.
+func (v *vote) open(decision string) {
+	s := v.site
+	s.t.Helper()
+
+	var electors []*eventv1.Elector
+	for _, p := range v.voters {
+		electors = append(electors, BindingElector(p.pseudonym))
+	}
+
+	operator, receipt := s.operator(nil), &commandv1.Receipt{}
+	s.mustCall(operator, &commandv1.PoseDecision{
+		Workspace: DSM, Decision: decision, Item: votedItem, Question: ClearText("Si fa?"),
+	}, receipt)
+	s.mustCall(operator, &commandv1.WriteCharter{
+		Workspace: DSM, Decision: decision, Charter: &eventv1.Charter{
+			Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Boxed: decision != v.openID,
+		},
+	}, receipt)
+	s.mustCall(operator, &commandv1.OpenVoting{Workspace: DSM, Decision: decision, Electors: electors}, receipt)
 }
 
 func (v *vote) decisions() []string { return append([]string{v.openID}, v.secretIDs...) }
@@ -279,18 +296,7 @@ func (v *vote) expectTally(d *apiv1.DecisionView) {
 func (s *site) ballotsInLog(decision string) (n int) {
 	s.t.Helper()
 
-	secrets, err := natsconfig.ReadSecrets(filepath.Join(s.machines[0].dir, "front.yaml"))
-	if err != nil {
-		s.t.Fatal(err)
-	}
-
-	nc, err := bus.DialCluster("tls://"+s.machines[0].address+":4222", bus.Operator, secrets[bus.Operator], secrets[bus.CA])
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	defer nc.Close()
-
-	log, err := eventlog.New(nc)
+	log, err := eventlog.New(s.machines[0].dial("front.yaml", bus.Operator))
 	if err != nil {
 		s.t.Fatal(err)
 	}
