@@ -3,6 +3,7 @@ package calendar
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	ics "github.com/arran4/golang-ical"
@@ -127,7 +128,7 @@ func Tasks(lang, workspace, participant, pageURL string, group *apiv1.Initiative
 	for _, task := range group.GetTasks() {
 		dueDay, err := time.Parse(time.DateOnly, task.Due)
 		hasDueDate := err == nil
-		isOwnTask := participant != "" && task.Participant == participant
+		isOwnTask := slices.Contains(doc.TaskPeople(task), participant)
 		if !hasDueDate || !isOwnTask {
 			continue
 		}

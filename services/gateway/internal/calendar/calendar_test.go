@@ -146,3 +146,19 @@ func TestCalendar_NeedsADate(t *testing.T) {
 		t.Error("Calendar of a session with a date: got none, want an appointment")
 	}
 }
+
+func TestASharedTaskIsInTheCalendarOfEachOfItsPeople(t *testing.T) {
+	t.Parallel()
+
+	group := &apiv1.InitiativeView{Tasks: []*apiv1.TaskView{
+		{Number: 1, Text: "Book the hall", Due: "2026-03-20", Participant: "ada", Others: []string{"bruno"}},
+		{Number: 2, Text: "Bring the cake", Due: "2026-03-20"},
+	}}
+
+	for participant, want := range map[string]int{"ada": 1, "bruno": 1, "carla": 0, "": 0} {
+		file := Tasks("en", "dsm-esempio", participant, "http://127.0.0.1:8420/", group, time.Now())
+		if got := bytes.Count(file, []byte("BEGIN:VEVENT")); got != want {
+			t.Errorf("the calendar of %q has %d tasks, want %d", participant, got, want)
+		}
+	}
+}

@@ -111,10 +111,8 @@ func (b Builder) taskRows(workspace string) (rows []doc.Row) {
 			Href:  doc.InitiativeAddress(workspace, groupID, "/tasks/"+doc.Itoa(task.Number)),
 		}
 		var names []string
-		for _, participant := range append([]string{task.Participant}, task.Others...) {
-			if participant != "" {
-				names = append(names, b.Name(participant))
-			}
+		for _, participant := range doc.TaskPeople(task) {
+			names = append(names, b.Name(participant))
 		}
 		row.Note = b.List(names)
 

@@ -177,3 +177,11 @@ func (p People) Subject(judgement *apiv1.Judgement) string {
 
 	return judgement.Who
 }
+
+// TaskPeople returns the pseudonyms of everyone who has a task.
+func TaskPeople(task *apiv1.TaskView) []string {
+	if task.Participant == "" {
+		return nil
+	}
+	return append([]string{task.Participant}, task.Others...)
+}

@@ -59,7 +59,7 @@ func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 // taskForm carries the people in Submission.Subject, and the day in Submission.Time.
 func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Form {
 	members, _ := splitMembers(group)
-	people := taskPeople(task)
+	people := doc.TaskPeople(task)
 	if s.Facilitates { // a former member has no checkbox, and must not count as unticked
 		people = slices.DeleteFunc(people, func(id string) bool {
 			return !slices.ContainsFunc(members, func(m *apiv1.ParticipantView) bool { return m.Participant == id })
@@ -97,7 +97,7 @@ func (s pageState) saveTaskCommand(task *apiv1.TaskView, form forms.Submission) 
 	text, people := typed.Line(form.Text), strings.Fields(form.Subject)
 	initial, err := url.ParseQuery(form.Initial)
 	if err != nil || form.Initial == "" { // a form of an earlier version
-		initial = url.Values{"text": {task.Text}, "who": taskPeople(task), "when": {task.Due}}
+		initial = url.Values{"text": {task.Text}, "who": doc.TaskPeople(task), "when": {task.Due}}
 	}
 
 	if task.Number == 0 {
@@ -190,7 +190,7 @@ func (s pageState) taskCommand(task *apiv1.TaskView, form forms.Submission) prot
 	case actionTakeTask:
 		return &commandv1.ChangeTask{
 			Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number,
-			People: &commandv1.TaskPeople{Participants: append(taskPeople(task), s.Me)},
+			People: &commandv1.TaskPeople{Participants: append(doc.TaskPeople(task), s.Me)},
 		}
 	case actionReopenTask:
 		reopen := &commandv1.TakeTask{

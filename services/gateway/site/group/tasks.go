@@ -90,7 +90,7 @@ func (s pageState) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 		row.Note = s.Say("page/task-yours")
 	default:
 		var names []string
-		for _, id := range taskPeople(task) {
+		for _, id := range doc.TaskPeople(task) {
 			names = append(names, people.Name(id))
 		}
 		row.Note = s.List(names)
@@ -114,15 +114,8 @@ func (s pageState) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 	return row
 }
 
-func taskPeople(task *apiv1.TaskView) []string {
-	if task.Participant == "" {
-		return nil
-	}
-	return append([]string{task.Participant}, task.Others...)
-}
-
 func (s pageState) doesTask(task *apiv1.TaskView) bool {
-	return slices.Contains(taskPeople(task), s.Me)
+	return slices.Contains(doc.TaskPeople(task), s.Me)
 }
 
 func (s pageState) formPage(titleKey string) forms.Page {

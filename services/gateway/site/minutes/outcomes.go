@@ -186,7 +186,7 @@ func (b builder) whoAndWhen(task *apiv1.TaskView) string {
 	who := b.Say("page/task-nobody")
 	if len(task.Others) > 0 {
 		var names []string
-		for _, id := range append([]string{task.Participant}, task.Others...) {
+		for _, id := range doc.TaskPeople(task) {
 			names = append(names, b.Name(id))
 		}
 		who = capitalized(b.listPeople(names, 0))
