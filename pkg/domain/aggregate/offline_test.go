@@ -203,6 +203,24 @@ func TestEntriesAfterTheEndKeepTheirTimes(t *testing.T) {
 	}
 }
 
+func TestPlanningTheNextMeetingDoesNotMoveTheEnd(t *testing.T) {
+	t.Parallel()
+
+	for _, test := range []struct {
+		body     proto.Message
+		endHours int
+	}{
+		{&commandv1.SetAgenda{Workspace: "dsm", Session: first, Items: []string{"csm:i1", "csm:i2"}}, firstHours - 2},
+		{&commandv1.SetAgenda{Workspace: "dsm", Session: second, Items: []string{"csm:i2"}}, firstHours},
+		{&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s3"}, firstHours},
+	} {
+		e := begunEvening(t)
+		e.must(hoursAgo(firstHours, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i2"}), endIfIdle())
+		e.must(writtenIn(first, firstHours-2, test.body))
+		e.wantEnd(test.endHours, unconfirmed)
+	}
+}
+
 func TestLateOpeningOutranksLaterGuesses(t *testing.T) {
 	t.Parallel()
 
