@@ -29,7 +29,7 @@ func (s *Store) pseudonyms(
 	err := sqlq.Write(ctx, s.db, func(tx sqlq.Conn) (err error) {
 		table := pseudonymTable{tx: tx, indexKey: s.indexKey, workspace: workspace, initiative: initiative}
 		for _, shortID := range shuffled {
-			if pseudonymByShortID[shortID], err = table.findOrCreate(shortID, drawn[shortID]); err != nil {
+			if pseudonymByShortID[shortID], _, err = table.findOrCreate(shortID, drawn[shortID]); err != nil {
 				return err
 			}
 		}
@@ -44,25 +44,32 @@ func (s *Store) pseudonyms(
 	return pseudonyms, err
 }
 
-// NewParticipant allocates a free short id of the initiative that starts with letter, such as t4, and creates a
+// NewParticipant allocates the initiative's next free short id that starts with letter, such as t4, and creates a
 // pseudonym for it.
 func (s *Store) NewParticipant(
 	ctx context.Context, workspace, initiative, letter string,
 ) (shortID, pseudonym string, err error) {
+	series := shortIDSeries{workspace, initiative, letter}
+	stored, _ := s.lastShortID.Load(series)
+	number, _ := stored.(int)
+
 	err = sqlq.Write(ctx, s.db, func(tx sqlq.Conn) (err error) {
 		table := pseudonymTable{tx: tx, indexKey: s.indexKey, workspace: workspace, initiative: initiative}
-		number, err := table.freeNumber(letter)
-		if err != nil {
-			return err
+		for isNew := false; !isNew && err == nil; {
+			number++
+			shortID = letter + strconv.Itoa(number)
+			pseudonym, isNew, err = table.findOrCreate(shortID, "")
 		}
-
-		shortID = letter + strconv.Itoa(number)
-		pseudonym, err = table.findOrCreate(shortID, "")
 		return err
 	})
+	if err == nil {
+		s.lastShortID.Store(series, number)
+	}
 
 	return shortID, pseudonym, err
 }
+
+type shortIDSeries struct{ workspace, initiative, letter string }
 
 // pseudonymTable maps the short ids of one initiative to pseudonyms, within a transaction. Short ids are stored only as
 // keyed hashes.
@@ -72,50 +79,20 @@ type pseudonymTable struct {
 	workspace, initiative string
 }
 
-func (t pseudonymTable) hash(shortID string) []byte {
-	return vault.BlindIndex(t.indexKey, t.workspace, t.initiative, shortID)
-}
-
-func (t pseudonymTable) find(shortID string) (pseudonym string, found bool, err error) {
-	found, err = t.tx.Query(`SELECT pseudonym FROM participant
-		WHERE workspace = ? AND initiative = ? AND blind_index = ?`, t.workspace, t.initiative, t.hash(shortID)).
+func (t pseudonymTable) findOrCreate(shortID, drawn string) (pseudonym string, isNew bool, err error) {
+	shortIDHash := vault.BlindIndex(t.indexKey, t.workspace, t.initiative, shortID)
+	found, err := t.tx.Query(`SELECT pseudonym FROM participant
+		WHERE workspace = ? AND initiative = ? AND blind_index = ?`, t.workspace, t.initiative, shortIDHash).
 		Find(&pseudonym)
-	return pseudonym, found, err
-}
-
-// freeNumber returns 1, or a free number that follows a used one. Hashes have no order, so it doubles its guess until one
-// is free, and then bisects.
-func (t pseudonymTable) freeNumber(letter string) (free int, err error) {
-	for used := 0; free != used+1; {
-		guess := (used + free) / 2
-		if free == 0 {
-			guess = max(1, 2*used)
-		}
-
-		_, isUsed, err := t.find(letter + strconv.Itoa(guess))
-		switch {
-		case err != nil:
-			return 0, err
-		case isUsed:
-			used = guess
-		default:
-			free = guess
-		}
-	}
-	return free, nil
-}
-
-func (t pseudonymTable) findOrCreate(shortID, drawn string) (string, error) {
-	pseudonym, found, err := t.find(shortID)
 	if err != nil || found {
-		return pseudonym, err
+		return pseudonym, false, err
 	}
 
 	if pseudonym, err = t.unusedPseudonym(drawn); err != nil {
-		return "", err
+		return "", false, err
 	}
-	return pseudonym, t.tx.Exec(`INSERT INTO participant (workspace, initiative, blind_index, pseudonym, created)
-		VALUES (?, ?, ?, ?, ?)`, t.workspace, t.initiative, t.hash(shortID), pseudonym, time.Now().Unix())
+	return pseudonym, true, t.tx.Exec(`INSERT INTO participant (workspace, initiative, blind_index, pseudonym, created)
+		VALUES (?, ?, ?, ?, ?)`, t.workspace, t.initiative, shortIDHash, pseudonym, time.Now().Unix())
 }
 
 // unusedPseudonym returns the pseudonym that a client drew if it is a UUIDv7 that no one in the workspace has, and

@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"tavolo/internal/erased"
@@ -79,6 +80,9 @@ type Store struct {
 	// indexKey is the key for the keyed hashes (blind indexes) of short ids and codes. It is random and not derived
 	// from the KEK, so the hashes stay valid when the KEK changes.
 	indexKey vault.Key
+	// lastShortID has, by shortIDSeries, a number up to which all short ids are used. None is ever freed, so the next
+	// search can begin there.
+	lastShortID sync.Map
 }
 
 // newKey is a key that is not stored yet.
