@@ -346,7 +346,7 @@ func (r *yearReading) figures() {
 			if o.earliestDue == "" || o.doneAt.Add(-30*oneDay).Format(time.DateOnly) < o.earliestDue {
 				surelyInTime++
 			}
-		} else if due == "" && o.kind != outsideDecision {
+		} else if due == "" && (o.kind != outsideDecision || o.byVote) {
 			withoutDate++
 		}
 	}
