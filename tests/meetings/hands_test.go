@@ -70,6 +70,9 @@ func TestMembersAndFollowersGetLateSidesOnce(t *testing.T) {
 		}
 		expect("before", false)
 		end(e)
+		Until(t, "the feed, which follows the views, has the correction", func() bool {
+			return strings.Contains(visitor.ExpectPage("/public/feed.json", nil, http.StatusOK), "ENTRY_KIND_CORRECTED")
+		})
 		expect("after", true)
 	}
 }
