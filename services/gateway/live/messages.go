@@ -100,13 +100,15 @@ const (
 	// throttlePerSubscriber scales the time between throttled pushes with the number of subscribers, because a push to
 	// a large meeting costs more.
 	throttlePerSubscriber = time.Millisecond
-	// maxThrottleInterval caps the interval that results from throttlePerSubscriber.
+	// throttlePerByte does the same for the size of the encoded response, because a long list of people costs more to read.
+	throttlePerByte = 20 * time.Microsecond
+	// maxThrottleInterval caps the interval that results from both.
 	maxThrottleInterval = time.Second
 )
 
-func (l Limits) throttleInterval(subscribers int) time.Duration {
-	intervalForSubscribers := min(time.Duration(subscribers)*throttlePerSubscriber, maxThrottleInterval)
-	return max(l.ThrottledPause, intervalForSubscribers)
+func (l Limits) throttleInterval(subscribers, responseBytes int) time.Duration {
+	intervalForCost := time.Duration(subscribers)*throttlePerSubscriber + time.Duration(responseBytes)*throttlePerByte
+	return max(l.ThrottledPause, min(intervalForCost, maxThrottleInterval))
 }
 
 // clientMessage is a message from a client. Exactly one of its fields is set.

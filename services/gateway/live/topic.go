@@ -95,7 +95,12 @@ func (t *topic) scheduleThrottledRead() {
 
 // The caller must hold t.mu.
 func (t *topic) readAfterThrottleInterval() {
-	wait := time.Until(t.lastPushAt.Add(t.hub.Limits.throttleInterval(len(t.subscribers))))
+	responseBytes := 0
+	if t.result != nil {
+		responseBytes = len(t.result.content)
+	}
+
+	wait := time.Until(t.lastPushAt.Add(t.hub.Limits.throttleInterval(len(t.subscribers), responseBytes)))
 	switch {
 	case t.hasDelayedRead:
 	case wait <= 0:
