@@ -9,16 +9,17 @@ import (
 func TestFrequentChangesWaitLongerInLargeRooms(t *testing.T) {
 	t.Parallel()
 
-	for pages, want := range map[int]time.Duration{
-		15: 250 * time.Millisecond, 250: 250 * time.Millisecond, 600: 600 * time.Millisecond, 4000: time.Second,
+	for room, want := range map[struct{ pages, bytes int }]time.Duration{
+		{15, 5000}: 250 * time.Millisecond, {250, 0}: 250 * time.Millisecond, {600, 0}: 600 * time.Millisecond,
+		{4000, 0}: time.Second, {300, 20_000}: 700 * time.Millisecond, {1, 60_000}: time.Second,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			document := &topic{
 				hub: &Hub{Config: Config{Limits: DefaultLimits}}, changed: make(chan struct{}, 1),
-				subscribers: map[*socket]struct{}{}, lastPushAt: time.Now(),
+				subscribers: map[*socket]struct{}{}, lastPushAt: time.Now(), result: &queryResult{content: make([]byte, room.bytes)},
 			}
 
-			for range pages {
+			for range room.pages {
 				document.subscribers[&socket{}] = struct{}{}
 			}
 
@@ -27,7 +28,7 @@ func TestFrequentChangesWaitLongerInLargeRooms(t *testing.T) {
 			<-document.changed
 
 			if got := time.Since(document.lastPushAt); got != want {
-				t.Errorf("%d pages: read after %s, want %s", pages, got, want)
+				t.Errorf("%+v: read after %s, want %s", room, got, want)
 			}
 		})
 	}
