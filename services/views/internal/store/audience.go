@@ -83,11 +83,11 @@ func (d *Decrypter) show(
 			continue
 		}
 
-		source, err := today.sourceOf(ctx, key, sealed)
+		facts, err := d.facts.of(ctx, key, sealed)
 		if err != nil {
 			return "", err
 		}
-		text = markedtext.Plain(d.reader.ShowOutside(text, source, members))
+		text = markedtext.Plain(d.reader.ShowOutside(text, facts.source, members))
 	}
 
 	return d.showInside(ctx, text, groupID)

@@ -35,6 +35,7 @@ type Decrypter struct {
 	ws       *Workspace
 	group    *initiative.State // has the authors' consents; may be nil
 	reader   audience.Audience
+	facts    textFacts
 	maxBytes int // the total size beyond which further texts are truncated; 0 means no limit
 
 	showByGroup  map[string]func(markedtext.Text) string
@@ -123,7 +124,7 @@ func (d *Decrypter) admitQueued() {
 // Fetch asks the people service, which holds the keys, to decrypt ("open") the texts that were added since the last
 // call.
 func (d *Decrypter) Fetch(ctx context.Context) error {
-	d.reader = audience.From(ctx)
+	d.reader, d.facts = audience.From(ctx), d.ws.textFacts()
 	d.admitQueued()
 
 	for len(d.decrypted) < len(d.encrypted) {

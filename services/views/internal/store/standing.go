@@ -5,8 +5,6 @@ import (
 	"slices"
 
 	"tavolo/internal/audience"
-	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/tables"
@@ -24,7 +22,6 @@ func (d *Decrypter) standingTexts(
 	}
 
 	standing, isWithdrawn = slices.Clone(texts), map[int]bool{}
-	load := d.ws.Current().Loader(bus.WithAllSides(ctx))
 	for i, text := range texts {
 		keys := origins[text.Commit]
 		if len(keys) != 1 || keys[0].Kind == aggregate.Workspace || // a reused id could lead to another group's title
@@ -32,16 +29,15 @@ func (d *Decrypter) standingTexts(
 			continue
 		}
 
-		owner, err := load(keys[0])
+		facts, err := d.facts.of(ctx, keys[0], text)
 		if err != nil {
 			return nil, nil, err
 		}
 
-		successor, isOutdated := owner.StandingText(decider.Words{Field: text.Field, Sealed: text.Sealed})
-		switch {
-		case isOutdated && successor.Sealed == nil:
+		switch successor := facts.successor; {
+		case facts.isOutdated && successor.Sealed == nil:
 			isWithdrawn[i] = true
-		case isOutdated:
+		case facts.isOutdated:
 			standing[i] = &peoplev1.SealedWords{Commit: successor.Commit, Field: successor.Field, Sealed: successor.Sealed}
 			if origins[successor.Commit] == nil {
 				origins[successor.Commit] = keys

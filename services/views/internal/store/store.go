@@ -115,6 +115,7 @@ type database struct {
 	rosters         *lru.Cache[string, *Roster] // by initiative
 	locationCache   resultCache                 // each aggregate's row id and last sequence, by its kind and id
 	rowLists        resultCache
+	textFacts       resultCache
 	writingUpTo     atomic.Uint64       // the sequence of the last commit that the projector has begun to write
 	lag             atomic.Pointer[lag] // nil while the tables are current
 	logEndAtOpen    uint64
