@@ -111,11 +111,14 @@ func Seal(key Key, place Place, text string) (*eventv1.Sealed, error) {
 // field that were passed to Seal. A wrong key, a wrong position and a modified ciphertext all fail with the same code,
 // vault/does-not-open. An unknown format fails with vault/unknown-version.
 func Open(key Key, logPosition Place, sealed *eventv1.Sealed) (string, error) {
+	return open(key, key.ID(), logPosition, sealed)
+}
+
+func open(key Key, id KeyID, logPosition Place, sealed *eventv1.Sealed) (string, error) {
 	if sealed.GetVersion() != Version {
 		return "", decider.Refuse("vault/unknown-version", "version", strconv.FormatUint(uint64(sealed.GetVersion()), 10))
 	}
 
-	id := key.ID()
 	if subtle.ConstantTimeCompare(id[:], sealed.GetKeyId()) != 1 {
 		return "", decryptionError()
 	}

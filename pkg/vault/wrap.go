@@ -11,6 +11,8 @@ import (
 	"encoding/binary"
 	"slices"
 	"sync/atomic"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // KEK holds the current key-encryption key, and the earlier ones that have not been destroyed. It is safe for
@@ -78,6 +80,21 @@ func (k *KEK) Unwrap(owner Owner, id KeyID, wrapped []byte) (key Key, err error)
 		}
 	}
 	return Key{}, err
+}
+
+// Open decrypts a text whose key is wrapped, and fails like Unwrap or Open. It need not derive the key's id, which takes
+// half the time of both, because the wrapping authenticates the id.
+func (k *KEK) Open(owner Owner, wrapped []byte, logPosition Place, sealed *eventv1.Sealed) (string, error) {
+	if len(sealed.GetKeyId()) != len(KeyID{}) {
+		return "", decryptionError()
+	}
+
+	id := KeyID(sealed.GetKeyId())
+	key, err := k.Unwrap(owner, id, wrapped)
+	if err != nil {
+		return "", err
+	}
+	return open(key, id, logPosition, sealed)
 }
 
 // Rewrap re-encrypts a wrapped key with the current key-encryption key. It returns nil if the key is already wrapped

@@ -57,6 +57,29 @@ func TestUnwrap_RefusesOtherOwner(t *testing.T) {
 	}
 }
 
+func TestKEKOpen_NeedsTheTextsOwnKey(t *testing.T) {
+	t.Parallel()
+
+	owner, place := vault.Owner{Workspace: "dsm-nord"}, vault.Place{Workspace: "dsm-nord", Commit: "c1", Field: "title"}
+	kek, key, other := vault.NewKEK(1, vault.NewKey()), vault.NewKey(), vault.NewKey()
+	wrapped := kek.Wrap(owner, key.ID(), key)
+	sealed, err := vault.Seal(key, place, "L'orto")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := kek.Open(owner, wrapped, place, sealed); got != "L'orto" || err != nil {
+		t.Fatalf("Open = %q, %v, want the text", got, err)
+	}
+
+	_, err = kek.Open(owner, kek.Wrap(owner, other.ID(), other), place, sealed)
+	wantRefusal(t, "another key", err, doesNotOpen)
+	_, err = kek.Open(owner, wrapped, vault.Place{Workspace: "dsm-nord", Commit: "c2", Field: "title"}, sealed)
+	wantRefusal(t, "another commit", err, doesNotOpen)
+	sealed.KeyId = sealed.KeyId[1:]
+	_, err = kek.Open(owner, wrapped, place, sealed)
+	wantRefusal(t, "a short id", err, doesNotOpen)
+}
+
 // Two indexes are equal only if workspace, initiative and id are all equal, not merely their concatenation.
 func TestBlindIndex_IsUniquePerShortID(t *testing.T) {
 	t.Parallel()

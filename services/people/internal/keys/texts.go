@@ -203,13 +203,8 @@ func (t encryptionHandler) decrypt(ctx context.Context, req *peoplev1.OpenReques
 }
 
 func (s *Store) openText(stored storedKey, workspace string, text *peoplev1.SealedWords) (string, error) {
-	key, err := s.unwrap(stored)
-	if err != nil {
-		return "", err
-	}
-
 	place := vault.Place{Workspace: workspace, Commit: text.GetCommit(), Field: text.GetField()}
-	return vault.Open(key, place, text.GetSealed())
+	return s.KEK.Open(stored.owner, stored.wrapped, place, text.GetSealed())
 }
 
 // destroy succeeds only when no file of the store contains the keys any more.
