@@ -54,7 +54,8 @@ func TestNoNameLeavesTheGroup(t *testing.T) {
 
 	for reader, words := range map[string][]string{"public": nil, "association": nil, "evaluator": {waitsInItalian}} {
 		sources := record.readInItalian(reader)
-		ExpectHidden(t, reader+" during the meeting", sources, regexp.MustCompile(inDecisions+"|"+anyName.String()), words...)
+		ExpectHidden(t, reader+" during the meeting", sources, regexp.MustCompile(inDecisions))
+		expectNoName(t, reader+" during the meeting", sources, words...)
 	}
 	_, page := record.Get("", "/confirm/"+exchangeWorkspace+"/"+exchangeDecisions[0]+"/"+managementLink)
 	expectNoName(t, "management", map[string]string{"its link": string(page)}, inDecisions)
@@ -176,4 +177,19 @@ func (r *namingRecord) webhookDeliveries() map[string]string {
 	})
 
 	return map[string]string{"deliveries": received.String()}
+}
+
+func TestSearchForNamesFindsEachSpelling(t *testing.T) {
+	names := AnyWordOf("Annetta Zorzelli", "Niccolò")
+	for text, want := range map[string]string{
+		"con Annetta.": "Annetta", "id=zorzelli2": "zorzelli", "İ e NICCOLÒ": "NICCOLÒ", "Anna Zorzi": "",
+	} {
+		got := ""
+		if at := names.FindStringIndex(text); at != nil {
+			got = text[at[0]:at[1]]
+		}
+		if got != want {
+			t.Errorf("found %q in %q, want %q", got, text, want)
+		}
+	}
 }

@@ -58,14 +58,34 @@ func EachProseField(message protoreflect.Message, visit func(protoreflect.Messag
 	}
 }
 
+// Pattern finds the place of a text, as a regular expression does.
+type Pattern interface {
+	FindStringIndex(text string) []int
+}
+
 // AnyWordOf matches each word of the names, with or without capitals.
-func AnyWordOf(names ...string) *regexp.Regexp {
-	return regexp.MustCompile(`(?i)` + strings.Join(strings.Fields(strings.Join(names, " ")), "|"))
+func AnyWordOf(names ...string) Pattern {
+	return anyWord(strings.Fields(strings.ToLower(strings.Join(names, " "))))
+}
+
+type anyWord []string
+
+// FindStringIndex uses a regular expression only to locate a word that is there, because it is slow on long texts.
+func (words anyWord) FindStringIndex(text string) []int {
+	lower := strings.ToLower(text)
+	for _, word := range words {
+		if strings.Contains(lower, word) {
+			if at := regexp.MustCompile(`(?i)` + regexp.QuoteMeta(word)).FindStringIndex(text); at != nil {
+				return at
+			}
+		}
+	}
+	return nil
 }
 
 // ExpectHidden fails if a source has a forbidden text. It also expects some words among the sources, without which the
 // search would prove nothing.
-func ExpectHidden(t *testing.T, reader string, sources map[string]string, forbidden *regexp.Regexp, words ...string) {
+func ExpectHidden(t *testing.T, reader string, sources map[string]string, forbidden Pattern, words ...string) {
 	t.Helper()
 
 	searched := map[string]bool{} // most requests have one of a few responses
