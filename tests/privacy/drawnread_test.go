@@ -252,8 +252,7 @@ type source struct{ reader, method, path, body string }
 
 func (srv *drawnServer) fetch(device *http.Client, s source) string {
 	srv.T.Helper()
-	response, data := MustSend(srv.T, device, s.method, srv.URL+s.path, s.body, "Origin", srv.URL, "Accept-Language", "en")
-	return strings.ReplaceAll(fmt.Sprint(response.StatusCode, " ", Unzip(srv.T, data)), srv.Node.Gateway.Addr(), "HOST")
+	return strings.ReplaceAll(srv.Read(device, "en", s.method, s.path, s.body), srv.Node.Gateway.Addr(), "HOST")
 }
 
 var (

@@ -32,8 +32,7 @@ func (srv *NodeServer) ReadEverything(client *http.Client, language string, sets
 	sources := map[string]string{}
 	fetch := func(method, path, body string) {
 		if source := path + " " + body; sources[source] == "" {
-			response, data := MustSend(srv.T, client, method, srv.URL+path, body, "Origin", srv.URL, "Accept-Language", language)
-			sources[source] = fmt.Sprint(response.StatusCode, " ", Unzip(srv.T, data))
+			sources[source] = srv.Read(client, language, method, path, body)
 		}
 	}
 
@@ -65,6 +64,19 @@ func (srv *NodeServer) ReadEverything(client *http.Client, language string, sets
 	}
 
 	return sources
+}
+
+// Read returns the status and the text of one response. It spares the API the compression, which comes after all that
+// Tavolo does there. Pages and files are compressed as for a browser, because some come from a cache in that form.
+func (srv *NodeServer) Read(client *http.Client, language, method, path, body string) string {
+	srv.T.Helper()
+
+	headers := []string{"Origin", srv.URL, "Accept-Language", language}
+	if method == http.MethodPost {
+		headers = append(headers, "Accept-Encoding", "identity")
+	}
+	response, data := MustSend(srv.T, client, method, srv.URL+path, body, headers...)
+	return fmt.Sprint(response.StatusCode, " ", Unzip(srv.T, data))
 }
 
 func (srv *NodeServer) snapshot(client *http.Client, workspace, topic string) string {
