@@ -57,7 +57,10 @@ func StartWithRoom(t *testing.T) *NodeServer {
 // StartServer starts all services. The options need no folder and no logger.
 func StartServer(t *testing.T, options node.Options) *NodeServer {
 	t.Helper()
-	options.Dir = cmp.Or(options.Dir, t.TempDir())
+	if options.Dir == "" {
+		options.Dir = t.TempDir()
+		putEmptyReserve(t, options.Dir)
+	}
 	options.Logger = cmp.Or(options.Logger, slog.New(slog.DiscardHandler))
 	options.Services, options.Listen = node.AllServices, "127.0.0.1:0"
 

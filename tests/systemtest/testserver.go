@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/cookiejar"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -14,6 +15,7 @@ import (
 
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/rpc"
@@ -34,6 +36,7 @@ type TestServer struct {
 func StartTestServer(t *testing.T, dir string) *TestServer {
 	t.Helper()
 	server := &TestServer{T: t, Dir: dir, Log: &LogBuffer{}}
+	putEmptyReserve(t, dir)
 
 	var err error
 	if server.Node, err = StartNode(t.Context(), node.Options{
@@ -46,6 +49,15 @@ func StartTestServer(t *testing.T, dir string) *TestServer {
 	t.Cleanup(server.Close)
 
 	return server
+}
+
+// putEmptyReserve gives a data folder a reserve that takes no space, so that the server does not fill one with random
+// bytes. tests/durability has servers with the real one.
+func putEmptyReserve(t *testing.T, dir string) {
+	t.Helper()
+	if err := os.Truncate(WriteFile(t, filepath.Join(dir, datadir.ReserveFile), nil), datadir.ReserveBytes); err != nil {
+		t.Fatal(err)
+	}
 }
 
 func (srv *TestServer) Close() {
