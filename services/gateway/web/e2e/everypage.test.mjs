@@ -12,6 +12,7 @@ import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { decision as closedVote, item, session as running } from "./room.mjs";
 import {
   accessible,
+  clientScreen,
   everyCheck,
   inspect,
   inspectInEachLanguage,
@@ -167,7 +168,9 @@ const visits = {
   "/territory": [ofEvaluator()],
   "/territory/{list}/{code}": [ofEvaluator({ list: "region", code: "08" }), layoutOnly({ list: "region", code: "20" })],
   "/territory/{place...}": [
-    ...["shares", "strength", "findings", "details", "region/08/details"].map((place) => ofEvaluator({ place })),
+    ...["shares", "findings", "details"].map((place) => ofEvaluator({ place })),
+    // A department's page of strength, and the nation's details, have the same parts.
+    ...["strength", "region/08/details"].map((place) => ofEvaluator({ place, whole: false })),
     layoutOnly({ place: "details", query: "?place=macro3/north" }),
     ofEvaluator({ place: "departments", query: "?role=counted&scope=SCOPE_AREA" }),
     layoutOnly({ place: "macro5/north_east/ledger", query: "?persons=1" }),
@@ -378,30 +381,37 @@ test("The lists of this test name only routes that exist", () => {
   );
 });
 
-test("Every page meets the standard of all screens", async (t) => {
+// chosenVisits puts the screens of the client first, so that each reader loads the client once.
+function chosenVisits() {
   const chosen = new RegExp(process.env.ROUTES ?? "");
-  for (const route of [...routes, unknown].filter((r) => !notPages[r] && chosen.test(r))) {
-    for (const [i, visit] of (visits[route] ?? [{}]).entries()) {
-      if (visit.isVariant && !everyCheck) continue;
-      const name = `${route} ${visit.part ?? visit.page ?? visit.place ?? i}`;
-      await t.test(name, async () => {
-        const page = pages[visit.reader ?? "facilitator"];
-        for (const list of complaints) list.length = 0;
-        await turn(page, pathOf(route, visit));
-        await tidy(page, name);
-        await checkStandard(page, route, visit);
+  const all = [...routes, unknown]
+    .filter((route) => !notPages[route] && chosen.test(route))
+    .flatMap((route) => (visits[route] ?? [{}]).map((visit, i) => ({ route, visit, i })))
+    .filter(({ visit }) => everyCheck || !visit.isVariant);
+  const isOfClient = ({ route, visit }) => clientScreen.test(pathOf(route, { ...visit, query: "" }));
+  return all.sort((a, b) => isOfClient(b) - isOfClient(a));
+}
 
-        if (visit.unfolds) await unfold(page);
-        await visit.next?.(page);
-        const report = (text) => t.diagnostic(`${name}: ${text}`);
-        if (everyCheck || visit.isMain) {
-          await inspectInEachLanguage(page, report);
-        } else if (visit.whole) {
-          await inspect(page, "it", report);
-        }
-        assert.deepEqual(complaints.flat(), []);
-      });
-    }
+test("Every page meets the standard of all screens", async (t) => {
+  for (const { route, visit, i } of chosenVisits()) {
+    const name = `${route} ${visit.part ?? visit.page ?? visit.place ?? i}`;
+    await t.test(name, async () => {
+      const page = pages[visit.reader ?? "facilitator"];
+      for (const list of complaints) list.length = 0;
+      await turn(page, pathOf(route, visit));
+      await tidy(page, name);
+      await checkStandard(page, route, visit);
+
+      if (visit.unfolds) await unfold(page);
+      await visit.next?.(page);
+      const report = (text) => t.diagnostic(`${name}: ${text}`);
+      if (everyCheck || visit.isMain) {
+        await inspectInEachLanguage(page, report);
+      } else if (visit.whole) {
+        await inspect(page, "it", report);
+      }
+      assert.deepEqual(complaints.flat(), []);
+    });
   }
   assert.deepEqual(outside, [], "no other server is contacted");
 });
