@@ -192,17 +192,12 @@ test("On a laptop the evening takes at most 15 taps, and prints on one page", as
   await page.context().close();
 });
 
-test("On a phone the evening takes at most 15 taps", async (t) => {
-  const { page } = await holdEvening(t, "phone", { size: phone });
-  await page.context().close();
-});
-
 test("The evening can be held by keyboard alone", async (t) => {
   const { page } = await holdEvening(t, "keyboard", { size: laptop, use: byKeyboard });
   await page.context().close();
 });
 
-test("Without a connection the evening survives a reload, and keeps its true times", async (t) => {
+test("On a phone without a connection the evening takes at most 15 taps, survives a reload, and keeps its times", async (t) => {
   let reconnectedAt;
   const pause = {
     opened: async (page) => {
@@ -227,7 +222,7 @@ test("Without a connection the evening survives a reload, and keeps its true tim
       await page.goto(`${meeting}/minutes`);
     },
   };
-  const { page, meeting } = await holdEvening(t, "offline", { size: laptop, pause, offline: true });
+  const { page, meeting } = await holdEvening(t, "offline", { size: phone, pause, offline: true });
 
   const { session, items, tasks } = await meeting.view();
   for (const at of [items[0].decisions[0].closedAt, tasks[0].takenAt, session.closedAt]) {
