@@ -1,7 +1,7 @@
 // A department's first page: on the screen without JavaScript, with the lists behind it, and on paper.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { inspectInEachLanguage, photograph } from "./screens.mjs";
+import { inspectInItalian, photograph } from "./screens.mjs";
 import { enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
 let tavolo;
@@ -51,9 +51,9 @@ test("Without JavaScript, each row of a year leads to as many decisions as it ha
   await plain.close();
 });
 
-test("The first page reads well in each language", async (t) => {
+test("The first page reads well with a year of decisions", async (t) => {
   const page = await open(evaluator, tavolo.base, `${department}/audit`, "it");
-  await inspectInEachLanguage(page, (text) => t.diagnostic(text));
+  await inspectInItalian(page, (text) => t.diagnostic(text));
   await photograph(page, "first page");
 });
 

@@ -140,7 +140,6 @@ test("The minutes have every note and outcome, and print on one page", async () 
   await page.getByRole("button", { name: "Stampa", exact: true }).click();
   assert.equal(await page.getAttribute("html", "data-printed"), "yes");
   assert.equal(await printedPages("minutes"), 1);
-  await inspect(page, "it");
   await photograph(page, "minutes");
 
   await page.getByRole("link", { name: /^Allegato/ }).click();

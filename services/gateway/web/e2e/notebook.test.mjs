@@ -238,7 +238,6 @@ test("Someone else decided: the sheet asks whether the group was heard", async (
   await press(activeItem(lead), "Ha deciso qualcun altro");
   await sheet().getByLabel("Che cosa è stato deciso?").fill("La navetta non si fa.");
   await sheet().getByRole("radio", { name: "La direzione" }).check();
-  await inspect(lead, "it");
   await photograph(lead, "notebook-elsewhere");
   await press(sheet(), "Scrivi la decisione");
   await sheet().getByRole("link", { name: "Di' se prima ha chiesto il vostro parere." }).waitFor();

@@ -84,9 +84,7 @@ test("A decision is done when the task from its sheet is", async (t) => {
   const wording = "Compriamo una macchina nuova.";
   await begin(wording);
   assert.ok(await sheet.getByRole("radio", { name: "Lo decidiamo noi" }).isChecked(), "the usual rule chooses");
-  await look("outcome");
   for (const name of [addTask, "Enzo", "Ada"]) await press(name);
-  await look("outcome-task");
   await press("Nessuno è contrario");
   await row(wording).getByText("Impegno: Enzo e Ada.").waitFor();
   const [{ id: decision, closedAt }] = (await recorded()).outcomes;

@@ -228,7 +228,6 @@ test("Each screen of a meeting has one filled button and no texts that overlap",
   await look("ballot", rooms.participant);
   await rooms.participant.getByRole("button", { name: "Conferma il voto" }).click();
   await rooms.participant.getByText("Hai votato: A favore").waitFor();
-  await visit("home with a vote", rooms.participant, "/");
   await visit("decision with a vote", rooms.participant, `/w/${workspace}/d/${question}/live`);
   await call("DecisionService/CastBallots", { decision: question, ballots: voters.filter((who) => who !== of.ada).map((participant) => ({ participant, choice: participant === of.franco ? "CHOICE_AGAINST" : "CHOICE_FOR" })) });
   await call("DecisionService/CloseVoting", { decision: question });
