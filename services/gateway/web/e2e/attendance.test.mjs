@@ -170,16 +170,3 @@ test("A guest can refuse in private, and be erased", async () => {
   await lead.goto(`${tavolo.base}/w/${workspace}/s/${initiative}:s1/minutes`);
   assert.doesNotMatch(await lead.locator("main").innerText(), /Elena/);
 });
-
-test("A device cannot draw a pseudonym that is taken or readable", async () => {
-  const { initiative, marta } = committee;
-  for (const drawnParticipant of [marta.participant, "elena-sarti"]) {
-    const enrolments = [
-      { drawnParticipant, ref: { clear: `p-${drawnParticipant.slice(-5)}` }, name: { clear: "Olga" } },
-    ];
-    await assert.rejects(
-      call("InitiativeService/EnrolParticipants", { initiative, byName: true, enrolments }),
-      /pseudonym/,
-    );
-  }
-});

@@ -1,7 +1,7 @@
 // The editor of the notes: structure, names, and what stays out of the minutes.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { foundCommittee, laptop, phone } from "./committee.mjs";
+import { foundCommittee, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { activeItem, notesOf, readNotes, writeNotes } from "./console.mjs";
 import { inspect, photograph, tidy } from "./screens.mjs";
 import { becomes, startBrowser, startTavolo } from "./tavolo.mjs";
@@ -19,6 +19,7 @@ before(async () => {
   await committee.join("Olga", { consentsGiven: ["name_in_minutes"], consentsRefused: ["words_in_minutes"] });
   people = Object.fromEntries((await committee.members()).map(({ name, participant }) => [participant, name]));
   meeting = await committee.hold(titles);
+  await withoutOfflineCopy(committee.marta.context);
   page = await meeting.show(committee.marta);
   page.on("pageerror", (error) => problems.push(error.message));
   page.on("console", (message) => /Content Security|Trusted/.test(message.text()) && problems.push(message.text()));

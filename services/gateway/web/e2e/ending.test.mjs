@@ -1,7 +1,7 @@
 // A meeting that no one ended, and entries that come home after its minutes were approved.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { foundCommittee, laptop, phone } from "./committee.mjs";
+import { foundCommittee, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { inspect } from "./screens.mjs";
 import { startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
@@ -41,6 +41,7 @@ test("An end is confirmed with one tap, and late words become a note", async () 
   });
   await call("SessionService/CloseSession", { session, ifIdle: true });
 
+  await withoutOfflineCopy(marta.context);
   const page = await first.show(marta);
   const isOver = page.getByRole("button", { name: "Sì, è finito" });
   await page.getByText("Nessuno ha ancora approvato il verbale.").waitFor();

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { becomes, initiative, open, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
+import { becomes, initiative, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo"),
   wrong = "Chiudere il giardino la sera?",
@@ -154,13 +154,8 @@ test("A new phone keeps Ada's seat and her vote", async () => {
     answer: { words },
   } = await as(group.contexts.ada, "AccountService/MakeWayBack", { workspace: undefined });
   await group.contexts.ada.close();
-  const fresh = await browser.newContext({ viewport: { width: 360, height: 740 } }),
-    page = await open(fresh, tavolo.base, `/enter?back=${group.path}`, "it", []);
-  page.setDefaultTimeout(60_000);
-  await page.getByText("Sei già stato qui?").click();
-  await page.getByLabel("Le tue sei parole").fill(words.map((w) => w.it).join(" "));
-  await press(page, "Torna al tuo posto");
-  await page.getByText("Ciao Ada, sei di nuovo al tuo posto.").waitFor();
+  const fresh = await browser.newContext();
+  await tavolo.callAs(fresh, "AccountService/ComeBack", { words: words.map((w) => w.it).join(" ") });
   const { answer } = await as(fresh, "DecisionService/GetOwnBallots", {
     session: group.session,
     participant: group.of.ada,

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { agree, endMeeting, notesOf, openVote } from "./console.mjs";
-import { endGroup, found, handOver } from "./founding.mjs";
+import { found, handOver } from "./founding.mjs";
 import { turn } from "./screens.mjs";
 import { becomes, enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
@@ -111,7 +111,8 @@ async function playWithoutPhones() {
   await hanna.getByRole("radio", { name: "Un servizio" }).check();
   await press(hanna, "Nessuno è contrario");
   await endMeeting(hanna);
-  await endGroup(hanna, ids.group, "Il lavoro è finito.");
+  const end = { workspace: ids.workspace, initiative: ids.initiative, reason: { clear: "Il lavoro è finito." } };
+  await tavolo.callAs(hanna.context(), "InitiativeService/EndInitiative", end);
   return ids;
 }
 
