@@ -1,21 +1,40 @@
-// Cautions beside a department's role, the department's answer, and the mark "important to me".
+// What stands beside a department's role: what is unconfirmed, cautions and their answers. Also the mark "important to me".
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { session } from "./room.mjs";
 import { inspect, photograph, settled } from "./screens.mjs";
 import { becomes, enterAs, initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
-let browser;
+let tavolo, browser, department;
+
 before(async () => {
-  browser = await startBrowser();
+  const year = { departments: 1, decisions: 40, practice: "tokenistic" };
+  [tavolo, browser] = await Promise.all([startTavolo({ year }), startBrowser()]);
+  department = (await tavolo.call("WorkspaceService/ListWorkspaces", {})).workspaces[0].id;
 });
-after(() => browser?.close());
+after(async () => {
+  await browser?.close();
+  await tavolo?.end();
+});
+
+test("Table 3 shows an unconfirmed decisive role apart, except in an earlier citation", async () => {
+  const { secret } = await tavolo.call("AccountService/Invite", { workspace: department, grant: "GRANT_READ" });
+  const context = await browser.newContext();
+  await enterAs(context, tavolo.base, secret, "Rita");
+
+  const page = await open(context, tavolo.base, "/table3", "it");
+  await page.getByText("Di questi, non confermati: 1.").waitFor();
+  await inspect(page, "it");
+  await photograph(page, "table3-apart");
+
+  const now = new Date().toISOString();
+  await page.goto(`${tavolo.base}/table3?asOf=${now}&knownAt=${now}&figures=3`);
+  await page.getByText("La tavola 3 segue le regole precedenti").waitFor();
+  assert.equal(await page.getByText("non confermati").count(), 0);
+  await context.close();
+});
 
 test("An administrator answers a caution, and the report has the answer", async (t) => {
-  const tavolo = await startTavolo({ year: { departments: 1, decisions: 40, practice: "tokenistic" } });
-  t.after(() => tavolo.end());
-  const { workspaces } = await tavolo.call("WorkspaceService/ListWorkspaces", {});
-  const department = workspaces[0].id;
   const { secret } = await tavolo.call("AccountService/Invite", { workspace: department, grant: "GRANT_ADMINISTER" });
   const context = await browser.newContext({ viewport: { width: 360, height: 740 } });
   await enterAs(context, tavolo.base, secret, "Lia");
@@ -50,17 +69,17 @@ test("An administrator answers a caution, and the report has the answer", async 
 });
 
 test("A member marks an item with one tap, and the mark survives a reload", async (t) => {
-  const tavolo = await startTavolo();
-  t.after(() => tavolo.end());
+  const example = await startTavolo();
+  t.after(() => example.end());
   const item = `${initiative}:panchine`;
   const context = await browser.newContext({ viewport: { width: 360, height: 740 } });
-  await signIn(context, tavolo, { name: "Zeno", grant: "GRANT_TAKE_PART", constituency: "user" });
-  await tavolo.call("SessionService/PrepareSession", { workspace, session, title: { clear: "Quinto incontro" } });
-  await tavolo.call("ItemService/ProposeItem", { workspace, item, title: { clear: "Le panchine" } });
-  await tavolo.call("ItemService/AdmitItem", { workspace, item, reason: { clear: "Riguarda tutti." } });
-  await tavolo.call("SessionService/SetAgenda", { workspace, session, items: [item] });
+  await signIn(context, example, { name: "Zeno", grant: "GRANT_TAKE_PART", constituency: "user" });
+  await example.call("SessionService/PrepareSession", { workspace, session, title: { clear: "Quinto incontro" } });
+  await example.call("ItemService/ProposeItem", { workspace, item, title: { clear: "Le panchine" } });
+  await example.call("ItemService/AdmitItem", { workspace, item, reason: { clear: "Riguarda tutti." } });
+  await example.call("SessionService/SetAgenda", { workspace, session, items: [item] });
 
-  const page = await open(context, tavolo.base, `/w/${workspace}/s/${session}`, "it");
+  const page = await open(context, example.base, `/w/${workspace}/s/${session}`, "it");
   const mark = page.getByRole("button", { name: "Importante per me" });
   await mark.click();
   await becomes(() => mark.getAttribute("aria-pressed"), "true");
