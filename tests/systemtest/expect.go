@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"tavolo/pkg/datadir"
 )
 
 // RunCommand runs tavolo, and returns its exit status and its output.
@@ -55,11 +57,14 @@ func ExpectTexts(t *testing.T, what, content string, texts ...string) {
 	}
 }
 
-// ExpectNoPlaintext checks that no file below dir has one of the texts, and returns the number of bytes searched.
+// ExpectNoPlaintext checks that no file below dir has one of the texts, and returns the number of bytes searched,
+// apart from the reserve, which holds no data.
 func ExpectNoPlaintext(t *testing.T, dir string, texts []string) (searched int) {
 	t.Helper()
 	ForEachFile(t, dir, func(path string, content []byte) {
-		searched += len(content)
+		if filepath.Base(path) != datadir.ReserveFile {
+			searched += len(content)
+		}
 		for _, text := range texts {
 			if bytes.Contains(content, []byte(text)) {
 				t.Errorf("%s contains %q", path, text)
