@@ -34,22 +34,27 @@ func (api *API) awaitListed(ctx context.Context, req *access.Request, receipt *c
 	defer cancel()
 	_, _ = bus.Call(ctx, api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
 		Workspace: req.Target().Workspace, Initiative: req.Target().Initiative, AtLeastSequence: receipt.Sequence,
-		WithoutLists: true, Recent: true,
+		People: []string{""}, WithoutNamesakes: true, // selects no one, so that nothing is decrypted
 	})
 }
 
 func mayErase(command proto.Message) bool {
 	switch c := command.(type) {
-	case *commandv1.SetPublication, *commandv1.PublishPlaces:
+	case *commandv1.SetPublication, *commandv1.PublishPlaces, *commandv1.EndDates, *commandv1.StrikeDecision,
+		*commandv1.RecordFollowUp: // it can take back a slip with its reason
 		return true
+	case interface{ GetReplace() bool }: // an outcome that takes the place of a mistaken one
+		return c.GetReplace()
+	case *commandv1.SubmitAnswers: // new texts correct the earlier ones, and answers without any erase them
+		return !slices.ContainsFunc(c.Answers, func(answer *commandv1.GivenAnswer) bool { return hasText(answer.Text) })
 	case *commandv1.StateConsents:
 		return slices.ContainsFunc(c.Consents, func(a *eventv1.ConsentStated) bool { return !a.Given && !a.Unasked })
 	case *commandv1.TakeNotes:
-		return slices.ContainsFunc(c.Edits, func(edit *commandv1.ParagraphEdit) bool {
-			return edit.Text.GetSealed() == nil && edit.Text.GetClear() == ""
-		})
+		return slices.ContainsFunc(c.Edits, func(edit *commandv1.ParagraphEdit) bool { return !hasText(edit.Text) })
 	}
 
 	name := string(command.ProtoReflect().Descriptor().Name())
 	return slices.ContainsFunc(erasingVerbs, func(verb string) bool { return strings.HasPrefix(name, verb) })
 }
+
+func hasText(text *commandv1.Text) bool { return text.GetSealed() != nil || text.GetClear() != "" }
