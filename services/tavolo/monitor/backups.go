@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
+	"tavolo/pkg/standby"
 	"tavolo/pkg/upkeep"
 )
 
@@ -167,6 +168,11 @@ func (m *Monitor) inspectBackupFolder(folders BackupFolders, dir string) (findin
 	names, err := backup.Read(dir).Names()
 	if errors.Is(err, fs.ErrPermission) {
 		return advice("backup", "upkeep/backup-unseen", "folder", dir)
+	}
+
+	// A standby makes no backup, and so never notes that the backups have moved. The leader checks the folders in use.
+	if slices.ContainsFunc(m.dataDirs(), standby.IsCopy) && isEmptied(backup.FormerFolder{Dir: dir, Mount: folders.Mounts[dir]}) {
+		return nil
 	}
 
 	// The other machine of a cluster may share the folder, and add and remove backups.
