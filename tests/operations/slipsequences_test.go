@@ -204,9 +204,14 @@ func (o *operation) startServices() {
 	for _, h := range o.serviceHosts() {
 		h.settings = slices.Concat(h.settings, o.settings, []string{"TAVOLO_CONFIRM_ADDRESS=" + o.hosts[0].url()})
 		if h.single != nil {
-			h.single.start().await(readyText, standsByText)
+			h.single.start()
 		}
-		h.front.start().await(readyText)
+		h.front.start() // at once, as under systemd, because the other service may need its ledger
+
+		if h.single != nil {
+			h.single.await(readyText, standsByText)
+		}
+		h.front.await(readyText)
 	}
 	if len(o.hosts) > 1 {
 		o.shareFiles()
