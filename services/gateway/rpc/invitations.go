@@ -129,9 +129,8 @@ func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invit
 	}
 
 	return api.retryAfterViewsCatchUp(ctx, invitation.Workspace, func() error {
-		sessionReq := &apiv1.GetSessionRequest{Workspace: invitation.Workspace, Session: invitation.Session}
-		meeting, err := bus.Call(ctx, api.Conn, query.GetSession, sessionReq)
-		if err == nil && invitation.UntilMeetingEnds && hasEnded(meeting.Session) {
+		ended, err := api.hasMeetingEnded(ctx, invitation.Workspace, invitation.Session)
+		if ended && invitation.UntilMeetingEnds {
 			return decider.Refuse("account/meeting-ended")
 		}
 		return err
@@ -156,13 +155,11 @@ func (api *API) lookAtInvitation(
 	invitation.Department, invitation.Title = workspace.GetName(), initiative.GetTitle()
 
 	if invitation.Session != "" {
-		session, err := bus.Call(ctx, api.Conn, query.GetSession, &apiv1.GetSessionRequest{
-			Workspace: invitation.Workspace, Session: invitation.Session,
-		})
+		meeting, err := api.meetingSummary(ctx, invitation.Workspace, invitation.Session)
 		if err != nil {
 			return nil, err
 		}
-		invitation.SessionTitle = session.GetSession().GetTitle()
+		invitation.SessionTitle = meeting.GetTitle()
 	}
 
 	return invitation, nil
@@ -181,11 +178,16 @@ func (api *API) findInvitation(ctx context.Context, lookup *peoplev1.LookRequest
 	return response.Invitation, err
 }
 
-func (api *API) hasMeetingEnded(ctx context.Context, workspace, session string) (bool, error) {
+func (api *API) meetingSummary(ctx context.Context, workspace, session string) (*apiv1.SessionSummary, error) {
 	meeting, err := bus.Call(ctx, api.Conn, query.GetSession, &apiv1.GetSessionRequest{
-		Workspace: workspace, Session: session, WithoutLists: true,
+		Workspace: workspace, Session: session, WithoutLists: true, SeatOf: query.NoSeats,
 	})
-	return err == nil && hasEnded(meeting.Session), err
+	return meeting.GetSession(), err
+}
+
+func (api *API) hasMeetingEnded(ctx context.Context, workspace, session string) (bool, error) {
+	meeting, err := api.meetingSummary(ctx, workspace, session)
+	return err == nil && hasEnded(meeting), err
 }
 
 // hasEnded reports whether a meeting was closed or called off, or is long past and was left as it is.

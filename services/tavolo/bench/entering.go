@@ -101,15 +101,19 @@ func (a *assembly) enter(ctx context.Context, i int) (err error) {
 		return response
 	}
 
+	call(apiv1connect.AccountServiceGetMeProcedure, "", object{})
 	call(apiv1connect.AccountServiceLookAtInvitationProcedure, "", object{"secret": a.secret})
 	me := JSONString(call(apiv1connect.AccountServiceEnterProcedure, "", object{
 		"secret": a.secret, "name": inventedName(i), "askIfKnown": true, "id": NewCommandID(),
-		"consentsUnasked": []string{"name_in_minutes", "words_in_minutes"}, "consentsVersion": 3,
+		"consentsUnasked": []string{"name_in_minutes", "words_in_minutes", "research", "capacity_beside_name"},
+		"consentsVersion": 3,
 	}), "participant")
 	call(apiv1connect.InitiativeServiceGetInitiativeProcedure, "", object{
 		"workspace": VotingWorkspace, "initiative": votingInitiativeID, "withoutLists": true, "recent": true,
 		"people": []string{""}, "withoutNamesakes": true,
 	})
+	call(apiv1connect.GroupServiceGetTitlesProcedure, "", object{"workspace": VotingWorkspace, "initiative": votingInitiativeID})
+	call(apiv1connect.AccountServiceSetLanguageProcedure, "", object{"language": "it"})
 	room := call(apiv1connect.SessionServiceGetSessionProcedure, "", object{
 		"workspace": VotingWorkspace, "session": votingSessionID, "withoutLists": true, "fewSeats": true,
 	})
@@ -129,10 +133,6 @@ func (a *assembly) enter(ctx context.Context, i int) (err error) {
 	})
 	call(apiv1connect.InitiativeServiceGetInitiativeProcedure, "", object{
 		"workspace": VotingWorkspace, "initiative": votingInitiativeID, "people": []string{me}, "withoutNamesakes": true,
-	})
-	call(apiv1connect.InitiativeServiceStateConsentsProcedure, NewCommandID(), object{
-		"workspace": VotingWorkspace, "initiative": votingInitiativeID, "participant": me,
-		"consents": []object{{"participant": me, "consent": "name_in_minutes", "given": true, "version": 3}},
 	})
 
 	return err

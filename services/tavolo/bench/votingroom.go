@@ -38,7 +38,7 @@ func (v *VotingMeeting) sendCommand(ctx context.Context, procedure string, body 
 	return device.callWithRetry(procedure, NewCommandID(), body)
 }
 
-// open creates a workspace with a group and an open session, and returns the secret of an invitation to the group.
+// open creates a workspace with a group and an open session, and returns the secret of an invitation to the session.
 func (v *VotingMeeting) open(ctx context.Context) (secret string, err error) {
 	type object = map[string]any
 	for _, step := range []struct {
@@ -63,7 +63,7 @@ func (v *VotingMeeting) open(ctx context.Context) (secret string, err error) {
 	}
 
 	invitation, err := v.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
-		object{"workspace": VotingWorkspace, "initiative": votingInitiativeID})
+		object{"workspace": VotingWorkspace, "initiative": votingInitiativeID, "session": votingSessionID})
 	return JSONString(invitation, "secret"), err
 }
 

@@ -1,6 +1,9 @@
 package meeting
 
-import "tavolo/pkg/domain/session"
+import (
+	"tavolo/internal/call/query"
+	"tavolo/pkg/domain/session"
+)
 
 // A person who enters a large meeting first gets only a few of its seats (the entries of its attendance list).
 // Otherwise each arrival would decrypt and encode the names of all attendees. The complete list follows over the
@@ -14,6 +17,9 @@ const maxFullListAttendees = 200
 // own entry (seat), and the entries of the people who run the meeting. It returns nil if the participant gets the
 // complete list, because the meeting is small or they help to run it.
 func shortAttendanceList(meeting *session.State, participant string) []session.Seat {
+	if participant == query.NoSeats {
+		return []session.Seat{}
+	}
 	if participant == "" || len(meeting.Seats) <= maxFullListAttendees {
 		return nil
 	}

@@ -91,6 +91,17 @@ func TestSession_DecryptsOnlyTheNamesOfAttendees(t *testing.T) {
 	viewstest.Equal(t, "the only Anna in the room", []any{seats[1].Name, seats[1].Namesake}, []any{"Anna", uint32(0)})
 }
 
+func TestSession_DecryptsNoNameWithoutSeats(t *testing.T) {
+	t.Parallel()
+	group := startNamedGroup(t, "a Anna", "b Bruno")
+	group.seat("a", "b")
+
+	view := viewstest.Call(group.Server, query.GetSession,
+		&apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", SeatOf: query.NoSeats, AtLeastSequence: group.Seq})
+	viewstest.Equal(t, "seats and decrypted names", len(view.Seats)+len(group.takeOpened()), 0)
+	viewstest.Equal(t, "phase", view.Session.Phase, apiv1.SessionPhase_SESSION_PHASE_OPEN)
+}
+
 func TestSession_NumbersAndReportsNamesakesWhoCame(t *testing.T) {
 	t.Parallel()
 	group := startNamedGroup(t, "a Anna", "b Anna", "c Carla", "d anna")
