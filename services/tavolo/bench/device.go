@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"tavolo/services/gateway/access"
 )
 
 // Device simulates a person's phone: one connection, a cookie, and the headers of a browser. It writes HTTP requests
@@ -153,7 +155,7 @@ func (d *Device) roundTrip(request string) (status int, response []byte, err err
 			}
 		case string(name) == "Transfer-Encoding":
 			isChunked = true
-		case string(name) == "Set-Cookie":
+		case string(name) == "Set-Cookie" && !bytes.HasPrefix(value, []byte(access.LanguageCookie)):
 			cookie, _, _ := bytes.Cut(value, []byte(";"))
 			d.cookie = string(cookie)
 		}
