@@ -31,7 +31,7 @@ async function yesterday(t, name) {
       const headers = { ...given.headers }, data = Buffer.from(await new Response(given).arrayBuffer());
       delete headers["transfer-encoding"];
       if (headers["tavolo-client"]) headers["tavolo-client"] = names(old ? headers["tavolo-client"].replace(".js", "-old.js") : headers["tavolo-client"]);
-      const renamed = old && /html|javascript/.test(headers["content-type"] ?? "") ? Buffer.from(data.toString().replaceAll(file, "$1-old.js")) : data;
+      const renamed = old && /html|javascript|json/.test(headers["content-type"] ?? "") ? Buffer.from(data.toString().replaceAll(file, "$1-old.js")) : data;
       answer.writeHead(given.statusCode, { ...headers, "content-length": renamed.length }).end(asked.method === "HEAD" ? undefined : renamed);
     });
     to.on("error", () => answer.writeHead(502).end());
