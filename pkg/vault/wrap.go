@@ -82,8 +82,8 @@ func (k *KEK) Unwrap(owner Owner, id KeyID, wrapped []byte) (key Key, err error)
 	return Key{}, err
 }
 
-// Open decrypts a text whose key is wrapped, and fails like Unwrap or Open. It need not derive the key's id, which takes
-// half the time of both, because the wrapping authenticates the id.
+// Open decrypts a text whose key is wrapped, and fails like Unwrap or Open. It is faster than calling both: the
+// wrapping authenticates the key's id, so the id need not be derived from the key.
 func (k *KEK) Open(owner Owner, wrapped []byte, logPosition Place, sealed *eventv1.Sealed) (string, error) {
 	if len(sealed.GetKeyId()) != len(KeyID{}) {
 		return "", decryptionError()
