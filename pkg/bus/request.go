@@ -37,6 +37,8 @@ const (
 	headerMember, memberPrefix = "Tavolo-Member", "@"
 	// headerAudience carries the place of the response's reader.
 	headerAudience = "Tavolo-Audience"
+	// headerCaughtUp asks the views to answer only when they have every commit that the log has.
+	headerCaughtUp = "Tavolo-Caught-Up"
 	// HeaderCalm is the NATS header that means "not urgent". Subscribers may debounce a change notification that has
 	// it. It is set for frequent events such as ballots and raised hands.
 	HeaderCalm = "Tavolo-Calm"
@@ -119,6 +121,16 @@ func Audience(ctx context.Context) string {
 	return place
 }
 
+type caughtUpKey struct{}
+
+// WithCaughtUp returns a context whose queries about one workspace see every command that has got its receipt.
+func WithCaughtUp(ctx context.Context) context.Context {
+	return context.WithValue(ctx, caughtUpKey{}, true)
+}
+
+// CaughtUp reports whether ctx, or that of a received request, comes from WithCaughtUp.
+func CaughtUp(ctx context.Context) bool { return ctx.Value(caughtUpKey{}) == true }
+
 // Request sends req on a subject and decodes the response into resp. It waits until the deadline of ctx, or for
 // RequestTimeout if there is none, but never longer than AnswerWithin.
 //
@@ -156,6 +168,9 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 	}
 	if place := Audience(ctx); place != "" {
 		msg.Header.Set(headerAudience, place)
+	}
+	if CaughtUp(ctx) {
+		msg.Header.Set(headerCaughtUp, "1")
 	}
 
 	send := requestOnce

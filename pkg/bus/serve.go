@@ -168,12 +168,14 @@ type metadata struct {
 	knownSequence        uint64        // event log sequence of the caller's cached response, or 0
 	member               string        // the value of headerMember
 	audience             string        // the value of headerAudience
+	caughtUp             bool
 }
 
 // A missing or invalid timeout becomes RequestTimeout.
 func parseMetadata(r micro.Request) metadata {
 	meta := metadata{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), timeout: RequestTimeout}
 	meta.member, meta.audience = r.Headers().Get(headerMember), r.Headers().Get(headerAudience)
+	meta.caughtUp = r.Headers().Get(headerCaughtUp) != ""
 	if cachedSeq := r.Headers().Get(headerKnownSequence); cachedSeq != "" {
 		meta.knownSequence, _ = strconv.ParseUint(cachedSeq, 10, 64)
 	}
@@ -207,6 +209,8 @@ func (c requestContext) Value(key any) any {
 		return c.member
 	case audienceKey:
 		return c.audience
+	case caughtUpKey:
+		return c.caughtUp
 	}
 
 	return c.Context.Value(key)

@@ -99,7 +99,7 @@ func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invit
 		if !allowsExtraWorkspaces || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {
 			return decider.Refuse("account/grant-beyond-own")
 		}
-		if err := api.requireExistsNoWait(ctx, workspace, ""); err != nil {
+		if err := api.requireExists(ctx, workspace, ""); err != nil {
 			return err
 		}
 	}
@@ -128,13 +128,11 @@ func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invit
 		return decider.Refuse("session/unknown")
 	}
 
-	return api.retryAfterViewsCatchUp(ctx, invitation.Workspace, func() error {
-		ended, err := api.hasMeetingEnded(ctx, invitation.Workspace, invitation.Session)
-		if ended && invitation.UntilMeetingEnds {
-			return decider.Refuse("account/meeting-ended")
-		}
-		return err
-	})
+	ended, err := api.hasMeetingEnded(ctx, invitation.Workspace, invitation.Session)
+	if ended && invitation.UntilMeetingEnds {
+		return decider.Refuse("account/meeting-ended")
+	}
+	return err
 }
 
 func (api *API) lookAtInvitation(

@@ -23,6 +23,11 @@ import (
 // run authorizes and executes a request, with the hooks that are configured for its method. commandID is empty unless
 // the method is a command.
 func (api *API) run(ctx context.Context, method *Method, req *access.Request, commandID string) (proto.Message, error) {
+	// A change may build on one whose receipt has just left, so whatever its checks ask the views must include that.
+	if !method.ReadOnly() {
+		ctx = bus.WithCaughtUp(ctx)
+	}
+
 	if err := api.Guard.Authorize(ctx, req); err != nil {
 		return nil, err
 	}

@@ -109,6 +109,13 @@ func findParticipant(group *apiv1.InitiativeView, id string) *apiv1.ParticipantV
 func (api *API) findInViews(
 	ctx context.Context, workspaceID, initiativeID string,
 ) (*apiv1.WorkspaceView, *apiv1.InitiativeSummary, error) {
+	// The list of all workspaces waits for none of them, so a query about this one does the waiting.
+	if bus.CaughtUp(ctx) {
+		if _, err := bus.Call(ctx, api.Conn, query.Recorded, &apiv1.RecordedRequest{Workspace: workspaceID}); err != nil {
+			return nil, nil, err
+		}
+	}
+
 	workspaces, err := api.Workspaces(ctx)
 	i := slices.IndexFunc(workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == workspaceID })
 	if err != nil || i < 0 {
@@ -124,16 +131,8 @@ func (api *API) findInViews(
 	return workspaces[i], nil, nil
 }
 
-// An empty initiative is not checked.
-func (api *API) requireExists(ctx context.Context, workspace, initiative string) error {
-	lookup := func() error { return api.requireExistsNoWait(ctx, workspace, initiative) }
-	return api.retryAfterViewsCatchUp(ctx, workspace, lookup)
-}
-
-// requireExistsNoWait returns workspace/unknown or initiative/unknown if the read models do not contain the workspace
-// or the initiative. An empty initiativeID is not checked. Unlike requireExists, it does not wait for the read models
-// to catch up.
-func (api *API) requireExistsNoWait(ctx context.Context, workspaceID, initiativeID string) error {
+// An empty initiativeID is not checked.
+func (api *API) requireExists(ctx context.Context, workspaceID, initiativeID string) error {
 	workspace, initiative, err := api.findInViews(ctx, workspaceID, initiativeID)
 	switch {
 	case err != nil:
@@ -145,26 +144,4 @@ func (api *API) requireExistsNoWait(ctx context.Context, workspaceID, initiative
 	}
 
 	return nil
-}
-
-// retryAfterViewsCatchUp calls lookup. If lookup finds no such workspace, initiative or session, it is called once more
-// after the read models have caught up with the event log. This is needed because a client may refer to something that
-// it has only just created.
-func (api *API) retryAfterViewsCatchUp(ctx context.Context, workspace string, lookup func() error) error {
-	err := lookup()
-	notFoundCodes := []string{"workspace/unknown", "initiative/unknown", "session/unknown"}
-	if !slices.Contains(notFoundCodes, decider.CodeOf(err)) {
-		return err
-	}
-
-	if err := api.awaitViews(ctx, workspace); err != nil {
-		return err
-	}
-
-	return lookup()
-}
-
-func (api *API) awaitViews(ctx context.Context, workspace string) error {
-	_, err := bus.Call(ctx, api.Conn, query.Recorded, &apiv1.RecordedRequest{Workspace: workspace, CaughtUp: true})
-	return err
 }

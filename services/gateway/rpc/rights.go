@@ -78,13 +78,7 @@ func (api *API) createToken(
 		return nil, err
 	}
 
-	var err error
-	if req.Initiative == "" {
-		err = api.requireExistsNoWait(ctx, req.Workspace, req.Initiative)
-	} else { // also waits for the read models, in case the initiative was only just created
-		err = api.requireExists(ctx, req.Workspace, req.Initiative)
-	}
-	if err != nil {
+	if err := api.requireExists(ctx, req.Workspace, req.Initiative); err != nil {
 		return nil, err
 	}
 

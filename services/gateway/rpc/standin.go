@@ -33,9 +33,6 @@ func (api *API) guardStandInOpening(ctx context.Context, req *access.Request, cm
 		return nil
 	}
 
-	if err := api.awaitViews(ctx, cmd.Workspace); err != nil {
-		return err
-	}
 	vote, err := GetDecision.Unredacted(ctx, api, &apiv1.GetDecisionRequest{
 		Workspace: cmd.Workspace, Decision: cmd.Decision,
 	})

@@ -85,6 +85,9 @@ func (s *Server) handlers(service *call.Service) map[string]bus.Handler {
 			s.requestsMu.Unlock()
 
 			s.KnownSequence = bus.KnownSequence(ctx)
+			if service == query.Service && !bus.CaughtUp(ctx) {
+				s.LaggingQueries = append(s.LaggingQueries, method.Subject)
+			}
 			respond := s.responses[method.Subject]
 			if respond == nil {
 				return nil, nil

@@ -44,6 +44,8 @@ type Server struct {
 	// KnownSequence is the event log position that the gateway sent with its latest request to a fake (see
 	// bus.KnownSequence).
 	KnownSequence uint64
+	// LaggingQueries has the subjects of the queries that were sent without bus.WithCaughtUp.
+	LaggingQueries []string
 	// BlankParticipants is how many blank participants SetSession adds to the session, to make its JSON larger.
 	BlankParticipants int
 

@@ -12,8 +12,10 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/sqlq"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/session"
+	"tavolo/pkg/projection"
 	"tavolo/services/views/internal/tables"
 )
 
@@ -102,6 +104,13 @@ func (r *Reader) Workspaces(ctx context.Context, id string, freshness Freshness)
 	for i, id := range wantedIDs {
 		workspaces[i] = r.workspace(id, r.Store.database(id))
 		if err := workspaces[i].waitFor(ctx, freshness); err != nil {
+			return nil, err
+		}
+	}
+
+	if id != "" && bus.CaughtUp(ctx) && !freshness.WaitForLogEnd {
+		// Without their log, or once they have stopped, the tables answer as they are, so that people can still sign in.
+		if err := workspaces[0].waitFor(ctx, Freshness{WaitForLogEnd: true}); decider.CodeOf(err) == projection.CodeNotYet {
 			return nil, err
 		}
 	}
