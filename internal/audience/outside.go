@@ -7,8 +7,6 @@ import (
 	"tavolo/internal/gaptext"
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/decision"
-	"tavolo/pkg/domain/session"
 )
 
 // mask fills the bytes of a name in a passage. It occurs in no text, because it is not valid in UTF-8.
@@ -21,7 +19,7 @@ type Source struct {
 	Field string
 	// Option is the position, from 1, of the option of a vote whose title the text is. It is 0 for other texts.
 	Option int
-	// Waits is true if the text belongs to a decision for which WordingWaits holds.
+	// Waits is true if the text belongs to a decision for which Aggregate.WordingWaits holds.
 	Waits bool
 }
 
@@ -40,18 +38,15 @@ func ConcernsAllGroups(kind aggregate.Kind, field string) bool {
 	return kind == aggregate.Workspace && field == "text"
 }
 
-// WordingWaits reports whether the texts of a decision stay in the group for now. Imported decisions do not wait,
-// because their meeting is over even if the minutes state no end.
-func WordingWaits(vote *decision.State, meeting *session.State) bool {
-	isImported := (vote.OpenedSeq > 0 || vote.Phase == decision.Asked) && !vote.HeldLive()
-	return !meeting.IsReleased() && !isImported
+// IsPersonsName reports whether a field holds nothing but a person's name. In a questionnaire, it is an organisation's.
+func IsPersonsName(kind aggregate.Kind, field string) bool {
+	return field == "name" && kind != aggregate.Questionnaire
 }
 
 // ShowOutside returns what a reader outside a group gets of one of its texts. members are its present and former members.
 func (a Audience) ShowOutside(text markedtext.Text, source Source, members *markedtext.Names) string {
-	isPersonsName := source.Field == "name" && source.Kind != aggregate.Questionnaire // there it names an organisation
 	switch {
-	case len(text) == 0 || isPersonsName:
+	case len(text) == 0 || IsPersonsName(source.Kind, source.Field):
 		return ""
 	case source.Waits && !a.IsAddressee():
 		return gaptext.Waiting

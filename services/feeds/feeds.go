@@ -279,6 +279,7 @@ func (s *Service) endpoints() []bus.Endpoint {
 		bus.Handle(feedcall.Revoke, s.revoke),
 		bus.Handle(feedcall.Pull, s.pull),
 		bus.Handle(feedcall.Entries, s.listEntries),
+		bus.Handle(feedcall.WithdrawnVotes, s.index.listWithdrawnVotes),
 		bus.Handle(feedcall.RecordRefusal, s.recordRefusal),
 		bus.Handle(feedcall.Follow, s.followers.add),
 		bus.Handle(feedcall.FollowLink, s.followers.visitLink),

@@ -187,6 +187,10 @@ func (l *Ledger) decideAndAppend(
 			return nil, err
 		}
 
+		if err := state.CheckCommandID(cmd); err != nil {
+			return nil, withCommandIndex(err, i)
+		}
+
 		// A command whose id is already in the log gets its earlier receipt.
 		if firstSeq, repeated := state.FindCommit(cmd.Id); repeated {
 			lastCommandSeq, err := l.lastSequenceOfCommand(ctx, workspace, cmd, firstSeq)

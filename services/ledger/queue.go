@@ -274,6 +274,11 @@ func decideInOrder(
 		queued.receipt, queued.err = &commandv1.Receipt{Sequence: cached.Seq}, nil
 		queued.commitsNeeded = len(pending)
 
+		if err := workingState.CheckCommandID(queued.cmd); err != nil {
+			queued.err = withCommandIndex(err, 0)
+			continue
+		}
+
 		// A command whose id is already in the log gets its earlier receipt.
 		if seq, repeated := cached.FindCommit(queued.cmd.Id); repeated {
 			queued.receipt.Sequence, queued.commitsNeeded = seq, 0
@@ -342,5 +347,6 @@ func nextCommit(
 	return &eventv1.Commit{
 		Id: id, Aggregate: string(state.Kind), AggregateId: state.ID, Version: state.Version + 1,
 		Actor: cmd.Actor, Correlation: cmd.Correlation, Causation: causation, Schema: logSchema, Events: events,
+		Method: cmd.Method(),
 	}
 }

@@ -144,6 +144,31 @@ func TestQueuedBallotsAreStoredTogetherWithSeparateReceipts(t *testing.T) {
 }
 
 // The ledger decides queued commands in order of arrival, each on the result of those before it.
+func TestAnotherMethodUnderAUsedIDIsRefused(t *testing.T) {
+	t.Parallel()
+
+	clock := &pausableClock{}
+	f := startLedger(t, clock.now)
+	openLargeVote(f, 5)
+	closeUnder := func(used *commandv1.Command) *commandv1.Command {
+		closing := newCommand(&commandv1.CloseVoting{Workspace: "dsm", Decision: voteKey.ID})
+		closing.Id = used.Id
+		return closing
+	}
+
+	stored, queued := ballot(0), ballot(1)
+	results := f.sendQueued(clock, stored, queued, closeUnder(stored), closeUnder(queued), queued, ballot(2))
+	for i, want := range []string{"", "", "command/id-reused", "command/id-reused", "", ""} {
+		if results[i].code != want {
+			t.Errorf("%d was answered %v, want %q", i, results[i], want)
+		}
+	}
+
+	if _, err := f.send(closeUnder(stored)); decider.CodeOf(err) != "command/id-reused" {
+		t.Errorf("alone it was answered %v, want command/id-reused", err)
+	}
+}
+
 func TestBallotQueuedBehindTheCloseIsRefused(t *testing.T) {
 	t.Parallel()
 

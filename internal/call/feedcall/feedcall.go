@@ -20,6 +20,8 @@ var (
 	Pull = declare[*feedv1.PullRequest, *feedv1.PullResponse]("pull")
 	// Entries returns feed entries without an access token, for public feeds and for those who manage subscriptions.
 	Entries = declare[*feedv1.EntriesRequest, *feedv1.PullResponse]("entries")
+	// WithdrawnVotes lists the votes that a version up to 1.0.0 has published, and that wait for their meeting since.
+	WithdrawnVotes = declare[*feedv1.WithdrawnVotesRequest, *feedv1.WithdrawnVotesResponse]("withdrawn_votes")
 	// RecordRefusal tells the feeds service that the gateway refused a subscriber's request because of the rate limit.
 	RecordRefusal = declare[*feedv1.RefusedRequest, *feedv1.RefusedResponse]("refused")
 )

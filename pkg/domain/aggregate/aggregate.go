@@ -27,6 +27,7 @@ import (
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/session"
 	"tavolo/pkg/domain/workspace"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -42,20 +43,26 @@ type Aggregate struct {
 	Decision      *decision.State
 	Questionnaire *questionnaire.State
 	JointDocument *jointdocument.State
-	// seqByCommitID maps the id of every folded commit to its log sequence, so that a command that is sent twice can be
-	// recognized. It is nil in an aggregate that is loaded only for reading.
-	seqByCommitID map[string]uint64
-	// minutesChanges has the log sequences of the commits that changed minutes. It is kept only with seqByCommitID.
+	// commitsByID has every folded commit, so that a command that is sent twice can be recognized. It is nil in an
+	// aggregate that is loaded only for reading.
+	commitsByID map[string]foldedCommit
+	// minutesChanges has the log sequences of the commits that changed minutes. It is kept only with commitsByID.
 	minutesChanges []uint64
+	conduct        conduct
 	// cache holds the member or attendance lists that VoteContext derives from the state. It is never nil.
 	cache *voterListCache
 	// hiding is nil unless the aggregate comes from WithoutSides.
 	hiding *hiding
 }
 
+type foldedCommit struct {
+	seq    uint64
+	method uint32
+}
+
 // New returns an aggregate without commits.
 func New(key Key) *Aggregate {
-	a := &Aggregate{Key: key, seqByCommitID: map[string]uint64{}, cache: &voterListCache{}}
+	a := &Aggregate{Key: key, commitsByID: map[string]foldedCommit{}, cache: &voterListCache{}}
 	switch key.Kind {
 	case Workspace:
 		a.Workspace = &workspace.State{}
@@ -80,14 +87,14 @@ func New(key Key) *Aggregate {
 // remember commit ids, so it cannot recognize a command that is sent twice.
 func NewReadOnly(key Key) *Aggregate {
 	a := New(key)
-	a.seqByCommitID = nil
+	a.commitsByID = nil
 	return a
 }
 
 // Clone returns a copy into which events can be folded without modifying the original.
 func (a *Aggregate) Clone() *Aggregate {
 	clone := *a
-	clone.seqByCommitID, clone.cache = maps.Clone(a.seqByCommitID), &voterListCache{}
+	clone.commitsByID, clone.cache = maps.Clone(a.commitsByID), &voterListCache{}
 	clone.minutesChanges = slices.Clip(a.minutesChanges)
 	switch a.Kind {
 	case Workspace:
@@ -111,8 +118,17 @@ func (a *Aggregate) Clone() *Aggregate {
 
 // FindCommit reports whether the commit with the given id was folded into the aggregate, and returns its log sequence.
 func (a *Aggregate) FindCommit(commitID string) (seq uint64, ok bool) {
-	seq, ok = a.seqByCommitID[commitID]
-	return seq, ok
+	commit, ok := a.commitsByID[commitID]
+	return commit.seq, ok
+}
+
+// CheckCommandID refuses a command whose id another method has used in this aggregate. It does not compare the content,
+// because a stored hash of a text would outlast the text's erasure.
+func (a *Aggregate) CheckCommandID(cmd *commandv1.Command) error {
+	if first := a.commitsByID[cmd.Id].method; first != 0 && first != cmd.Method() {
+		return decider.Refuse("command/id-reused")
+	}
+	return nil
 }
 
 // Apply folds one commit into the aggregate. It returns an error if the commit's version is not the next one, which
@@ -134,8 +150,9 @@ func (a *Aggregate) Apply(seq uint64, commit *eventv1.Commit) error {
 	}
 
 	a.Version, a.Seq = commit.Version, seq
-	if a.seqByCommitID != nil {
-		a.seqByCommitID[commit.Id] = seq
+	a.conduct.apply(commit)
+	if a.commitsByID != nil {
+		a.commitsByID[commit.Id] = foldedCommit{seq: seq, method: commit.Method}
 		a.noteMinutesChange(seq, commit)
 	}
 

@@ -171,6 +171,10 @@ func decideVoteCommand(
 	if err != nil {
 		return nil, err
 	}
+	if cmd.GetReleaseVote() != nil {
+		return releaseVote(vote, meeting, now), nil
+	}
+
 	err = cmp.Or(
 		decision.CheckMeetingNotEnded(vote.Decision, meeting.Session.Meeting(), cmd),
 		checkOutcomeInMeeting(meeting.Session, cmd),
@@ -194,6 +198,7 @@ func decideVoteCommand(
 	if err != nil || len(events) == 0 {
 		return events, err
 	}
+	events = append(events, releaseProgramsVote(vote, meeting, cmd, events)...)
 
 	if cmd.GetRecordAgreement().GetReplace() || cmd.GetCorrectDecision() != nil {
 		events = append(events, keepTasks(vote, group.Initiative, events)...)

@@ -73,5 +73,13 @@ func closeSession(meeting *Aggregate, cmd *commandv1.Command, load Load, now tim
 	if err != nil {
 		return nil, err
 	}
+
+	if cmd.GetCloseSession().IfIdle && meeting.Session.CanEndByItself() {
+		needsConfirmation, err := endNeedsConfirmation(meeting, load)
+		if err != nil {
+			return nil, err
+		}
+		return meeting.Session.EndIfOver(now, idleness, !needsConfirmation), nil
+	}
 	return meeting.Session.Close(cmd, idleness, now)
 }

@@ -22,6 +22,9 @@ type testLedger struct {
 	aggregates map[aggregate.Key]*aggregate.Aggregate
 	log        map[aggregate.Key][][]byte // the bytes of every commit
 	actor      *eventv1.Actor             // the actor of the last command
+	// isEarlierVersion makes commits as versions up to 1.1.0 did.
+	isEarlierVersion bool
+	method           uint32
 }
 
 func newTestLedger() *testLedger {
@@ -64,7 +67,9 @@ func (ledger *testLedger) execute(cmd *commandv1.Command) error {
 		return err
 	}
 
-	ledger.actor = cmd.Actor
+	if ledger.actor, ledger.method = cmd.Actor, cmd.Method(); ledger.isEarlierVersion {
+		ledger.method = 0
+	}
 	a, _ := ledger.load(key)
 	besides, err := aggregate.SideEffects(a, cmd, events, ledger.load, decidertest.Now)
 	if err != nil {
@@ -84,7 +89,7 @@ func (ledger *testLedger) append(key aggregate.Key, events []*eventv1.Event) err
 	a, _ := ledger.load(key)
 	ledger.seq++
 
-	raw, err := proto.Marshal(&eventv1.Commit{Id: commitID(ledger.seq), Version: a.Version + 1, Actor: ledger.actor, RecordedAt: timestamppb.New(decidertest.Now), Events: events})
+	raw, err := proto.Marshal(&eventv1.Commit{Id: commitID(ledger.seq), Version: a.Version + 1, Actor: ledger.actor, Method: ledger.method, RecordedAt: timestamppb.New(decidertest.Now), Events: events})
 	if err != nil {
 		return err
 	}

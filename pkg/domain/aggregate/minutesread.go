@@ -32,10 +32,10 @@ type reading struct {
 // missed reports whether one of these commits of an aggregate is not part of the version.
 func (r reading) missed(a *Aggregate, changeSeqs ...uint64) bool {
 	isOwnSeq := map[uint64]bool{}
-	for id, seq := range a.seqByCommitID {
+	for id, commit := range a.commitsByID {
 		command := id[:max(0, strings.LastIndex(id, "-"))] // side effects have the ids <id>-1, <id>-2, …
-		if seq > r.sequence && (r.isOwn[id] || r.isOwn[command]) {
-			isOwnSeq[seq] = true
+		if commit.seq > r.sequence && (r.isOwn[id] || r.isOwn[command]) {
+			isOwnSeq[commit.seq] = true
 		}
 	}
 	return slices.ContainsFunc(changeSeqs, func(seq uint64) bool { return seq > r.sequence && !isOwnSeq[seq] })

@@ -274,11 +274,12 @@ var tour = []proto.Message{
 		Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Ratification: eventv1.Ratification_RATIFICATION_MERIT,
 		Due: "2030-01-01",
 	}},
-	openVoting,
+	decidertest.Asked(noteTaker, openVoting), // only a vote that is held live waits for its meeting
 	&commandv1.CastBallots{Workspace: "dsm", Decision: d1, Ballots: []*eventv1.BallotCast{
 		{Participant: "u1", Choice: eventv1.Choice_CHOICE_FOR},
 	}},
 	closeVoting,
+	&commandv1.ReleaseVote{Workspace: "dsm", Decision: d1},
 	&commandv1.RequestConfirmation{Workspace: "dsm", Decision: d1, Confirmer: "p1"},
 	&commandv1.AnswerConfirmation{Workspace: "dsm", Decision: d1, Confirmed: true},
 	inYear(2031, &commandv1.NoteMissedDeadline{Workspace: "dsm", Decision: d1}),

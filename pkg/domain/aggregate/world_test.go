@@ -49,7 +49,7 @@ var lifeCycle = map[string]string{
 	"decision unknown":      "decision_posed",
 	"decision posed":        "member_asked proxy_given paper_code_given paper_code_taken_back decision_posed charter_written standing_rule_applied round_begun proposal_amended voting_opened act_recorded decision_corrected decision_struck " + disputes,
 	"decision open":         "standing_rule_applied ballot_paper_taken box_unlocked sources_consulted proxy_given paper_code_given paper_code_taken_back round_begun proposal_amended presence_noted elector_joined elector_merged elector_split capacity_noted proxy_taken_back ballot_cast advice_given tally_reported consensus_claimed voting_closed voting_stopped voting_resumed voting_cancelled act_recorded decision_corrected decision_struck " + disputes,
-	"decision closed":       "sides_added agreement_answered agreement_answers_counted sources_consulted lot_drawn voting_closed act_recorded act_taken_back confirmation_requested deadline_missed standing_rule_applied minutes_contested ballot_claim_answered ballot_corrected decision_corrected decision_struck inquiry_made inquiry_answered " + disputes,
+	"decision closed":       "vote_released sides_added agreement_answered agreement_answers_counted sources_consulted lot_drawn voting_closed act_recorded act_taken_back confirmation_requested deadline_missed standing_rule_applied minutes_contested ballot_claim_answered ballot_corrected decision_corrected decision_struck inquiry_made inquiry_answered " + disputes,
 	"decision asked":        "act_recorded act_taken_back confirmation_requested decision_corrected decision_struck",
 	"decision struck":       "decision_posed decision_corrected",
 	"decision cancelled":    "decision_corrected decision_struck " + disputes,

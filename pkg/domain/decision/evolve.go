@@ -22,7 +22,7 @@ func Evolve(s *State, f decider.Fact) {
 
 	switch f.Event.Fact.(type) {
 	case *eventv1.Event_ConfirmationRequested, *eventv1.Event_DeadlineMissed, *eventv1.Event_AgreementAnswered,
-		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_SidesAdded:
+		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_SidesAdded, *eventv1.Event_VoteReleased:
 	default:
 		s.MinutesSeq = max(s.MinutesSeq, f.Seq)
 	}

@@ -38,6 +38,7 @@ var connectStatuses = map[string]connectStatus{
 	"eventlog/no-room":               {connect.CodeUnavailable, 0},
 	"eventlog/files-gone":            {connect.CodeUnavailable, 0},
 	"eventlog/too-large":             {connect.CodeInvalidArgument, 0},
+	"command/id-reused":              {connect.CodeFailedPrecondition, 0},
 	"eventlog/id-reused":             {connect.CodeFailedPrecondition, 0},
 	"eventlog/no-workspace":          {connect.CodeFailedPrecondition, 0},
 	"projection/not-yet":             {connect.CodeUnavailable, 0},

@@ -155,7 +155,7 @@ func (load FormPageLoader) submit(r *Request, form forms.Submission) error {
 	step := 0
 	sendStep := func(command proto.Message) error {
 		step++
-		stepID, _ := forms.CommandID(form.Command, commandID, strconv.Itoa(step))
+		stepID, _ := forms.CommandID(form.Command, commandID, strconv.Itoa(step)+string(proto.MessageName(command)))
 		_, err := r.API.Command(r.Context(), command, stepID)
 		return err
 	}

@@ -349,6 +349,9 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 	}
 
 	n.onClose(n.stopGateway)
+	if !o.Temporary {
+		n.runInBackground(func(ctx context.Context) { n.releaseWithdrawnVotes(ctx, nc) })
+	}
 	return nil
 }
 

@@ -19,3 +19,12 @@ func NewCommand(body proto.Message) *Command {
 
 	panic("commandv1: NewCommand got an unknown command type: " + string(body.ProtoReflect().Descriptor().FullName()))
 }
+
+// Method returns the number of the field that holds the command's body, or 0 if it has none.
+func (x *Command) Method() uint32 {
+	reflected := x.ProtoReflect()
+	if field := reflected.WhichOneof(reflected.Descriptor().Oneofs().ByName("of")); field != nil {
+		return uint32(field.Number())
+	}
+	return 0
+}

@@ -158,6 +158,7 @@ type Command struct {
 	//	*Command_ForgetContribution
 	//	*Command_ForgetDocument
 	//	*Command_ForgetWording
+	//	*Command_ReleaseVote
 	//	*Command_ReportRestore
 	//	*Command_StateRetention
 	//	*Command_ReportRetention
@@ -1271,6 +1272,15 @@ func (x *Command) GetForgetWording() *ForgetWording {
 	if x != nil {
 		if x, ok := x.Of.(*Command_ForgetWording); ok {
 			return x.ForgetWording
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetReleaseVote() *ReleaseVote {
+	if x != nil {
+		if x, ok := x.Of.(*Command_ReleaseVote); ok {
+			return x.ReleaseVote
 		}
 	}
 	return nil
@@ -2404,6 +2414,11 @@ type Command_ForgetWording struct {
 	ForgetWording *ForgetWording `protobuf:"bytes,900,opt,name=forget_wording,json=forgetWording,proto3,oneof"`
 }
 
+type Command_ReleaseVote struct {
+	// See ReleaseVote.
+	ReleaseVote *ReleaseVote `protobuf:"bytes,1000,opt,name=release_vote,json=releaseVote,proto3,oneof"`
+}
+
 type Command_ReportRestore struct {
 	// See ReportRestore.
 	ReportRestore *ReportRestore `protobuf:"bytes,180,opt,name=report_restore,json=reportRestore,proto3,oneof"`
@@ -2945,6 +2960,8 @@ func (*Command_ForgetContribution) isCommand_Of() {}
 func (*Command_ForgetDocument) isCommand_Of() {}
 
 func (*Command_ForgetWording) isCommand_Of() {}
+
+func (*Command_ReleaseVote) isCommand_Of() {}
 
 func (*Command_ReportRestore) isCommand_Of() {}
 
@@ -12461,7 +12478,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xb8j\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfej\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -12596,7 +12613,8 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x12forget_participant\x18\xa0\x01 \x01(\v2$.tavolo.command.v1.ForgetParticipantH\x00R\x11forgetParticipant\x12Y\n" +
 	"\x13forget_contribution\x18\xa1\x01 \x01(\v2%.tavolo.command.v1.ForgetContributionH\x00R\x12forgetContribution\x12M\n" +
 	"\x0fforget_document\x18\xa2\x01 \x01(\v2!.tavolo.command.v1.ForgetDocumentH\x00R\x0eforgetDocument\x12J\n" +
-	"\x0eforget_wording\x18\x84\a \x01(\v2 .tavolo.command.v1.ForgetWordingH\x00R\rforgetWording\x12J\n" +
+	"\x0eforget_wording\x18\x84\a \x01(\v2 .tavolo.command.v1.ForgetWordingH\x00R\rforgetWording\x12D\n" +
+	"\frelease_vote\x18\xe8\a \x01(\v2\x1e.tavolo.command.v1.ReleaseVoteH\x00R\vreleaseVote\x12J\n" +
 	"\x0ereport_restore\x18\xb4\x01 \x01(\v2 .tavolo.command.v1.ReportRestoreH\x00R\rreportRestore\x12M\n" +
 	"\x0fstate_retention\x18\xc8\x01 \x01(\v2!.tavolo.command.v1.StateRetentionH\x00R\x0estateRetention\x12P\n" +
 	"\x10report_retention\x18\xc9\x01 \x01(\v2\".tavolo.command.v1.ReportRetentionH\x00R\x0freportRetention\x12K\n" +
@@ -13574,89 +13592,90 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*AnswerAgreement)(nil),        // 137: tavolo.command.v1.AnswerAgreement
 	(*CountAgreementAnswers)(nil),  // 138: tavolo.command.v1.CountAgreementAnswers
 	(*ForgetWording)(nil),          // 139: tavolo.command.v1.ForgetWording
-	(*PublishContact)(nil),         // 140: tavolo.command.v1.PublishContact
-	(*TakeBallotPaper)(nil),        // 141: tavolo.command.v1.TakeBallotPaper
-	(*UnlockBox)(nil),              // 142: tavolo.command.v1.UnlockBox
-	(*OpenQuestionnaire)(nil),      // 143: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 144: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 145: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 146: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 147: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 148: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 149: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 150: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 151: tavolo.command.v1.MoveClosingTime
-	(*CorrectWording)(nil),         // 152: tavolo.command.v1.CorrectWording
-	(*RemindRespondents)(nil),      // 153: tavolo.command.v1.RemindRespondents
-	(*MovePassage)(nil),            // 154: tavolo.command.v1.MovePassage
-	(*OpenInfluencePeriod)(nil),    // 155: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 156: tavolo.command.v1.CloseInfluencePeriod
-	(*SwitchInfluence)(nil),        // 157: tavolo.command.v1.SwitchInfluence
-	(*SubmitInfluence)(nil),        // 158: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 159: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 160: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 161: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 162: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 163: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 164: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 165: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 166: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 167: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 168: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 169: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 170: tavolo.command.v1.StateEndorsement
-	(*MarkItem)(nil),               // 171: tavolo.command.v1.MarkItem
-	(*AnswerCaution)(nil),          // 172: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 173: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 174: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 175: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 176: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 177: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 178: tavolo.command.v1.RecordFollowUp
-	(*NameManagement)(nil),         // 179: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 180: tavolo.command.v1.WriteLetterhead
-	(*ChangeTask)(nil),             // 181: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 182: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 183: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 184: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 185: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 186: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 187: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 188: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 189: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 190: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 191: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 192: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 193: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 194: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 195: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 196: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 197: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 198: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 199: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 200: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 201: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 202: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 203: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 204: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 205: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 206: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 207: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 208: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 209: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 210: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 211: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 212: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 213: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 214: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 215: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 216: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 217: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 218: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 219: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 220: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 221: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 222: tavolo.event.v1.Round
+	(*ReleaseVote)(nil),            // 140: tavolo.command.v1.ReleaseVote
+	(*PublishContact)(nil),         // 141: tavolo.command.v1.PublishContact
+	(*TakeBallotPaper)(nil),        // 142: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 143: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 144: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 145: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 146: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 147: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 148: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 149: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 150: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 151: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 152: tavolo.command.v1.MoveClosingTime
+	(*CorrectWording)(nil),         // 153: tavolo.command.v1.CorrectWording
+	(*RemindRespondents)(nil),      // 154: tavolo.command.v1.RemindRespondents
+	(*MovePassage)(nil),            // 155: tavolo.command.v1.MovePassage
+	(*OpenInfluencePeriod)(nil),    // 156: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 157: tavolo.command.v1.CloseInfluencePeriod
+	(*SwitchInfluence)(nil),        // 158: tavolo.command.v1.SwitchInfluence
+	(*SubmitInfluence)(nil),        // 159: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 160: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 161: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 162: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 163: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 164: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 165: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 166: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 167: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 168: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 169: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 170: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 171: tavolo.command.v1.StateEndorsement
+	(*MarkItem)(nil),               // 172: tavolo.command.v1.MarkItem
+	(*AnswerCaution)(nil),          // 173: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 174: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 175: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 176: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 177: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 178: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 179: tavolo.command.v1.RecordFollowUp
+	(*NameManagement)(nil),         // 180: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 181: tavolo.command.v1.WriteLetterhead
+	(*ChangeTask)(nil),             // 182: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 183: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 184: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 185: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 186: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 187: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 188: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 189: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 190: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 191: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 192: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 193: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 194: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 195: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 196: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 197: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 198: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 199: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 200: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 201: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 202: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 203: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 204: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 205: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 206: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 207: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 208: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 209: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 210: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 211: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 212: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 213: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 214: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 215: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 216: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 217: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 218: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 219: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 220: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 221: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 222: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 223: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	127, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -13768,202 +13787,203 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	120, // 106: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
 	121, // 107: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
 	139, // 108: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
-	10,  // 109: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
-	12,  // 110: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
-	13,  // 111: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
-	14,  // 112: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
-	140, // 113: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
-	11,  // 114: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
-	67,  // 115: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
-	68,  // 116: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
-	141, // 117: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
-	142, // 118: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
-	28,  // 119: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
-	29,  // 120: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	104, // 121: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	143, // 122: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	144, // 123: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	145, // 124: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	146, // 125: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	147, // 126: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	148, // 127: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	149, // 128: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	150, // 129: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	151, // 130: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	152, // 131: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
-	153, // 132: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
-	154, // 133: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
-	108, // 134: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	155, // 135: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	156, // 136: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	157, // 137: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
-	158, // 138: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	159, // 139: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	160, // 140: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	161, // 141: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	162, // 142: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	163, // 143: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	164, // 144: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	165, // 145: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	166, // 146: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	167, // 147: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	168, // 148: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	169, // 149: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	170, // 150: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	171, // 151: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
-	172, // 152: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	173, // 153: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
-	21,  // 154: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	174, // 155: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	175, // 156: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	176, // 157: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	177, // 158: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	178, // 159: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	179, // 160: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	180, // 161: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	181, // 162: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	182, // 163: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	183, // 164: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	184, // 165: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	185, // 166: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	186, // 167: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	187, // 168: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	188, // 169: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	189, // 170: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	74,  // 171: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	75,  // 172: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	24,  // 173: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	25,  // 174: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 175: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 176: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 177: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 178: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	122, // 179: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	190, // 180: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	6,   // 181: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	191, // 182: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	192, // 183: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	7,   // 184: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	193, // 185: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	123, // 186: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	194, // 187: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	195, // 188: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	196, // 189: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	196, // 190: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	128, // 191: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	197, // 192: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	198, // 193: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	196, // 194: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	198, // 195: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	196, // 196: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	199, // 197: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	200, // 198: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	201, // 199: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	196, // 200: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	199, // 201: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	200, // 202: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	201, // 203: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	18,  // 204: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	196, // 205: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	196, // 206: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	202, // 207: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	196, // 208: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	203, // 209: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	196, // 210: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	128, // 211: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	204, // 212: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	196, // 213: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	205, // 214: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 215: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	196, // 216: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	124, // 217: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	206, // 218: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	128, // 219: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	196, // 220: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	196, // 221: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	205, // 222: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 223: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	128, // 224: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	206, // 225: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	125, // 226: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	196, // 227: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	207, // 228: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	196, // 229: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	208, // 230: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	196, // 231: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	196, // 232: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	196, // 233: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	208, // 234: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	57,  // 235: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	57,  // 236: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	209, // 237: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	196, // 238: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	210, // 239: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	196, // 240: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	211, // 241: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	212, // 242: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	196, // 243: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	61,  // 244: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	196, // 245: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	196, // 246: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	212, // 247: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	128, // 248: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	126, // 249: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	213, // 250: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	214, // 251: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	194, // 252: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	195, // 253: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	215, // 254: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	216, // 255: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	217, // 256: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	217, // 257: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	218, // 258: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	196, // 259: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	196, // 260: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	196, // 261: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	196, // 262: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 263: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	196, // 264: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	196, // 265: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	196, // 266: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	219, // 267: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	196, // 268: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	196, // 269: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	196, // 270: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	202, // 271: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	196, // 272: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	196, // 273: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	220, // 274: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	196, // 275: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	205, // 276: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 277: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	196, // 278: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	196, // 279: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	221, // 280: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	196, // 281: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	196, // 282: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	128, // 283: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	196, // 284: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	196, // 285: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	128, // 286: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	128, // 287: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	196, // 288: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	196, // 289: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	209, // 290: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	196, // 291: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	196, // 292: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	209, // 293: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	196, // 294: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	222, // 295: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	196, // 296: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	196, // 297: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	196, // 298: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	196, // 299: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	300, // [300:300] is the sub-list for method output_type
-	300, // [300:300] is the sub-list for method input_type
-	300, // [300:300] is the sub-list for extension type_name
-	300, // [300:300] is the sub-list for extension extendee
-	0,   // [0:300] is the sub-list for field type_name
+	140, // 109: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
+	10,  // 110: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
+	12,  // 111: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
+	13,  // 112: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
+	14,  // 113: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
+	141, // 114: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
+	11,  // 115: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
+	67,  // 116: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
+	68,  // 117: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
+	142, // 118: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	143, // 119: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	28,  // 120: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
+	29,  // 121: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
+	104, // 122: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	144, // 123: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	145, // 124: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	146, // 125: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	147, // 126: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	148, // 127: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	149, // 128: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	150, // 129: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	151, // 130: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	152, // 131: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	153, // 132: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
+	154, // 133: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
+	155, // 134: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
+	108, // 135: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	156, // 136: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	157, // 137: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	158, // 138: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
+	159, // 139: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	160, // 140: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	161, // 141: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	162, // 142: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	163, // 143: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	164, // 144: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	165, // 145: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	166, // 146: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	167, // 147: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	168, // 148: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	169, // 149: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	170, // 150: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	171, // 151: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	172, // 152: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
+	173, // 153: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	174, // 154: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	21,  // 155: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	175, // 156: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	176, // 157: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	177, // 158: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	178, // 159: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	179, // 160: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	180, // 161: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	181, // 162: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	182, // 163: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	183, // 164: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	184, // 165: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	185, // 166: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	186, // 167: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	187, // 168: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	188, // 169: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	189, // 170: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	190, // 171: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	74,  // 172: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	75,  // 173: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	24,  // 174: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	25,  // 175: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 176: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 177: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 178: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 179: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	122, // 180: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	191, // 181: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	6,   // 182: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	192, // 183: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	193, // 184: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	7,   // 185: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	194, // 186: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	123, // 187: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	195, // 188: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	196, // 189: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	197, // 190: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	197, // 191: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	128, // 192: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	198, // 193: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	199, // 194: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	197, // 195: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	199, // 196: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	197, // 197: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	200, // 198: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	201, // 199: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	202, // 200: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	197, // 201: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	200, // 202: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	201, // 203: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	202, // 204: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	18,  // 205: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	197, // 206: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	197, // 207: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	203, // 208: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	197, // 209: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	204, // 210: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	197, // 211: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	128, // 212: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	205, // 213: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	197, // 214: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	206, // 215: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 216: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	197, // 217: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	124, // 218: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	207, // 219: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	128, // 220: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	197, // 221: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	197, // 222: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	206, // 223: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 224: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	128, // 225: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	207, // 226: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	125, // 227: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	197, // 228: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	208, // 229: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	197, // 230: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	209, // 231: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	197, // 232: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	197, // 233: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	197, // 234: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	209, // 235: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	57,  // 236: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	57,  // 237: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	210, // 238: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	197, // 239: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	211, // 240: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	197, // 241: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	212, // 242: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	213, // 243: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	197, // 244: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	61,  // 245: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	197, // 246: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	197, // 247: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	213, // 248: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	128, // 249: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	126, // 250: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	214, // 251: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	215, // 252: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	195, // 253: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	196, // 254: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	216, // 255: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	217, // 256: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	218, // 257: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	218, // 258: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	219, // 259: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	197, // 260: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	197, // 261: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	197, // 262: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	197, // 263: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 264: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	197, // 265: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	197, // 266: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	197, // 267: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	220, // 268: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	197, // 269: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	197, // 270: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	197, // 271: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	203, // 272: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	197, // 273: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	197, // 274: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	221, // 275: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	197, // 276: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	206, // 277: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 278: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	197, // 279: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	197, // 280: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	222, // 281: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	197, // 282: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	197, // 283: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	128, // 284: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	197, // 285: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	197, // 286: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	128, // 287: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	128, // 288: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	197, // 289: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	197, // 290: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	210, // 291: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	197, // 292: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	197, // 293: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	210, // 294: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	197, // 295: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	223, // 296: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	197, // 297: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	197, // 298: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	197, // 299: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	197, // 300: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	301, // [301:301] is the sub-list for method output_type
+	301, // [301:301] is the sub-list for method input_type
+	301, // [301:301] is the sub-list for extension type_name
+	301, // [301:301] is the sub-list for extension extendee
+	0,   // [0:301] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -14095,6 +14115,7 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_ForgetContribution)(nil),
 		(*Command_ForgetDocument)(nil),
 		(*Command_ForgetWording)(nil),
+		(*Command_ReleaseVote)(nil),
 		(*Command_ReportRestore)(nil),
 		(*Command_StateRetention)(nil),
 		(*Command_ReportRetention)(nil),

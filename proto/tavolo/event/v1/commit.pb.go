@@ -116,7 +116,10 @@ type Commit struct {
 	// Version of the event schema that the ledger wrote the commit with. Currently 1.
 	Schema uint32 `protobuf:"varint,9,opt,name=schema,proto3" json:"schema,omitempty"`
 	// The events, in order. At least one.
-	Events        []*Event `protobuf:"bytes,10,rep,name=events,proto3" json:"events,omitempty"`
+	Events []*Event `protobuf:"bytes,10,rep,name=events,proto3" json:"events,omitempty"`
+	// The kind of command, as the number of its field in tavolo.command.v1.Command. The ledger refuses another kind under
+	// the same id. 0: version 1.1.0 or an earlier one wrote the commit.
+	Method        uint32 `protobuf:"varint,11,opt,name=method,proto3" json:"method,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -219,6 +222,13 @@ func (x *Commit) GetEvents() []*Event {
 		return x.Events
 	}
 	return nil
+}
+
+func (x *Commit) GetMethod() uint32 {
+	if x != nil {
+		return x.Method
+	}
+	return 0
 }
 
 // Actor is the participant, service or operator that sent a command. The log holds no name, only a pseudonym.
@@ -418,6 +428,7 @@ type Event struct {
 	//	*Event_ContributionForgotten
 	//	*Event_DocumentForgotten
 	//	*Event_WordingForgotten
+	//	*Event_VoteReleased
 	//	*Event_RestoreReported
 	//	*Event_RetentionStated
 	//	*Event_RetentionReported
@@ -1544,6 +1555,15 @@ func (x *Event) GetWordingForgotten() *WordingForgotten {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_WordingForgotten); ok {
 			return x.WordingForgotten
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetVoteReleased() *VoteReleased {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_VoteReleased); ok {
+			return x.VoteReleased
 		}
 	}
 	return nil
@@ -2717,6 +2737,11 @@ type Event_WordingForgotten struct {
 	WordingForgotten *WordingForgotten `protobuf:"bytes,900,opt,name=wording_forgotten,json=wordingForgotten,proto3,oneof"`
 }
 
+type Event_VoteReleased struct {
+	// See VoteReleased.
+	VoteReleased *VoteReleased `protobuf:"bytes,1000,opt,name=vote_released,json=voteReleased,proto3,oneof"`
+}
+
 type Event_RestoreReported struct {
 	// See RestoreReported.
 	RestoreReported *RestoreReported `protobuf:"bytes,180,opt,name=restore_reported,json=restoreReported,proto3,oneof"`
@@ -3276,6 +3301,8 @@ func (*Event_DocumentForgotten) isEvent_Fact() {}
 
 func (*Event_WordingForgotten) isEvent_Fact() {}
 
+func (*Event_VoteReleased) isEvent_Fact() {}
+
 func (*Event_RestoreReported) isEvent_Fact() {}
 
 func (*Event_RetentionStated) isEvent_Fact() {}
@@ -3414,7 +3441,7 @@ var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xe6\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfe\x02\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -3427,12 +3454,13 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\tcausation\x18\b \x01(\tR\tcausation\x12\x16\n" +
 	"\x06schema\x18\t \x01(\rR\x06schema\x12.\n" +
 	"\x06events\x18\n" +
-	" \x03(\v2\x16.tavolo.event.v1.EventR\x06events\"\x8f\x01\n" +
+	" \x03(\v2\x16.tavolo.event.v1.EventR\x06events\x12\x16\n" +
+	"\x06method\x18\v \x01(\rR\x06method\"\x8f\x01\n" +
 	"\x05Actor\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xd9n\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\xa0o\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
@@ -3568,7 +3596,8 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x15participant_forgotten\x18\xa0\x01 \x01(\v2%.tavolo.event.v1.ParticipantForgottenH\x00R\x14participantForgotten\x12`\n" +
 	"\x16contribution_forgotten\x18\xa1\x01 \x01(\v2&.tavolo.event.v1.ContributionForgottenH\x00R\x15contributionForgotten\x12T\n" +
 	"\x12document_forgotten\x18\xa2\x01 \x01(\v2\".tavolo.event.v1.DocumentForgottenH\x00R\x11documentForgotten\x12Q\n" +
-	"\x11wording_forgotten\x18\x84\a \x01(\v2!.tavolo.event.v1.WordingForgottenH\x00R\x10wordingForgotten\x12N\n" +
+	"\x11wording_forgotten\x18\x84\a \x01(\v2!.tavolo.event.v1.WordingForgottenH\x00R\x10wordingForgotten\x12E\n" +
+	"\rvote_released\x18\xe8\a \x01(\v2\x1d.tavolo.event.v1.VoteReleasedH\x00R\fvoteReleased\x12N\n" +
 	"\x10restore_reported\x18\xb4\x01 \x01(\v2 .tavolo.event.v1.RestoreReportedH\x00R\x0frestoreReported\x12N\n" +
 	"\x10retention_stated\x18\xc8\x01 \x01(\v2 .tavolo.event.v1.RetentionStatedH\x00R\x0fretentionStated\x12T\n" +
 	"\x12retention_reported\x18\xc9\x01 \x01(\v2\".tavolo.event.v1.RetentionReportedH\x00R\x11retentionReported\x12I\n" +
@@ -3781,73 +3810,74 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*ContributionForgotten)(nil),    // 115: tavolo.event.v1.ContributionForgotten
 	(*DocumentForgotten)(nil),        // 116: tavolo.event.v1.DocumentForgotten
 	(*WordingForgotten)(nil),         // 117: tavolo.event.v1.WordingForgotten
-	(*RestoreReported)(nil),          // 118: tavolo.event.v1.RestoreReported
-	(*RetentionStated)(nil),          // 119: tavolo.event.v1.RetentionStated
-	(*RetentionReported)(nil),        // 120: tavolo.event.v1.RetentionReported
-	(*SmallCellsSet)(nil),            // 121: tavolo.event.v1.SmallCellsSet
-	(*ContactPublished)(nil),         // 122: tavolo.event.v1.ContactPublished
-	(*PaperCodeGiven)(nil),           // 123: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),       // 124: tavolo.event.v1.PaperCodeTakenBack
-	(*BallotPaperTaken)(nil),         // 125: tavolo.event.v1.BallotPaperTaken
-	(*BoxUnlocked)(nil),              // 126: tavolo.event.v1.BoxUnlocked
-	(*BallotClaimAnswered)(nil),      // 127: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),          // 128: tavolo.event.v1.BallotCorrected
-	(*SeatsMerged)(nil),              // 129: tavolo.event.v1.SeatsMerged
-	(*SeatsSplit)(nil),               // 130: tavolo.event.v1.SeatsSplit
-	(*ElectorMerged)(nil),            // 131: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),             // 132: tavolo.event.v1.ElectorSplit
-	(*DatesAnswerMerged)(nil),        // 133: tavolo.event.v1.DatesAnswerMerged
-	(*QuestionnaireCreated)(nil),     // 134: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),             // 135: tavolo.event.v1.QuestionsSet
-	(*QuestionnaireOpened)(nil),      // 136: tavolo.event.v1.QuestionnaireOpened
-	(*AnswersSubmitted)(nil),         // 137: tavolo.event.v1.AnswersSubmitted
-	(*AnswersWithdrawn)(nil),         // 138: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),      // 139: tavolo.event.v1.QuestionnaireClosed
-	(*QuestionnaireCancelled)(nil),   // 140: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),           // 141: tavolo.event.v1.ReplyPublished
-	(*RecipientsAdded)(nil),          // 142: tavolo.event.v1.RecipientsAdded
-	(*AnswerCodesGiven)(nil),         // 143: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),         // 144: tavolo.event.v1.ClosingTimeMoved
-	(*WordingCorrected)(nil),         // 145: tavolo.event.v1.WordingCorrected
-	(*ReminderRequested)(nil),        // 146: tavolo.event.v1.ReminderRequested
-	(*PassageMoved)(nil),             // 147: tavolo.event.v1.PassageMoved
-	(*ItemMarked)(nil),               // 148: tavolo.event.v1.ItemMarked
-	(*CautionAnswered)(nil),          // 149: tavolo.event.v1.CautionAnswered
-	(*PlacesPublished)(nil),          // 150: tavolo.event.v1.PlacesPublished
-	(*SourceLinked)(nil),             // 151: tavolo.event.v1.SourceLinked
-	(*SourcesConsulted)(nil),         // 152: tavolo.event.v1.SourcesConsulted
-	(*InfluencePeriodOpened)(nil),    // 153: tavolo.event.v1.InfluencePeriodOpened
-	(*InfluencePeriodClosed)(nil),    // 154: tavolo.event.v1.InfluencePeriodClosed
-	(*InfluenceSwitched)(nil),        // 155: tavolo.event.v1.InfluenceSwitched
-	(*ThemesRecorded)(nil),           // 156: tavolo.event.v1.ThemesRecorded
-	(*AnswerBoxReplaced)(nil),        // 157: tavolo.event.v1.AnswerBoxReplaced
-	(*SourcesStated)(nil),            // 158: tavolo.event.v1.SourcesStated
-	(*AnswerTextDeleted)(nil),        // 159: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),         // 160: tavolo.event.v1.AnswersForgotten
-	(*JointDocumentCreated)(nil),     // 161: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 162: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 163: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 164: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 165: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 166: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 167: tavolo.event.v1.DelegationSet
-	(*ConfirmationRequested)(nil),    // 168: tavolo.event.v1.ConfirmationRequested
-	(*DeadlineMissed)(nil),           // 169: tavolo.event.v1.DeadlineMissed
-	(*MemberAsked)(nil),              // 170: tavolo.event.v1.MemberAsked
-	(*ActTakenBack)(nil),             // 171: tavolo.event.v1.ActTakenBack
-	(*ManagementNamed)(nil),          // 172: tavolo.event.v1.ManagementNamed
-	(*LetterheadWritten)(nil),        // 173: tavolo.event.v1.LetterheadWritten
-	(*TaskReviewed)(nil),             // 174: tavolo.event.v1.TaskReviewed
-	(*VisitRecorded)(nil),            // 175: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil),           // 176: tavolo.event.v1.VisitWithdrawn
-	(*MinutesAdopted)(nil),           // 177: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 178: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 179: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 180: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 181: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 182: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 183: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 184: tavolo.event.v1.WorkingGroupsAssigned
+	(*VoteReleased)(nil),             // 118: tavolo.event.v1.VoteReleased
+	(*RestoreReported)(nil),          // 119: tavolo.event.v1.RestoreReported
+	(*RetentionStated)(nil),          // 120: tavolo.event.v1.RetentionStated
+	(*RetentionReported)(nil),        // 121: tavolo.event.v1.RetentionReported
+	(*SmallCellsSet)(nil),            // 122: tavolo.event.v1.SmallCellsSet
+	(*ContactPublished)(nil),         // 123: tavolo.event.v1.ContactPublished
+	(*PaperCodeGiven)(nil),           // 124: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),       // 125: tavolo.event.v1.PaperCodeTakenBack
+	(*BallotPaperTaken)(nil),         // 126: tavolo.event.v1.BallotPaperTaken
+	(*BoxUnlocked)(nil),              // 127: tavolo.event.v1.BoxUnlocked
+	(*BallotClaimAnswered)(nil),      // 128: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),          // 129: tavolo.event.v1.BallotCorrected
+	(*SeatsMerged)(nil),              // 130: tavolo.event.v1.SeatsMerged
+	(*SeatsSplit)(nil),               // 131: tavolo.event.v1.SeatsSplit
+	(*ElectorMerged)(nil),            // 132: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),             // 133: tavolo.event.v1.ElectorSplit
+	(*DatesAnswerMerged)(nil),        // 134: tavolo.event.v1.DatesAnswerMerged
+	(*QuestionnaireCreated)(nil),     // 135: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),             // 136: tavolo.event.v1.QuestionsSet
+	(*QuestionnaireOpened)(nil),      // 137: tavolo.event.v1.QuestionnaireOpened
+	(*AnswersSubmitted)(nil),         // 138: tavolo.event.v1.AnswersSubmitted
+	(*AnswersWithdrawn)(nil),         // 139: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),      // 140: tavolo.event.v1.QuestionnaireClosed
+	(*QuestionnaireCancelled)(nil),   // 141: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),           // 142: tavolo.event.v1.ReplyPublished
+	(*RecipientsAdded)(nil),          // 143: tavolo.event.v1.RecipientsAdded
+	(*AnswerCodesGiven)(nil),         // 144: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),         // 145: tavolo.event.v1.ClosingTimeMoved
+	(*WordingCorrected)(nil),         // 146: tavolo.event.v1.WordingCorrected
+	(*ReminderRequested)(nil),        // 147: tavolo.event.v1.ReminderRequested
+	(*PassageMoved)(nil),             // 148: tavolo.event.v1.PassageMoved
+	(*ItemMarked)(nil),               // 149: tavolo.event.v1.ItemMarked
+	(*CautionAnswered)(nil),          // 150: tavolo.event.v1.CautionAnswered
+	(*PlacesPublished)(nil),          // 151: tavolo.event.v1.PlacesPublished
+	(*SourceLinked)(nil),             // 152: tavolo.event.v1.SourceLinked
+	(*SourcesConsulted)(nil),         // 153: tavolo.event.v1.SourcesConsulted
+	(*InfluencePeriodOpened)(nil),    // 154: tavolo.event.v1.InfluencePeriodOpened
+	(*InfluencePeriodClosed)(nil),    // 155: tavolo.event.v1.InfluencePeriodClosed
+	(*InfluenceSwitched)(nil),        // 156: tavolo.event.v1.InfluenceSwitched
+	(*ThemesRecorded)(nil),           // 157: tavolo.event.v1.ThemesRecorded
+	(*AnswerBoxReplaced)(nil),        // 158: tavolo.event.v1.AnswerBoxReplaced
+	(*SourcesStated)(nil),            // 159: tavolo.event.v1.SourcesStated
+	(*AnswerTextDeleted)(nil),        // 160: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),         // 161: tavolo.event.v1.AnswersForgotten
+	(*JointDocumentCreated)(nil),     // 162: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 163: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 164: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 165: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 166: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 167: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 168: tavolo.event.v1.DelegationSet
+	(*ConfirmationRequested)(nil),    // 169: tavolo.event.v1.ConfirmationRequested
+	(*DeadlineMissed)(nil),           // 170: tavolo.event.v1.DeadlineMissed
+	(*MemberAsked)(nil),              // 171: tavolo.event.v1.MemberAsked
+	(*ActTakenBack)(nil),             // 172: tavolo.event.v1.ActTakenBack
+	(*ManagementNamed)(nil),          // 173: tavolo.event.v1.ManagementNamed
+	(*LetterheadWritten)(nil),        // 174: tavolo.event.v1.LetterheadWritten
+	(*TaskReviewed)(nil),             // 175: tavolo.event.v1.TaskReviewed
+	(*VisitRecorded)(nil),            // 176: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 177: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 178: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 179: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 180: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 181: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 182: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 183: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 184: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 185: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -3968,78 +3998,79 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	115, // 115: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
 	116, // 116: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
 	117, // 117: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
-	118, // 118: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
-	119, // 119: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
-	120, // 120: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
-	121, // 121: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
-	122, // 122: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
-	123, // 123: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
-	124, // 124: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
-	125, // 125: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
-	126, // 126: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
-	127, // 127: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
-	128, // 128: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
-	129, // 129: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
-	130, // 130: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
-	131, // 131: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
-	132, // 132: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	133, // 133: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	134, // 134: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	135, // 135: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	136, // 136: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	137, // 137: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	138, // 138: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	139, // 139: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	140, // 140: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	141, // 141: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	142, // 142: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	143, // 143: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	144, // 144: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	145, // 145: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
-	146, // 146: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
-	147, // 147: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
-	148, // 148: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
-	149, // 149: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
-	150, // 150: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
-	151, // 151: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	152, // 152: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	153, // 153: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	154, // 154: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	155, // 155: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
-	156, // 156: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	157, // 157: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	158, // 158: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	159, // 159: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
-	160, // 160: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
-	161, // 161: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	162, // 162: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	163, // 163: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	164, // 164: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	165, // 165: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	166, // 166: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	167, // 167: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	168, // 168: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
-	169, // 169: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	170, // 170: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
-	171, // 171: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
-	172, // 172: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
-	173, // 173: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
-	174, // 174: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	175, // 175: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	176, // 176: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	177, // 177: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	178, // 178: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	179, // 179: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	180, // 180: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	181, // 181: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	182, // 182: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	183, // 183: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	184, // 184: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	185, // [185:185] is the sub-list for method output_type
-	185, // [185:185] is the sub-list for method input_type
-	185, // [185:185] is the sub-list for extension type_name
-	185, // [185:185] is the sub-list for extension extendee
-	0,   // [0:185] is the sub-list for field type_name
+	118, // 118: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
+	119, // 119: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
+	120, // 120: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
+	121, // 121: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
+	122, // 122: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
+	123, // 123: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
+	124, // 124: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
+	125, // 125: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
+	126, // 126: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
+	127, // 127: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
+	128, // 128: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
+	129, // 129: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
+	130, // 130: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
+	131, // 131: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
+	132, // 132: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
+	133, // 133: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
+	134, // 134: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	135, // 135: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	136, // 136: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	137, // 137: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	138, // 138: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	139, // 139: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	140, // 140: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	141, // 141: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	142, // 142: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	143, // 143: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	144, // 144: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	145, // 145: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	146, // 146: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
+	147, // 147: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
+	148, // 148: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
+	149, // 149: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
+	150, // 150: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
+	151, // 151: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
+	152, // 152: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	153, // 153: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	154, // 154: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	155, // 155: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	156, // 156: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
+	157, // 157: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	158, // 158: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	159, // 159: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	160, // 160: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	161, // 161: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	162, // 162: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	163, // 163: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	164, // 164: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	165, // 165: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	166, // 166: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	167, // 167: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	168, // 168: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	169, // 169: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
+	170, // 170: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
+	171, // 171: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	172, // 172: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	173, // 173: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	174, // 174: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
+	175, // 175: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	176, // 176: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	177, // 177: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	178, // 178: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	179, // 179: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	180, // 180: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	181, // 181: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	182, // 182: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	183, // 183: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	184, // 184: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	185, // 185: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	186, // [186:186] is the sub-list for method output_type
+	186, // [186:186] is the sub-list for method input_type
+	186, // [186:186] is the sub-list for extension type_name
+	186, // [186:186] is the sub-list for extension extendee
+	0,   // [0:186] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -4181,6 +4212,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_ContributionForgotten)(nil),
 		(*Event_DocumentForgotten)(nil),
 		(*Event_WordingForgotten)(nil),
+		(*Event_VoteReleased)(nil),
 		(*Event_RestoreReported)(nil),
 		(*Event_RetentionStated)(nil),
 		(*Event_RetentionReported)(nil),

@@ -615,7 +615,9 @@ type FeedEntriesRequest struct {
 	// withheld now, or whose texts have changed after `cached_as_of`.
 	Cached []uint64 `protobuf:"varint,6,rep,packed,name=cached,proto3" json:"cached,omitempty"`
 	// The lowest FeedEntriesResponse.sequence of the responses from which the cached entries come.
-	CachedAsOf    uint64 `protobuf:"varint,900,opt,name=cached_as_of,json=cachedAsOf,proto3" json:"cached_as_of,omitempty"`
+	CachedAsOf uint64 `protobuf:"varint,900,opt,name=cached_as_of,json=cachedAsOf,proto3" json:"cached_as_of,omitempty"`
+	// Returns only FeedEntriesResponse.waiting_votes.
+	WaitingVotes  bool `protobuf:"varint,1000,opt,name=waiting_votes,json=waitingVotes,proto3" json:"waiting_votes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -699,6 +701,13 @@ func (x *FeedEntriesRequest) GetCachedAsOf() uint64 {
 	return 0
 }
 
+func (x *FeedEntriesRequest) GetWaitingVotes() bool {
+	if x != nil {
+		return x.WaitingVotes
+	}
+	return false
+}
+
 // FeedEntriesResponse holds entries in the order of publication.
 type FeedEntriesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -707,7 +716,10 @@ type FeedEntriesResponse struct {
 	// Sequence number of the last commit that the views include.
 	Sequence uint64 `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// The sequence number at which each line of history begins, by the line's name. See RestoreReported.line.
-	Lines         map[string]uint64 `protobuf:"bytes,135,rep,name=lines,proto3" json:"lines,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	Lines map[string]uint64 `protobuf:"bytes,135,rep,name=lines,proto3" json:"lines,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// Ids of the closed votes of public initiatives that wait for the end of their meeting, by the sequence number of the
+	// entry that has their present wording. It omits those whose wording was erased.
+	WaitingVotes  map[uint64]string `protobuf:"bytes,1000,rep,name=waiting_votes,json=waitingVotes,proto3" json:"waiting_votes,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -763,6 +775,105 @@ func (x *FeedEntriesResponse) GetLines() map[string]uint64 {
 	return nil
 }
 
+func (x *FeedEntriesResponse) GetWaitingVotes() map[uint64]string {
+	if x != nil {
+		return x.WaitingVotes
+	}
+	return nil
+}
+
+// WithdrawnVotesRequest asks for the votes that the feeds have delivered, but that wait for the end of their meeting.
+type WithdrawnVotesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace     string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WithdrawnVotesRequest) Reset() {
+	*x = WithdrawnVotesRequest{}
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WithdrawnVotesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WithdrawnVotesRequest) ProtoMessage() {}
+
+func (x *WithdrawnVotesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WithdrawnVotesRequest.ProtoReflect.Descriptor instead.
+func (*WithdrawnVotesRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *WithdrawnVotesRequest) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+// WithdrawnVotesResponse lists them in the order of their entries.
+type WithdrawnVotesResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Ids of the decisions.
+	Decisions     []string `protobuf:"bytes,1,rep,name=decisions,proto3" json:"decisions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WithdrawnVotesResponse) Reset() {
+	*x = WithdrawnVotesResponse{}
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WithdrawnVotesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WithdrawnVotesResponse) ProtoMessage() {}
+
+func (x *WithdrawnVotesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WithdrawnVotesResponse.ProtoReflect.Descriptor instead.
+func (*WithdrawnVotesResponse) Descriptor() ([]byte, []int) {
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *WithdrawnVotesResponse) GetDecisions() []string {
+	if x != nil {
+		return x.Decisions
+	}
+	return nil
+}
+
 // ReleasedEntry is an entry with the commit that published it.
 type ReleasedEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -780,7 +891,7 @@ type ReleasedEntry struct {
 
 func (x *ReleasedEntry) Reset() {
 	*x = ReleasedEntry{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[8]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -792,7 +903,7 @@ func (x *ReleasedEntry) String() string {
 func (*ReleasedEntry) ProtoMessage() {}
 
 func (x *ReleasedEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[8]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -805,7 +916,7 @@ func (x *ReleasedEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasedEntry.ProtoReflect.Descriptor instead.
 func (*ReleasedEntry) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ReleasedEntry) GetReleased() uint64 {
@@ -846,7 +957,7 @@ type SubscribeRequest struct {
 
 func (x *SubscribeRequest) Reset() {
 	*x = SubscribeRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[9]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -858,7 +969,7 @@ func (x *SubscribeRequest) String() string {
 func (*SubscribeRequest) ProtoMessage() {}
 
 func (x *SubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[9]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -871,7 +982,7 @@ func (x *SubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscribeRequest.ProtoReflect.Descriptor instead.
 func (*SubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SubscribeRequest) GetScope() *FeedScope {
@@ -915,7 +1026,7 @@ type SubscriptionsRequest struct {
 
 func (x *SubscriptionsRequest) Reset() {
 	*x = SubscriptionsRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[10]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -927,7 +1038,7 @@ func (x *SubscriptionsRequest) String() string {
 func (*SubscriptionsRequest) ProtoMessage() {}
 
 func (x *SubscriptionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[10]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -940,7 +1051,7 @@ func (x *SubscriptionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscriptionsRequest.ProtoReflect.Descriptor instead.
 func (*SubscriptionsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SubscriptionsRequest) GetId() string {
@@ -968,7 +1079,7 @@ type SubscriptionsResponse struct {
 
 func (x *SubscriptionsResponse) Reset() {
 	*x = SubscriptionsResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[11]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -980,7 +1091,7 @@ func (x *SubscriptionsResponse) String() string {
 func (*SubscriptionsResponse) ProtoMessage() {}
 
 func (x *SubscriptionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[11]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -993,7 +1104,7 @@ func (x *SubscriptionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscriptionsResponse.ProtoReflect.Descriptor instead.
 func (*SubscriptionsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SubscriptionsResponse) GetSubscriptions() []*Subscription {
@@ -1014,7 +1125,7 @@ type SubscriptionRequest struct {
 
 func (x *SubscriptionRequest) Reset() {
 	*x = SubscriptionRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[12]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1026,7 +1137,7 @@ func (x *SubscriptionRequest) String() string {
 func (*SubscriptionRequest) ProtoMessage() {}
 
 func (x *SubscriptionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[12]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1039,7 +1150,7 @@ func (x *SubscriptionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubscriptionRequest.ProtoReflect.Descriptor instead.
 func (*SubscriptionRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SubscriptionRequest) GetId() string {
@@ -1072,7 +1183,7 @@ type PullRequest struct {
 
 func (x *PullRequest) Reset() {
 	*x = PullRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[13]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1084,7 +1195,7 @@ func (x *PullRequest) String() string {
 func (*PullRequest) ProtoMessage() {}
 
 func (x *PullRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[13]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1097,7 +1208,7 @@ func (x *PullRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PullRequest.ProtoReflect.Descriptor instead.
 func (*PullRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *PullRequest) GetToken() []byte {
@@ -1153,7 +1264,7 @@ type RefusedRequest struct {
 
 func (x *RefusedRequest) Reset() {
 	*x = RefusedRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[14]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1165,7 +1276,7 @@ func (x *RefusedRequest) String() string {
 func (*RefusedRequest) ProtoMessage() {}
 
 func (x *RefusedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[14]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1178,7 +1289,7 @@ func (x *RefusedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedRequest.ProtoReflect.Descriptor instead.
 func (*RefusedRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *RefusedRequest) GetToken() []byte {
@@ -1197,7 +1308,7 @@ type RefusedResponse struct {
 
 func (x *RefusedResponse) Reset() {
 	*x = RefusedResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[15]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1209,7 +1320,7 @@ func (x *RefusedResponse) String() string {
 func (*RefusedResponse) ProtoMessage() {}
 
 func (x *RefusedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[15]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1222,7 +1333,7 @@ func (x *RefusedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedResponse.ProtoReflect.Descriptor instead.
 func (*RefusedResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{17}
 }
 
 // PullResponse holds the entries in the requested order.
@@ -1246,7 +1357,7 @@ type PullResponse struct {
 
 func (x *PullResponse) Reset() {
 	*x = PullResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[16]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1258,7 +1369,7 @@ func (x *PullResponse) String() string {
 func (*PullResponse) ProtoMessage() {}
 
 func (x *PullResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[16]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1271,7 +1382,7 @@ func (x *PullResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PullResponse.ProtoReflect.Descriptor instead.
 func (*PullResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PullResponse) GetEntries() []*NumberedEntry {
@@ -1336,7 +1447,7 @@ type EntriesRequest struct {
 
 func (x *EntriesRequest) Reset() {
 	*x = EntriesRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[17]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1348,7 +1459,7 @@ func (x *EntriesRequest) String() string {
 func (*EntriesRequest) ProtoMessage() {}
 
 func (x *EntriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[17]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1361,7 +1472,7 @@ func (x *EntriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntriesRequest.ProtoReflect.Descriptor instead.
 func (*EntriesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *EntriesRequest) GetScope() *FeedScope {
@@ -1414,7 +1525,7 @@ type WebhookRequest struct {
 
 func (x *WebhookRequest) Reset() {
 	*x = WebhookRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[18]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1426,7 +1537,7 @@ func (x *WebhookRequest) String() string {
 func (*WebhookRequest) ProtoMessage() {}
 
 func (x *WebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[18]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1439,7 +1550,7 @@ func (x *WebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookRequest.ProtoReflect.Descriptor instead.
 func (*WebhookRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *WebhookRequest) GetSubscription() string {
@@ -1478,7 +1589,7 @@ type WebhookAdded struct {
 
 func (x *WebhookAdded) Reset() {
 	*x = WebhookAdded{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[19]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1490,7 +1601,7 @@ func (x *WebhookAdded) String() string {
 func (*WebhookAdded) ProtoMessage() {}
 
 func (x *WebhookAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[19]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1503,7 +1614,7 @@ func (x *WebhookAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookAdded.ProtoReflect.Descriptor instead.
 func (*WebhookAdded) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{19}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *WebhookAdded) GetWebhook() *Webhook {
@@ -1540,7 +1651,7 @@ type WebhookActRequest struct {
 
 func (x *WebhookActRequest) Reset() {
 	*x = WebhookActRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[20]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1552,7 +1663,7 @@ func (x *WebhookActRequest) String() string {
 func (*WebhookActRequest) ProtoMessage() {}
 
 func (x *WebhookActRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[20]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1565,7 +1676,7 @@ func (x *WebhookActRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookActRequest.ProtoReflect.Descriptor instead.
 func (*WebhookActRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{20}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *WebhookActRequest) GetWebhook() string {
@@ -1591,7 +1702,7 @@ type WebhookEnded struct {
 
 func (x *WebhookEnded) Reset() {
 	*x = WebhookEnded{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[21]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1603,7 +1714,7 @@ func (x *WebhookEnded) String() string {
 func (*WebhookEnded) ProtoMessage() {}
 
 func (x *WebhookEnded) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[21]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1616,7 +1727,7 @@ func (x *WebhookEnded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookEnded.ProtoReflect.Descriptor instead.
 func (*WebhookEnded) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{21}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{23}
 }
 
 // WebhookTested is the result of a test message.
@@ -1632,7 +1743,7 @@ type WebhookTested struct {
 
 func (x *WebhookTested) Reset() {
 	*x = WebhookTested{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[22]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1644,7 +1755,7 @@ func (x *WebhookTested) String() string {
 func (*WebhookTested) ProtoMessage() {}
 
 func (x *WebhookTested) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[22]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1657,7 +1768,7 @@ func (x *WebhookTested) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookTested.ProtoReflect.Descriptor instead.
 func (*WebhookTested) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *WebhookTested) GetStatus() uint32 {
@@ -1685,7 +1796,7 @@ type DeadLettersResponse struct {
 
 func (x *DeadLettersResponse) Reset() {
 	*x = DeadLettersResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[23]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1697,7 +1808,7 @@ func (x *DeadLettersResponse) String() string {
 func (*DeadLettersResponse) ProtoMessage() {}
 
 func (x *DeadLettersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[23]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1710,7 +1821,7 @@ func (x *DeadLettersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLettersResponse.ProtoReflect.Descriptor instead.
 func (*DeadLettersResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DeadLettersResponse) GetDeadLetters() []*DeadLetter {
@@ -1731,7 +1842,7 @@ type ReplayResponse struct {
 
 func (x *ReplayResponse) Reset() {
 	*x = ReplayResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[24]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1743,7 +1854,7 @@ func (x *ReplayResponse) String() string {
 func (*ReplayResponse) ProtoMessage() {}
 
 func (x *ReplayResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[24]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1756,7 +1867,7 @@ func (x *ReplayResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayResponse.ProtoReflect.Descriptor instead.
 func (*ReplayResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ReplayResponse) GetReplayed() uint32 {
@@ -1778,7 +1889,7 @@ type KeysRequest struct {
 
 func (x *KeysRequest) Reset() {
 	*x = KeysRequest{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[25]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1790,7 +1901,7 @@ func (x *KeysRequest) String() string {
 func (*KeysRequest) ProtoMessage() {}
 
 func (x *KeysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[25]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1803,7 +1914,7 @@ func (x *KeysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysRequest.ProtoReflect.Descriptor instead.
 func (*KeysRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *KeysRequest) GetToken() []byte {
@@ -1824,7 +1935,7 @@ type KeysResponse struct {
 
 func (x *KeysResponse) Reset() {
 	*x = KeysResponse{}
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[26]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1836,7 +1947,7 @@ func (x *KeysResponse) String() string {
 func (*KeysResponse) ProtoMessage() {}
 
 func (x *KeysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[26]
+	mi := &file_tavolo_feed_v1_subscription_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1849,7 +1960,7 @@ func (x *KeysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysResponse.ProtoReflect.Descriptor instead.
 func (*KeysResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_feed_v1_subscription_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *KeysResponse) GetKeys() []string {
@@ -1909,7 +2020,7 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\x01n\x18\x01 \x01(\x04R\x01n\x12\x14\n" +
 	"\x05entry\x18\x02 \x01(\tR\x05entry\x12\x16\n" +
 	"\x06status\x18\x03 \x01(\rR\x06status\x12*\n" +
-	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xef\x01\n" +
+	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\x95\x02\n" +
 	"\x12FeedEntriesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12%\n" +
 	"\x0eafter_released\x18\x02 \x01(\x04R\rafterReleased\x12%\n" +
@@ -1918,15 +2029,24 @@ const file_tavolo_feed_v1_subscription_proto_rawDesc = "" +
 	"\tsequences\x18\x05 \x03(\x04R\tsequences\x12\x16\n" +
 	"\x06cached\x18\x06 \x03(\x04R\x06cached\x12!\n" +
 	"\fcached_as_of\x18\x84\a \x01(\x04R\n" +
-	"cachedAsOf\"\xeb\x01\n" +
+	"cachedAsOf\x12$\n" +
+	"\rwaiting_votes\x18\xe8\a \x01(\bR\fwaitingVotes\"\x89\x03\n" +
 	"\x13FeedEntriesResponse\x127\n" +
 	"\aentries\x18\x01 \x03(\v2\x1d.tavolo.feed.v1.ReleasedEntryR\aentries\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12E\n" +
-	"\x05lines\x18\x87\x01 \x03(\v2..tavolo.feed.v1.FeedEntriesResponse.LinesEntryR\x05lines\x1a8\n" +
+	"\x05lines\x18\x87\x01 \x03(\v2..tavolo.feed.v1.FeedEntriesResponse.LinesEntryR\x05lines\x12[\n" +
+	"\rwaiting_votes\x18\xe8\a \x03(\v25.tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntryR\fwaitingVotes\x1a8\n" +
 	"\n" +
 	"LinesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"t\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\x1a?\n" +
+	"\x11WaitingVotesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\x04R\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"5\n" +
+	"\x15WithdrawnVotesRequest\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\"6\n" +
+	"\x16WithdrawnVotesResponse\x12\x1c\n" +
+	"\tdecisions\x18\x01 \x03(\tR\tdecisions\"t\n" +
 	"\rReleasedEntry\x12\x1a\n" +
 	"\breleased\x18\x01 \x01(\x04R\breleased\x12+\n" +
 	"\x05entry\x18\x02 \x01(\v2\x15.tavolo.feed.v1.EntryR\x05entry\x12\x1a\n" +
@@ -2012,75 +2132,79 @@ func file_tavolo_feed_v1_subscription_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_feed_v1_subscription_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_tavolo_feed_v1_subscription_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_tavolo_feed_v1_subscription_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
 var file_tavolo_feed_v1_subscription_proto_goTypes = []any{
-	(NoticeKind)(0),               // 0: tavolo.feed.v1.NoticeKind
-	(*FeedScope)(nil),             // 1: tavolo.feed.v1.FeedScope
-	(*FeedPlace)(nil),             // 2: tavolo.feed.v1.FeedPlace
-	(*Subscription)(nil),          // 3: tavolo.feed.v1.Subscription
-	(*Notice)(nil),                // 4: tavolo.feed.v1.Notice
-	(*Webhook)(nil),               // 5: tavolo.feed.v1.Webhook
-	(*DeadLetter)(nil),            // 6: tavolo.feed.v1.DeadLetter
-	(*FeedEntriesRequest)(nil),    // 7: tavolo.feed.v1.FeedEntriesRequest
-	(*FeedEntriesResponse)(nil),   // 8: tavolo.feed.v1.FeedEntriesResponse
-	(*ReleasedEntry)(nil),         // 9: tavolo.feed.v1.ReleasedEntry
-	(*SubscribeRequest)(nil),      // 10: tavolo.feed.v1.SubscribeRequest
-	(*SubscriptionsRequest)(nil),  // 11: tavolo.feed.v1.SubscriptionsRequest
-	(*SubscriptionsResponse)(nil), // 12: tavolo.feed.v1.SubscriptionsResponse
-	(*SubscriptionRequest)(nil),   // 13: tavolo.feed.v1.SubscriptionRequest
-	(*PullRequest)(nil),           // 14: tavolo.feed.v1.PullRequest
-	(*RefusedRequest)(nil),        // 15: tavolo.feed.v1.RefusedRequest
-	(*RefusedResponse)(nil),       // 16: tavolo.feed.v1.RefusedResponse
-	(*PullResponse)(nil),          // 17: tavolo.feed.v1.PullResponse
-	(*EntriesRequest)(nil),        // 18: tavolo.feed.v1.EntriesRequest
-	(*WebhookRequest)(nil),        // 19: tavolo.feed.v1.WebhookRequest
-	(*WebhookAdded)(nil),          // 20: tavolo.feed.v1.WebhookAdded
-	(*WebhookActRequest)(nil),     // 21: tavolo.feed.v1.WebhookActRequest
-	(*WebhookEnded)(nil),          // 22: tavolo.feed.v1.WebhookEnded
-	(*WebhookTested)(nil),         // 23: tavolo.feed.v1.WebhookTested
-	(*DeadLettersResponse)(nil),   // 24: tavolo.feed.v1.DeadLettersResponse
-	(*ReplayResponse)(nil),        // 25: tavolo.feed.v1.ReplayResponse
-	(*KeysRequest)(nil),           // 26: tavolo.feed.v1.KeysRequest
-	(*KeysResponse)(nil),          // 27: tavolo.feed.v1.KeysResponse
-	nil,                           // 28: tavolo.feed.v1.FeedEntriesResponse.LinesEntry
-	(v1.Area)(0),                  // 29: tavolo.event.v1.Area
-	(v1.Outcome)(0),               // 30: tavolo.event.v1.Outcome
-	(*timestamppb.Timestamp)(nil), // 31: google.protobuf.Timestamp
-	(*Entry)(nil),                 // 32: tavolo.feed.v1.Entry
-	(*NumberedEntry)(nil),         // 33: tavolo.feed.v1.NumberedEntry
-	(*PublicFilter)(nil),          // 34: tavolo.feed.v1.PublicFilter
+	(NoticeKind)(0),                // 0: tavolo.feed.v1.NoticeKind
+	(*FeedScope)(nil),              // 1: tavolo.feed.v1.FeedScope
+	(*FeedPlace)(nil),              // 2: tavolo.feed.v1.FeedPlace
+	(*Subscription)(nil),           // 3: tavolo.feed.v1.Subscription
+	(*Notice)(nil),                 // 4: tavolo.feed.v1.Notice
+	(*Webhook)(nil),                // 5: tavolo.feed.v1.Webhook
+	(*DeadLetter)(nil),             // 6: tavolo.feed.v1.DeadLetter
+	(*FeedEntriesRequest)(nil),     // 7: tavolo.feed.v1.FeedEntriesRequest
+	(*FeedEntriesResponse)(nil),    // 8: tavolo.feed.v1.FeedEntriesResponse
+	(*WithdrawnVotesRequest)(nil),  // 9: tavolo.feed.v1.WithdrawnVotesRequest
+	(*WithdrawnVotesResponse)(nil), // 10: tavolo.feed.v1.WithdrawnVotesResponse
+	(*ReleasedEntry)(nil),          // 11: tavolo.feed.v1.ReleasedEntry
+	(*SubscribeRequest)(nil),       // 12: tavolo.feed.v1.SubscribeRequest
+	(*SubscriptionsRequest)(nil),   // 13: tavolo.feed.v1.SubscriptionsRequest
+	(*SubscriptionsResponse)(nil),  // 14: tavolo.feed.v1.SubscriptionsResponse
+	(*SubscriptionRequest)(nil),    // 15: tavolo.feed.v1.SubscriptionRequest
+	(*PullRequest)(nil),            // 16: tavolo.feed.v1.PullRequest
+	(*RefusedRequest)(nil),         // 17: tavolo.feed.v1.RefusedRequest
+	(*RefusedResponse)(nil),        // 18: tavolo.feed.v1.RefusedResponse
+	(*PullResponse)(nil),           // 19: tavolo.feed.v1.PullResponse
+	(*EntriesRequest)(nil),         // 20: tavolo.feed.v1.EntriesRequest
+	(*WebhookRequest)(nil),         // 21: tavolo.feed.v1.WebhookRequest
+	(*WebhookAdded)(nil),           // 22: tavolo.feed.v1.WebhookAdded
+	(*WebhookActRequest)(nil),      // 23: tavolo.feed.v1.WebhookActRequest
+	(*WebhookEnded)(nil),           // 24: tavolo.feed.v1.WebhookEnded
+	(*WebhookTested)(nil),          // 25: tavolo.feed.v1.WebhookTested
+	(*DeadLettersResponse)(nil),    // 26: tavolo.feed.v1.DeadLettersResponse
+	(*ReplayResponse)(nil),         // 27: tavolo.feed.v1.ReplayResponse
+	(*KeysRequest)(nil),            // 28: tavolo.feed.v1.KeysRequest
+	(*KeysResponse)(nil),           // 29: tavolo.feed.v1.KeysResponse
+	nil,                            // 30: tavolo.feed.v1.FeedEntriesResponse.LinesEntry
+	nil,                            // 31: tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntry
+	(v1.Area)(0),                   // 32: tavolo.event.v1.Area
+	(v1.Outcome)(0),                // 33: tavolo.event.v1.Outcome
+	(*timestamppb.Timestamp)(nil),  // 34: google.protobuf.Timestamp
+	(*Entry)(nil),                  // 35: tavolo.feed.v1.Entry
+	(*NumberedEntry)(nil),          // 36: tavolo.feed.v1.NumberedEntry
+	(*PublicFilter)(nil),           // 37: tavolo.feed.v1.PublicFilter
 }
 var file_tavolo_feed_v1_subscription_proto_depIdxs = []int32{
 	2,  // 0: tavolo.feed.v1.FeedScope.places:type_name -> tavolo.feed.v1.FeedPlace
-	29, // 1: tavolo.feed.v1.FeedScope.areas:type_name -> tavolo.event.v1.Area
-	30, // 2: tavolo.feed.v1.FeedScope.outcomes:type_name -> tavolo.event.v1.Outcome
+	32, // 1: tavolo.feed.v1.FeedScope.areas:type_name -> tavolo.event.v1.Area
+	33, // 2: tavolo.feed.v1.FeedScope.outcomes:type_name -> tavolo.event.v1.Outcome
 	1,  // 3: tavolo.feed.v1.Subscription.scope:type_name -> tavolo.feed.v1.FeedScope
-	31, // 4: tavolo.feed.v1.Subscription.created_at:type_name -> google.protobuf.Timestamp
-	31, // 5: tavolo.feed.v1.Subscription.expires_at:type_name -> google.protobuf.Timestamp
-	31, // 6: tavolo.feed.v1.Subscription.revoked_at:type_name -> google.protobuf.Timestamp
-	31, // 7: tavolo.feed.v1.Subscription.used_at:type_name -> google.protobuf.Timestamp
+	34, // 4: tavolo.feed.v1.Subscription.created_at:type_name -> google.protobuf.Timestamp
+	34, // 5: tavolo.feed.v1.Subscription.expires_at:type_name -> google.protobuf.Timestamp
+	34, // 6: tavolo.feed.v1.Subscription.revoked_at:type_name -> google.protobuf.Timestamp
+	34, // 7: tavolo.feed.v1.Subscription.used_at:type_name -> google.protobuf.Timestamp
 	5,  // 8: tavolo.feed.v1.Subscription.webhooks:type_name -> tavolo.feed.v1.Webhook
 	4,  // 9: tavolo.feed.v1.Subscription.notices:type_name -> tavolo.feed.v1.Notice
 	0,  // 10: tavolo.feed.v1.Notice.kind:type_name -> tavolo.feed.v1.NoticeKind
-	31, // 11: tavolo.feed.v1.Notice.at:type_name -> google.protobuf.Timestamp
-	31, // 12: tavolo.feed.v1.Webhook.next_try_at:type_name -> google.protobuf.Timestamp
-	31, // 13: tavolo.feed.v1.DeadLetter.at:type_name -> google.protobuf.Timestamp
-	9,  // 14: tavolo.feed.v1.FeedEntriesResponse.entries:type_name -> tavolo.feed.v1.ReleasedEntry
-	28, // 15: tavolo.feed.v1.FeedEntriesResponse.lines:type_name -> tavolo.feed.v1.FeedEntriesResponse.LinesEntry
-	32, // 16: tavolo.feed.v1.ReleasedEntry.entry:type_name -> tavolo.feed.v1.Entry
-	1,  // 17: tavolo.feed.v1.SubscribeRequest.scope:type_name -> tavolo.feed.v1.FeedScope
-	3,  // 18: tavolo.feed.v1.SubscriptionsResponse.subscriptions:type_name -> tavolo.feed.v1.Subscription
-	33, // 19: tavolo.feed.v1.PullResponse.entries:type_name -> tavolo.feed.v1.NumberedEntry
-	1,  // 20: tavolo.feed.v1.PullResponse.scope:type_name -> tavolo.feed.v1.FeedScope
-	1,  // 21: tavolo.feed.v1.EntriesRequest.scope:type_name -> tavolo.feed.v1.FeedScope
-	34, // 22: tavolo.feed.v1.EntriesRequest.filter:type_name -> tavolo.feed.v1.PublicFilter
-	5,  // 23: tavolo.feed.v1.WebhookAdded.webhook:type_name -> tavolo.feed.v1.Webhook
-	6,  // 24: tavolo.feed.v1.DeadLettersResponse.dead_letters:type_name -> tavolo.feed.v1.DeadLetter
-	25, // [25:25] is the sub-list for method output_type
-	25, // [25:25] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	34, // 11: tavolo.feed.v1.Notice.at:type_name -> google.protobuf.Timestamp
+	34, // 12: tavolo.feed.v1.Webhook.next_try_at:type_name -> google.protobuf.Timestamp
+	34, // 13: tavolo.feed.v1.DeadLetter.at:type_name -> google.protobuf.Timestamp
+	11, // 14: tavolo.feed.v1.FeedEntriesResponse.entries:type_name -> tavolo.feed.v1.ReleasedEntry
+	30, // 15: tavolo.feed.v1.FeedEntriesResponse.lines:type_name -> tavolo.feed.v1.FeedEntriesResponse.LinesEntry
+	31, // 16: tavolo.feed.v1.FeedEntriesResponse.waiting_votes:type_name -> tavolo.feed.v1.FeedEntriesResponse.WaitingVotesEntry
+	35, // 17: tavolo.feed.v1.ReleasedEntry.entry:type_name -> tavolo.feed.v1.Entry
+	1,  // 18: tavolo.feed.v1.SubscribeRequest.scope:type_name -> tavolo.feed.v1.FeedScope
+	3,  // 19: tavolo.feed.v1.SubscriptionsResponse.subscriptions:type_name -> tavolo.feed.v1.Subscription
+	36, // 20: tavolo.feed.v1.PullResponse.entries:type_name -> tavolo.feed.v1.NumberedEntry
+	1,  // 21: tavolo.feed.v1.PullResponse.scope:type_name -> tavolo.feed.v1.FeedScope
+	1,  // 22: tavolo.feed.v1.EntriesRequest.scope:type_name -> tavolo.feed.v1.FeedScope
+	37, // 23: tavolo.feed.v1.EntriesRequest.filter:type_name -> tavolo.feed.v1.PublicFilter
+	5,  // 24: tavolo.feed.v1.WebhookAdded.webhook:type_name -> tavolo.feed.v1.Webhook
+	6,  // 25: tavolo.feed.v1.DeadLettersResponse.dead_letters:type_name -> tavolo.feed.v1.DeadLetter
+	26, // [26:26] is the sub-list for method output_type
+	26, // [26:26] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_subscription_proto_init() }
@@ -2096,7 +2220,7 @@ func file_tavolo_feed_v1_subscription_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_feed_v1_subscription_proto_rawDesc), len(file_tavolo_feed_v1_subscription_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   28,
+			NumMessages:   31,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

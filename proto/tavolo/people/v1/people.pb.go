@@ -472,7 +472,9 @@ type OpenedWords struct {
 	// The key was destroyed, so the text cannot be decrypted any more.
 	Gone bool `protobuf:"varint,2,opt,name=gone,proto3" json:"gone,omitempty"`
 	// The members' names in the text, in order. The text has "[…]" in place of an erased one, which is not listed.
-	Names         []*NameInText `protobuf:"bytes,150,rep,name=names,proto3" json:"names,omitempty"`
+	Names []*NameInText `protobuf:"bytes,150,rep,name=names,proto3" json:"names,omitempty"`
+	// The names that were found in the text after it was encrypted. The reader must add their marks.
+	FoundNames    []*NamePosition `protobuf:"bytes,1000,rep,name=found_names,json=foundNames,proto3" json:"found_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -528,6 +530,113 @@ func (x *OpenedWords) GetNames() []*NameInText {
 	return nil
 }
 
+func (x *OpenedWords) GetFoundNames() []*NamePosition {
+	if x != nil {
+		return x.FoundNames
+	}
+	return nil
+}
+
+// NamePosition says where a text has a name without a mark. It holds neither the name nor its length.
+type NamePosition struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the text's key.
+	KeyId []byte `protobuf:"bytes,1,opt,name=key_id,json=keyId,proto3" json:"key_id,omitempty"`
+	// Index of its first word. The names that were encrypted apart from the text are not counted.
+	Word uint32 `protobuf:"varint,2,opt,name=word,proto3" json:"word,omitempty"`
+	// Number of its words.
+	Words uint32 `protobuf:"varint,3,opt,name=words,proto3" json:"words,omitempty"`
+	// Id of the initiative whose members it names.
+	Initiative string `protobuf:"bytes,4,opt,name=initiative,proto3" json:"initiative,omitempty"`
+	// Pseudonyms of the members whom it can mean. Empty: it is hidden only from outsiders.
+	Participants []string `protobuf:"bytes,5,rep,name=participants,proto3" json:"participants,omitempty"`
+	// The text is a paragraph of the notes.
+	InNotes bool `protobuf:"varint,6,opt,name=in_notes,json=inNotes,proto3" json:"in_notes,omitempty"`
+	// Only in a response: one of the participants was erased.
+	Erased        bool `protobuf:"varint,7,opt,name=erased,proto3" json:"erased,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NamePosition) Reset() {
+	*x = NamePosition{}
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NamePosition) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NamePosition) ProtoMessage() {}
+
+func (x *NamePosition) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NamePosition.ProtoReflect.Descriptor instead.
+func (*NamePosition) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *NamePosition) GetKeyId() []byte {
+	if x != nil {
+		return x.KeyId
+	}
+	return nil
+}
+
+func (x *NamePosition) GetWord() uint32 {
+	if x != nil {
+		return x.Word
+	}
+	return 0
+}
+
+func (x *NamePosition) GetWords() uint32 {
+	if x != nil {
+		return x.Words
+	}
+	return 0
+}
+
+func (x *NamePosition) GetInitiative() string {
+	if x != nil {
+		return x.Initiative
+	}
+	return ""
+}
+
+func (x *NamePosition) GetParticipants() []string {
+	if x != nil {
+		return x.Participants
+	}
+	return nil
+}
+
+func (x *NamePosition) GetInNotes() bool {
+	if x != nil {
+		return x.InNotes
+	}
+	return false
+}
+
+func (x *NamePosition) GetErased() bool {
+	if x != nil {
+		return x.Erased
+	}
+	return false
+}
+
 // DestroyRequest asks to destroy keys. When the response arrives, no file of the key store contains them. Unknown
 // keys count as destroyed.
 type DestroyRequest struct {
@@ -537,14 +646,16 @@ type DestroyRequest struct {
 	// Ids of the keys of corrected texts. They are not listed, so an older backup may bring them back.
 	ReplacedKeys [][]byte `protobuf:"bytes,2,rep,name=replaced_keys,json=replacedKeys,proto3" json:"replaced_keys,omitempty"`
 	// What else the record has withdrawn or given again, for the list of erasures.
-	Withdrawals   []*Withdrawal `protobuf:"bytes,3,rep,name=withdrawals,proto3" json:"withdrawals,omitempty"`
+	Withdrawals []*Withdrawal `protobuf:"bytes,3,rep,name=withdrawals,proto3" json:"withdrawals,omitempty"`
+	// Where texts have a name that is about to be destroyed, for the list of erasures.
+	FoundNames    []*NamePosition `protobuf:"bytes,4,rep,name=found_names,json=foundNames,proto3" json:"found_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DestroyRequest) Reset() {
 	*x = DestroyRequest{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[8]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -556,7 +667,7 @@ func (x *DestroyRequest) String() string {
 func (*DestroyRequest) ProtoMessage() {}
 
 func (x *DestroyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[8]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -569,7 +680,7 @@ func (x *DestroyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DestroyRequest.ProtoReflect.Descriptor instead.
 func (*DestroyRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *DestroyRequest) GetKeys() [][]byte {
@@ -593,6 +704,13 @@ func (x *DestroyRequest) GetWithdrawals() []*Withdrawal {
 	return nil
 }
 
+func (x *DestroyRequest) GetFoundNames() []*NamePosition {
+	if x != nil {
+		return x.FoundNames
+	}
+	return nil
+}
+
 // Withdrawal is the record's latest statement about a consent, a publication or a file.
 type Withdrawal struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -612,7 +730,7 @@ type Withdrawal struct {
 
 func (x *Withdrawal) Reset() {
 	*x = Withdrawal{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[9]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -624,7 +742,7 @@ func (x *Withdrawal) String() string {
 func (*Withdrawal) ProtoMessage() {}
 
 func (x *Withdrawal) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[9]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -637,7 +755,7 @@ func (x *Withdrawal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Withdrawal.ProtoReflect.Descriptor instead.
 func (*Withdrawal) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Withdrawal) GetKind() string {
@@ -684,7 +802,7 @@ type DestroyResponse struct {
 
 func (x *DestroyResponse) Reset() {
 	*x = DestroyResponse{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[10]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -696,7 +814,7 @@ func (x *DestroyResponse) String() string {
 func (*DestroyResponse) ProtoMessage() {}
 
 func (x *DestroyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[10]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -709,7 +827,7 @@ func (x *DestroyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DestroyResponse.ProtoReflect.Descriptor instead.
 func (*DestroyResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{11}
 }
 
 // EnrolRequest asks for the pseudonyms of short ids. A new short id gets a new random pseudonym, which is on disk
@@ -732,7 +850,7 @@ type EnrolRequest struct {
 
 func (x *EnrolRequest) Reset() {
 	*x = EnrolRequest{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[11]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -744,7 +862,7 @@ func (x *EnrolRequest) String() string {
 func (*EnrolRequest) ProtoMessage() {}
 
 func (x *EnrolRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[11]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -757,7 +875,7 @@ func (x *EnrolRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnrolRequest.ProtoReflect.Descriptor instead.
 func (*EnrolRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *EnrolRequest) GetWorkspace() string {
@@ -808,7 +926,7 @@ type EnrolResponse struct {
 
 func (x *EnrolResponse) Reset() {
 	*x = EnrolResponse{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[12]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -820,7 +938,7 @@ func (x *EnrolResponse) String() string {
 func (*EnrolResponse) ProtoMessage() {}
 
 func (x *EnrolResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[12]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -833,7 +951,7 @@ func (x *EnrolResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnrolResponse.ProtoReflect.Descriptor instead.
 func (*EnrolResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *EnrolResponse) GetParticipants() []string {
@@ -868,7 +986,7 @@ type InviteOrganisationsRequest struct {
 
 func (x *InviteOrganisationsRequest) Reset() {
 	*x = InviteOrganisationsRequest{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[13]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -880,7 +998,7 @@ func (x *InviteOrganisationsRequest) String() string {
 func (*InviteOrganisationsRequest) ProtoMessage() {}
 
 func (x *InviteOrganisationsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[13]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -893,7 +1011,7 @@ func (x *InviteOrganisationsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteOrganisationsRequest.ProtoReflect.Descriptor instead.
 func (*InviteOrganisationsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *InviteOrganisationsRequest) GetWorkspace() string {
@@ -939,7 +1057,7 @@ type OrganisationAddress struct {
 
 func (x *OrganisationAddress) Reset() {
 	*x = OrganisationAddress{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[14]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -951,7 +1069,7 @@ func (x *OrganisationAddress) String() string {
 func (*OrganisationAddress) ProtoMessage() {}
 
 func (x *OrganisationAddress) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[14]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -964,7 +1082,7 @@ func (x *OrganisationAddress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrganisationAddress.ProtoReflect.Descriptor instead.
 func (*OrganisationAddress) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *OrganisationAddress) GetRespondent() string {
@@ -1001,7 +1119,7 @@ type InviteOrganisationsResponse struct {
 
 func (x *InviteOrganisationsResponse) Reset() {
 	*x = InviteOrganisationsResponse{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[15]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +1131,7 @@ func (x *InviteOrganisationsResponse) String() string {
 func (*InviteOrganisationsResponse) ProtoMessage() {}
 
 func (x *InviteOrganisationsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[15]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +1144,7 @@ func (x *InviteOrganisationsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteOrganisationsResponse.ProtoReflect.Descriptor instead.
 func (*InviteOrganisationsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *InviteOrganisationsResponse) GetMail() bool {
@@ -1060,7 +1178,7 @@ type OrganisationMail struct {
 
 func (x *OrganisationMail) Reset() {
 	*x = OrganisationMail{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[16]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1072,7 +1190,7 @@ func (x *OrganisationMail) String() string {
 func (*OrganisationMail) ProtoMessage() {}
 
 func (x *OrganisationMail) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[16]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1085,7 +1203,7 @@ func (x *OrganisationMail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrganisationMail.ProtoReflect.Descriptor instead.
 func (*OrganisationMail) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *OrganisationMail) GetRespondent() string {
@@ -1125,7 +1243,7 @@ type StandbyRequest struct {
 
 func (x *StandbyRequest) Reset() {
 	*x = StandbyRequest{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[17]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1137,7 +1255,7 @@ func (x *StandbyRequest) String() string {
 func (*StandbyRequest) ProtoMessage() {}
 
 func (x *StandbyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[17]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1150,7 +1268,7 @@ func (x *StandbyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandbyRequest.ProtoReflect.Descriptor instead.
 func (*StandbyRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{18}
 }
 
 // StandbyResponse answers it. A service without a standby does not respond.
@@ -1166,7 +1284,7 @@ type StandbyResponse struct {
 
 func (x *StandbyResponse) Reset() {
 	*x = StandbyResponse{}
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[18]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1178,7 +1296,7 @@ func (x *StandbyResponse) String() string {
 func (*StandbyResponse) ProtoMessage() {}
 
 func (x *StandbyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_people_v1_people_proto_msgTypes[18]
+	mi := &file_tavolo_people_v1_people_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1191,7 +1309,7 @@ func (x *StandbyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandbyResponse.ProtoReflect.Descriptor instead.
 func (*StandbyResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_people_v1_people_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *StandbyResponse) GetComplete() bool {
@@ -1243,15 +1361,29 @@ const file_tavolo_people_v1_people_proto_rawDesc = "" +
 	"\x05field\x18\x02 \x01(\tR\x05field\x12/\n" +
 	"\x06sealed\x18\x03 \x01(\v2\x17.tavolo.event.v1.SealedR\x06sealed\"C\n" +
 	"\fOpenResponse\x123\n" +
-	"\x05words\x18\x01 \x03(\v2\x1d.tavolo.people.v1.OpenedWordsR\x05words\"j\n" +
+	"\x05words\x18\x01 \x03(\v2\x1d.tavolo.people.v1.OpenedWordsR\x05words\"\xac\x01\n" +
 	"\vOpenedWords\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x12\n" +
 	"\x04gone\x18\x02 \x01(\bR\x04gone\x123\n" +
-	"\x05names\x18\x96\x01 \x03(\v2\x1c.tavolo.people.v1.NameInTextR\x05names\"\x89\x01\n" +
+	"\x05names\x18\x96\x01 \x03(\v2\x1c.tavolo.people.v1.NameInTextR\x05names\x12@\n" +
+	"\vfound_names\x18\xe8\a \x03(\v2\x1e.tavolo.people.v1.NamePositionR\n" +
+	"foundNames\"\xc6\x01\n" +
+	"\fNamePosition\x12\x15\n" +
+	"\x06key_id\x18\x01 \x01(\fR\x05keyId\x12\x12\n" +
+	"\x04word\x18\x02 \x01(\rR\x04word\x12\x14\n" +
+	"\x05words\x18\x03 \x01(\rR\x05words\x12\x1e\n" +
+	"\n" +
+	"initiative\x18\x04 \x01(\tR\n" +
+	"initiative\x12\"\n" +
+	"\fparticipants\x18\x05 \x03(\tR\fparticipants\x12\x19\n" +
+	"\bin_notes\x18\x06 \x01(\bR\ainNotes\x12\x16\n" +
+	"\x06erased\x18\a \x01(\bR\x06erased\"\xca\x01\n" +
 	"\x0eDestroyRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12#\n" +
 	"\rreplaced_keys\x18\x02 \x03(\fR\freplacedKeys\x12>\n" +
-	"\vwithdrawals\x18\x03 \x03(\v2\x1c.tavolo.people.v1.WithdrawalR\vwithdrawals\"\x87\x01\n" +
+	"\vwithdrawals\x18\x03 \x03(\v2\x1c.tavolo.people.v1.WithdrawalR\vwithdrawals\x12?\n" +
+	"\vfound_names\x18\x04 \x03(\v2\x1e.tavolo.people.v1.NamePositionR\n" +
+	"foundNames\"\x87\x01\n" +
 	"\n" +
 	"Withdrawal\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x10\n" +
@@ -1315,7 +1447,7 @@ func file_tavolo_people_v1_people_proto_rawDescGZIP() []byte {
 	return file_tavolo_people_v1_people_proto_rawDescData
 }
 
-var file_tavolo_people_v1_people_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_tavolo_people_v1_people_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_tavolo_people_v1_people_proto_goTypes = []any{
 	(*SealRequest)(nil),                 // 0: tavolo.people.v1.SealRequest
 	(*Words)(nil),                       // 1: tavolo.people.v1.Words
@@ -1325,37 +1457,40 @@ var file_tavolo_people_v1_people_proto_goTypes = []any{
 	(*SealedWords)(nil),                 // 5: tavolo.people.v1.SealedWords
 	(*OpenResponse)(nil),                // 6: tavolo.people.v1.OpenResponse
 	(*OpenedWords)(nil),                 // 7: tavolo.people.v1.OpenedWords
-	(*DestroyRequest)(nil),              // 8: tavolo.people.v1.DestroyRequest
-	(*Withdrawal)(nil),                  // 9: tavolo.people.v1.Withdrawal
-	(*DestroyResponse)(nil),             // 10: tavolo.people.v1.DestroyResponse
-	(*EnrolRequest)(nil),                // 11: tavolo.people.v1.EnrolRequest
-	(*EnrolResponse)(nil),               // 12: tavolo.people.v1.EnrolResponse
-	(*InviteOrganisationsRequest)(nil),  // 13: tavolo.people.v1.InviteOrganisationsRequest
-	(*OrganisationAddress)(nil),         // 14: tavolo.people.v1.OrganisationAddress
-	(*InviteOrganisationsResponse)(nil), // 15: tavolo.people.v1.InviteOrganisationsResponse
-	(*OrganisationMail)(nil),            // 16: tavolo.people.v1.OrganisationMail
-	(*StandbyRequest)(nil),              // 17: tavolo.people.v1.StandbyRequest
-	(*StandbyResponse)(nil),             // 18: tavolo.people.v1.StandbyResponse
-	nil,                                 // 19: tavolo.people.v1.EnrolRequest.DrawnEntry
-	(*v1.Sealed)(nil),                   // 20: tavolo.event.v1.Sealed
+	(*NamePosition)(nil),                // 8: tavolo.people.v1.NamePosition
+	(*DestroyRequest)(nil),              // 9: tavolo.people.v1.DestroyRequest
+	(*Withdrawal)(nil),                  // 10: tavolo.people.v1.Withdrawal
+	(*DestroyResponse)(nil),             // 11: tavolo.people.v1.DestroyResponse
+	(*EnrolRequest)(nil),                // 12: tavolo.people.v1.EnrolRequest
+	(*EnrolResponse)(nil),               // 13: tavolo.people.v1.EnrolResponse
+	(*InviteOrganisationsRequest)(nil),  // 14: tavolo.people.v1.InviteOrganisationsRequest
+	(*OrganisationAddress)(nil),         // 15: tavolo.people.v1.OrganisationAddress
+	(*InviteOrganisationsResponse)(nil), // 16: tavolo.people.v1.InviteOrganisationsResponse
+	(*OrganisationMail)(nil),            // 17: tavolo.people.v1.OrganisationMail
+	(*StandbyRequest)(nil),              // 18: tavolo.people.v1.StandbyRequest
+	(*StandbyResponse)(nil),             // 19: tavolo.people.v1.StandbyResponse
+	nil,                                 // 20: tavolo.people.v1.EnrolRequest.DrawnEntry
+	(*v1.Sealed)(nil),                   // 21: tavolo.event.v1.Sealed
 }
 var file_tavolo_people_v1_people_proto_depIdxs = []int32{
 	1,  // 0: tavolo.people.v1.SealRequest.words:type_name -> tavolo.people.v1.Words
 	2,  // 1: tavolo.people.v1.Words.names:type_name -> tavolo.people.v1.NameInText
-	20, // 2: tavolo.people.v1.SealResponse.sealed:type_name -> tavolo.event.v1.Sealed
+	21, // 2: tavolo.people.v1.SealResponse.sealed:type_name -> tavolo.event.v1.Sealed
 	5,  // 3: tavolo.people.v1.OpenRequest.words:type_name -> tavolo.people.v1.SealedWords
-	20, // 4: tavolo.people.v1.SealedWords.sealed:type_name -> tavolo.event.v1.Sealed
+	21, // 4: tavolo.people.v1.SealedWords.sealed:type_name -> tavolo.event.v1.Sealed
 	7,  // 5: tavolo.people.v1.OpenResponse.words:type_name -> tavolo.people.v1.OpenedWords
 	2,  // 6: tavolo.people.v1.OpenedWords.names:type_name -> tavolo.people.v1.NameInText
-	9,  // 7: tavolo.people.v1.DestroyRequest.withdrawals:type_name -> tavolo.people.v1.Withdrawal
-	19, // 8: tavolo.people.v1.EnrolRequest.drawn:type_name -> tavolo.people.v1.EnrolRequest.DrawnEntry
-	14, // 9: tavolo.people.v1.InviteOrganisationsRequest.addresses:type_name -> tavolo.people.v1.OrganisationAddress
-	16, // 10: tavolo.people.v1.InviteOrganisationsResponse.organisations:type_name -> tavolo.people.v1.OrganisationMail
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	8,  // 7: tavolo.people.v1.OpenedWords.found_names:type_name -> tavolo.people.v1.NamePosition
+	10, // 8: tavolo.people.v1.DestroyRequest.withdrawals:type_name -> tavolo.people.v1.Withdrawal
+	8,  // 9: tavolo.people.v1.DestroyRequest.found_names:type_name -> tavolo.people.v1.NamePosition
+	20, // 10: tavolo.people.v1.EnrolRequest.drawn:type_name -> tavolo.people.v1.EnrolRequest.DrawnEntry
+	15, // 11: tavolo.people.v1.InviteOrganisationsRequest.addresses:type_name -> tavolo.people.v1.OrganisationAddress
+	17, // 12: tavolo.people.v1.InviteOrganisationsResponse.organisations:type_name -> tavolo.people.v1.OrganisationMail
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_people_v1_people_proto_init() }
@@ -1369,7 +1504,7 @@ func file_tavolo_people_v1_people_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_people_v1_people_proto_rawDesc), len(file_tavolo_people_v1_people_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

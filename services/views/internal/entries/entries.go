@@ -37,6 +37,10 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 func listEntries(
 	ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesRequest,
 ) (*feedv1.FeedEntriesResponse, error) {
+	if req.WaitingVotes {
+		return listWaitingVotes(ctx, ws)
+	}
+
 	ctx = audience.ForOutsiders(ctx) // the feeds service shares entries between readers
 	resp := &feedv1.FeedEntriesResponse{Sequence: ws.Sequence()}
 	rows, err := readRows(ctx, ws, req)

@@ -114,7 +114,7 @@ func releasedOutcomes(
 		vote := *outcome.Decision
 		request := vote.Request()
 		wasSent := request != nil && !request.SentAt.IsZero() && vote.Charter.Confirmer == ""
-		if audience.WordingWaits(&vote, meeting) && !(wasSent && reader.IsAddressee()) {
+		if outcome.WordingWaits(meeting) && !(wasSent && reader.IsAddressee()) {
 			continue
 		}
 

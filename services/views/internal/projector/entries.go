@@ -7,7 +7,6 @@ import (
 	"errors"
 	"slices"
 
-	"tavolo/internal/audience"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -21,7 +20,7 @@ import (
 // This file maintains the "entry" table, from which the public feeds are built. Each commit of a decision that is of
 // interest outside the group gets an entry. An entry appears in feeds only once it is "released". In a public
 // initiative, the entry's own commit releases it. In a private one, the commit that makes the initiative public
-// releases the latest entry of each decision. No entry is released before its meeting has closed.
+// releases the latest entry of each decision. No entry is released while its wording waits for the meeting.
 //
 // An entry is first chosen, which fixes its id and that of its decision, and then released. The entries of a vote are
 // chosen even while they wait, because readers hold such ids from versions that released them at once.
@@ -38,8 +37,11 @@ func (b *batch) writeFeedEntry(
 	makesPublic := func(event *eventv1.Event) bool { return event.GetPublicationSet().GetPublic() }
 	closesMeeting := func(event *eventv1.Event) bool { return event.GetSessionClosed() != nil }
 	correctsMeeting := func(event *eventv1.Event) bool { return event.GetSessionCorrected() != nil }
+	releasesVote := func(event *eventv1.Event) bool { return event.GetVoteReleased() != nil }
 
 	switch {
+	case agg.Kind == aggregate.Decision && slices.ContainsFunc(recorded.Commit.Events, releasesVote):
+		return b.publishReleasedVote(ctx, rowID, agg, recorded)
 	case agg.Kind == aggregate.Decision:
 		return b.writeDecisionEntry(ctx, rowID, agg, recorded.Commit, int64(recorded.Seq))
 	case agg.Kind == aggregate.Initiative && slices.ContainsFunc(recorded.Commit.Events, makesPublic):
@@ -93,7 +95,7 @@ func (b *batch) writeDecisionEntry(
 		return err
 	}
 
-	waits := releasedEntries == 0 && audience.WordingWaits(agg.Decision, meeting.Session)
+	waits := (releasedEntries == 0 || agg.ReplacesReleasedVote()) && agg.WordingWaits(meeting.Session)
 	var heldBy int64
 	if isStep && waits {
 		heldBy = meetingRowID
@@ -111,6 +113,24 @@ func (b *batch) writeDecisionEntry(
 	}
 
 	return b.publishLatestEntry(ctx, decisionRowID, seq)
+}
+
+func (b *batch) publishReleasedVote(
+	ctx context.Context, decisionRowID int64, vote *aggregate.Aggregate, recorded eventlog.Recorded,
+) error {
+	if err := sqlq.On(ctx, b.tx).Exec(`UPDATE entry SET waits = 0 WHERE decision = ?`, decisionRowID); err != nil {
+		return err
+	}
+	if closesVote := entryKind(recorded.Commit) != noEntry; closesVote {
+		return b.writeDecisionEntry(ctx, decisionRowID, vote, recorded.Commit, int64(recorded.Seq))
+	}
+
+	groupKey, _ := vote.InitiativeKey()
+	_, group, err := b.load(ctx, groupKey)
+	if err != nil || !group.Initiative.Public {
+		return err
+	}
+	return b.publishLatestEntry(ctx, decisionRowID, int64(recorded.Seq))
 }
 
 func holdsSteps(meeting *session.State) bool {

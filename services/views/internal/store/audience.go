@@ -134,7 +134,7 @@ func (w *Workspace) sourceOf(
 		return source, err
 	}
 
-	source.Waits = audience.WordingWaits(vote.Decision, meeting.Session)
+	source.Waits = vote.WordingWaits(meeting.Session)
 	source.Option = 1 + slices.IndexFunc(vote.Decision.Options, func(option decision.Option) bool {
 		return bytes.Equal(option.Title.Sealed.GetKeyId(), text.Sealed.KeyId)
 	})

@@ -11,7 +11,7 @@ import type { WriteNoticeJson } from "./notice_pb";
 import type { CorrectAttendanceJson } from "./attendance_pb";
 import type { ForgetNotesJson, PostponeItemJson, TakeNotesJson } from "./notes_pb";
 import type { AnswerAgreementJson, CountAgreementAnswersJson, RecordAgreementJson, RecordOutsideDecisionJson, TakeBackOutcomeJson } from "./agreement_pb";
-import type { ForgetWordingJson } from "./wording_pb";
+import type { ForgetWordingJson, ReleaseVoteJson } from "./wording_pb";
 import type { AnswerCautionJson, MarkItemJson, PublishContactJson, PublishPlacesJson } from "./headline_pb";
 import type { TakeBallotPaperJson, UnlockBoxJson } from "./blind_pb";
 import type { AddRecipientsJson, CancelQuestionnaireJson, CloseQuestionnaireJson, CorrectWordingJson, DeleteAnswerTextJson, DrawnAnswersJson, ForgetAnswersJson, GiveAnswerCodesJson, MoveClosingTimeJson, OpenQuestionnaireJson, PublishReplyJson, RecordGroupThemesJson, RecordThemesJson, RemindRespondentsJson, ReplaceAnswerBoxJson, SubmitAnswersJson, SubmitSecretAnswersJson } from "./questionnaire_pb";
@@ -838,6 +838,13 @@ export declare type CommandJson = {
    * @generated from field: tavolo.command.v1.ForgetWording forget_wording = 900;
    */
   forgetWording?: ForgetWordingJson;
+
+  /**
+   * See ReleaseVote.
+   *
+   * @generated from field: tavolo.command.v1.ReleaseVote release_vote = 1000;
+   */
+  releaseVote?: ReleaseVoteJson;
 
   /**
    * See ReportRestore.

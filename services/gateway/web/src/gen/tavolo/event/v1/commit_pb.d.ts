@@ -16,7 +16,7 @@ import type { ApprovalLapsedJson, ConfirmationRequestedJson, DeadlineMissedJson,
 import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgottenJson, ContributionHiddenJson, ContributionRecordedJson, ContributionsCorrectedJson, ContributionWithdrawnJson, ContributionWordedJson, FloorGivenJson, FloorReturnedJson, HandLoweredJson, HandRaisedJson, ItemAdmittedJson, ItemDescribedJson, ItemProposedJson, ItemRefusedJson, ItemWithdrawnJson, SourceLinkedJson } from "./item_pb";
 import type { AgreementAnsweredJson, AgreementAnswersCountedJson, SidesAddedJson, SpokeInRoundJson } from "./agreement_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimAnsweredJson, BallotCorrectedJson, CharterWrittenJson, ConsensusClaimedJson, DecisionCorrectedJson, DecisionPosedJson, DecisionStruckJson, DisputeSettledJson, ElectorJoinedJson, ElectorMergedJson, ElectorSplitJson, InquiryAnsweredJson, InquiryMadeJson, LotDrawnJson, MinutesContestedJson, PaperCodeGivenJson, PaperCodeTakenBackJson, PresenceNotedJson, ProposalAmendedJson, ProxyGivenJson, ProxyTakenBackJson, RoundBegunJson, SettlementDeclinedJson, SettlementProposedJson, StandingRuleAppliedJson, TallyReportedJson, VotingCancelledJson, VotingClosedJson, VotingOpenedJson, VotingResumedJson, VotingStoppedJson } from "./decision_pb";
-import type { WordingForgottenJson } from "./wording_pb";
+import type { VoteReleasedJson, WordingForgottenJson } from "./wording_pb";
 import type { BallotPaperTakenJson, BoxUnlockedJson } from "./blind_pb";
 import type { AnswerBoxReplacedJson, AnswerCodesGivenJson, AnswersForgottenJson, AnswersSubmittedJson, AnswersWithdrawnJson, AnswerTextDeletedJson, ClosingTimeMovedJson, QuestionnaireCancelledJson, QuestionnaireClosedJson, QuestionnaireCreatedJson, QuestionnaireOpenedJson, QuestionsSetJson, RecipientsAddedJson, ReminderRequestedJson, ReplyPublishedJson, SourcesConsultedJson, ThemesRecordedJson, WordingCorrectedJson } from "./questionnaire_pb";
 import type { EndorsementStatedJson, JointDocumentCreatedJson, PassageMovedJson, PassageRemovedJson, PassageTabledJson, PassageWrittenJson, VersionPublishedJson } from "./jointdocument_pb";
@@ -103,6 +103,14 @@ export declare type CommitJson = {
    * @generated from field: repeated tavolo.event.v1.Event events = 10;
    */
   events?: EventJson[];
+
+  /**
+   * The kind of command, as the number of its field in tavolo.command.v1.Command. The ledger refuses another kind under
+   * the same id. 0: version 1.1.0 or an earlier one wrote the commit.
+   *
+   * @generated from field: uint32 method = 11;
+   */
+  method?: number;
 };
 
 /**
@@ -945,6 +953,13 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.WordingForgotten wording_forgotten = 900;
    */
   wordingForgotten?: WordingForgottenJson;
+
+  /**
+   * See VoteReleased.
+   *
+   * @generated from field: tavolo.event.v1.VoteReleased vote_released = 1000;
+   */
+  voteReleased?: VoteReleasedJson;
 
   /**
    * See RestoreReported.

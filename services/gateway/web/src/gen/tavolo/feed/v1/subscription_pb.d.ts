@@ -333,6 +333,13 @@ export declare type FeedEntriesRequestJson = {
    * @generated from field: uint64 cached_as_of = 900;
    */
   cachedAsOf?: string;
+
+  /**
+   * Returns only FeedEntriesResponse.waiting_votes.
+   *
+   * @generated from field: bool waiting_votes = 1000;
+   */
+  waitingVotes?: boolean;
 };
 
 /**
@@ -361,6 +368,42 @@ export declare type FeedEntriesResponseJson = {
    * @generated from field: map<string, uint64> lines = 135;
    */
   lines?: { [key: string]: string };
+
+  /**
+   * Ids of the closed votes of public initiatives that wait for the end of their meeting, by the sequence number of the
+   * entry that has their present wording. It omits those whose wording was erased.
+   *
+   * @generated from field: map<uint64, string> waiting_votes = 1000;
+   */
+  waitingVotes?: { [key: string]: string };
+};
+
+/**
+ * WithdrawnVotesRequest asks for the votes that the feeds have delivered, but that wait for the end of their meeting.
+ *
+ * @generated from message tavolo.feed.v1.WithdrawnVotesRequest
+ */
+export declare type WithdrawnVotesRequestJson = {
+  /**
+   * Id of the workspace.
+   *
+   * @generated from field: string workspace = 1;
+   */
+  workspace?: string;
+};
+
+/**
+ * WithdrawnVotesResponse lists them in the order of their entries.
+ *
+ * @generated from message tavolo.feed.v1.WithdrawnVotesResponse
+ */
+export declare type WithdrawnVotesResponseJson = {
+  /**
+   * Ids of the decisions.
+   *
+   * @generated from field: repeated string decisions = 1;
+   */
+  decisions?: string[];
 };
 
 /**

@@ -1,0 +1,108 @@
+package aggregate
+
+import (
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/session"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file says when a decision leaves its group (docs/rules/names.md). A program is a client with the operator's token.
+
+// conduct says who led a meeting or a decision.
+type conduct struct {
+	// openedByProgram is set only for a meeting.
+	openedByProgram bool
+	// ledByPerson is true once a facilitator or a stand-in has recorded more than a ballot. Preparing a meeting does not count.
+	ledByPerson    bool
+	wordedByPerson bool
+	// isOfEarlierVersion is true if the decision was posed when no meeting could end without a confirmation.
+	isOfEarlierVersion bool
+	// isReplaced is true if another outcome has taken the id of the released vote.
+	wasReleased, isReplaced bool
+}
+
+func (c *conduct) apply(commit *eventv1.Commit) {
+	capacity := commit.Actor.GetCapacity()
+	isProgram, isCorrection := capacity == eventv1.Capacity_CAPACITY_OPERATOR, false
+
+	for _, event := range commit.Events {
+		switch event.Fact.(type) {
+		case *eventv1.Event_BallotCast:
+			continue
+		case *eventv1.Event_SessionOpened:
+			c.openedByProgram, c.ledByPerson = isProgram, false
+		case *eventv1.Event_DecisionCorrected:
+			isCorrection = true
+		case *eventv1.Event_DecisionPosed:
+			c.wordedByPerson, c.isOfEarlierVersion = c.wordedByPerson || !isProgram, commit.Method == 0
+			c.isReplaced = c.isReplaced || c.wasReleased && !isCorrection
+		case *eventv1.Event_ProposalAmended:
+			c.wordedByPerson = c.wordedByPerson || !isProgram
+		case *eventv1.Event_VoteReleased:
+			c.wasReleased, c.isReplaced = true, false
+		}
+		c.ledByPerson = c.ledByPerson || capacity == eventv1.Capacity_CAPACITY_FACILITATOR
+	}
+}
+
+func (c conduct) isReleased() bool { return c.wasReleased && !c.isReplaced }
+
+// WordingWaits reports whether the texts of a decision stay in the group for now. Imported decisions do not wait,
+// because their meeting is over even if the minutes state no end.
+func (a *Aggregate) WordingWaits(meeting *session.State) bool {
+	vote := a.Decision
+	isImported := (vote.OpenedSeq > 0 || vote.Phase == decision.Asked) && !vote.HeldLive()
+	return !meeting.IsReleased() && !isImported && !a.conduct.isReleased()
+}
+
+// ReplacesReleasedVote reports whether a decision was recorded under the id of a vote that had left its group before the
+// end of its meeting, and was struck.
+func (a *Aggregate) ReplacesReleasedVote() bool { return a.conduct.isReplaced }
+
+// releaseProgramsVote returns the event that follows these if they close a program's vote.
+func releaseProgramsVote(vote, meeting *Aggregate, cmd *commandv1.Command, events []*eventv1.Event) []*eventv1.Event {
+	isPrograms := meeting.conduct.openedByProgram && !vote.conduct.wordedByPerson
+	closing := slices.IndexFunc(events, func(e *eventv1.Event) bool { return e.GetVotingClosed() != nil })
+	if !isPrograms || closing < 0 || vote.Decision.Phase != decision.Open || cmd.GetCorrectDecision() != nil ||
+		!vote.WordingWaits(meeting.Session) {
+		return nil
+	}
+	return decider.Events(events[closing].OccurredAt, &eventv1.VoteReleased{})
+}
+
+// releaseVote decides ReleaseVote. It refuses nothing, because the vote may have changed since the server looked.
+func releaseVote(vote, meeting *Aggregate, now time.Time) []*eventv1.Event {
+	if vote.Decision.Phase != decision.Closed || vote.Decision.IsRecordedWhole() || !vote.WordingWaits(meeting.Session) {
+		return nil
+	}
+	return decider.Events(timestamppb.New(now), &eventv1.VoteReleased{})
+}
+
+// endNeedsConfirmation reports whether a person must confirm that an idle meeting is over. That is not so if a program
+// led all of it, unless the end would publish what an earlier version has kept back.
+func endNeedsConfirmation(meeting *Aggregate, load Load) (bool, error) {
+	if !meeting.conduct.openedByProgram || meeting.conduct.ledByPerson {
+		return true, nil
+	}
+
+	for _, key := range voteKeys(meeting) {
+		vote, err := load(key)
+		if err != nil {
+			return true, err
+		}
+
+		hasOutcome := vote.Decision.Phase == decision.Closed || vote.Decision.Phase == decision.Asked
+		wasKeptBack := vote.conduct.isOfEarlierVersion && hasOutcome && vote.WordingWaits(meeting.Session)
+		if vote.conduct.ledByPerson || vote.conduct.wordedByPerson || wasKeptBack {
+			return true, nil
+		}
+	}
+	return false, nil
+}
