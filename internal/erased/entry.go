@@ -1,10 +1,11 @@
 // Package erased keeps the list of erasures: everything that a restore must not bring back.
 //
-// The list is a text file with one JSON entry a line. It holds ids and times, and nothing personal. Lines are only
+// The list is a text file with one JSON entry a line. It holds ids and numbers, and nothing personal. Lines are only
 // appended, and their order has no meaning, so two copies are merged by taking the lines of both.
 //
-// A person and a key are erased for good. Every other entry is a withdrawal, which a later entry about the same subject
-// can undo.
+// A person and a key are erased for good. A withdrawal can be undone by a later entry about the same subject.
+// The list also says where texts have a name that was destroyed, because an older backup has those texts, and
+// the name can no longer be searched for.
 package erased
 
 import (
@@ -63,7 +64,7 @@ func Kinds() []Kind { return slices.Sorted(maps.Keys(idCounts)) }
 // NoMembership is the Grant of a right whose membership was deleted. 0 is that of a blocked person.
 const NoMembership = -1
 
-// Entry is one line of the list: a person, some keys, or a withdrawal.
+// Entry is one line of the list: a person, some keys, a name's position, or a withdrawal.
 type Entry struct {
 	// Earlier versions read only these three fields, and erase whom they name. No other kind of entry may use them.
 	Account   string     `json:"account,omitempty"`
@@ -72,6 +73,8 @@ type Entry struct {
 
 	// Keys are the ids of destroyed keys.
 	Keys [][]byte `json:"keys,omitempty"`
+
+	Name NamePosition `json:"name,omitzero"`
 
 	// Kind and IDs are the subject of a withdrawal.
 	Kind Kind     `json:"kind,omitempty"`
@@ -85,6 +88,16 @@ type Entry struct {
 	// Grant is the most that a Right may be. It also holds if the entry is Undone.
 	Grant int  `json:"grant,omitempty"`
 	Plan  Plan `json:"plan,omitzero"`
+}
+
+// NamePosition is the stored form of peoplev1.NamePosition.
+type NamePosition struct {
+	Key          []byte   `json:"key"`
+	Word         uint32   `json:"word"`
+	Words        uint32   `json:"words"`
+	Initiative   string   `json:"initiative"`
+	Participants []string `json:"participants,omitempty"`
+	InNotes      bool     `json:"in_notes,omitempty"`
 }
 
 // Plan says whom a Request is to erase, and when.
@@ -139,5 +152,5 @@ func decode(line string) (entry Entry, isIntact bool) {
 	if hasSum {
 		return entry, line == withSum(body)
 	}
-	return entry, entry.Kind == "" && entry.Keys == nil // earlier versions listed people, without a sum
+	return entry, entry.Kind == "" && entry.Keys == nil && entry.Name.Key == nil // earlier versions listed people, without a sum
 }

@@ -35,7 +35,8 @@ type List struct {
 	accounts map[inWorkspace]bool
 	seats    map[inWorkspace]bool
 	files    map[inWorkspace]bool
-	latest   map[string]Entry // by subject
+	latest   map[string]Entry          // by subject
+	names    map[string][]NamePosition // by the id of the text's key
 }
 
 type inWorkspace struct{ workspace, id string }
@@ -91,11 +92,15 @@ func (l *List) insert(line string, entry Entry) {
 	if l.hasLine == nil {
 		l.hasLine, l.keys, l.latest = map[string]bool{}, map[string]bool{}, map[string]Entry{}
 		l.accounts, l.seats, l.files = map[inWorkspace]bool{}, map[inWorkspace]bool{}, map[inWorkspace]bool{}
+		l.names = map[string][]NamePosition{}
 	}
 	l.lines, l.hasLine[line] = append(l.lines, line), true
 
 	for _, id := range entry.Keys {
 		l.keys[string(id)] = true
+	}
+	if text := string(entry.Name.Key); text != "" {
+		l.names[text] = append(l.names[text], entry.Name)
 	}
 
 	if entry.isPerson() {
@@ -119,6 +124,13 @@ func (l *List) HasKey(id []byte) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.keys[string(id)]
+}
+
+// NamesIn returns the listed names of the text that has this key. The caller must not modify them.
+func (l *List) NamesIn(keyID []byte) []NamePosition {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.names[string(keyID)]
 }
 
 // HasFile reports whether a meeting's document was erased. The documents of an erased person are listed by their keys.

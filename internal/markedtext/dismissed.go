@@ -25,9 +25,9 @@ func (n *Names) KeepFullNames(t Text) (kept Text) {
 }
 
 func (n *Names) findFullNames(text string) (fullNames []foundName) {
-	var previous foundName
+	previous := foundName{Form: &Form{}}
 	for _, name := range n.find(text) {
-		sharesOwner := slices.ContainsFunc(name.people, func(id string) bool { return slices.Contains(previous.people, id) })
+		sharesOwner := slices.ContainsFunc(name.bearers, func(id string) bool { return slices.Contains(previous.bearers, id) })
 		if sharesOwner && strings.TrimSpace(text[previous.end:name.start]) == "" {
 			name.start = previous.start
 		}

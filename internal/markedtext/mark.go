@@ -41,7 +41,7 @@ func (t Text) addMarking(run Run, offset int, found []foundName) Text {
 		if own := splitWords(words[from:to]); len(own) > 0 {
 			from, to = from+own[0].start, from+own[len(own)-1].end
 			t = t.add(run.with(words[copied:from])).addJoiningNames(Run{
-				Typed: words[from:to], IsName: true, People: name.people, NicknameFor: name.nicknameFor, Style: run.Style,
+				Typed: words[from:to], IsName: true, People: name.People, NicknameFor: name.nicknameFor, Style: run.Style,
 			})
 			copied = to
 		}
@@ -51,9 +51,8 @@ func (t Text) addMarking(run Run, offset int, found []foundName) Text {
 }
 
 type foundName struct {
-	start, end  int
-	people      []string
-	nicknameFor string
+	start, end int
+	*Form
 }
 
 func (n *Names) find(text string) (found []foundName) {
@@ -64,7 +63,7 @@ func (n *Names) find(text string) (found []foundName) {
 			continue
 		}
 
-		found = append(found, foundName{words[0].start, words[len(form.words)-1].end, form.People, form.nicknameFor})
+		found = append(found, foundName{words[0].start, words[len(form.words)-1].end, form})
 		words = words[len(form.words):]
 	}
 	return found

@@ -33,7 +33,9 @@ type Form struct {
 	// IsNickname is true for a form that is no part of the displayed name. Each of its words needs a capital.
 	IsNickname bool
 
-	words       []word
+	words []word
+	// bearers are all people who have the form, at any distance.
+	bearers     []string
 	distance    int
 	nicknameFor string
 }
@@ -76,13 +78,14 @@ func (n *Names) add(form *Form, person Person) {
 	first := form.words[0].folded
 	i := slices.IndexFunc(n.byFirstWord[first], func(other *Form) bool { return sameWords(other.words, form.words) })
 	if i < 0 {
-		form.People, form.distance = []string{person.ID}, person.Distance
+		form.People, form.bearers, form.distance = []string{person.ID}, []string{person.ID}, person.Distance
 		n.forms = append(n.forms, form)
 		n.byFirstWord[first] = append(n.byFirstWord[first], form)
 		return
 	}
 
 	shared := n.byFirstWord[first][i]
+	shared.bearers = append(shared.bearers, person.ID)
 	shared.NeedsCapital = shared.NeedsCapital && form.NeedsCapital
 	if !hasAccentsOf(shared.words, form.words) {
 		shared.Text, shared.words = form.Text, form.words

@@ -74,7 +74,9 @@ func (n *Names) addNickname(text string, people []string, nameKey string) {
 		return
 	}
 
-	form := &Form{Text: text, People: people, NeedsCapital: true, IsNickname: true, words: words, nicknameFor: nameKey}
+	form := &Form{
+		Text: text, People: people, NeedsCapital: true, IsNickname: true, words: words, bearers: people, nicknameFor: nameKey,
+	}
 	n.forms, n.byFirstWord[first] = append(n.forms, form), append(n.byFirstWord[first], form)
 	sortLongestFirst(n.byFirstWord[first])
 }

@@ -16,9 +16,9 @@ import (
 // Note is a decrypted paragraph of the notes.
 type Note struct {
 	session.Paragraph
-	// Stored has the marks that it was written with. Today also has the names that were recognised since, and the new
-	// name of a member who has taken one. Both are empty if the paragraph was deleted.
-	Stored, Today Text
+	// Sealed has the marks that it was written with, and Stored also those of its positions. Today also has the names
+	// that are recognised now, and the new name of a member who has taken one. All are empty if it was deleted.
+	Sealed, Stored, Today Text
 	// Names are those that are recognised in it.
 	Names *Names
 }
@@ -34,7 +34,7 @@ func OpenNotes(group *initiative.State, meeting *session.State, decrypt func(dec
 		if byItem[p.Item] == nil {
 			items = append(items, p.Item)
 		}
-		byItem[p.Item] = append(byItem[p.Item], Note{Paragraph: p, Stored: open(p, group, decrypt)})
+		byItem[p.Item] = append(byItem[p.Item], open(p, group, decrypt))
 	}
 	for _, item := range items {
 		notes = append(notes, byItem[item]...)

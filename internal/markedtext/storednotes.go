@@ -104,9 +104,13 @@ func clearText(text string) *commandv1.Text {
 }
 
 // open decrypts a paragraph and its names.
-func open(p session.Paragraph, group *initiative.State, decrypt func(decider.Words) string) (t Text) {
-	names, text := openNames(p, group, decrypt), decrypt(p.Text)
+func open(p session.Paragraph, group *initiative.State, decrypt func(decider.Words) string) Note {
+	text, positions := cutPositions(decrypt(p.Text))
+	sealed := parseParagraph(p, text, openNames(p, group, decrypt))
+	return Note{Paragraph: p, Sealed: sealed, Stored: sealed.WithPositions(positions)}
+}
 
+func parseParagraph(p session.Paragraph, text string, names []Run) (t Text) {
 	var marks []storedMark
 	if words, encoded, hasMarks := strings.Cut(text, marksSeparator); hasMarks && p.Layout != nil {
 		text = words

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/sealedtext"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/documents"
@@ -39,7 +40,7 @@ type workspaceScan struct {
 }
 
 type recordedText struct {
-	Text
+	sealedtext.Text
 	seq    uint64
 	commit *eventv1.Commit
 }
@@ -66,7 +67,7 @@ func (s *workspaceScan) addCommit(ctx context.Context, seq uint64, encoded []byt
 		return err
 	}
 
-	for _, text := range Texts(commit) {
+	for _, text := range sealedtext.In(commit) {
 		s.batch = append(s.batch, recordedText{text, seq, commit})
 	}
 	if len(s.batch) < textsPerBatch {
@@ -188,7 +189,7 @@ func (s *workspaceScan) finish(ctx context.Context) (err error) {
 
 // fileName returns the name of the file whose key the text holds, or "".
 func (t recordedText) fileName() string {
-	if document, ok := t.parent.Interface().(*eventv1.DocumentAdded); ok && t.Sealed == document.Key {
+	if document, ok := t.Parent.Interface().(*eventv1.DocumentAdded); ok && t.Sealed == document.Key {
 		return document.File
 	}
 	return ""
@@ -199,12 +200,12 @@ func (t recordedText) fileName() string {
 func (t recordedText) owner() string {
 	isThisText := func(keyID []byte) bool { return bytes.Equal(keyID, t.Sealed.KeyId) }
 	for _, name := range []protoreflect.Name{"by", "participant"} {
-		field := t.parent.Descriptor().Fields().ByName(name)
+		field := t.Parent.Descriptor().Fields().ByName(name)
 		if field == nil || field.Kind() != protoreflect.StringKind || field.IsList() {
 			continue
 		}
 
-		participant := t.parent.Get(field).String()
+		participant := t.Parent.Get(field).String()
 		if slices.ContainsFunc(aggregate.TextKeyIDs(participant, []*eventv1.Commit{t.commit}), isThisText) {
 			return participant
 		}

@@ -7,10 +7,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/sealedtext"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/inventory"
 )
 
 const (
@@ -135,7 +135,7 @@ func firstKeyIDs(commits [][]byte) [][]byte {
 }
 
 func keyIDs(commit *eventv1.Commit) (ids [][]byte) {
-	for _, text := range inventory.Texts(commit) {
+	for _, text := range sealedtext.In(commit) {
 		ids = append(ids, text.Sealed.KeyId)
 	}
 	return ids

@@ -157,6 +157,12 @@ func (t encryptionHandler) open(ctx context.Context, req *peoplev1.OpenRequest) 
 		resp.Words[i] = cut.join(nameByKey)
 	}
 
+	for i, opened := range resp.Words {
+		if opened.Text != "" {
+			opened.FoundNames = t.store.foundNames(req.Workspace, req.Words[i].Sealed.KeyId)
+		}
+	}
+
 	return resp, nil
 }
 
@@ -211,11 +217,11 @@ func (s *Store) openText(stored storedKey, workspace string, text *peoplev1.Seal
 func (t encryptionHandler) destroy(
 	ctx context.Context, req *peoplev1.DestroyRequest,
 ) (*peoplev1.DestroyResponse, error) {
-	if err := checkCount(max(len(req.Keys), len(req.ReplacedKeys), len(req.Withdrawals))); err != nil {
+	if err := checkCount(max(len(req.Keys), len(req.ReplacedKeys), len(req.Withdrawals), len(req.FoundNames))); err != nil {
 		return nil, err
 	}
 
-	var entries []erased.Entry
+	entries := positionEntries(req.FoundNames)
 	for _, w := range req.Withdrawals {
 		entries = append(entries, erased.Entry{
 			Kind: erased.Kind(w.Kind), IDs: w.Ids, Undone: w.Undone, Sequence: w.Sequence, At: w.RecordedAt,

@@ -29,8 +29,8 @@ func listUncutNotes(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOf
 		resp.Commands = nil
 		for _, meeting := range meetings {
 			for _, p := range markedtext.OpenNotes(group.Initiative, meeting.Session, decrypt) {
-				stored, cut := p.Stored, p.Names.Mark(p.Stored)
-				if countNames(cut, req.Participant) == countNames(stored, req.Participant) {
+				cut := p.Names.Mark(p.Stored)
+				if countNames(cut, req.Participant) == countNames(p.Sealed, req.Participant) {
 					continue
 				}
 

@@ -46,6 +46,11 @@ func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRe
 		return nil, err
 	}
 
+	// After this response the clerk may have all of the person's keys destroyed, and the search needs that of her name.
+	if _, err := ws.AwaitNameSearch(ctx); err != nil {
+		return nil, err
+	}
+
 	resp := &apiv1.WordsOfResponse{Forgotten: group.Initiative.IsErased(req.Participant)}
 
 	if req.OnlyKnown {

@@ -32,6 +32,9 @@ func (b *batch) writeDestroyed(ctx context.Context, agg *aggregate.Aggregate, re
 		if err := b.writeErased(tx, toErase); err != nil {
 			return err
 		}
+		if err := b.writeFormerName(tx, agg, recorded.Seq, event); err != nil {
+			return err
+		}
 	}
 
 	return nil

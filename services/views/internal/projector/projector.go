@@ -42,6 +42,8 @@ type Projector struct {
 	IsUrgent map[string]bool
 	// ToDestroy has the keys of the texts that the last batch corrected or erased, and what else it withdrew.
 	ToDestroy *peoplev1.DestroyRequest
+	// FormerNames are the members' names among those texts.
+	FormerNames []FormerName
 
 	aggregateCache *lru.Cache[int64, tables.ReplayedAggregate] // the current states of aggregates, by row id
 	rowIDs         *lru.Cache[aggregate.Key, int64]
@@ -109,7 +111,7 @@ type batch struct {
 
 func (p *Projector) apply(callerCtx context.Context, tx *sql.Tx, workspace string, commits []eventlog.Recorded) error {
 	p.ChangedInitiatives, p.IsUrgent, p.ToDestroy = nil, map[string]bool{}, &peoplev1.DestroyRequest{}
-	p.pendingCommitColumns = p.pendingCommitColumns[:0]
+	p.FormerNames, p.pendingCommitColumns = nil, p.pendingCommitColumns[:0]
 	b := &batch{
 		Projector: p, tx: tx, workspace: workspace, created: map[int64]bool{}, outdatedDecisions: map[int64]bool{},
 		linkChanges: map[int64]linkChange{}, newEventSpans: map[summaryKey]timeSpan{},

@@ -126,7 +126,26 @@ func (d *Decrypter) admitQueued() {
 func (d *Decrypter) Fetch(ctx context.Context) error {
 	d.reader, d.facts = audience.From(ctx), d.ws.textFacts()
 	d.admitQueued()
+	if len(d.decrypted) == len(d.encrypted) {
+		return nil
+	}
 
+	// If a member's name changes meanwhile, a text may have been opened without its position, and searched without it.
+	for unfetched := *d; ; *d = unfetched {
+		before, err := d.ws.AwaitNameSearch(ctx)
+		if err != nil {
+			return err
+		}
+		if err := d.fetchAdmitted(ctx); err != nil {
+			return err
+		}
+		if after, err := d.ws.AwaitNameSearch(ctx); err != nil || after == before {
+			return err
+		}
+	}
+}
+
+func (d *Decrypter) fetchAdmitted(ctx context.Context) error {
 	for len(d.decrypted) < len(d.encrypted) {
 		pending := d.encrypted[len(d.decrypted):]
 		pending = pending[:countFitting(pending)]
@@ -140,30 +159,30 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 			return err
 		}
 
-		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: standing}
-		resp, err := bus.Call(ctx, d.ws.Reader.Store.Conn, peoplecall.Open, req)
+		opened, err := d.ws.open(ctx, standing)
 		if err != nil {
 			return err
 		}
-		if len(resp.Words) != len(req.Words) {
-			return decider.Refuse("people/answer-incomplete")
-		}
 
 		erased := &d.ws.Current().database.erased
-		for i, words := range resp.Words {
+		for i, words := range opened {
 			if isWithdrawn[i] {
-				d.decrypted = append(d.decrypted, audience.InPlaceOfWithdrawn(req.Words[i].Field))
+				d.decrypted = append(d.decrypted, audience.InPlaceOfWithdrawn(standing[i].Field))
 				continue
 			}
-			if erased.covers(req.Words[i], words) {
+			if erased.covers(standing[i], words) {
 				d.decrypted = append(d.decrypted, gaptext.Erased)
 				continue
 			}
-			if words.Text == "" && !words.Gone && isProse(req.Words[i].Field) {
+			if words.Text == "" && !words.Gone && isProse(standing[i].Field) {
 				words.Text = gaptext.Lost
 			}
 
-			text, err := d.show(ctx, req.Words[i], words, origins)
+			inNotes, err := d.markFoundNames(ctx, words)
+			if err != nil {
+				return err
+			}
+			text, err := d.show(ctx, standing[i], words, origins)
 			if err != nil {
 				return err
 			}
@@ -171,11 +190,29 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 			if d.reader.IsOwnData() || d.keepsMarks && d.reader.IsInside(audience.Group{Workspace: d.ws.ID}) {
 				d.marked[len(d.decrypted)] = markedtext.FromOffsets(words)
 			}
-			d.decrypted = append(d.decrypted, d.truncate(typed.Text(text)))
+			d.decrypted = append(d.decrypted, markedtext.ParagraphWithPositions(d.truncate(typed.Text(text)), inNotes))
 		}
 	}
 
 	return nil
+}
+
+// open returns texts as the people service decrypts them. Its only other caller is the search for former names,
+// which passes on no text.
+func (w *Workspace) open(ctx context.Context, texts []*peoplev1.SealedWords) (opened []*peoplev1.OpenedWords, err error) {
+	for len(opened) < len(texts) {
+		pending := texts[len(opened):]
+		req := &peoplev1.OpenRequest{Workspace: w.ID, Words: pending[:countFitting(pending)]}
+		resp, err := bus.Call(ctx, w.Reader.Store.Conn, peoplecall.Open, req)
+		if err != nil {
+			return nil, err
+		}
+		if len(resp.Words) != len(req.Words) {
+			return nil, decider.Refuse("people/answer-incomplete")
+		}
+		opened = append(opened, resp.Words...)
+	}
+	return opened, nil
 }
 
 // isProse reports whether a note can stand in for the texts of a field. It cannot for a name, a code or an address,

@@ -40,16 +40,23 @@ func (p *pendingKeys) add(req *peoplev1.DestroyRequest) {
 
 func changesList(req *peoplev1.DestroyRequest) bool { return len(req.Keys)+len(req.Withdrawals) > 0 }
 
-func (s *Store) destroyKeysWithTimeout(ctx context.Context, workspaceID string, pending *pendingKeys) {
+func (s *Store) destroyKeysWithTimeout(ctx context.Context, workspaceID string, d *database) {
 	ctx, cancel := context.WithTimeout(ctx, destroyTimeout)
 	defer cancel()
-	s.destroyKeys(ctx, workspaceID, pending)
+	s.destroyKeys(ctx, workspaceID, d)
 }
 
 // If a request fails, the remaining keys stay pending for a later retry.
-func (s *Store) destroyKeys(ctx context.Context, workspaceID string, pending *pendingKeys) {
+func (s *Store) destroyKeys(ctx context.Context, workspaceID string, d *database) {
+	pending := &d.keysToDestroy
 	pending.mu.Lock()
 	defer pending.mu.Unlock()
+
+	// A name keeps its key until the texts have been searched for it.
+	erased, replaced := setAside(&pending.erased, d.formerNames.needsKey), setAside(&pending.replaced, d.formerNames.needsKey)
+	defer func() {
+		pending.erased, pending.replaced = append(pending.erased, erased...), append(pending.replaced, replaced...)
+	}()
 
 	for len(pending.erased)+len(pending.replaced)+len(pending.withdrawals) > 0 {
 		req := &peoplev1.DestroyRequest{
@@ -68,6 +75,20 @@ func (s *Store) destroyKeys(ctx context.Context, workspaceID string, pending *pe
 		pending.replaced = slices.Clone(pending.replaced[len(req.ReplacedKeys):])
 		pending.withdrawals = slices.Clone(pending.withdrawals[len(req.Withdrawals):])
 	}
+}
+
+func setAside(ids *[][]byte, matches func(id []byte) bool) (aside [][]byte) {
+	var rest [][]byte
+	for _, id := range *ids {
+		if matches(id) {
+			aside = append(aside, id)
+		} else {
+			rest = append(rest, id)
+		}
+	}
+
+	*ids = rest
+	return aside
 }
 
 func firstBatch[T any](all []T) []T { return all[:min(len(all), maxKeysPerRequest)] }

@@ -7,6 +7,8 @@ import (
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/initiative"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
 // MarkedNames returns the names within the texts that were decrypted for the program, as they were typed. The ID is
@@ -28,6 +30,39 @@ func (d *Decrypter) noteMarkedNames(names []markedtext.Run) {
 			}
 		}
 	}
+}
+
+// markFoundNames gives a text a mark at each of its positions. Those of a paragraph are returned instead, because only
+// markedtext.OpenNotes has the rest of its marks.
+func (d *Decrypter) markFoundNames(
+	ctx context.Context, opened *peoplev1.OpenedWords,
+) (inNotes []*peoplev1.NamePosition, err error) {
+	positions := opened.FoundNames
+	if len(positions) == 0 {
+		return nil, nil
+	}
+
+	groupID := positions[0].Initiative
+	group, err := d.ws.Current().Loader(bus.WithAllSides(ctx))(aggregate.Key{Kind: aggregate.Initiative, ID: groupID})
+	if err != nil {
+		return nil, err
+	}
+
+	// The record knows of an erasure a moment before the people service does. After a restore it may lack the member.
+	isStranger := func(id string) bool {
+		return !slices.ContainsFunc(group.Initiative.Members, func(m initiative.Member) bool { return m.Participant == id })
+	}
+	for _, position := range positions {
+		position.Erased = position.Erased || slices.ContainsFunc(position.Participants, group.Initiative.IsErased)
+		position.Participants = slices.DeleteFunc(position.Participants, isStranger)
+	}
+	if positions[0].InNotes {
+		return positions, nil
+	}
+
+	marked := markedtext.FromOffsets(opened).WithPositions(positions)
+	opened.Text, opened.Names = marked.Typed(), marked.Offsets(groupID)
+	return nil, nil
 }
 
 func (d *Decrypter) showInside(ctx context.Context, text markedtext.Text, groupID string) (string, error) {

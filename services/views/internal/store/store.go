@@ -111,6 +111,7 @@ type database struct {
 	projector       *projector.Projector
 	keysToDestroy   pendingKeys // encryption keys of withdrawn texts that are not destroyed yet
 	erased          erasedKeys
+	formerNames     formerNames
 	results         resultCache
 	rosters         *lru.Cache[string, *Roster] // by initiative
 	locationCache   resultCache                 // each aggregate's row id and last sequence, by its kind and id
@@ -166,7 +167,8 @@ func (s *Store) Activate(ctx context.Context) {
 
 	// Destroy the encryption keys of all withdrawn texts again, in case an older key store was restored.
 	for id, d := range s.allDatabases() {
-		s.destroyKeysWithTimeout(ctx, id, &d.keysToDestroy)
+		s.destroyKeysWithTimeout(ctx, id, d)
+		s.startNameSearch(ctx, id, d)
 	}
 }
 
@@ -199,6 +201,7 @@ func (s *Store) Close() error {
 	var errs error
 	for _, d := range s.databases {
 		d.runner.Stop()
+		d.formerNames.turn <- struct{}{} // waits for a search, which the cancellation ends
 		errs = errors.Join(errs, d.db.Close())
 	}
 	clear(s.databases)
@@ -243,7 +246,8 @@ func (s *Store) maintain() {
 		}
 		if s.serving.Load() {
 			for id, d := range s.allDatabases() {
-				s.destroyKeys(ctx, id, &d.keysToDestroy)
+				s.destroyKeys(ctx, id, d)
+				s.startNameSearch(ctx, id, d)
 			}
 		}
 		cancel()
@@ -381,6 +385,13 @@ func (s *Store) startProjection(workspaceID string) (*database, error) {
 	d := &database{db: db, projector: projector.New(), aggregates: tables.NewCache[int64, sizedAggregate](maxAggregates)}
 	d.rosters = tables.NewCache[string, *Roster](maxRosters)
 
+	names, err := projector.FormerNamesAfter(s.ctx, db.Read(), 0)
+	if err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
+	d.formerNames.turn = make(chan struct{}, 1)
+	d.formerNames.add(names)
+
 	// Queue the encryption keys of all withdrawn texts for destruction again, in case an older key store was restored.
 	destroyed, err := projector.AllToDestroy(s.ctx, db.Read())
 	if err != nil {
@@ -449,9 +460,10 @@ func (s *Store) projectionView(d *database) projection.View {
 		}
 
 		// An erasure is listed before a query can see it. A correction must not keep queries waiting.
+		d.formerNames.add(d.projector.FormerNames)
 		d.keysToDestroy.add(d.projector.ToDestroy)
 		if changesList(d.projector.ToDestroy) && s.serving.Load() {
-			s.destroyKeysWithTimeout(s.ctx, id, &d.keysToDestroy)
+			s.destroyKeysWithTimeout(s.ctx, id, d)
 		}
 		return nil
 	}
@@ -465,7 +477,10 @@ func (s *Store) projectionView(d *database) projection.View {
 			}
 		}
 		if len(destroyed.ReplacedKeys) > 0 && s.serving.Load() {
-			s.destroyKeysWithTimeout(s.ctx, id, &d.keysToDestroy)
+			s.destroyKeysWithTimeout(s.ctx, id, d)
+		}
+		if len(d.projector.FormerNames) > 0 && s.serving.Load() {
+			s.startNameSearch(s.ctx, id, d)
 		}
 		s.announce(id, d.projector, seq)
 	}

@@ -205,6 +205,15 @@ CREATE TABLE IF NOT EXISTS destroyed (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS destroyed_by_correction ON destroyed (correction) WHERE correction IS NOT NULL;
 
+-- The names that members had until they took another or were erased. Their keys are also in the table destroyed.
+CREATE TABLE IF NOT EXISTS former_name (
+  seq         INTEGER NOT NULL,         -- of the commit that ended it
+  initiative  TEXT NOT NULL,
+  participant TEXT NOT NULL,
+  name        BLOB NOT NULL,            -- SealedWords
+  PRIMARY KEY (seq, participant)
+) STRICT, WITHOUT ROWID;
+
 -- The further keys of a correction that wrote several texts.
 CREATE TABLE IF NOT EXISTS successor (
   key_id     BLOB PRIMARY KEY,

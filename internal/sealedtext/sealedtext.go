@@ -1,4 +1,5 @@
-package inventory
+// Package sealedtext finds the encrypted fields of a commit.
+package sealedtext
 
 import (
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -11,12 +12,12 @@ type Text struct {
 	Sealed *eventv1.Sealed
 	// Field is the name to which the ciphertext is bound.
 	Field string
-
-	parent protoreflect.Message
+	// Parent is the message that has the field.
+	Parent protoreflect.Message
 }
 
-// Texts returns the encrypted fields of a commit. It finds them by their type, so a new event needs no code here.
-func Texts(commit *eventv1.Commit) []Text { return appendTexts(nil, commit.ProtoReflect()) }
+// In returns the encrypted fields of a commit. It finds them by their type, so a new event needs no code here.
+func In(commit *eventv1.Commit) []Text { return appendTexts(nil, commit.ProtoReflect()) }
 
 func appendTexts(texts []Text, parent protoreflect.Message) []Text {
 	parent.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
@@ -25,7 +26,7 @@ func appendTexts(texts []Text, parent protoreflect.Message) []Text {
 			if !isText {
 				texts = appendTexts(texts, child)
 			} else if len(sealed.KeyId) > 0 {
-				texts = append(texts, Text{Sealed: sealed, Field: string(field.Name()), parent: parent})
+				texts = append(texts, Text{Sealed: sealed, Field: string(field.Name()), Parent: parent})
 			}
 		}
 
