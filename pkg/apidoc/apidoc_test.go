@@ -16,15 +16,15 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/descriptorpb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/apidoc"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	_ "tavolo/proto/tavolo/ballots/v1" // registers the package for the comparison
 	_ "tavolo/proto/tavolo/people/v1"
 )
 
 var aliases = []apidoc.Alias{
-	{Method: methodName(apiv1connect.RoleServiceWhyProcedure), Path: "/v1/workspaces/{workspace}/decisions/{decision}/why/{who}"},
-	{Method: methodName(apiv1connect.MinutesServiceExportMinutesProcedure), Path: "/v1/workspaces/{workspace}/sessions/{session}/minutes", File: true},
+	{Method: methodName(apipath.RoleServiceWhy), Path: "/v1/workspaces/{workspace}/decisions/{decision}/why/{who}"},
+	{Method: methodName(apipath.MinutesServiceExportMinutes), Path: "/v1/workspaces/{workspace}/sessions/{session}/minutes", File: true},
 }
 
 func methodName(procedure string) string { return strings.ReplaceAll(procedure[1:], "/", ".") }

@@ -164,12 +164,13 @@ var libraryUsers = []struct {
 	{"github.com/minio/highwayhash", []string{"tavolo/pkg/natsfiles"}, "the checksum that the server keeps of a stream"},
 	{"golang.org/x/mod/sumdb", []string{"tavolo/pkg/history"}, "trees and signatures that others can check"},
 	{"github.com/google/renameio", []string{"tavolo/internal/atomicfile"}, "one way to write a file atomically"},
+	{"tavolo/proto/tavolo/api/v1/apiv1connect", nil, "it takes half a minute to compile; package apipath has the paths"},
 	{"rsc.io/qr", []string{"tavolo/services/gateway/rpc"}, "links as pictures"},
 	{
 		"connectrpc.com/connect",
 		[]string{
 			"tavolo/services/gateway/reply", "tavolo/services/gateway/rpc", "tavolo/services/tavolo/terminal",
-			"tavolo/proto/tavolo/api/v1/apiv1connect", "tavolo/services/tavolo/bench",
+			"tavolo/proto/tavolo/api/v1/apiv1connect", "tavolo/services/tavolo/apiclient", "tavolo/services/tavolo/bench",
 		},
 		"the gateway serves the API, the command line calls it, and the bench measures Connect alone",
 	},

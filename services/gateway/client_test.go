@@ -10,9 +10,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -26,7 +26,7 @@ func TestClientIsServedWithoutThePeopleService(t *testing.T) {
 	giulia := server.SignIn("giulia", Member(Facilitate, "g"))
 	server.StopPeople()
 
-	server.Post(api.SessionServiceOpenSessionProcedure, `{"workspace":"dsm","session":"orari:s"}`, giulia...).
+	server.Post(apipath.SessionServiceOpenSession, `{"workspace":"dsm","session":"orari:s"}`, giulia...).
 		WantRefusal(http.StatusServiceUnavailable, "bus/unavailable")
 	for _, path := range []string{"/", "/enter", "/livez", "/docs", "/openapi.json"} {
 		server.Get(path, giulia...).WantOK()
@@ -54,7 +54,7 @@ func TestSessionPage_EmbedsTheAPIResponses(t *testing.T) {
 		},
 	})
 
-	const me, session = api.AccountServiceGetMeProcedure, api.SessionServiceGetSessionProcedure
+	const me, session = apipath.AccountServiceGetMe, apipath.SessionServiceGetSession
 	requests := map[string]string{me: `{}`, session: `{"workspace":"dsm","session":"orari:s"}`}
 	for _, test := range []struct{ browser, procedures []string }{
 		{server.SignIn("anna", Member(TakePart, "a")), []string{me, session}},

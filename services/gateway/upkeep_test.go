@@ -7,12 +7,12 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/upkeep"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -42,7 +42,7 @@ func TestStaleViewsAreReportedToReaders(t *testing.T) {
 
 	const session, currentUntil = "/v1/workspaces/dsm/sessions/orari:s", "Tavolo-Current-Until"
 	server.Get(session).WantHeader(currentUntil, "2026-05-04T10:00:00Z")
-	server.Post(api.SessionServiceGetSessionProcedure, `{"workspace":"dsm","session":"orari:s"}`).
+	server.Post(apipath.SessionServiceGetSession, `{"workspace":"dsm","session":"orari:s"}`).
 		WantHeader(currentUntil, "2026-05-04T10:00:00Z")
 	server.Get("/readyz").WantRefusal(http.StatusServiceUnavailable, "gateway/views-behind").WantBodyWithout("dsm")
 

@@ -3,7 +3,7 @@ package main
 import (
 	"context"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/terminal"
@@ -55,7 +55,7 @@ func (c *explainRestoreCmd) Run(ctx context.Context, t *terminal.Terminal) error
 	explanation := restoreExplanations[c.Because]
 	command := &commandv1.ExplainRestore{Workspace: c.Workspace, Entry: c.Entry, Explanation: explanation}
 	receipt := &commandv1.Receipt{}
-	if err := c.server().Call(ctx, apiv1connect.WorkspaceServiceExplainRestoreProcedure, command, receipt); err != nil {
+	if err := c.server().Call(ctx, apipath.WorkspaceServiceExplainRestore, command, receipt); err != nil {
 		return err
 	}
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/importer"
@@ -41,7 +41,7 @@ func (c *retentionCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 			Workspace: c.Workspace, Data: kind, Months: c.Months, Basis: importer.ClearText(c.Basis),
 		}
 		receipt := &commandv1.Receipt{}
-		err := c.server().Call(ctx, apiv1connect.WorkspaceServiceStateRetentionProcedure, setPeriod, receipt)
+		err := c.server().Call(ctx, apipath.WorkspaceServiceStateRetention, setPeriod, receipt)
 		if err != nil {
 			return err
 		}
@@ -51,7 +51,7 @@ func (c *retentionCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	retention := &apiv1.RetentionView{}
-	err := c.server().Call(ctx, apiv1connect.WorkspaceServiceGetRetentionProcedure, request, retention)
+	err := c.server().Call(ctx, apipath.WorkspaceServiceGetRetention, request, retention)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func (c *forgetCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		Workspace: c.Workspace, Initiative: c.Initiative, Participant: pseudonym, Reason: c.Reason, AtOnce: c.AtOnce,
 	}
 	erasure := &apiv1.ForgetPersonResponse{}
-	if err := c.server().Call(ctx, apiv1connect.AccountServiceForgetPersonProcedure, request, erasure); err != nil {
+	if err := c.server().Call(ctx, apipath.AccountServiceForgetPerson, request, erasure); err != nil {
 		return err
 	}
 
@@ -138,7 +138,7 @@ func (c *forgetCmd) awaitErasure(ctx context.Context, pseudonym string) error {
 func (c *forgetCmd) findParticipant(ctx context.Context, id string) (pseudonym string, isErased bool, err error) {
 	request := &apiv1.GetInitiativeRequest{Workspace: c.Workspace, Initiative: c.Initiative}
 	initiative := &apiv1.InitiativeView{}
-	if err := c.server().Call(ctx, apiv1connect.InitiativeServiceGetInitiativeProcedure, request, initiative); err != nil {
+	if err := c.server().Call(ctx, apipath.InitiativeServiceGetInitiative, request, initiative); err != nil {
 		return "", false, err
 	}
 

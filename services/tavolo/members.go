@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"tavolo/internal/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/terminal"
 )
@@ -75,7 +75,7 @@ func listMembers(
 ) (*apiv1.ListGrantsResponse, error) {
 	request := &apiv1.ListGrantsRequest{Workspace: workspace, Initiative: initiative}
 	list := &apiv1.ListGrantsResponse{}
-	err := server.Call(ctx, apiv1connect.AccountServiceListGrantsProcedure, request, list)
+	err := server.Call(ctx, apipath.AccountServiceListGrants, request, list)
 	return list, err
 }
 
@@ -97,7 +97,7 @@ func printMembers(w io.Writer, members []*apiv1.GrantLine) error {
 
 func (c *userCmd) removePasskeys(ctx context.Context, t *terminal.Terminal, member *apiv1.GrantLine) error {
 	request := &apiv1.RemovePasskeyRequest{Account: member.Account}
-	err := c.server().Call(ctx, apiv1connect.AccountServiceRemovePasskeyProcedure, request, &apiv1.ListPasskeysResponse{})
+	err := c.server().Call(ctx, apipath.AccountServiceRemovePasskey, request, &apiv1.ListPasskeysResponse{})
 	if err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (c *userCmd) removePasskeys(ctx context.Context, t *terminal.Terminal, memb
 func (c *userCmd) listOrSignOutDevices(ctx context.Context, t *terminal.Terminal, member *apiv1.GrantLine) error {
 	list := &apiv1.ListDevicesResponse{}
 	request := &apiv1.ListDevicesRequest{Account: member.Account}
-	if err := c.server().Call(ctx, apiv1connect.AccountServiceListDevicesProcedure, request, list); err != nil {
+	if err := c.server().Call(ctx, apipath.AccountServiceListDevices, request, list); err != nil {
 		return err
 	}
 
@@ -131,7 +131,7 @@ func (c *userCmd) listOrSignOutDevices(ctx context.Context, t *terminal.Terminal
 		}
 
 		request := &apiv1.SignOutRequest{Account: member.Account, Device: device.Id}
-		if err := c.server().Call(ctx, apiv1connect.AccountServiceSignOutProcedure, request, &apiv1.MeView{}); err != nil {
+		if err := c.server().Call(ctx, apipath.AccountServiceSignOut, request, &apiv1.MeView{}); err != nil {
 			return err
 		}
 		signedOutCount++
@@ -171,7 +171,7 @@ func (c *inviteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		Workspace: c.Workspace, Initiative: c.Initiative, Grant: grantsByName[c.May], Uses: c.Uses, Hours: c.Hours,
 	}
 	invitation := &apiv1.InvitationMade{}
-	if err := c.server().Call(ctx, apiv1connect.AccountServiceInviteProcedure, request, invitation); err != nil {
+	if err := c.server().Call(ctx, apipath.AccountServiceInvite, request, invitation); err != nil {
 		return err
 	}
 
@@ -216,7 +216,7 @@ func (c *recoverAccountCmd) Run(ctx context.Context, t *terminal.Terminal) error
 		Workspace: c.Workspace, Initiative: c.Initiative, ReturnId: recoveryRequests[0].ReturnId,
 		Participant: participants[0].Participant,
 	}
-	err = c.server().Call(ctx, apiv1connect.AccountServiceConfirmReturnProcedure, request, &apiv1.ConfirmReturnResponse{})
+	err = c.server().Call(ctx, apipath.AccountServiceConfirmReturn, request, &apiv1.ConfirmReturnResponse{})
 	if err != nil {
 		return err
 	}

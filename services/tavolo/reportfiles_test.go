@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/figurefiles"
 	"tavolo/pkg/history"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/node"
 	"tavolo/tests/systemtest"
 )
@@ -91,21 +91,21 @@ func BenchmarkPagesOf61Files(b *testing.B) {
 		return request{http.MethodPost, procedure, `{"period":{"otherMachines":true}` + more + `}`}
 	}
 	roles := func(level string) request {
-		return query(apiv1connect.EvidenceServiceListRoleLedgerProcedure, `,"level":"LEDGER_LEVEL_`+level+`"`)
+		return query(apipath.EvidenceServiceListRoleLedger, `,"level":"LEDGER_LEVEL_`+level+`"`)
 	}
-	list := request{http.MethodPost, apiv1connect.WorkspaceServiceListWorkspacesProcedure, `{"otherMachines":true}`}
+	list := request{http.MethodPost, apipath.WorkspaceServiceListWorkspaces, `{"otherMachines":true}`}
 
 	for name, requests := range map[string][]request{
 		"floor: the list": {list},
 		"roles": {
 			list, roles("NATION"), roles("WORKSPACE"), roles("REGION"), roles("MACRO_AREA"), roles("NATION"),
-			query(apiv1connect.HeadlineServiceListHeadlinesProcedure, ""),
+			query(apipath.HeadlineServiceListHeadlines, ""),
 		},
 		"strength": {
-			list, query(apiv1connect.EvidenceServiceGetFiguresProcedure, ""),
-			query(apiv1connect.EvidenceServiceListTrendsProcedure, `,"step":"TREND_STEP_QUARTER","level":"LEDGER_LEVEL_NATION"`),
+			list, query(apipath.EvidenceServiceGetFigures, ""),
+			query(apipath.EvidenceServiceListTrends, `,"step":"TREND_STEP_QUARTER","level":"LEDGER_LEVEL_NATION"`),
 		},
-		"table3": {list, query(apiv1connect.EvidenceServiceGetTable3Procedure, "")},
+		"table3": {list, query(apipath.EvidenceServiceGetTable3, "")},
 		"report": {{http.MethodGet, "/report", ""}},
 	} {
 		load := func(b *testing.B) {

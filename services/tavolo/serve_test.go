@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
@@ -69,7 +69,7 @@ func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		r, err := http.Post(base+apiv1connect.AccountServiceEnterProcedure, "application/json", bytes.NewReader(body))
+		r, err := http.Post(base+apipath.AccountServiceEnter, "application/json", bytes.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/terminal"
 )
 
@@ -32,12 +32,12 @@ func (c *tokenCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	switch {
 	case c.Withdraw != "":
 		request := &apiv1.WithdrawTokenRequest{Workspace: c.Workspace, Token: c.Withdraw}
-		err = c.server().Call(ctx, apiv1connect.AccountServiceWithdrawTokenProcedure, request, list)
+		err = c.server().Call(ctx, apipath.AccountServiceWithdrawToken, request, list)
 	case c.Name != "":
 		return c.create(ctx, t)
 	default:
 		request := &apiv1.ListTokensRequest{Workspace: c.Workspace}
-		err = c.server().Call(ctx, apiv1connect.AccountServiceListTokensProcedure, request, list)
+		err = c.server().Call(ctx, apipath.AccountServiceListTokens, request, list)
 	}
 	if err != nil {
 		return err
@@ -66,7 +66,7 @@ func (c *tokenCmd) create(ctx context.Context, t *terminal.Terminal) error {
 		Workspace: c.Workspace, Initiative: c.Group, Name: c.Name, ExpiresAt: timestamppb.New(expiry), Right: permission,
 	}
 	response := &apiv1.CreateTokenResponse{}
-	if err := c.server().Call(ctx, apiv1connect.AccountServiceCreateTokenProcedure, request, response); err != nil {
+	if err := c.server().Call(ctx, apipath.AccountServiceCreateToken, request, response); err != nil {
 		return err
 	}
 

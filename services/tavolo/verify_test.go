@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/datadir"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/terminal"
 	. "tavolo/tests/systemtest"
 )
@@ -48,12 +48,12 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 		savedFiles = append(savedFiles, download(name, "/v1/workspaces/dsm-esempio/export/"+name))
 	}
 
-	body := server.MustPost(apiv1connect.FeedServiceCreateSubscriptionProcedure, `{"label":"Associazione","scope":{}}`)
+	body := server.MustPost(apipath.FeedServiceCreateSubscription, `{"label":"Associazione","scope":{}}`)
 	var subscription struct{ Token string }
 	if err := json.Unmarshal([]byte(body), &subscription); err != nil || subscription.Token == "" {
 		t.Fatalf("subscription = %s, %v; want a token", body, err)
 	}
-	server.MustPost(apiv1connect.InitiativeServiceSetPublicationProcedure,
+	server.MustPost(apipath.InitiativeServiceSetPublication,
 		`{"workspace":"dsm-esempio","initiative":"csm-orari","public":true}`)
 
 	for _, name := range []string{"atom", "json"} {

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/datadir"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	. "tavolo/tests/systemtest"
 )
 
@@ -52,7 +52,7 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 
 	propose := func(id string) (int, string) {
 		return server.OperatorRequest(
-			apiv1connect.ItemServiceProposeItemProcedure,
+			apipath.ItemServiceProposeItem,
 			fmt.Sprintf(`{"workspace":"dsm-esempio","item":"csm-orari:%s","title":{"clear":"Il cortile"}}`, id),
 		)
 	}

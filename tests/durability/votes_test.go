@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/everycheck"
 	"tavolo/internal/testport"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/bench"
 	"tavolo/services/tavolo/node"
 	"tavolo/services/tavolo/terminal"
@@ -76,7 +76,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 					return nil
 				}
 
-				response, err := d.Call(apiv1connect.DecisionServiceCastBallotsProcedure, ids[i],
+				response, err := d.Call(apipath.DecisionServiceCastBallots, ids[i],
 					bench.BallotRequest(vote, d.Participant, i))
 				if err != nil {
 					return err

@@ -16,8 +16,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
@@ -47,17 +47,17 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	first := attempt.read(attempt.departments[0])
 	for source, text := range first {
 		// These meetings had no questionnaire and no visit, and nothing waits for an evaluator.
-		isHome := strings.HasPrefix(source, apiv1connect.WorkspaceServiceGetHomeProcedure+" ")
-		isVisits := strings.HasPrefix(source, apiv1connect.GroupServiceListOwnVisitsProcedure+" ")
-		if len(text) < 3 && !isHome && !isVisits && !strings.Contains(source, apiv1connect.QuestionnaireServiceName) {
+		isHome := strings.HasPrefix(source, apipath.WorkspaceServiceGetHome+" ")
+		isVisits := strings.HasPrefix(source, apipath.GroupServiceListOwnVisits+" ")
+		if len(text) < 3 && !isHome && !isVisits && !strings.Contains(source, "tavolo.api.v1.QuestionnaireService") {
 			t.Errorf("%s has only %q, want something to compare", source, text)
 		}
 	}
 
 	for source, want := range map[string]string{
-		apiv1connect.DecisionServiceGetDecisionProcedure + " 0": `"for": "5"`,
-		apiv1connect.RoleServiceWhyProcedure + " 0":             `"prevent"`,
-		"page of " + reconstructedSession + ":maggioranza":      "For 5, against 4", "roles.csv": "decisive",
+		apipath.DecisionServiceGetDecision + " 0":          `"for": "5"`,
+		apipath.RoleServiceWhy + " 0":                      `"prevent"`,
+		"page of " + reconstructedSession + ":maggioranza": "For 5, against 4", "roles.csv": "decisive",
 	} {
 		if !strings.Contains(first[source], want) {
 			t.Errorf("%s does not say %s, which reveals no ballot:\n%s", source, want, first[source])
@@ -151,7 +151,7 @@ func (rc *reconstruction) enter() {
 		}
 
 		Until(rc.T, "the meeting of "+department+" is known", func() bool {
-			rc.CallJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure,
+			rc.CallJSON(apipath.InitiativeServiceGetInitiative,
 				`{"workspace":"`+department+`","initiative":"gruppo"}`, &group)
 			return len(group.Decisions) == 6 && !slices.ContainsFunc(group.Decisions, func(d struct{ Phase string }) bool {
 				return d.Phase != "DECISION_PHASE_CLOSED"
@@ -288,7 +288,7 @@ func (rc *reconstruction) read(department string) map[string]string {
 		sources[path] = rc.page(fmt.Sprintf(path, department))
 	}
 
-	for _, d := range byProcedure[apiv1connect.DecisionServiceGetDecisionProcedure] {
+	for _, d := range byProcedure[apipath.DecisionServiceGetDecision] {
 		id := d.(*apiv1.GetDecisionRequest).Decision
 		sources["page of "+id] = rc.page("/w/" + department + "/d/" + id + "/page")
 		sources["live decision:"+id] = rc.live(department, "decision:"+id)
@@ -321,7 +321,7 @@ func (rc *reconstruction) callMethod(m protoreflect.MethodDescriptor, byProcedur
 
 	access, _ := proto.GetExtension(m.Options(), apiv1.E_Access).(*apiv1.Access)
 	name := "/" + string(m.Parent().FullName()) + "/" + string(m.Name())
-	if access.GetAnyone() && m.Parent().FullName() != apiv1connect.AccountServiceName {
+	if access.GetAnyone() && m.Parent().FullName() != "tavolo.api.v1.AccountService" {
 		rc.T.Errorf("%s needs no sign-in, and this test does not check what it reveals about ballots", name)
 	}
 

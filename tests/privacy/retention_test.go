@@ -12,9 +12,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/domain/workspace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
@@ -60,10 +60,10 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	observe := func() (retention retentionResponse, words, people int) {
 		t.Helper()
 
-		server.CallJSON(apiv1connect.WorkspaceServiceGetRetentionProcedure, fmt.Sprintf(`{"workspace":%q}`, ws), &retention)
+		server.CallJSON(apipath.WorkspaceServiceGetRetention, fmt.Sprintf(`{"workspace":%q}`, ws), &retention)
 		var list struct{ Contributions []struct{ Text string } }
 		server.CallJSON(
-			apiv1connect.ItemServiceListContributionsProcedure,
+			apipath.ItemServiceListContributions,
 			fmt.Sprintf(`{"workspace":%q,"item":%q,"session":%q}`, ws, server.Room.Item, server.Room.Session), &list,
 		)
 
@@ -76,7 +76,7 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 		var surveys struct {
 			Questionnaires []struct{ Questions []struct{ Texts []string } }
 		}
-		server.CallJSON(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure,
+		server.CallJSON(apipath.QuestionnaireServiceListQuestionnaires,
 			fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &surveys)
 
 		for _, q := range surveys.Questionnaires {
@@ -87,7 +87,7 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 			Participants []struct{ Forgotten bool }
 			Unlogged     []struct{ Text string }
 		}
-		server.CallJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure,
+		server.CallJSON(apipath.InitiativeServiceGetInitiative,
 			fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &group)
 
 		if len(group.Unlogged) == 0 || group.Unlogged[0].Text != "" {
@@ -120,7 +120,7 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	ExpectCommand(t, terminal.ExitRefused, "6", append(command, "words", "--months", "3")...)
 
 	for _, data := range []string{"WORDS", "PEOPLE"} {
-		server.CallJSON(apiv1connect.WorkspaceServiceStateRetentionProcedure,
+		server.CallJSON(apipath.WorkspaceServiceStateRetention,
 			fmt.Sprintf(`{"workspace":%q,"data":"PERSONAL_DATA_%s","months":6,"basis":{"clear":"Registro dei trattamenti, n. 7"}}`, ws, data), &struct{}{})
 	}
 
@@ -171,16 +171,16 @@ func TestNotesHaveTheirOwnRetentionPeriod(t *testing.T) {
 	}, bench.MeetingSize{People: 3, Items: 1, Contributions: 1})
 
 	room := server.Room
-	server.CallJSON(apiv1connect.SessionServiceTakeNotesProcedure,
+	server.CallJSON(apipath.SessionServiceTakeNotes,
 		fmt.Sprintf(`{"workspace":%q,"session":%q,"item":%q,"edits":[{"paragraph":"a","text":{"clear":"Piove."}}]}`,
 			room.Workspace, room.Session, room.Item), &struct{}{})
-	server.CallJSON(apiv1connect.WorkspaceServiceStateRetentionProcedure,
+	server.CallJSON(apipath.WorkspaceServiceStateRetention,
 		fmt.Sprintf(`{"workspace":%q,"data":"PERSONAL_DATA_NOTES","months":6,"basis":{"clear":"n. 8"}}`, room.Workspace),
 		&struct{}{})
 
 	hasNotes := func() bool {
 		var notes struct{ Paragraphs []any }
-		server.CallJSON(apiv1connect.SessionServiceGetNotesProcedure,
+		server.CallJSON(apipath.SessionServiceGetNotes,
 			fmt.Sprintf(`{"workspace":%q,"session":%q}`, room.Workspace, room.Session), &notes)
 		return strings.Contains(fmt.Sprint(notes), "Piove")
 	}
@@ -205,7 +205,7 @@ func TestNotesHaveTheirOwnRetentionPeriod(t *testing.T) {
 	until("the notes are deleted", func() bool { return !hasNotes() })
 
 	var said struct{ Contributions []struct{ Text string } }
-	server.CallJSON(apiv1connect.ItemServiceListContributionsProcedure,
+	server.CallJSON(apipath.ItemServiceListContributions,
 		fmt.Sprintf(`{"workspace":%q,"item":%q,"session":%q}`, room.Workspace, room.Item, room.Session), &said)
 	if len(said.Contributions) != 1 || said.Contributions[0].Text == "" {
 		t.Errorf("contributions = %+v, want one with its text", said.Contributions)

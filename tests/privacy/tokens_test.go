@@ -11,9 +11,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/examples"
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/natsfiles"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 	. "tavolo/tests/systemtest"
@@ -36,7 +36,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 		}
 
 		expiry := time.Now().AddDate(0, 1, 0).UTC().Format(time.RFC3339)
-		body := server.MustPost(apiv1connect.AccountServiceCreateTokenProcedure,
+		body := server.MustPost(apipath.AccountServiceCreateToken,
 			`{"workspace":"dsm-esempio",`+group+`"name":"Gestionale","right":"`+right.String()+`","expiresAt":"`+expiry+`"}`)
 
 		created := &struct {
@@ -84,14 +84,14 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 
 	figures, minutes := tokens[1], tokens[3]
 	if status, _, body := server.Request(
-		http.MethodPost, apiv1connect.EvidenceServiceGetTable3Procedure, figures.Secret, `{"workspace":"dsm-esempio"}`,
+		http.MethodPost, apipath.EvidenceServiceGetTable3, figures.Secret, `{"workspace":"dsm-esempio"}`,
 	); status != http.StatusOK {
 		t.Errorf("figures of the own department = %d, %s; want 200", status, body)
 	}
 
 	for _, body := range []string{`{}`, `{"workspace":"another"}`} {
 		if status, _, responseBody := server.Request(
-			http.MethodPost, apiv1connect.EvidenceServiceGetTable3Procedure, figures.Secret, body,
+			http.MethodPost, apipath.EvidenceServiceGetTable3, figures.Secret, body,
 		); status == http.StatusOK {
 			t.Errorf("figures of other departments, %s = %s; want a refusal", body, responseBody)
 		}
@@ -113,7 +113,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			t.Fatal(err)
 		}
 		status, _, responseBody := server.Request(
-			http.MethodPost, apiv1connect.MinutesServiceImportMinutesProcedure, minutes.Secret, string(body),
+			http.MethodPost, apipath.MinutesServiceImportMinutes, minutes.Secret, string(body),
 		)
 		return status, responseBody
 	}
@@ -136,7 +136,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	}
 
 	for _, token := range tokens {
-		server.MustPost(apiv1connect.AccountServiceWithdrawTokenProcedure,
+		server.MustPost(apipath.AccountServiceWithdrawToken,
 			`{"workspace":"dsm-esempio","token":"`+token.Token.Id+`"}`)
 	}
 

@@ -20,11 +20,11 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	"tavolo/internal/everycheck"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
@@ -215,7 +215,7 @@ func TestFeedReadersOfEachKindGetSameEntries(t *testing.T) {
 		startReader("json", poll("/v1/feeds/json?limit=500", readJSONFeed))
 		path := "/hook/" + strconv.Itoa(i)
 		var added struct{ Secret, PublicKey string }
-		server.CallJSON(apiv1connect.FeedServiceAddWebhookProcedure,
+		server.CallJSON(apipath.FeedServiceAddWebhook,
 			fmt.Sprintf(`{"subscription":%q,"url":%q}`, subscriber.Subscription.ID, receiver.URL+path), &added)
 		reader := &readerStore{}
 		kinds["webhook"] = append(kinds["webhook"], reader)
@@ -409,7 +409,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		}
 	}
 
-	server.CallJSON(apiv1connect.FeedServiceRevokeSubscriptionProcedure,
+	server.CallJSON(apipath.FeedServiceRevokeSubscription,
 		fmt.Sprintf(`{"subscription":%q}`, fullScope.Subscription.ID), &struct{}{})
 	select {
 	case e := <-ended:
@@ -427,7 +427,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	var list struct {
 		Subscriptions []struct{ ID, Label, Uses, RevokedAt string }
 	}
-	server.CallJSON(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &list)
+	server.CallJSON(apipath.FeedServiceListSubscriptions, `{}`, &list)
 
 	for _, s := range list.Subscriptions {
 		if s.ID == fullScope.Subscription.ID && (s.Uses == "0" || s.RevokedAt == "" || s.Label != "Associazione") {
@@ -441,14 +441,14 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 
 	fast := server.Subscribe(`{}`)
 	var added struct{ Webhook struct{ ID string } }
-	server.CallJSON(apiv1connect.FeedServiceAddWebhookProcedure,
+	server.CallJSON(apipath.FeedServiceAddWebhook,
 		fmt.Sprintf(`{"subscription":%q,"url":%q}`, fast.Subscription.ID, server.URL+"/nothing-is-here"), &added)
-	server.CallJSON(apiv1connect.FeedServiceEndWebhookProcedure, fmt.Sprintf(`{"webhook":%q}`, added.Webhook.ID),
+	server.CallJSON(apipath.FeedServiceEndWebhook, fmt.Sprintf(`{"webhook":%q}`, added.Webhook.ID),
 		&struct{}{})
 	var remaining struct {
 		Subscriptions []struct{ Webhooks []struct{ ID string } }
 	}
-	server.CallJSON(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &remaining)
+	server.CallJSON(apipath.FeedServiceListSubscriptions, `{}`, &remaining)
 
 	for _, s := range remaining.Subscriptions {
 		if len(s.Webhooks) != 0 {
@@ -484,7 +484,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		}
 	}
 
-	server.CallJSON(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &withNotices)
+	server.CallJSON(apipath.FeedServiceListSubscriptions, `{}`, &withNotices)
 	for _, s := range withNotices.Subscriptions {
 		want := map[string]string{
 			fullScope.Subscription.ID: "NOTICE_KIND_AFTER_END", fast.Subscription.ID: "NOTICE_KIND_TOO_FAST",
@@ -533,7 +533,7 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	}))
 	defer receiver.Close()
 
-	server.CallJSON(apiv1connect.FeedServiceAddWebhookProcedure,
+	server.CallJSON(apipath.FeedServiceAddWebhook,
 		fmt.Sprintf(`{"subscription":%q,"url":%q}`, subscriber.Subscription.ID, receiver.URL+"/?zzurl"), &struct{}{})
 	for range 3 {
 		select {

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 
@@ -46,7 +46,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 
 	Until(t, "the group is closed", func() bool {
 		var group struct{ Public bool }
-		server.CallJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure,
+		server.CallJSON(apipath.InitiativeServiceGetInitiative,
 			`{"workspace":"`+server.Room.Workspace+`","initiative":"csm-orari"}`, &group)
 		return !group.Public
 	})
@@ -75,7 +75,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	}
 
 	var listed struct{ Entries []json.RawMessage }
-	server.CallJSON(apiv1connect.FeedServiceListEntriesProcedure, `{}`, &listed)
+	server.CallJSON(apipath.FeedServiceListEntries, `{}`, &listed)
 
 	if len(listed.Entries) != 0 {
 		t.Errorf("ListEntries returned %d entries, want none", len(listed.Entries))
@@ -85,7 +85,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { sent.Add(1) }))
 	defer hook.Close()
 
-	server.CallJSON(apiv1connect.FeedServiceAddWebhookProcedure,
+	server.CallJSON(apipath.FeedServiceAddWebhook,
 		`{"subscription":"`+newcomer.Subscription.ID+`","url":"`+hook.URL+`"}`, &struct{}{})
 
 	Until(t, "the webhook is past the closed entries", func() bool {
@@ -96,7 +96,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 			}
 		}
 
-		server.CallJSON(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &list)
+		server.CallJSON(apipath.FeedServiceListSubscriptions, `{}`, &list)
 		for _, s := range list.Subscriptions {
 			if s.ID == newcomer.Subscription.ID {
 				return s.Webhooks[0].Cursor != "" && s.Webhooks[0].Cursor != "0"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 
@@ -40,8 +40,8 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 	receiver.ExpectPage("/v1/export/departments.csv?place=nation", "dsm-esempio,DSM Esempio")
 
 	for method, request := range map[string]string{
-		apiv1connect.EvidenceServiceGetTable3Procedure: `{"period":{"otherMachines":true}}`,
-		apiv1connect.EvidenceServiceListRoleLedgerProcedure: `{"level":"LEDGER_LEVEL_REGION",` +
+		apipath.EvidenceServiceGetTable3: `{"period":{"otherMachines":true}}`,
+		apipath.EvidenceServiceListRoleLedger: `{"level":"LEDGER_LEVEL_REGION",` +
 			`"period":{"otherMachines":true,"regions":["08"]}}`,
 	} {
 		if body := receiver.MustPost(method, request); !strings.Contains(body, `"id":"dsm-esempio"`) {
@@ -66,7 +66,7 @@ func checkNoPersonalData(t *testing.T, r *ServerProcess, file string) {
 	t.Helper()
 
 	text := ReadFile(t, file)
-	body := r.MustPost(apiv1connect.InitiativeServiceGetInitiativeProcedure,
+	body := r.MustPost(apipath.InitiativeServiceGetInitiative,
 		`{"workspace":"dsm-esempio","initiative":"csm-orari"}`)
 	var group struct {
 		Participants []struct{ Participant, Ref, Name string }

@@ -15,8 +15,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"tavolo/internal/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
@@ -194,27 +194,27 @@ func TestFollowing_SubscriberManagesOnlyItsOwnWebhooks(t *testing.T) {
 	}
 
 	var added struct{ Webhook struct{ ID string } }
-	response := callWith(own.Token, apiv1connect.FeedServiceAddWebhookProcedure, `{"url":"`+receiver.URL+`"}`, http.StatusOK)
+	response := callWith(own.Token, apipath.FeedServiceAddWebhook, `{"url":"`+receiver.URL+`"}`, http.StatusOK)
 	if err := json.Unmarshal([]byte(response), &added); err != nil {
 		t.Fatal(err)
 	}
 	webhook := `{"webhook":"` + added.Webhook.ID + `"}`
 
-	if got := callWith(own.Token, apiv1connect.FeedServiceTestWebhookProcedure, webhook, http.StatusOK); !strings.Contains(got, "204") {
+	if got := callWith(own.Token, apipath.FeedServiceTestWebhook, webhook, http.StatusOK); !strings.Contains(got, "204") {
 		t.Errorf("TestWebhook = %s, want the receiver's 204", got)
 	}
-	list := callWith(own.Token, apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, http.StatusOK)
+	list := callWith(own.Token, apipath.FeedServiceListSubscriptions, `{}`, http.StatusOK)
 	if !strings.Contains(list, added.Webhook.ID) || strings.Contains(list, other.Subscription.ID) || strings.Contains(list, "Associazione") {
 		t.Errorf("ListSubscriptions = %s, want only the own subscription, without its label", list)
 	}
 
 	foreign := `{"subscription":"` + own.Subscription.ID + `","url":"` + receiver.URL + `"}`
-	callWith(other.Token, apiv1connect.FeedServiceAddWebhookProcedure, foreign, http.StatusNotFound)
-	callWith(other.Token, apiv1connect.FeedServiceEndWebhookProcedure, webhook, http.StatusNotFound)
-	callWith(own.Token, apiv1connect.FeedServiceAddWebhookProcedure, `{"url":"ftp://127.0.0.1/"}`, http.StatusBadRequest)
-	callWith(own.Token, apiv1connect.FeedServiceCreateSubscriptionProcedure, `{}`, http.StatusUnauthorized)
-	callWith(own.Token, apiv1connect.FeedServiceEndWebhookProcedure, webhook, http.StatusOK)
+	callWith(other.Token, apipath.FeedServiceAddWebhook, foreign, http.StatusNotFound)
+	callWith(other.Token, apipath.FeedServiceEndWebhook, webhook, http.StatusNotFound)
+	callWith(own.Token, apipath.FeedServiceAddWebhook, `{"url":"ftp://127.0.0.1/"}`, http.StatusBadRequest)
+	callWith(own.Token, apipath.FeedServiceCreateSubscription, `{}`, http.StatusUnauthorized)
+	callWith(own.Token, apipath.FeedServiceEndWebhook, webhook, http.StatusOK)
 
-	server.CallJSON(apiv1connect.FeedServiceRevokeSubscriptionProcedure, `{"subscription":"`+own.Subscription.ID+`"}`, &struct{}{})
-	callWith(own.Token, apiv1connect.FeedServiceAddWebhookProcedure, `{"url":"`+receiver.URL+`"}`, http.StatusForbidden)
+	server.CallJSON(apipath.FeedServiceRevokeSubscription, `{"subscription":"`+own.Subscription.ID+`"}`, &struct{}{})
+	callWith(own.Token, apipath.FeedServiceAddWebhook, `{"url":"`+receiver.URL+`"}`, http.StatusForbidden)
 }

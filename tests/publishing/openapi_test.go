@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
@@ -61,7 +61,7 @@ func TestOpenAPI_AddressesAcceptTheirParameters(t *testing.T) {
 
 	server := StartServer(t, node.Options{Limits: WithoutRateLimits()})
 	RecordExamples(t, server.Node)
-	server.CallJSON(apiv1connect.InitiativeServiceSetPublicationProcedure,
+	server.CallJSON(apipath.InitiativeServiceSetPublication,
 		`{"workspace":"dsm-esempio","initiative":"csm-orari","public":true}`, &struct{}{})
 	subscriber := server.Subscribe(`{}`).Token
 	server.AwaitEntries(subscriber, 1)

@@ -15,10 +15,10 @@ import (
 	"github.com/nats-io/nats.go"
 	"go.yaml.in/yaml/v3"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/testport"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/natsconfig"
 	. "tavolo/tests/systemtest"
 )
@@ -173,7 +173,7 @@ func (srv *outsideTestServer) connectReader(s Subscription) <-chan struct{} {
 func (srv *outsideTestServer) revoke(s Subscription) {
 	srv.T.Helper()
 	var response map[string]any
-	srv.CallJSON(apiv1connect.FeedServiceRevokeSubscriptionProcedure, `{"subscription":"`+s.Subscription.ID+`"}`,
+	srv.CallJSON(apipath.FeedServiceRevokeSubscription, `{"subscription":"`+s.Subscription.ID+`"}`,
 		&response)
 }
 
@@ -222,7 +222,7 @@ func TestFeedReaderUsesOutsideNATSServer(t *testing.T) {
 func readOutside(t *testing.T, server *outsideTestServer) {
 	server.importFile("../../examples/1-apertura-del-sabato.yaml")
 	var receipt map[string]any
-	server.CallJSON(apiv1connect.InitiativeServiceSetPublicationProcedure,
+	server.CallJSON(apipath.InitiativeServiceSetPublication,
 		`{"workspace":"`+DSM+`","initiative":"`+Orari+`","public":true}`, &receipt)
 	subscriber, other := server.Subscribe(`{}`), server.Subscribe(`{}`)
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"tavolo/examples"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	. "tavolo/tests/systemtest"
 )
 
@@ -63,7 +63,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	}
 
 	ledgerRequest := `{"workspace":"dsm-esempio","level":"LEDGER_LEVEL_INITIATIVE","withDecisions":true,"period":{"knownAt":"` + snapshot.KnownAt + `"}}`
-	ledger := fetchOK(http.MethodPost, url+apiv1connect.EvidenceServiceListRoleLedgerProcedure, ledgerRequest)
+	ledger := fetchOK(http.MethodPost, url+apipath.EvidenceServiceListRoleLedger, ledgerRequest)
 
 	importChanged(first, "u1, standing: binding_vote, ballot: for", "u1, standing: binding_vote, ballot: against",
 		"u2, standing: binding_vote, ballot: for", "u2, standing: binding_vote, ballot: against",
@@ -73,7 +73,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	if after := fetchOK(http.MethodGet, snapshot.File, ""); !bytes.Equal(before, after) {
 		t.Errorf("the snapshot was\n%sand is\n%s", before, after)
 	}
-	if after := fetchOK(http.MethodPost, url+apiv1connect.EvidenceServiceListRoleLedgerProcedure,
+	if after := fetchOK(http.MethodPost, url+apipath.EvidenceServiceListRoleLedger,
 		ledgerRequest); !bytes.Equal(ledger, after) {
 		t.Errorf("the ledger of then was\n%s\nand is\n%s", ledger, after)
 	}
@@ -106,7 +106,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 			Causes        []struct{ Events []string }
 		}
 	}
-	if err := json.Unmarshal(fetchOK(http.MethodPost, url+apiv1connect.EvidenceServiceListRevisionsProcedure,
+	if err := json.Unmarshal(fetchOK(http.MethodPost, url+apipath.EvidenceServiceListRevisions,
 		`{"workspace":"dsm-esempio","since":"`+snapshot.KnownAt+`"}`), &changes); err != nil {
 		t.Fatal(err)
 	}

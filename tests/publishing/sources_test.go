@@ -11,8 +11,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/minutes"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
@@ -35,7 +35,7 @@ func (s sourcesServer) importFile(file []byte) int {
 	s.T.Helper()
 	request, _ := json.Marshal(map[string]any{"name": "m.yaml", "file": file})
 	var receipt struct{ Commits int }
-	s.CallJSON(apiv1connect.MinutesServiceImportMinutesProcedure, string(request), &receipt)
+	s.CallJSON(apipath.MinutesServiceImportMinutes, string(request), &receipt)
 	s.findings()
 	return receipt.Commits
 }
@@ -43,7 +43,7 @@ func (s sourcesServer) importFile(file []byte) int {
 func (s sourcesServer) findings() string {
 	s.T.Helper()
 	var found json.RawMessage
-	s.CallJSON(apiv1connect.EvidenceServiceListFindingsProcedure,
+	s.CallJSON(apipath.EvidenceServiceListFindings,
 		`{"workspace":"dsm-esempio","period":{"caughtUp":true}}`, &found)
 	return string(found)
 }

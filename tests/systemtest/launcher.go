@@ -16,8 +16,8 @@ import (
 	"syscall"
 	"testing"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/datadir"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/monitor"
 )
 
@@ -175,7 +175,7 @@ func (srv *ServerProcess) ExpectPage(path string, texts ...string) string {
 func (srv *ServerProcess) Propose(items ...string) {
 	srv.t.Helper()
 	for _, item := range items {
-		srv.MustPost(apiv1connect.ItemServiceProposeItemProcedure,
+		srv.MustPost(apipath.ItemServiceProposeItem,
 			`{"workspace":"dsm-esempio","item":"csm-orari:`+item+`","title":{"clear":"Il posto"}}`)
 	}
 }

@@ -14,9 +14,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
@@ -136,7 +136,7 @@ type Subscription struct {
 
 func (srv *NodeServer) Subscribe(scope string) (s Subscription) {
 	srv.T.Helper()
-	srv.CallJSON(apiv1connect.FeedServiceCreateSubscriptionProcedure, `{"label":"Associazione","scope":`+scope+`}`, &s)
+	srv.CallJSON(apipath.FeedServiceCreateSubscription, `{"label":"Associazione","scope":`+scope+`}`, &s)
 	return s
 }
 

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 )
 
 // callerCache caches who is signed in on personal (unshared) devices, so that most requests do not have to query the
@@ -35,7 +35,7 @@ const (
 
 func callerCacheTTL(path string) time.Duration {
 	switch path {
-	case apiv1connect.DecisionServiceCastBallotsProcedure, apiv1connect.DecisionServiceCastSecretBallotProcedure:
+	case apipath.DecisionServiceCastBallots, apipath.DecisionServiceCastSecretBallot:
 		return ballotCallerTTL
 	}
 	return callerTTL

@@ -16,7 +16,7 @@ import (
 // rpc/methods.go.
 type Method struct {
 	Descriptor protoreflect.MethodDescriptor
-	// Procedure is the path of the method, as in the constants of package apiv1connect.
+	// Procedure is the path of the method, as in the constants of package apipath.
 	Procedure string
 	// Grant is the lowest grant that the method needs.
 	Grant apiv1.Grant

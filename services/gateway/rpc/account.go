@@ -8,11 +8,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call"
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
@@ -151,7 +151,7 @@ func selectAccount(caller access.Caller, requestedID string) (string, error) {
 	case caller.Operator && requestedID != "":
 		return requestedID, nil
 	case requestedID != "" && requestedID != caller.Account:
-		return "", access.NotPermitted(apiv1connect.AccountServiceListDevicesProcedure)
+		return "", access.NotPermitted(apipath.AccountServiceListDevices)
 	case caller.Account == "":
 		return "", decider.Refuse("account/signed-out")
 	}

@@ -14,11 +14,11 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/italy"
 	"tavolo/pkg/apidoc"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/reply"
 )
 
@@ -28,18 +28,18 @@ import (
 
 // Aliases lists the REST-style GET URLs and the API queries that they map to.
 var Aliases = []apidoc.Alias{
-	alias(apiv1connect.WorkspaceServiceListWorkspacesProcedure, ""),
-	alias(apiv1connect.InitiativeServiceGetInitiativeProcedure, "/{workspace}/initiatives/{initiative}"),
+	alias(apipath.WorkspaceServiceListWorkspaces, ""),
+	alias(apipath.InitiativeServiceGetInitiative, "/{workspace}/initiatives/{initiative}"),
 	SessionAlias,
-	alias(apiv1connect.DecisionServiceGetDecisionProcedure, "/{workspace}/decisions/{decision}"),
-	alias(apiv1connect.RoleServiceListRolesProcedure, "/{workspace}/roles"),
-	alias(apiv1connect.RoleServiceWhyProcedure, "/{workspace}/decisions/{decision}/why/{who}"),
-	alias(apiv1connect.MinutesServiceExportMinutesProcedure, "/{workspace}/sessions/{session}/minutes"),
+	alias(apipath.DecisionServiceGetDecision, "/{workspace}/decisions/{decision}"),
+	alias(apipath.RoleServiceListRoles, "/{workspace}/roles"),
+	alias(apipath.RoleServiceWhy, "/{workspace}/decisions/{decision}/why/{who}"),
+	alias(apipath.MinutesServiceExportMinutes, "/{workspace}/sessions/{session}/minutes"),
 }
 
 // SessionAlias is the REST-style URL of a session. It has its own variable because the router treats it specially: its
 // pattern also matches the session's calendar file ({session}.ics).
-var SessionAlias = alias(apiv1connect.SessionServiceGetSessionProcedure, "/{workspace}/sessions/{session}")
+var SessionAlias = alias(apipath.SessionServiceGetSession, "/{workspace}/sessions/{session}")
 
 // alias returns a REST-style route for an RPC procedure such as "/package.Service/Method". path is relative to
 // /v1/workspaces.
@@ -47,7 +47,7 @@ func alias(procedure, path string) apidoc.Alias {
 	return apidoc.Alias{
 		Method: strings.ReplaceAll(procedure[1:], "/", "."),
 		Path:   "/v1/workspaces" + path,
-		File:   procedure == apiv1connect.MinutesServiceExportMinutesProcedure,
+		File:   procedure == apipath.MinutesServiceExportMinutes,
 	}
 }
 

@@ -7,11 +7,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call"
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
 )
@@ -55,7 +55,7 @@ func (api *API) createSubscription(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.CreateSubscriptionRequest,
 ) (*apiv1.SubscriptionMade, error) {
 	if !reqCtx.ManagesScope(req.Scope) {
-		return nil, access.NotPermitted(apiv1connect.FeedServiceCreateSubscriptionProcedure)
+		return nil, access.NotPermitted(apipath.FeedServiceCreateSubscription)
 	}
 
 	token := NewToken()
@@ -131,7 +131,7 @@ func (api *API) listEntries(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ListEntriesRequest,
 ) (*apiv1.ListEntriesResponse, error) {
 	if !reqCtx.ManagesScope(req.Scope) {
-		return nil, access.NotPermitted(apiv1connect.FeedServiceListEntriesProcedure)
+		return nil, access.NotPermitted(apipath.FeedServiceListEntries)
 	}
 
 	page, err := bus.Call(ctx, api.Conn, feedcall.Entries, &feedv1.EntriesRequest{

@@ -3,10 +3,10 @@ package rpc
 import (
 	"context"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
@@ -35,7 +35,7 @@ func (api *API) forgetPerson(
 	// AtOnce skips the grace period in which the participant can object, so only the server's operator may set it.
 	skipsGraceUnauthorized := req.AtOnce && !reqCtx.Operator
 	if !reqCtx.AdministersWorkspace(req.Workspace) || skipsGraceUnauthorized {
-		return nil, access.NotPermitted(apiv1connect.AccountServiceForgetPersonProcedure)
+		return nil, access.NotPermitted(apipath.AccountServiceForgetPerson)
 	}
 	if err := api.checkPasskey(ctx, reqCtx.Caller, req.Workspace); err != nil {
 		return nil, err

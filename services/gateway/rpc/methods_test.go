@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
 func allMethods(t *testing.T) []*Method {
@@ -70,12 +70,12 @@ func TestEveryMethodDeclaresItsAccess(t *testing.T) {
 	}
 
 	for procedure, want := range map[string]apiv1.Grant{
-		apiv1connect.AccountServiceEnterProcedure:            apiv1.Grant_GRANT_UNSPECIFIED,
-		apiv1connect.AccountServiceSetGrantProcedure:         apiv1.Grant_GRANT_FACILITATE,
-		apiv1connect.WorkspaceServiceFoundWorkspaceProcedure: apiv1.Grant_GRANT_ADMINISTER,
-		apiv1connect.DecisionServiceOpenVotingProcedure:      apiv1.Grant_GRANT_FACILITATE,
-		apiv1connect.DecisionServiceCastBallotsProcedure:     apiv1.Grant_GRANT_TAKE_PART,
-		apiv1connect.RoleServiceWhyProcedure:                 apiv1.Grant_GRANT_READ,
+		apipath.AccountServiceEnter:            apiv1.Grant_GRANT_UNSPECIFIED,
+		apipath.AccountServiceSetGrant:         apiv1.Grant_GRANT_FACILITATE,
+		apipath.WorkspaceServiceFoundWorkspace: apiv1.Grant_GRANT_ADMINISTER,
+		apipath.DecisionServiceOpenVoting:      apiv1.Grant_GRANT_FACILITATE,
+		apipath.DecisionServiceCastBallots:     apiv1.Grant_GRANT_TAKE_PART,
+		apipath.RoleServiceWhy:                 apiv1.Grant_GRANT_READ,
 	} {
 		if got := grants[procedure]; got != want {
 			t.Errorf("%s needs %v, want %v", procedure, got, want)

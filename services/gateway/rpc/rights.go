@@ -3,10 +3,10 @@ package rpc
 import (
 	"context"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
@@ -47,7 +47,7 @@ func (api *API) withdrawRight(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.WithdrawRightRequest,
 ) (*apiv1.ListRightsResponse, error) {
 	if !reqCtx.AdministersWorkspace(req.Workspace) {
-		return nil, access.NotPermitted(apiv1connect.AccountServiceWithdrawRightProcedure)
+		return nil, access.NotPermitted(apipath.AccountServiceWithdrawRight)
 	}
 	if err := api.checkPasskey(ctx, reqCtx.Caller, req.Workspace); err != nil {
 		return nil, err

@@ -10,7 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/web"
 )
@@ -60,12 +60,12 @@ func TestPageOfAnotherPerson_IsRefused(t *testing.T) {
 	}
 
 	for _, procedure := range []string{
-		apiv1connect.AccountServiceAskToBeForgottenProcedure, apiv1connect.AccountServiceRenameProcedure,
-		apiv1connect.AccountServiceMakeWayBackProcedure, apiv1connect.AccountServiceStayProcedure,
-		apiv1connect.AccountServiceSignOutProcedure, apiv1connect.AccountServiceAskForNewsProcedure,
-		apiv1connect.AccountServiceListDevicesProcedure, apiv1connect.DecisionServiceCastBallotsProcedure,
-		apiv1connect.ItemServiceRaiseHandProcedure, apiv1connect.SessionServicePauseSessionProcedure,
-		apiv1connect.DecisionServiceGetOwnBallotsProcedure,
+		apipath.AccountServiceAskToBeForgotten, apipath.AccountServiceRename,
+		apipath.AccountServiceMakeWayBack, apipath.AccountServiceStay,
+		apipath.AccountServiceSignOut, apipath.AccountServiceAskForNews,
+		apipath.AccountServiceListDevices, apipath.DecisionServiceCastBallots,
+		apipath.ItemServiceRaiseHand, apipath.SessionServicePauseSession,
+		apipath.DecisionServiceGetOwnBallots,
 	} {
 		server.Post(procedure, `{}`, fromPageOf("a2")...).WantRefusal(http.StatusUnauthorized, "account/other-person")
 	}
@@ -80,7 +80,7 @@ func TestPageOfAnotherPerson_IsRefused(t *testing.T) {
 	const ballot = `{"workspace":"dsm","decision":"orari:s:d","ballots":[{"participant":"p-ada","choice":"CHOICE_FOR"}]}`
 	olderClient := append([]string{"Origin", server.URL("")}, Ada...)
 	for _, headers := range [][]string{olderClient, fromPageOf("a1")} {
-		server.Post(apiv1connect.DecisionServiceCastBallotsProcedure, ballot, headers...).WantOK()
+		server.Post(apipath.DecisionServiceCastBallots, ballot, headers...).WantOK()
 	}
 	server.WantCommands(2)
 }

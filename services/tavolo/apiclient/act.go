@@ -13,8 +13,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/tavolo/terminal"
 )
@@ -52,7 +52,7 @@ func commandMethods() (commands []protoreflect.MethodDescriptor) {
 			for j := range methods.Len() {
 				method := methods.Get(j)
 				isCommand := method.Output().FullName() == proto.MessageName(&commandv1.Receipt{})
-				if isCommand && procedure(method) != apiv1connect.MinutesServiceImportMinutesProcedure {
+				if isCommand && procedure(method) != apipath.MinutesServiceImportMinutes {
 					commands = append(commands, method)
 				}
 			}

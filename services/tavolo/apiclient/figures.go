@@ -4,17 +4,17 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/region"
 	"tavolo/pkg/figurefiles"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/terminal"
 )
 
 // ListWorkspaces returns the departments of the server.
 func (s Server) ListWorkspaces(ctx context.Context) ([]*apiv1.WorkspaceView, error) {
 	list := &apiv1.ListWorkspacesResponse{}
-	err := s.Call(ctx, apiv1connect.WorkspaceServiceListWorkspacesProcedure, &apiv1.ListWorkspacesRequest{}, list)
+	err := s.Call(ctx, apipath.WorkspaceServiceListWorkspaces, &apiv1.ListWorkspacesRequest{}, list)
 	return list.Workspaces, err
 }
 
@@ -35,7 +35,7 @@ func (s Server) CollectFigures(ctx context.Context, excluded []string) (file fig
 	request := &apiv1.ListRoleLedgerRequest{
 		Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION, Period: &apiv1.EvidencePeriod{CaughtUp: true},
 	}
-	if err := s.Call(ctx, apiv1connect.EvidenceServiceListRoleLedgerProcedure, request, ledger); err != nil {
+	if err := s.Call(ctx, apipath.EvidenceServiceListRoleLedger, request, ledger); err != nil {
 		return file, err
 	}
 

@@ -6,8 +6,11 @@ import (
 	"context"
 
 	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/audience"
+	"tavolo/internal/call"
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/export"
@@ -33,82 +36,100 @@ type Client struct {
 
 // OverNATS returns a Client that calls the services directly, over the operator's NATS connection.
 func OverNATS(nc *nats.Conn) Client {
-	return Client{natsQueries{nc}, importer.Importer{Conn: nc}.ImportFile}
+	return Client{queries{overNATS: nc}, importer.Importer{Conn: nc}.ImportFile}
 }
 
-// natsQueries implements Queries with NATS requests to the views service.
-type natsQueries struct{ nc *nats.Conn }
+// queries implements Queries. Exactly one of its fields is set.
+type queries struct {
+	overNATS *nats.Conn
+	overHTTP *httpAPI
+}
+
+// message is needed because Connect's type parameters are structs, and those of the bus are pointers to them.
+type message[T any] interface {
+	*T
+	proto.Message
+}
+
+func sendQuery[Req, Resp any, ReqPtr message[Req], RespPtr message[Resp]](
+	ctx context.Context, q queries, method call.Method[ReqPtr, RespPtr], path string, req *Req,
+) (*Resp, error) {
+	if q.overHTTP != nil {
+		return callHTTP[Resp](ctx, q.overHTTP, path, req)
+	}
+	return bus.Call(asOperator(ctx), q.overNATS, method, ReqPtr(req))
+}
 
 // asOperator gives the same texts as the operator's token gets over HTTP.
 func asOperator(ctx context.Context) context.Context {
 	return audience.ForMinutes(audience.ForMembers(ctx, audience.Everywhere))
 }
 
-func (q natsQueries) ListRoleLedger(
+func (q queries) ListRoleLedger(
 	ctx context.Context, req *apiv1.ListRoleLedgerRequest,
 ) (*apiv1.ListRoleLedgerResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.ListRoleLedger, req)
+	return sendQuery(ctx, q, query.ListRoleLedger, apipath.EvidenceServiceListRoleLedger, req)
 }
 
-func (q natsQueries) GetTable3(ctx context.Context, req *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.GetTable3, req)
+func (q queries) GetTable3(ctx context.Context, req *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {
+	return sendQuery(ctx, q, query.GetTable3, apipath.EvidenceServiceGetTable3, req)
 }
 
-func (q natsQueries) ListFindings(
+func (q queries) ListFindings(
 	ctx context.Context, req *apiv1.ListFindingsRequest,
 ) (*apiv1.ListFindingsResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.ListFindings, req)
+	return sendQuery(ctx, q, query.ListFindings, apipath.EvidenceServiceListFindings, req)
 }
 
-func (q natsQueries) GetFigures(ctx context.Context, req *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.GetFigures, req)
+func (q queries) GetFigures(ctx context.Context, req *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error) {
+	return sendQuery(ctx, q, query.GetFigures, apipath.EvidenceServiceGetFigures, req)
 }
 
-func (q natsQueries) ListHeadlines(
+func (q queries) ListHeadlines(
 	ctx context.Context, req *apiv1.ListHeadlinesRequest,
 ) (*apiv1.ListHeadlinesResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.ListHeadlines, req)
+	return sendQuery(ctx, q, query.ListHeadlines, apipath.HeadlineServiceListHeadlines, req)
 }
 
-func (q natsQueries) ListShares(ctx context.Context, req *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.ListShares, req)
+func (q queries) ListShares(ctx context.Context, req *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error) {
+	return sendQuery(ctx, q, query.ListShares, apipath.EvidenceServiceListShares, req)
 }
 
-func (q natsQueries) ListPersonRoles(
+func (q queries) ListPersonRoles(
 	ctx context.Context, req *apiv1.ListPersonRolesRequest,
 ) (*apiv1.ListPersonRolesResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.ListPersonRoles, req)
+	return sendQuery(ctx, q, query.ListPersonRoles, apipath.RoleServiceListPersonRoles, req)
 }
 
-func (q natsQueries) ListTrends(ctx context.Context, req *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.ListTrends, req)
+func (q queries) ListTrends(ctx context.Context, req *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {
+	return sendQuery(ctx, q, query.ListTrends, apipath.EvidenceServiceListTrends, req)
 }
 
-func (q natsQueries) ListEvents(ctx context.Context, req *apiv1.ListEventsRequest) (*apiv1.ListEventsResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.ListEvents, req)
+func (q queries) ListEvents(ctx context.Context, req *apiv1.ListEventsRequest) (*apiv1.ListEventsResponse, error) {
+	return sendQuery(ctx, q, query.ListEvents, apipath.EvidenceServiceListEvents, req)
 }
 
-func (q natsQueries) ListWorkspaces(
+func (q queries) ListWorkspaces(
 	ctx context.Context, req *apiv1.ListWorkspacesRequest,
 ) (*apiv1.ListWorkspacesResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.ListWorkspaces, req)
+	return sendQuery(ctx, q, query.ListWorkspaces, apipath.WorkspaceServiceListWorkspaces, req)
 }
 
-func (q natsQueries) ListRoles(ctx context.Context, req *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.ListRoles, req)
+func (q queries) ListRoles(ctx context.Context, req *apiv1.ListRolesRequest) (*apiv1.ListRolesResponse, error) {
+	return sendQuery(ctx, q, query.ListRoles, apipath.RoleServiceListRoles, req)
 }
 
-func (q natsQueries) SummariseRoles(
+func (q queries) SummariseRoles(
 	ctx context.Context, req *apiv1.SummariseRolesRequest,
 ) (*apiv1.SummariseRolesResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.SummariseRoles, req)
+	return sendQuery(ctx, q, query.SummariseRoles, apipath.RoleServiceSummariseRoles, req)
 }
 
 // Why asks why a person or a group was decisive, was consulted or had no part in a decision.
-func (q natsQueries) Why(ctx context.Context, req *apiv1.WhyRequest) (*apiv1.WhyResponse, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.Why, req)
+func (q queries) Why(ctx context.Context, req *apiv1.WhyRequest) (*apiv1.WhyResponse, error) {
+	return sendQuery(ctx, q, query.Why, apipath.RoleServiceWhy, req)
 }
 
-func (q natsQueries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
-	return bus.Call(asOperator(ctx), q.nc, query.GetDecision, req)
+func (q queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
+	return sendQuery(ctx, q, query.GetDecision, apipath.DecisionServiceGetDecision, req)
 }

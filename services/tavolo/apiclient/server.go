@@ -15,13 +15,14 @@ import (
 	"strings"
 	"time"
 
+	"connectrpc.com/connect"
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/tavolo/importer"
@@ -120,27 +121,29 @@ func (s Server) Client() (Client, error) {
 		return Client{}, err
 	}
 
-	queries := struct {
-		apiv1connect.RoleServiceClient
-		apiv1connect.EvidenceServiceClient
-		apiv1connect.WorkspaceServiceClient
-		apiv1connect.DecisionServiceClient
-		apiv1connect.HeadlineServiceClient
-	}{
-		apiv1connect.NewRoleServiceClient(client, base), apiv1connect.NewEvidenceServiceClient(client, base),
-		apiv1connect.NewWorkspaceServiceClient(client, base), apiv1connect.NewDecisionServiceClient(client, base),
-		apiv1connect.NewHeadlineServiceClient(client, base),
-	}
-
-	minutesClient := apiv1connect.NewMinutesServiceClient(client, base)
+	api := &httpAPI{client, base}
 	importFile := func(ctx context.Context, file importer.File) (*commandv1.Receipt, error) {
-		return minutesClient.ImportMinutes(ctx, &apiv1.ImportMinutesRequest{
+		return callHTTP[commandv1.Receipt](ctx, api, apipath.MinutesServiceImportMinutes, &apiv1.ImportMinutesRequest{
 			Name: file.Name, File: file.Data, Because: file.Reason,
 			SamePerson: file.Answers.SamePerson, Replace: file.Answers.Replace,
 		})
 	}
 
-	return Client{queries, importFile}, nil
+	return Client{queries{overHTTP: api}, importFile}, nil
+}
+
+type httpAPI struct {
+	client  *http.Client
+	baseURL string
+}
+
+func callHTTP[Response, Request any](ctx context.Context, api *httpAPI, path string, req *Request) (*Response, error) {
+	client := connect.NewClient[Request, Response](api.client, api.baseURL+path)
+	response, err := client.CallUnary(ctx, connect.NewRequest(req))
+	if err != nil {
+		return nil, err
+	}
+	return response.Msg, nil
 }
 
 // Call calls an API procedure and decodes the result into response. If the server rejects the request, the error

@@ -16,10 +16,10 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 
 	"tavolo/services/gateway/reply"
@@ -157,13 +157,13 @@ func (d *DepartmentServer) inviteAndAccept(
 	ctx context.Context, userKind UserKind, grant apiv1.Grant, group string,
 ) (string, error) {
 	invitation, account := &apiv1.InvitationMade{}, &apiv1.MeView{}
-	err := d.call(ctx, operator, apiv1connect.AccountServiceInviteProcedure,
+	err := d.call(ctx, operator, apipath.AccountServiceInvite,
 		&apiv1.InviteRequest{Workspace: sample.HistoryWorkspace, Initiative: group, Grant: grant}, invitation)
 	if err != nil {
 		return "", err
 	}
 
-	err = d.call(ctx, userKind, apiv1connect.AccountServiceEnterProcedure,
+	err = d.call(ctx, userKind, apipath.AccountServiceEnter,
 		&apiv1.EnterRequest{Secret: invitation.Secret, Name: string(userKind), Constituency: "user", Id: NewCommandID()},
 		account)
 	if err != nil {
@@ -182,7 +182,7 @@ func (d *DepartmentServer) inviteAndAccept(
 func (d *DepartmentServer) subscribe(ctx context.Context) error {
 	const pollInterval = 250 * time.Millisecond // slow enough for the feed's rate limit
 
-	created, err := d.send(ctx, operator, apiv1connect.FeedServiceCreateSubscriptionProcedure,
+	created, err := d.send(ctx, operator, apipath.FeedServiceCreateSubscription,
 		[]byte(`{"label":"Associazione","scope":{}}`), gunzipResponse)
 	if err != nil {
 		return err
@@ -207,12 +207,12 @@ func (d *DepartmentServer) CastBallot(ctx context.Context) error {
 	d.castBallotCalls++
 	receipt := &commandv1.Receipt{}
 	ballot := d.meeting.ballot(d.voteID, d.participantID, alternatingChoice(d.castBallotCalls))
-	if err := d.call(ctx, Participant, apiv1connect.DecisionServiceCastBallotsProcedure, ballot, receipt); err != nil {
+	if err := d.call(ctx, Participant, apipath.DecisionServiceCastBallots, ballot, receipt); err != nil {
 		return err
 	}
 
 	// This query serves only to wait for AtLeastSequence.
-	return d.call(ctx, Participant, apiv1connect.WorkspaceServiceGetHomeChangeProcedure,
+	return d.call(ctx, Participant, apipath.WorkspaceServiceGetHomeChange,
 		&apiv1.GetHomeChangeRequest{
 			Workspace: d.meeting.Workspace, Initiative: sample.HistoryGroup(1), AtLeastSequence: receipt.Sequence,
 		}, &apiv1.HomeChange{})

@@ -13,7 +13,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 )
 
 // enteringPeople is the size of the assembly that benchEntering lets in.
@@ -101,20 +101,20 @@ func (a *assembly) enter(ctx context.Context, i int) (err error) {
 		return response
 	}
 
-	call(apiv1connect.AccountServiceGetMeProcedure, "", object{})
-	call(apiv1connect.AccountServiceLookAtInvitationProcedure, "", object{"secret": a.secret})
-	me := JSONString(call(apiv1connect.AccountServiceEnterProcedure, "", object{
+	call(apipath.AccountServiceGetMe, "", object{})
+	call(apipath.AccountServiceLookAtInvitation, "", object{"secret": a.secret})
+	me := JSONString(call(apipath.AccountServiceEnter, "", object{
 		"secret": a.secret, "name": inventedName(i), "askIfKnown": true, "id": NewCommandID(),
 		"consentsUnasked": []string{"name_in_minutes", "words_in_minutes", "research", "capacity_beside_name"},
 		"consentsVersion": 3,
 	}), "participant")
-	call(apiv1connect.InitiativeServiceGetInitiativeProcedure, "", object{
+	call(apipath.InitiativeServiceGetInitiative, "", object{
 		"workspace": VotingWorkspace, "initiative": votingInitiativeID, "withoutLists": true, "recent": true,
 		"people": []string{""}, "withoutNamesakes": true,
 	})
-	call(apiv1connect.GroupServiceGetTitlesProcedure, "", object{"workspace": VotingWorkspace, "initiative": votingInitiativeID})
-	call(apiv1connect.AccountServiceSetLanguageProcedure, "", object{"language": "it"})
-	room := call(apiv1connect.SessionServiceGetSessionProcedure, "", object{
+	call(apipath.GroupServiceGetTitles, "", object{"workspace": VotingWorkspace, "initiative": votingInitiativeID})
+	call(apipath.AccountServiceSetLanguage, "", object{"language": "it"})
+	room := call(apipath.SessionServiceGetSession, "", object{
 		"workspace": VotingWorkspace, "session": votingSessionID, "withoutLists": true, "fewSeats": true,
 	})
 
@@ -128,10 +128,10 @@ func (a *assembly) enter(ctx context.Context, i int) (err error) {
 				VotingWorkspace, "room:"+votingSessionID, since))
 	}
 
-	call(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(), object{
+	call(apipath.SessionServiceSeatParticipants, NewCommandID(), object{
 		"workspace": VotingWorkspace, "session": votingSessionID, "seats": []object{{"participant": me}},
 	})
-	call(apiv1connect.InitiativeServiceGetInitiativeProcedure, "", object{
+	call(apipath.InitiativeServiceGetInitiative, "", object{
 		"workspace": VotingWorkspace, "initiative": votingInitiativeID, "people": []string{me}, "withoutNamesakes": true,
 	})
 

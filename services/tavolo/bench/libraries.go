@@ -14,11 +14,11 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call"
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/sqlite"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -152,7 +152,7 @@ func runLibrariesOnlyServer(ctx context.Context, dir string, runUntilStopped fun
 	forward := func(ctx context.Context, ballot *commandv1.CastBallots) (*commandv1.Receipt, error) {
 		return bus.Call(ctx, gatewayConn, method, ballot)
 	}
-	handler := connect.NewUnaryHandlerSimple(apiv1connect.DecisionServiceCastBallotsProcedure, forward)
+	handler := connect.NewUnaryHandlerSimple(apipath.DecisionServiceCastBallots, forward)
 
 	return serveOnLoopback(handler, runUntilStopped)
 }

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"tavolo/internal/audience"
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/eventlog"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
@@ -63,7 +63,7 @@ func benchNotes(ctx context.Context, node Node, _ string, rounds int) (rows []Re
 func (r *Meeting) takeNotes(ctx context.Context, node Node, send func(benchRequest) error) (logBytes int, err error) {
 	for i := range notedParagraphs {
 		edit := &commandv1.ParagraphEdit{Paragraph: NewCommandID(), After: "the-last", Text: clearText(notedSentence)}
-		err := send(benchRequest{apiv1connect.SessionServiceTakeNotesProcedure, &commandv1.TakeNotes{
+		err := send(benchRequest{apipath.SessionServiceTakeNotes, &commandv1.TakeNotes{
 			Workspace: r.Workspace, Session: r.Session, Item: r.Item, Edits: []*commandv1.ParagraphEdit{edit},
 		}})
 		if err != nil {
@@ -99,12 +99,12 @@ func (r *Meeting) takeNotes(ctx context.Context, node Node, send func(benchReque
 func (r *Meeting) openNotebook(send func(benchRequest) error) error {
 	initiative, _, _ := strings.Cut(r.Session, ":")
 	for _, request := range []benchRequest{
-		{apiv1connect.SessionServiceGetSessionProcedure,
+		{apipath.SessionServiceGetSession,
 			&apiv1.GetSessionRequest{Workspace: r.Workspace, Session: r.Session, WithoutLists: true}},
-		{apiv1connect.SessionServiceGetNotebookProcedure, &apiv1.GetNotebookRequest{Workspace: r.Workspace, Session: r.Session}},
-		{apiv1connect.InitiativeServiceGetInitiativeProcedure,
+		{apipath.SessionServiceGetNotebook, &apiv1.GetNotebookRequest{Workspace: r.Workspace, Session: r.Session}},
+		{apipath.InitiativeServiceGetInitiative,
 			&apiv1.GetInitiativeRequest{Workspace: r.Workspace, Initiative: initiative, Recent: true, WithoutLists: true}},
-		{apiv1connect.RoleServiceListRolesProcedure,
+		{apipath.RoleServiceListRoles,
 			&apiv1.ListRolesRequest{Workspace: r.Workspace, Session: r.Session, Who: evidence.Strict}},
 	} {
 		if err := send(request); err != nil {

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -122,7 +122,7 @@ func prepareAnswering(ctx context.Context, meeting *Meeting, api *VotingMeeting)
 		if err != nil {
 			return err
 		}
-		if _, err := device.callWithRetry(apiv1connect.QuestionnaireServiceSubmitAnswersProcedure, NewCommandID(), request); err != nil {
+		if _, err := device.callWithRetry(apipath.QuestionnaireServiceSubmitAnswers, NewCommandID(), request); err != nil {
 			return err
 		}
 		return meeting.load(ctx, device)
@@ -148,7 +148,7 @@ func prepareReading(ctx context.Context, meeting *Meeting, api *VotingMeeting) (
 
 func (r *Meeting) invite(ctx context.Context, api *VotingMeeting) (secret string, err error) {
 	initiativeID, _, _ := strings.Cut(r.Session, ":")
-	invitation, err := api.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
+	invitation, err := api.sendCommand(ctx, apipath.AccountServiceInvite,
 		map[string]any{"workspace": r.Workspace, "initiative": initiativeID})
 	return JSONString(invitation, "secret"), err
 }
@@ -160,14 +160,14 @@ func (r *Meeting) enter(ctx context.Context, device *Device, address, secret str
 	}
 
 	id := NewCommandID()
-	account, err := device.Call(apiv1connect.AccountServiceEnterProcedure, "",
+	account, err := device.Call(apipath.AccountServiceEnter, "",
 		object{"secret": secret, "name": "Ospite " + id, "constituency": "user", "id": id})
 	if err != nil {
 		return err
 	}
 
 	device.Participant = JSONString(account, "participant")
-	_, err = device.Call(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(),
+	_, err = device.Call(apipath.SessionServiceSeatParticipants, NewCommandID(),
 		object{"workspace": r.Workspace, "session": r.Session, "seats": []object{{"participant": device.Participant}}})
 	return err
 }
@@ -177,7 +177,7 @@ func (r *Meeting) load(ctx context.Context, device *Device) error {
 		return err
 	}
 
-	_, err := device.callWithRetry(apiv1connect.SessionServiceGetSessionProcedure, "",
+	_, err := device.callWithRetry(apipath.SessionServiceGetSession, "",
 		map[string]any{"workspace": r.Workspace, "session": r.Session, "withoutLists": true, "fewSeats": true})
 	return err
 }

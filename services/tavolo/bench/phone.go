@@ -10,7 +10,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 )
 
 // mobileBytesPerSecond is the speed of a poor phone connection in bytes a second: 1 Mbit/s.
@@ -52,7 +52,7 @@ func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]R
 	api := &VotingMeeting{Address: node.Address(), OperatorToken: token}
 	guest := &Device{}
 	initiative, _, _ := strings.Cut(meeting.Session, ":")
-	invitation, err := api.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure, map[string]any{
+	invitation, err := api.sendCommand(ctx, apipath.AccountServiceInvite, map[string]any{
 		"workspace": meeting.Workspace, "initiative": initiative,
 	})
 	if err != nil {
@@ -64,7 +64,7 @@ func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]R
 	}
 	defer guest.Disconnect()
 
-	if _, err := guest.callWithRetry(apiv1connect.AccountServiceEnterProcedure, "", map[string]any{
+	if _, err := guest.callWithRetry(apipath.AccountServiceEnter, "", map[string]any{
 		"secret": JSONString(invitation, "secret"), "name": "Ospite", "constituency": "user", "id": NewCommandID(),
 	}); err != nil {
 		return nil, err

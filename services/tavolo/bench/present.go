@@ -10,9 +10,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/sample"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -40,7 +40,7 @@ func (d *DepartmentServer) recordCurrentSessions(ctx context.Context) error {
 	}
 
 	inDays := func(days int) *timestamppb.Timestamp { return timestamppb.New(time.Now().AddDate(0, 0, days)) }
-	err = d.call(ctx, Administrator, apiv1connect.QuestionnaireServiceOpenInfluencePeriodProcedure,
+	err = d.call(ctx, Administrator, apipath.QuestionnaireServiceOpenInfluencePeriod,
 		&commandv1.OpenInfluencePeriod{Workspace: workspace, ClosesAt: inDays(90)}, &commandv1.Receipt{})
 	if err != nil {
 		return err

@@ -12,11 +12,11 @@ import (
 	"regexp"
 	"time"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
@@ -28,7 +28,7 @@ var blindVote = endedSession + ":cieco"
 func (d *DepartmentServer) recordBlindVote(ctx context.Context, item string) error {
 	const workspace = sample.HistoryWorkspace
 	group := &apiv1.InitiativeView{}
-	err := d.call(ctx, operator, apiv1connect.InitiativeServiceGetInitiativeProcedure,
+	err := d.call(ctx, operator, apipath.InitiativeServiceGetInitiative,
 		&apiv1.GetInitiativeRequest{Workspace: workspace, Initiative: sample.HistoryGroup(1), Recent: true}, group)
 	if err != nil {
 		return err
@@ -51,8 +51,8 @@ func (d *DepartmentServer) recordBlindVote(ctx context.Context, item string) err
 	opening := &commandv1.OpenVoting{Workspace: workspace, Decision: blindVote, Electors: voters.Electors(), Blind: true}
 	cancellation := &commandv1.CancelVoting{Workspace: workspace, Decision: blindVote, Reason: clearText("Un'altra volta.")}
 	return errors.Join(
-		d.call(ctx, operator, apiv1connect.DecisionServiceOpenVotingProcedure, opening, &commandv1.Receipt{}),
-		d.call(ctx, operator, apiv1connect.DecisionServiceCancelVotingProcedure, cancellation, &commandv1.Receipt{}))
+		d.call(ctx, operator, apipath.DecisionServiceOpenVoting, opening, &commandv1.Receipt{}),
+		d.call(ctx, operator, apipath.DecisionServiceCancelVoting, cancellation, &commandv1.Receipt{}))
 }
 
 func (d *DepartmentServer) addPhoto(ctx context.Context) error {

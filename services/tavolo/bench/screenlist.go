@@ -17,10 +17,10 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/files"
@@ -80,25 +80,25 @@ func (d *DepartmentServer) webClientResources() []Resource {
 	const workspace = sample.HistoryWorkspace
 	group, session := sample.HistoryGroup(1), d.meeting.Session
 
-	me := benchRequest{apiv1connect.AccountServiceGetMeProcedure, &apiv1.GetMeRequest{}}
-	home := benchRequest{apiv1connect.WorkspaceServiceGetHomeProcedure, &apiv1.GetHomeRequest{}}
-	meetingRequest := benchRequest{apiv1connect.SessionServiceGetSessionProcedure, &apiv1.GetSessionRequest{
+	me := benchRequest{apipath.AccountServiceGetMe, &apiv1.GetMeRequest{}}
+	home := benchRequest{apipath.WorkspaceServiceGetHome, &apiv1.GetHomeRequest{}}
+	meetingRequest := benchRequest{apipath.SessionServiceGetSession, &apiv1.GetSessionRequest{
 		Workspace: workspace, Session: session, WithoutLists: true, FewSeats: true,
 	}}
-	ownBallots := benchRequest{apiv1connect.DecisionServiceGetOwnBallotsProcedure, &apiv1.GetOwnBallotsRequest{
+	ownBallots := benchRequest{apipath.DecisionServiceGetOwnBallots, &apiv1.GetOwnBallotsRequest{
 		Workspace: workspace, Session: session, Participant: d.participantID,
 	}}
-	recentGroupActivity := benchRequest{apiv1connect.InitiativeServiceGetInitiativeProcedure, &apiv1.GetInitiativeRequest{
+	recentGroupActivity := benchRequest{apipath.InitiativeServiceGetInitiative, &apiv1.GetInitiativeRequest{
 		Workspace: workspace, Initiative: group, Recent: true,
 	}}
-	meetingsOfYear := benchRequest{apiv1connect.GroupServiceListGroupMeetingsProcedure, &apiv1.ListGroupMeetingsRequest{
+	meetingsOfYear := benchRequest{apipath.GroupServiceListGroupMeetings, &apiv1.ListGroupMeetingsRequest{
 		Workspace: workspace, Initiative: group, Page: &apiv1.ListPage{Year: uint32(d.history.LastYear), Size: 200},
 	}}
 	// "Signals" are signs that something keeps a participant from taking part.
-	obstaclesRequest := benchRequest{apiv1connect.EvidenceServiceGetSignalsProcedure, &apiv1.GetSignalsRequest{
+	obstaclesRequest := benchRequest{apipath.EvidenceServiceGetSignals, &apiv1.GetSignalsRequest{
 		Workspace: workspace, Initiative: group, Participant: d.participantID, Recent: true,
 	}}
-	findings := benchRequest{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{
+	findings := benchRequest{apipath.EvidenceServiceListFindings, &apiv1.ListFindingsRequest{
 		Workspace: workspace, Latest: findingsShown, WithQuestions: true,
 	}}
 
@@ -266,7 +266,7 @@ func (d *DepartmentServer) queryResources() (resources []Resource, err error) {
 		}
 
 		values := d.sampleValues()
-		if method.Procedure == apiv1connect.DecisionServiceGetBallotPapersProcedure {
+		if method.Procedure == apipath.DecisionServiceGetBallotPapers {
 			values["decision"] = blindVote
 		}
 

@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -45,15 +45,15 @@ func (v *VotingMeeting) open(ctx context.Context) (secret string, err error) {
 		method string
 		body   object
 	}{
-		{apiv1connect.WorkspaceServiceFoundWorkspaceProcedure, object{"workspace": VotingWorkspace}},
-		{apiv1connect.InitiativeServiceOpenInitiativeProcedure, object{
+		{apipath.WorkspaceServiceFoundWorkspace, object{"workspace": VotingWorkspace}},
+		{apipath.InitiativeServiceOpenInitiative, object{
 			"workspace": VotingWorkspace, "initiative": votingInitiativeID, "title": object{"clear": "Assemblea"},
 		}},
-		{apiv1connect.SessionServicePrepareSessionProcedure, object{
+		{apipath.SessionServicePrepareSession, object{
 			"workspace": VotingWorkspace, "session": votingSessionID, "kind": "SESSION_KIND_MEETING",
 		}},
-		{apiv1connect.SessionServiceOpenSessionProcedure, object{"workspace": VotingWorkspace, "session": votingSessionID}},
-		{apiv1connect.ItemServiceProposeItemProcedure, object{
+		{apipath.SessionServiceOpenSession, object{"workspace": VotingWorkspace, "session": votingSessionID}},
+		{apipath.ItemServiceProposeItem, object{
 			"workspace": VotingWorkspace, "item": votingItemID, "title": object{"clear": "La porta sul retro"},
 		}},
 	} {
@@ -62,7 +62,7 @@ func (v *VotingMeeting) open(ctx context.Context) (secret string, err error) {
 		}
 	}
 
-	invitation, err := v.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
+	invitation, err := v.sendCommand(ctx, apipath.AccountServiceInvite,
 		object{"workspace": VotingWorkspace, "initiative": votingInitiativeID, "session": votingSessionID})
 	return JSONString(invitation, "secret"), err
 }
@@ -85,7 +85,7 @@ func (v *VotingMeeting) Fill(ctx context.Context, people int) error {
 	}
 
 	_, err = v.RunParallel(func(i int, device *Device) error {
-		me, err := device.callWithRetry(apiv1connect.AccountServiceEnterProcedure, "", object{
+		me, err := device.callWithRetry(apipath.AccountServiceEnter, "", object{
 			"secret": secret, "name": fmt.Sprint("Persona ", i+1), "constituency": "user", "id": NewCommandID(),
 		})
 		if err != nil {
@@ -93,7 +93,7 @@ func (v *VotingMeeting) Fill(ctx context.Context, people int) error {
 		}
 
 		device.Participant = JSONString(me, "participant")
-		_, err = device.callWithRetry(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(), object{
+		_, err = device.callWithRetry(apipath.SessionServiceSeatParticipants, NewCommandID(), object{
 			"workspace": VotingWorkspace, "session": votingSessionID, "seats": []object{{"participant": device.Participant}},
 		})
 
@@ -146,12 +146,12 @@ func (v *VotingMeeting) openVote(ctx context.Context, secret bool) (id string, e
 		method string
 		body   any
 	}{
-		{apiv1connect.DecisionServicePoseDecisionProcedure, object{
+		{apipath.DecisionServicePoseDecision, object{
 			"workspace": VotingWorkspace, "decision": id, "item": votingItemID,
 			"question": object{"clear": "Tenere aperta la porta?"},
 		}},
-		{apiv1connect.DecisionServiceWriteCharterProcedure, charterRequest},
-		{apiv1connect.DecisionServiceOpenVotingProcedure, object{"workspace": VotingWorkspace, "decision": id}},
+		{apipath.DecisionServiceWriteCharter, charterRequest},
+		{apipath.DecisionServiceOpenVoting, object{"workspace": VotingWorkspace, "decision": id}},
 	} {
 		if _, err := v.sendCommand(ctx, step.method, step.body); err != nil {
 			return "", err
@@ -164,9 +164,9 @@ func (v *VotingMeeting) openVote(ctx context.Context, secret bool) (id string, e
 func (v *VotingMeeting) castAllBallots(
 	decision string, secret bool,
 ) (millis []float64, lastSequence uint64, err error) {
-	procedure, buildRequest := apiv1connect.DecisionServiceCastBallotsProcedure, BallotRequest
+	procedure, buildRequest := apipath.DecisionServiceCastBallots, BallotRequest
 	if secret {
-		procedure, buildRequest = apiv1connect.DecisionServiceCastSecretBallotProcedure, secretBallotRequest
+		procedure, buildRequest = apipath.DecisionServiceCastSecretBallot, secretBallotRequest
 	}
 
 	sequences := make([]uint64, len(v.people))
@@ -181,14 +181,14 @@ func (v *VotingMeeting) castAllBallots(
 func (v *VotingMeeting) closeVotes(ctx context.Context, votes []string) error {
 	for _, id := range votes {
 		request := map[string]any{"workspace": VotingWorkspace, "decision": id}
-		receipt, err := v.sendCommand(ctx, apiv1connect.DecisionServiceCloseVotingProcedure, request)
+		receipt, err := v.sendCommand(ctx, apipath.DecisionServiceCloseVoting, request)
 		if err != nil {
 			return err
 		}
 
 		// Query the decision, only to wait until the read model has reached the receipt's sequence.
 		request["atLeastSequence"] = JSONString(receipt, "sequence")
-		if _, err := v.sendCommand(ctx, apiv1connect.DecisionServiceGetDecisionProcedure, request); err != nil {
+		if _, err := v.sendCommand(ctx, apipath.DecisionServiceGetDecision, request); err != nil {
 			return err
 		}
 	}

@@ -20,9 +20,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
 // benchRequest is an HTTP request that the benchmark sends: a call of an API method, or a GET of the path if message is
@@ -80,7 +80,7 @@ func measureStatsPages(ctx context.Context, node Node, rounds int, nameFilter st
 
 	send := func(r benchRequest) ([]byte, error) { return sendRequest(ctx, "http://"+node.Address(), token, r) }
 	list := &apiv1.ListWorkspacesResponse{}
-	listRequest := benchRequest{apiv1connect.WorkspaceServiceListWorkspacesProcedure, &apiv1.ListWorkspacesRequest{}}
+	listRequest := benchRequest{apipath.WorkspaceServiceListWorkspaces, &apiv1.ListWorkspacesRequest{}}
 	if err := decodeResponse(send, listRequest, list); err != nil {
 		return nil, err
 	}
@@ -280,14 +280,14 @@ func pickSampleDecision(
 	id = strings.TrimPrefix(decisionList.Rows[len(decisionList.Rows)/2].Key, department+"/")
 	view := &apiv1.DecisionView{}
 	err = decodeResponse(send, benchRequest{
-		apiv1connect.DecisionServiceGetDecisionProcedure, &apiv1.GetDecisionRequest{Workspace: department, Decision: id},
+		apipath.DecisionServiceGetDecision, &apiv1.GetDecisionRequest{Workspace: department, Decision: id},
 	}, view)
 
 	return id, view.ClosedAt, err
 }
 
 func roleLedgerRequest(q *apiv1.ListRoleLedgerRequest) benchRequest {
-	return benchRequest{apiv1connect.EvidenceServiceListRoleLedgerProcedure, q}
+	return benchRequest{apipath.EvidenceServiceListRoleLedger, q}
 }
 
 func withBroadUsers(filter *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
@@ -318,19 +318,19 @@ func territoryPages(name, placePath string, departments []string, asOf *timestam
 			WithRoles: true,
 		})}},
 		{name + ": shares", pageTimeGoal, []benchRequest{
-			{apiv1connect.EvidenceServiceListSharesProcedure, &apiv1.ListSharesRequest{Period: filter}},
+			{apipath.EvidenceServiceListShares, &apiv1.ListSharesRequest{Period: filter}},
 		}},
 		{name + ": strength and trends", pageTimeGoal, []benchRequest{
-			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Period: filter}},
-			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
+			{apipath.EvidenceServiceGetFigures, &apiv1.GetFiguresRequest{Period: filter}},
+			{apipath.EvidenceServiceListTrends, &apiv1.ListTrendsRequest{
 				Period: filter, Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 			}},
 		}},
 		{name + ": findings", pageTimeGoal, []benchRequest{
-			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Period: filter, Counted: true}},
+			{apipath.EvidenceServiceListFindings, &apiv1.ListFindingsRequest{Period: filter, Counted: true}},
 		}},
 		{name + ": Table 3", pageTimeGoal, []benchRequest{
-			{apiv1connect.EvidenceServiceGetTable3Procedure, &apiv1.GetTable3Request{Period: filter, Regional: placePath != ""}},
+			{apipath.EvidenceServiceGetTable3, &apiv1.GetTable3Request{Period: filter, Regional: placePath != ""}},
 		}},
 	}
 
@@ -358,7 +358,7 @@ func departmentPages(department, decision string) []evaluatorPage {
 		Workspace: department, Period: filter, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
 		WithRoles: true,
 	})
-	rolesRequest := benchRequest{apiv1connect.RoleServiceListRolesProcedure, &apiv1.ListRolesRequest{
+	rolesRequest := benchRequest{apipath.RoleServiceListRoles, &apiv1.ListRolesRequest{
 		Workspace: department, Who: evidence.Strict,
 	}}
 
@@ -371,15 +371,15 @@ func departmentPages(department, decision string) []evaluatorPage {
 		{"department: decisions", pageTimeGoal, []benchRequest{decisionsRequest}},
 		{"department: sessions", pageTimeGoal, []benchRequest{rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_SESSION)}},
 		{"department: strength and trends", pageTimeGoal, []benchRequest{
-			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Workspace: department, Period: filter}},
+			{apipath.EvidenceServiceGetFigures, &apiv1.GetFiguresRequest{Workspace: department, Period: filter}},
 			rolesRequest,
-			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
+			{apipath.EvidenceServiceListTrends, &apiv1.ListTrendsRequest{
 				Workspace: department, Period: filter, Step: apiv1.TrendStep_TREND_STEP_QUARTER,
 				Level: apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE,
 			}},
 		}},
 		{"department: findings", pageTimeGoal, []benchRequest{
-			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{
+			{apipath.EvidenceServiceListFindings, &apiv1.ListFindingsRequest{
 				Workspace: department, Period: filter,
 			}},
 			rolesRequest,
@@ -387,7 +387,7 @@ func departmentPages(department, decision string) []evaluatorPage {
 		{"department: report", pageTimeGoal, []benchRequest{{"/w/" + department + "/report", nil}}},
 		{"index of pages", pageTimeGoal, []benchRequest{{"/pages", nil}}},
 		{"decision: page", pageTimeGoal, []benchRequest{{"/w/" + department + "/d/" + decision + "/page", nil}}},
-		{"decision: why", pageTimeGoal, []benchRequest{{apiv1connect.RoleServiceWhyProcedure, &apiv1.WhyRequest{
+		{"decision: why", pageTimeGoal, []benchRequest{{apipath.RoleServiceWhy, &apiv1.WhyRequest{
 			Workspace: department, Decision: decision, Who: evidence.Strict,
 		}}}},
 	}

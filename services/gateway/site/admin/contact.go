@@ -5,8 +5,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
@@ -34,7 +34,7 @@ func contactPage(loc doc.Locale, viewer forms.Viewer, department *apiv1.Workspac
 }
 
 func loadContactPage(r *site.Request, _ forms.Viewer) (site.FormPage, error) {
-	if err := requireAdministrator(r, apiv1connect.WorkspaceServicePublishContactProcedure); err != nil {
+	if err := requireAdministrator(r, apipath.WorkspaceServicePublishContact); err != nil {
 		return site.FormPage{}, err
 	}
 

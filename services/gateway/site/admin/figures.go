@@ -6,13 +6,13 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/italy"
 	"tavolo/internal/region"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
 	"tavolo/pkg/figurefiles"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -66,7 +66,7 @@ func (p figuresPage) build(loc doc.Locale) forms.Page {
 func showFigures(r *site.Request) error { return showFiguresPage(r, http.StatusOK, figuresPage{}) }
 
 func showFiguresPage(r *site.Request, status int, page figuresPage) (err error) {
-	if err := requireAdministrator(r, apiv1connect.AccountServiceCreateTokenProcedure); err != nil {
+	if err := requireAdministrator(r, apipath.AccountServiceCreateToken); err != nil {
 		return err
 	}
 	if r.Files.SigningKey == nil {
@@ -86,7 +86,7 @@ func allowFetch(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := requireAdministrator(r, apiv1connect.AccountServiceCreateTokenProcedure); err != nil {
+	if err := requireAdministrator(r, apipath.AccountServiceCreateToken); err != nil {
 		return err
 	}
 	if form.Act != actionAllowFetch {

@@ -6,11 +6,11 @@ import (
 	"net/url"
 	"slices"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/workspace"
 	"tavolo/pkg/typed"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
@@ -133,7 +133,7 @@ func newNoticeForm(r *site.Request, values url.Values) noticeForm {
 }
 
 func showNoticeForm(r *site.Request) error {
-	if err := requireAdministrator(r, apiv1connect.WorkspaceServiceWriteNoticeProcedure); err != nil {
+	if err := requireAdministrator(r, apipath.WorkspaceServiceWriteNotice); err != nil {
 		return err
 	}
 
@@ -153,7 +153,7 @@ func showNoticeForm(r *site.Request) error {
 }
 
 func submitNoticeForm(r *site.Request) error {
-	if err := requireAdministrator(r, apiv1connect.WorkspaceServiceWriteNoticeProcedure); err != nil {
+	if err := requireAdministrator(r, apipath.WorkspaceServiceWriteNotice); err != nil {
 		return err
 	}
 

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"net/http"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
@@ -122,7 +122,7 @@ func showEvaluators(r *site.Request) (err error) {
 		return decider.Refuse("account/signed-out")
 	}
 	if !caller.Facilitates(access.InitiativeRef{Workspace: r.Workspace()}) && len(ownGroups(r)) == 0 {
-		return access.NotPermitted(apiv1connect.AccountServiceListGrantsProcedure)
+		return access.NotPermitted(apipath.AccountServiceListGrants)
 	}
 
 	input := EvaluatorsInput{Initiatives: map[string]*apiv1.InitiativeView{}}

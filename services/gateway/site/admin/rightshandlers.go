@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/forms"
@@ -21,7 +21,7 @@ func showAccessRights(r *site.Request) error {
 }
 
 func renderAccessRights(r *site.Request, status int, input RightsInput) error {
-	if err := requireAdministrator(r, apiv1connect.AccountServiceListRightsProcedure); err != nil {
+	if err := requireAdministrator(r, apipath.AccountServiceListRights); err != nil {
 		return err
 	}
 
@@ -56,7 +56,7 @@ func changeRights(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := requireAdministrator(r, apiv1connect.AccountServiceWithdrawRightProcedure); err != nil {
+	if err := requireAdministrator(r, apipath.AccountServiceWithdrawRight); err != nil {
 		return err
 	}
 

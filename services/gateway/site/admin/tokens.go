@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
@@ -132,7 +132,7 @@ type tokenFormResult struct {
 func showTokens(r *site.Request) error { return showTokensWith(r, http.StatusOK, tokenFormResult{}) }
 
 func showTokensWith(r *site.Request, status int, result tokenFormResult) error {
-	if err := requireAdministrator(r, apiv1connect.AccountServiceListTokensProcedure); err != nil {
+	if err := requireAdministrator(r, apipath.AccountServiceListTokens); err != nil {
 		return err
 	}
 
@@ -159,7 +159,7 @@ func changeTokens(r *site.Request) error {
 		return err
 	}
 	if !r.Administers() {
-		return access.NotPermitted(apiv1connect.AccountServiceCreateTokenProcedure)
+		return access.NotPermitted(apipath.AccountServiceCreateToken)
 	}
 
 	var created *apiv1.CreateTokenResponse

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/site/doc"
@@ -146,7 +146,7 @@ func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {
 	castWith("participant", "p-carla").WantStatus(http.StatusUnprocessableEntity)
 	server.WantCommands(0)
 
-	server.Do(http.MethodPost, apiv1connect.DecisionServiceCastBallotsProcedure, valid.Encode(), "Content-Type", FormType).
+	server.Do(http.MethodPost, apipath.DecisionServiceCastBallots, valid.Encode(), "Content-Type", FormType).
 		WantStatus(http.StatusUnsupportedMediaType)
 }
 

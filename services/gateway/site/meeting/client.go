@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/apipath"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
@@ -47,14 +47,14 @@ func embeddedResponses(ctx context.Context, r *site.Request) map[string]json.Raw
 	}
 
 	if me, err := rpc.GetMe.Call(ctx, r.API, &apiv1.GetMeRequest{}); err == nil {
-		add(apiv1connect.AccountServiceGetMeProcedure, me)
+		add(apipath.AccountServiceGetMe, me)
 	}
 	// Keep the response small. WithoutLists omits the voters, and FewSeats omits most attendees of a large meeting.
 	request := &apiv1.GetSessionRequest{
 		Workspace: r.Workspace(), Session: r.PathValue("session"), WithoutLists: true, FewSeats: true,
 	}
 	if session, err := rpc.GetSession.Call(ctx, r.API, request); err == nil {
-		add(apiv1connect.SessionServiceGetSessionProcedure, session)
+		add(apipath.SessionServiceGetSession, session)
 	}
 
 	return responses

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"slices"
 
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	"tavolo/internal/call/apipath"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -35,7 +35,7 @@ func feedsPage(loc doc.Locale, base, natsURL string, offersMail bool) doc.Docume
 		paragraph("page/feeds-live"), codeBlock("live", "{\"after\":\"0\"}"),
 	}, natsInstructions(loc, natsURL), []doc.Block{
 		paragraph("page/feeds-webhook-add"),
-		curl("webhook", apiv1connect.FeedServiceAddWebhookProcedure, `--json '{"url":"https://example.org/tavolo"}' `),
+		curl("webhook", apipath.FeedServiceAddWebhook, `--json '{"url":"https://example.org/tavolo"}' `),
 		paragraph("page/feeds-webhooks"), curl("keys", "/v1/feeds/keys", ""),
 	})
 

@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"time"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/pkg/export"
 	"tavolo/pkg/limesurvey"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
@@ -128,7 +128,7 @@ func loadTable(r *site.Request, name string) (*apiv1.QuestionnaireView, *export.
 		return nil, nil, err
 	}
 	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
-		return nil, nil, access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
+		return nil, nil, access.NotPermitted(apipath.QuestionnaireServiceListQuestionnaires)
 	}
 
 	table := build(view)
@@ -150,7 +150,7 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 	var group *apiv1.InitiativeView
 	if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
 		if !facilitates(r) || view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
-			return nil, nil, access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
+			return nil, nil, access.NotPermitted(apipath.QuestionnaireServiceListQuestionnaires)
 		}
 		if group, err = loadGroup(r); err != nil {
 			return nil, nil, err
@@ -184,7 +184,7 @@ func requireResponseAccess(r *site.Request) error {
 		return err
 	}
 	if !r.Caller().Evaluates(groupInPath(r)) {
-		return access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
+		return access.NotPermitted(apipath.QuestionnaireServiceListQuestionnaires)
 	}
 
 	return nil

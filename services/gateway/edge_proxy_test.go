@@ -1,4 +1,4 @@
-package edge_test
+package gateway_test
 
 import (
 	"net/http"

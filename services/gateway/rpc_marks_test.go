@@ -1,12 +1,12 @@
-package rpc_test
+package gateway_test
 
 import (
 	"strings"
 	"testing"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
 
@@ -16,7 +16,7 @@ func TestWithoutViewsAVoteOpensAndCorrectionsWait(t *testing.T) {
 	server := Start(t)
 	Refuse(server, query.NamedPeople, "bus/timeout")
 	pose := func(question string) Response {
-		return server.Post(api.DecisionServicePoseDecisionProcedure,
+		return server.Post(apipath.DecisionServicePoseDecision,
 			`{"workspace":"dsm","decision":"orari:s:d","item":"orari:i1","question":`+question+`}`)
 	}
 
@@ -26,7 +26,7 @@ func TestWithoutViewsAVoteOpensAndCorrectionsWait(t *testing.T) {
 	}
 
 	pose(`{"clear":"Invitare […]"}`).WantCode("bus/timeout")
-	server.Post(api.ItemServiceDescribeItemProcedure, `{"workspace":"dsm","item":"orari:i1","title":{"clear":"Gita"}}`).
+	server.Post(apipath.ItemServiceDescribeItem, `{"workspace":"dsm","item":"orari:i1","title":{"clear":"Gita"}}`).
 		WantCode("bus/timeout")
 	if runs := server.WantCommands(1)[0].GetPoseDecision().Question.Runs; len(runs) > 0 {
 		t.Errorf("the ledger got the words in clear: %v", runs)
@@ -37,7 +37,7 @@ func TestRunsAreReadBeforeTheyAreSealed(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	server.Post(api.ItemServiceLinkAttachmentProcedure, `{"workspace":"dsm","item":"orari:i1","title":{"clear":"Orari"},
+	server.Post(apipath.ItemServiceLinkAttachment, `{"workspace":"dsm","item":"orari:i1","title":{"clear":"Orari"},
 		"url":{"runs":[{"text":"https://"},{"text":"example.org","bold":true}]}}`).WantOK()
 
 	if got := string(server.WantCommands(1)[0].GetLinkAttachment().Url.GetSealed().Ciphertext); got != "sealed:https://example.org" {
@@ -49,6 +49,6 @@ func TestTheMarksOfOneTextAreLimited(t *testing.T) {
 	t.Parallel()
 
 	runs := strings.Repeat(`{"text":"a","name":{"participants":["p1"]}},{"text":" "},`, 1001) + `{"text":"."}`
-	Start(t).Post(api.ItemServiceProposeItemProcedure, `{"workspace":"dsm","item":"orari:i1","title":{"runs":[`+runs+`]}}`).
+	Start(t).Post(apipath.ItemServiceProposeItem, `{"workspace":"dsm","item":"orari:i1","title":{"runs":[`+runs+`]}}`).
 		WantCode("command/too-many")
 }

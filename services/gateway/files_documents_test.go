@@ -1,4 +1,4 @@
-package files_test
+package gateway_test
 
 import (
 	"errors"
@@ -16,11 +16,11 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/documents"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway"
@@ -177,7 +177,7 @@ func TestWithdrawnDocumentsAreDeletedFromDisk(t *testing.T) {
 	anna, giulia := server.SignIn("anna", Member(TakePart, "me")), server.SignIn("giulia", Member(Facilitate, "giulia"))
 	server.upload(uploadPath, commandID, photo(t), anna).WantOK()
 
-	const withdraw = api.SessionServiceWithdrawDocumentProcedure
+	const withdraw = apipath.SessionServiceWithdrawDocument
 	const body = `{"workspace":"dsm","session":"orari:s","number":1}`
 	server.Post(withdraw, body, giulia...).WantCode("session/document-of-another")
 	server.wantFiles(1)

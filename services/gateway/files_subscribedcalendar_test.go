@@ -1,4 +1,4 @@
-package files_test
+package gateway_test
 
 import (
 	"crypto/sha256"

@@ -1,4 +1,4 @@
-package access_test
+package gateway_test
 
 import (
 	"net/http"
@@ -9,9 +9,9 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -41,23 +41,23 @@ func TestGrantsApplyOnlyWhereGiven(t *testing.T) {
 		procedure, fields string
 		firstPermitted    int
 	}{
-		{api.InitiativeServiceGetInitiativeProcedure, inGroup, member},
-		{api.InitiativeServiceGetInitiativeProcedure, `"workspace":"dsm","initiative":"altro"`, facilitator},
-		{api.InitiativeServiceGetInitiativeProcedure, `"workspace":"sud","initiative":"orari"`, none},
-		{api.SessionServiceGetSessionProcedure, inSession, member},
-		{api.RoleServiceListRolesProcedure, inGroup, member},
-		{api.RoleServiceListRolesProcedure, inGroup + `,"decision":"altro:s:d"`, facilitator},
-		{api.RoleServiceListRolesProcedure, `"workspace":"dsm"`, administrator},
-		{api.RoleServiceListRolesProcedure, ``, none},
-		{api.RoleServiceSummariseRolesProcedure, `"decisions":{` + inGroup + `}`, member},
-		{api.RoleServiceSummariseRolesProcedure, `"decisions":{"workspace":"dsm"}`, administrator},
-		{api.RoleServicePowerProcedure, ``, member},
-		{api.SessionServiceOpenSessionProcedure, inSession, facilitator},
-		{api.SessionServiceOpenSessionProcedure, `"workspace":"dsm","session":"altro:s"`, administrator},
-		{api.DecisionServicePoseDecisionProcedure, inDecision + `,"item":"altro:i"`, administrator},
-		{api.InitiativeServiceOpenInitiativeProcedure, `"workspace":"dsm","initiative":"nuova"`, administrator},
-		{api.WorkspaceServiceFoundWorkspaceProcedure, `"workspace":"nuovo"`, none},
-		{api.AccountServiceInviteProcedure, `"workspace":"dsm","initiative":"altro"`, administrator},
+		{apipath.InitiativeServiceGetInitiative, inGroup, member},
+		{apipath.InitiativeServiceGetInitiative, `"workspace":"dsm","initiative":"altro"`, facilitator},
+		{apipath.InitiativeServiceGetInitiative, `"workspace":"sud","initiative":"orari"`, none},
+		{apipath.SessionServiceGetSession, inSession, member},
+		{apipath.RoleServiceListRoles, inGroup, member},
+		{apipath.RoleServiceListRoles, inGroup + `,"decision":"altro:s:d"`, facilitator},
+		{apipath.RoleServiceListRoles, `"workspace":"dsm"`, administrator},
+		{apipath.RoleServiceListRoles, ``, none},
+		{apipath.RoleServiceSummariseRoles, `"decisions":{` + inGroup + `}`, member},
+		{apipath.RoleServiceSummariseRoles, `"decisions":{"workspace":"dsm"}`, administrator},
+		{apipath.RoleServicePower, ``, member},
+		{apipath.SessionServiceOpenSession, inSession, facilitator},
+		{apipath.SessionServiceOpenSession, `"workspace":"dsm","session":"altro:s"`, administrator},
+		{apipath.DecisionServicePoseDecision, inDecision + `,"item":"altro:i"`, administrator},
+		{apipath.InitiativeServiceOpenInitiative, `"workspace":"dsm","initiative":"nuova"`, administrator},
+		{apipath.WorkspaceServiceFoundWorkspace, `"workspace":"nuovo"`, none},
+		{apipath.AccountServiceInvite, `"workspace":"dsm","initiative":"altro"`, administrator},
 	} {
 		for _, browser := range browsers[test.firstPermitted:] {
 			post(server, test.procedure, test.fields, browser).WantCode("")
@@ -72,7 +72,7 @@ func TestGrantsApplyOnlyWhereGiven(t *testing.T) {
 
 	for caller, want := range []string{"dsm: orari", "dsm: altro orari", "dsm: altro orari"} {
 		list := &apiv1.ListWorkspacesResponse{}
-		body := post(server, api.WorkspaceServiceListWorkspacesProcedure, ``, browsers[caller]).Body
+		body := post(server, apipath.WorkspaceServiceListWorkspaces, ``, browsers[caller]).Body
 		if err := protojson.Unmarshal([]byte(body), list); err != nil {
 			t.Fatal(err)
 		}
@@ -109,7 +109,7 @@ func TestCookieIsAcceptedOnlyFromTavolosPages(t *testing.T) {
 		{"account/token-unknown", []string{"Origin", origin, "Authorization", "Bearer x"}},
 		{"account/token-unknown", []string{"Origin", origin, "Authorization", "Basic " + OperatorToken}},
 	} {
-		post(server, api.SessionServiceOpenSessionProcedure, inSession, slices.Concat(cookie, test.headers)).
+		post(server, apipath.SessionServiceOpenSession, inSession, slices.Concat(cookie, test.headers)).
 			WantCode(test.code)
 	}
 
@@ -146,7 +146,7 @@ func TestCallersOfPersonalDevicesAreCached(t *testing.T) {
 	server := Start(t)
 	browsers := map[string][]string{}
 	isSignedIn := func(device string) bool {
-		response := server.Post(api.DecisionServiceCastBallotsProcedure, `{}`, browsers[device]...)
+		response := server.Post(apipath.DecisionServiceCastBallots, `{}`, browsers[device]...)
 		return response.Status != http.StatusUnauthorized
 	}
 	for _, name := range []string{"personal", "shared"} {

@@ -1,4 +1,4 @@
-package edge_test
+package gateway_test
 
 import (
 	"bufio"
@@ -15,11 +15,11 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/draft"
 	"tavolo/pkg/minutes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -37,7 +37,7 @@ func TestBodySizeIsLimited(t *testing.T) {
 		},
 	})
 
-	const refuseItem = api.ItemServiceRefuseItemProcedure
+	const refuseItem = apipath.ItemServiceRefuseItem
 	withReason := func(size int) string {
 		return `{"workspace":"dsm","item":"orari:i","reason":{"clear":"` + strings.Repeat("a", size) + `"}}`
 	}
@@ -66,18 +66,18 @@ func TestBodySizeIsLimited(t *testing.T) {
 	server.WantCommands(1)
 
 	file := base64.StdEncoding.EncodeToString(make([]byte, minutes.MaxBytes))
-	server.Post(api.MinutesServiceImportMinutesProcedure, `{"name":"a","file":"`+file+`"}`).WantOK()
+	server.Post(apipath.MinutesServiceImportMinutes, `{"name":"a","file":"`+file+`"}`).WantOK()
 	if importedBytes != minutes.MaxBytes {
 		t.Errorf("imported %d bytes, want %d", importedBytes, minutes.MaxBytes)
 	}
 	for procedure, limit := range map[string]int{
-		api.MinutesServiceImportMinutesProcedure: minutes.MaxBytes, api.MinutesServiceReadDocumentProcedure: draft.MaxBytes,
+		apipath.MinutesServiceImportMinutes: minutes.MaxBytes, apipath.MinutesServiceReadDocument: draft.MaxBytes,
 	} {
 		server.Post(procedure, compressed.String(), "Content-Encoding", "gzip").
 			WantRefusal(http.StatusRequestEntityTooLarge, "gateway/file-too-large").WantBody(fmt.Sprint("most=", limit>>20))
 	}
 
-	server.Get(api.RoleServiceWhyProcedure + "?encoding=json&message=" + strings.Repeat("a", 32<<10)).
+	server.Get(apipath.RoleServiceWhy + "?encoding=json&message=" + strings.Repeat("a", 32<<10)).
 		WantStatus(http.StatusRequestHeaderFieldsTooLarge)
 	server.Get("/livez", "X-Long", strings.Repeat("a", 1<<20)).WantStatus(http.StatusRequestHeaderFieldsTooLarge)
 }

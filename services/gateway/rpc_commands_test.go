@@ -1,4 +1,4 @@
-package rpc_test
+package gateway_test
 
 import (
 	"net/http"
@@ -9,25 +9,22 @@ import (
 	"connectrpc.com/connect"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
-	"go.uber.org/goleak"
 	"google.golang.org/protobuf/testing/protocmp"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/ballotcall"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
 const (
-	openSession = api.SessionServiceOpenSessionProcedure
+	openSession = apipath.SessionServiceOpenSession
 	sessionBody = `{"workspace":"dsm","session":"orari:s"}`
 )
 
@@ -35,7 +32,7 @@ func TestCommandsAreEncryptedAndSentToTheirWorkspace(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	response := server.Post(api.DecisionServicePoseDecisionProcedure,
+	response := server.Post(apipath.DecisionServicePoseDecision,
 		`{"workspace":"dsm","decision":"orari:s:d","item":"orari:i1","question":{"clear":"Aprire?"}}`).WantOK()
 	if want := `{"sequence":"1","commits":1}`; response.Body != want {
 		t.Errorf("receipt = %s, want %s", response.Body, want)
@@ -85,7 +82,8 @@ func TestClientRetriesRecordACommandOnce(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	client := api.NewDecisionServiceClient(operatorClient{}, server.URL(""), connect.WithProtoJSON())
+	client := connect.NewClient[commandv1.CloseVoting, commandv1.Receipt](
+		operatorClient{}, server.URL(apipath.DecisionServiceCloseVoting), connect.WithProtoJSON())
 	retryable := []connect.Code{
 		connect.CodeUnavailable, connect.CodeDeadlineExceeded, connect.CodeUnknown, connect.CodeAborted,
 	}
@@ -93,7 +91,7 @@ func TestClientRetriesRecordACommandOnce(t *testing.T) {
 		for attempts = 1; attempts < 10; attempts++ {
 			ctx, info := connect.NewClientContext(t.Context())
 			info.RequestHeader().Set("Tavolo-Command-Id", id)
-			_, err = client.CloseVoting(ctx, &commandv1.CloseVoting{Workspace: "dsm", Decision: "orari:s:d"})
+			_, err = client.CallUnary(ctx, connect.NewRequest(&commandv1.CloseVoting{Workspace: "dsm", Decision: "orari:s:d"}))
 			if err == nil || !slices.Contains(retryable, connect.CodeOf(err)) {
 				break
 			}
@@ -133,7 +131,7 @@ func TestEnrol_AssignsParticipantIDs(t *testing.T) {
 
 	server := Start(t)
 	enrol := func(enrolments string) Response {
-		return server.Post(api.InitiativeServiceEnrolParticipantsProcedure,
+		return server.Post(apipath.InitiativeServiceEnrolParticipants,
 			`{"workspace":"dsm","initiative":"orari","enrolments":[`+enrolments+`]}`)
 	}
 
@@ -162,7 +160,7 @@ func TestIDsCannotChangeTheNATSSubject(t *testing.T) {
 	for _, workspace := range []string{
 		"", "*", ">", "a.b", "a b", "a\\u0000b", "dsm.>", "$SYS", "\u202edsm", strings.Repeat("a", 65),
 	} {
-		server.Post(api.WorkspaceServiceFoundWorkspaceProcedure, `{"workspace":"`+workspace+`","name":{"clear":"x"}}`).
+		server.Post(apipath.WorkspaceServiceFoundWorkspace, `{"workspace":"`+workspace+`","name":{"clear":"x"}}`).
 			WantRefusal(http.StatusBadRequest, "id/malformed")
 	}
 
@@ -176,10 +174,10 @@ func TestTextsEncryptedByAClientAreRefused(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	server.Post(api.ItemServiceRefuseItemProcedure,
+	server.Post(apipath.ItemServiceRefuseItem,
 		`{"workspace":"dsm","item":"orari:i","reason":{"sealed":{"version":1,"ciphertext":"AAAA"}}}`).
 		WantRefusal(http.StatusBadRequest, "command/sealed-by-client")
-	server.Post(api.DecisionServiceRecordActProcedure,
+	server.Post(apipath.DecisionServiceRecordAct,
 		`{"workspace":"dsm","decision":"orari:s:d","act":{"kind":"ACT_KIND_DEFERRED","reason":{"version":1}}}`).
 		WantRefusal(http.StatusBadRequest, "command/sealed-by-client")
 	server.WantCommands(0)
@@ -192,9 +190,9 @@ func TestOpenInitiative_GrantsItsFounder(t *testing.T) {
 	founder := server.SignIn("first")
 	server.Devices["first"].Administers = true
 
-	server.Post(api.WorkspaceServiceFoundWorkspaceProcedure, `{"workspace":"nuovo","name":{"clear":"N"}}`, founder...).
+	server.Post(apipath.WorkspaceServiceFoundWorkspace, `{"workspace":"nuovo","name":{"clear":"N"}}`, founder...).
 		WantOK()
-	server.Post(api.InitiativeServiceOpenInitiativeProcedure, // by the operator, who has no account
+	server.Post(apipath.InitiativeServiceOpenInitiative, // by the operator, who has no account
 		`{"workspace":"nuovo","initiative":"i","title":{"clear":"I"}}`).WantOK()
 
 	want := []*peoplev1.BelongRequest{{Account: "account-first", Workspace: "nuovo"}}
@@ -234,7 +232,7 @@ func TestConfirmedDeviceCannotChangeOwnVotes(t *testing.T) {
 		browser := server.SignIn(voter, Member(TakePart, voter))
 		server.ChangeDevice(voter, func(device *peoplev1.IdentifyResponse) { device.LetIn = true })
 		body := `{"workspace":"dsm","decision":"orari:s:d","ballots":[{"participant":"` + voter + `","choice":"CHOICE_FOR"}]}`
-		server.Post(api.DecisionServiceCastBallotsProcedure, body, browser...).WantCode(code)
+		server.Post(apipath.DecisionServiceCastBallots, body, browser...).WantCode(code)
 	}
 }
 
@@ -247,7 +245,7 @@ func TestConfirmedDeviceCannotEndDisputes(t *testing.T) {
 	const dispute = `"workspace":"dsm","decision":"orari:s:d","by":"me"`
 	for confirmed, code := range map[bool]string{true: "gateway/device-new", false: ""} {
 		server.ChangeDevice("anna", func(device *peoplev1.IdentifyResponse) { device.LetIn = confirmed })
-		server.Post(api.DecisionServiceAnswerSettlementProcedure, `{`+dispute+`,"agreed":true}`, anna...).WantCode(code)
-		server.Post(api.DecisionServiceWithdrawDisputeProcedure, `{`+dispute+`,"text":{}}`, anna...).WantCode(code)
+		server.Post(apipath.DecisionServiceAnswerSettlement, `{`+dispute+`,"agreed":true}`, anna...).WantCode(code)
+		server.Post(apipath.DecisionServiceWithdrawDispute, `{`+dispute+`,"text":{}}`, anna...).WantCode(code)
 	}
 }

@@ -1,4 +1,4 @@
-package rpc_test
+package gateway_test
 
 import (
 	"testing"
@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/peoplecall"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
@@ -19,7 +19,7 @@ func TestDeviceThatAFacilitatorLetInSignsNoVisit(t *testing.T) {
 	eva := server.SignIn("eva", Member(Read, "", ""), Member(TakePart, "e", "altro"))
 	server.ChangeDevice("eva", func(device *peoplev1.IdentifyResponse) { device.LetIn = true })
 
-	for _, procedure := range []string{api.InitiativeServiceRecordVisitProcedure, api.InitiativeServiceWithdrawVisitProcedure} {
+	for _, procedure := range []string{apipath.InitiativeServiceRecordVisit, apipath.InitiativeServiceWithdrawVisit} {
 		server.Post(procedure, `{"workspace":"dsm","initiative":"orari"}`, eva...).WantCode("visit/device-new")
 	}
 }
@@ -35,6 +35,6 @@ func TestFormerLeaderVisitsAfterAWholeYear(t *testing.T) {
 
 	for day, code := range map[string]string{"2026-03-05": "visit/leads", "2026-03-06": ""} {
 		body := `{"workspace":"dsm","initiative":"orari","day":"` + day + `"}`
-		server.Post(api.InitiativeServiceRecordVisitProcedure, body, eva...).WantCode(code)
+		server.Post(apipath.InitiativeServiceRecordVisit, body, eva...).WantCode(code)
 	}
 }

@@ -1,4 +1,4 @@
-package edge_test
+package gateway_test
 
 import (
 	"fmt"
@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
@@ -23,7 +23,7 @@ func addressBurst(burst int) func(*gateway.Limits) {
 
 func queryPower(server *Server, browser ...string) Response {
 	server.T.Helper()
-	return server.Post(api.RoleServicePowerProcedure, `{}`, browser...)
+	return server.Post(apipath.RoleServicePower, `{}`, browser...)
 }
 
 func wantTooFast(t *testing.T, response Response) {
@@ -148,7 +148,7 @@ func TestSlowQueriesBlockOnlyTheirDevice(t *testing.T) {
 	<-waiting
 
 	for range 5 {
-		server.Post(api.AccountServiceGetMeProcedure, `{}`, quiet...).WantOK()
+		server.Post(apipath.AccountServiceGetMe, `{}`, quiet...).WantOK()
 	}
 	if len(waiting) > 0 {
 		t.Errorf("one device has %d requests in progress, want 2", 2+len(waiting))

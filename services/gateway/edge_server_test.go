@@ -1,4 +1,4 @@
-package edge_test
+package gateway_test
 
 import (
 	"errors"
@@ -10,23 +10,16 @@ import (
 	"testing"
 
 	"github.com/nats-io/nats.go"
-	"go.uber.org/goleak"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/bus"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
-const (
-	openSession = api.SessionServiceOpenSessionProcedure
-	sessionBody = `{"workspace":"dsm","session":"orari:s"}`
-	// misspeltProcedure has the form of a procedure of the API.
-	misspeltProcedure = openSession + "Now"
-)
+// misspeltProcedure has the form of a procedure of the API.
+const misspeltProcedure = openSession + "Now"
 
 // Only Tavolo's own pages and local programs may send requests.
 func TestRequestHostsAndOrigins(t *testing.T) {
@@ -86,7 +79,7 @@ func TestRequests_WithWrongMethodOrTypeAreRefused(t *testing.T) {
 		{"GET", openSession, "gateway/method-not-allowed", 405},
 		{"PUT", openSession, "gateway/method-not-allowed", 405},
 		{"TRACE", openSession, "gateway/method-not-allowed", 405},
-		{"DELETE", api.RoleServiceWhyProcedure, "gateway/method-not-allowed", 405},
+		{"DELETE", apipath.RoleServiceWhy, "gateway/method-not-allowed", 405},
 		{"POST", misspeltProcedure, "gateway/not-found", 404},
 		{"GET", "/v1/nothing", "gateway/not-found", 404},
 		{"POST", "/v1/workspaces", "gateway/not-found", 404},

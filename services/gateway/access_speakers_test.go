@@ -1,4 +1,4 @@
-package access_test
+package gateway_test
 
 import (
 	"cmp"
@@ -9,23 +9,20 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"pgregory.net/rapid"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
 	"tavolo/services/gateway/rpc"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // The fields with which a request names its subject.
 const (
@@ -47,22 +44,22 @@ func post(server *Server, procedure, fields string, browser []string) Response {
 // commandsWithDetails has the fields of the participants' commands for which speakerCommands cannot derive them from
 // the contract, with %s for the speaker.
 var commandsWithDetails = map[string]string{
-	api.InitiativeServiceNameParticipantProcedure: inGroup + `,"participant":"%s","name":{"clear":"A"}`,
-	api.InitiativeServiceStateConsentsProcedure: inGroup +
+	apipath.InitiativeServiceNameParticipant: inGroup + `,"participant":"%s","name":{"clear":"A"}`,
+	apipath.InitiativeServiceStateConsents: inGroup +
 		`,"participant":"me","consents":[{"participant":"%s","consent":"research"}]`,
 
-	api.SessionServiceSeatParticipantsProcedure: inSession + `,"seats":[{"participant":"me"},{"participant":"%s"}]`,
+	apipath.SessionServiceSeatParticipants: inSession + `,"seats":[{"participant":"me"},{"participant":"%s"}]`,
 
-	api.ItemServiceRecordContributionsProcedure: inSessionItem + `,"contributions":[{"by":"%s","enteredBy":"forged"}]`,
-	api.ItemServiceReturnFloorProcedure:         inSessionItem + `,"participant":"%s","enteredBy":"forged"`,
-	api.ItemServiceWordContributionProcedure:    inSessionItem + `,"number":1,"by":"%s","enteredBy":"forged"`,
-	api.ItemServiceLinkAttachmentProcedure: inItem +
+	apipath.ItemServiceRecordContributions: inSessionItem + `,"contributions":[{"by":"%s","enteredBy":"forged"}]`,
+	apipath.ItemServiceReturnFloor:         inSessionItem + `,"participant":"%s","enteredBy":"forged"`,
+	apipath.ItemServiceWordContribution:    inSessionItem + `,"number":1,"by":"%s","enteredBy":"forged"`,
+	apipath.ItemServiceLinkAttachment: inItem +
 		`,"title":{"clear":"T"},"url":{"clear":"https://a.example"},"by":"%s"`,
 
-	api.DecisionServiceCastSecretBallotProcedure: inDecision + `,"participant":"%s","choice":"CHOICE_FOR"`,
-	api.DecisionServiceGiveAdviceProcedure:       inDecision + `,"advice":[{"participant":"%s"}]`,
-	api.DecisionServiceRecordActProcedure:        inDecision + `,"act":{"kind":"ACT_KIND_IMPLEMENTED","by":"%s"}`,
-	api.DecisionServiceCastBallotsProcedure: inDecision +
+	apipath.DecisionServiceCastSecretBallot: inDecision + `,"participant":"%s","choice":"CHOICE_FOR"`,
+	apipath.DecisionServiceGiveAdvice:       inDecision + `,"advice":[{"participant":"%s"}]`,
+	apipath.DecisionServiceRecordAct:        inDecision + `,"act":{"kind":"ACT_KIND_IMPLEMENTED","by":"%s"}`,
+	apipath.DecisionServiceCastBallots: inDecision +
 		`,"ballots":[{"participant":"%s","choice":"CHOICE_FOR","enteredBy":"forged"}]`,
 }
 
@@ -116,37 +113,37 @@ func subjectAndSpeaker(request protoreflect.MessageDescriptor) (fields string, h
 
 // personalCommands are those of speakerCommands that not even a facilitator sends for another person, with the refusal.
 var personalCommands = map[string]string{
-	api.ItemServiceWithdrawContributionProcedure:         "gateway/words-of-speaker",
-	api.DecisionServiceAnswerBallotClaimProcedure:        "decision/claim-not-yours-to-answer",
-	api.DecisionServiceCastSecretBallotProcedure:         forOneself,
-	api.HeadlineServiceMarkItemProcedure:                 forOneself,
-	api.DecisionServiceGiveProxyProcedure:                forOneself,
-	api.DecisionServiceTakeBackProxyProcedure:            forOneself,
-	api.DecisionServiceTakeBallotPaperProcedure:          forOneself,
-	api.QuestionnaireServiceSubmitAnswersProcedure:       forOneself,
-	api.QuestionnaireServiceSubmitSecretAnswersProcedure: forOneself,
-	api.QuestionnaireServiceSubmitInfluenceProcedure:     forOneself,
-	api.JointDocumentServiceStateEndorsementProcedure:    forOneself,
+	apipath.ItemServiceWithdrawContribution:         "gateway/words-of-speaker",
+	apipath.DecisionServiceAnswerBallotClaim:        "decision/claim-not-yours-to-answer",
+	apipath.DecisionServiceCastSecretBallot:         forOneself,
+	apipath.HeadlineServiceMarkItem:                 forOneself,
+	apipath.DecisionServiceGiveProxy:                forOneself,
+	apipath.DecisionServiceTakeBackProxy:            forOneself,
+	apipath.DecisionServiceTakeBallotPaper:          forOneself,
+	apipath.QuestionnaireServiceSubmitAnswers:       forOneself,
+	apipath.QuestionnaireServiceSubmitSecretAnswers: forOneself,
+	apipath.QuestionnaireServiceSubmitInfluence:     forOneself,
+	apipath.JointDocumentServiceStateEndorsement:    forOneself,
 }
 
 // TestParticipantsSpeakOnlyForThemselves skips these methods for GRANT_TAKE_PART.
 var (
 	testedElsewhere = []string{
-		api.SessionServiceCallTutorProcedure, api.SessionServiceAskToLeadProcedure, api.SessionServiceAgreeToLeadProcedure,
-		api.InitiativeServiceGetTutoringProcedure, api.InitiativeServiceChooseTutorProcedure,
-		api.EvidenceServiceGetSignalsProcedure, api.DecisionServiceGetOwnBallotsProcedure,
-		api.HeadlineServiceGetOwnMarkProcedure, api.InitiativeServiceGetOwnYearProcedure,
-		api.DecisionServiceListOwnAgreementsProcedure, api.DecisionServiceAnswerAgreementProcedure,
-		api.DecisionServiceAnswerSettlementProcedure, api.DecisionServiceWithdrawDisputeProcedure,
+		apipath.SessionServiceCallTutor, apipath.SessionServiceAskToLead, apipath.SessionServiceAgreeToLead,
+		apipath.InitiativeServiceGetTutoring, apipath.InitiativeServiceChooseTutor,
+		apipath.EvidenceServiceGetSignals, apipath.DecisionServiceGetOwnBallots,
+		apipath.HeadlineServiceGetOwnMark, apipath.InitiativeServiceGetOwnYear,
+		apipath.DecisionServiceListOwnAgreements, apipath.DecisionServiceAnswerAgreement,
+		apipath.DecisionServiceAnswerSettlement, apipath.DecisionServiceWithdrawDispute,
 	}
 	withoutSpeaker = []string{
-		api.QuestionnaireServiceGetMeetingInfluenceProcedure, api.JointDocumentServiceListJointDocumentsProcedure,
-		api.SessionServiceListWorkingGroupsProcedure, api.SessionServicePauseSessionProcedure,
-		api.SessionServiceAskClarityProcedure, api.SessionServiceWriteNoteProcedure,
-		api.SessionServiceWithdrawDocumentProcedure, api.ItemServiceWithdrawItemProcedure,
-		api.InitiativeServiceChangeTaskProcedure,
-		api.InitiativeServiceEndTaskProcedure, api.DecisionServiceGetBallotPapersProcedure,
-		api.DecisionServiceAnswerConfirmationProcedure, api.SessionServiceListProposalsProcedure,
+		apipath.QuestionnaireServiceGetMeetingInfluence, apipath.JointDocumentServiceListJointDocuments,
+		apipath.SessionServiceListWorkingGroups, apipath.SessionServicePauseSession,
+		apipath.SessionServiceAskClarity, apipath.SessionServiceWriteNote,
+		apipath.SessionServiceWithdrawDocument, apipath.ItemServiceWithdrawItem,
+		apipath.InitiativeServiceChangeTask,
+		apipath.InitiativeServiceEndTask, apipath.DecisionServiceGetBallotPapers,
+		apipath.DecisionServiceAnswerConfirmation, apipath.SessionServiceListProposals,
 	}
 )
 
@@ -231,12 +228,12 @@ func TestPresentSecretaryMayWriteForOthers(t *testing.T) {
 		offices   []eventv1.Office
 		code      string
 	}{
-		{api.ItemServiceRecordContributionsProcedure, true, secretary, ""},
-		{api.ItemServiceReturnFloorProcedure, true, secretary, ""},
-		{api.ItemServiceWordContributionProcedure, true, secretary, ""},
-		{api.ItemServiceRaiseHandProcedure, true, secretary, forOneself},
-		{api.ItemServiceRecordContributionsProcedure, false, secretary, forOneself},
-		{api.ItemServiceRecordContributionsProcedure, true, chair, forOneself},
+		{apipath.ItemServiceRecordContributions, true, secretary, ""},
+		{apipath.ItemServiceReturnFloor, true, secretary, ""},
+		{apipath.ItemServiceWordContribution, true, secretary, ""},
+		{apipath.ItemServiceRaiseHand, true, secretary, forOneself},
+		{apipath.ItemServiceRecordContributions, false, secretary, forOneself},
+		{apipath.ItemServiceRecordContributions, true, chair, forOneself},
 	} {
 		Return(server, query.GetSession, &apiv1.SessionView{Seats: []*apiv1.ParticipantView{
 			{Participant: "other", Present: true, Offices: secretary},
@@ -269,7 +266,7 @@ func TestOnlyTheHolderCastsAProxy(t *testing.T) {
 	anna := server.SignIn("anna", Member(TakePart, "me"))
 	for voter, code := range map[string]string{"absent": "", "other": forOneself, "unknown": forOneself} {
 		ballots := `,"ballots":[{"participant":"me"},{"participant":"` + voter + `","enteredBy":"forged"}]`
-		post(server, api.DecisionServiceCastBallotsProcedure, inDecision+ballots, anna).WantCode(code)
+		post(server, apipath.DecisionServiceCastBallots, inDecision+ballots, anna).WantCode(code)
 	}
 
 	if got := server.WantCommands(1)[0].GetCastBallots().Ballots[1]; got.Participant != "absent" || got.EnteredBy != "" {
@@ -307,40 +304,40 @@ func TestParticipantsActOnlyOnTheirOwnItems(t *testing.T) {
 
 	anna, giulia := server.SignIn("anna", Member(TakePart, "me")), server.SignIn("giulia", Member(Facilitate, "giulia"))
 	for _, test := range []struct{ procedure, fields, forAnna, forGiulia string }{
-		{api.SessionServiceSeatParticipantsProcedure, inSession + chair, notPermitted, ""},
-		{api.ItemServiceWithdrawItemProcedure, item("mine"), "", ""},
-		{api.ItemServiceWithdrawItemProcedure, item("other"), forOneself, ""},
-		{api.ItemServiceWithdrawItemProcedure, item("nobody"), forOneself, ""},
-		{api.DecisionServiceRecordActProcedure, objection("RAISED", "me"), "", ""},
-		{api.DecisionServiceRecordActProcedure, objection("WITHDRAWN", "other"), forOneself, ""},
-		{api.DecisionServiceRecordActProcedure, objection("RAISED", "away"), "", ""},
-		{api.SessionServiceAskClarityProcedure, inSession, "", ""},
-		{api.SessionServiceAskClarityProcedure, session("elsewhere"), notAtSession, ""},
-		{api.SessionServicePauseSessionProcedure, inSession, "", ""},
-		{api.SessionServicePauseSessionProcedure, session("left"), "", ""},
-		{api.SessionServicePauseSessionProcedure, session("absent"), notAtSession, ""},
-		{api.SessionServicePauseSessionProcedure, session("elsewhere"), notAtSession, ""},
-		{api.DecisionServiceGetOwnBallotsProcedure, inSession + me, "", forOneself},
-		{api.DecisionServiceGetOwnBallotsProcedure, inSession + `,"participant":"giulia"`, forOneself, ""},
-		{api.EvidenceServiceGetSignalsProcedure, inGroup + me, "", forOneself},
-		{api.EvidenceServiceGetSignalsProcedure, inGroup + `,"participant":"giulia"`, forOneself, ""},
-		{api.InitiativeServiceChooseTutorProcedure, inGroup + me + `,"tutor":"giulia"`, "", forOneself},
-		{api.InitiativeServiceChooseTutorProcedure, inGroup + `,"participant":"giulia","tutor":"me"`, forOneself, ""},
-		{api.InitiativeServiceChooseTutorProcedure, inGroup + `,"tutor":"me"`, forOneself, forOneself},
-		{api.InitiativeServiceGetTutoringProcedure, inGroup + me, "", forOneself},
-		{api.InitiativeServiceGetTutoringProcedure, inGroup + `,"participant":"giulia"`, forOneself, ""},
-		{api.DecisionServiceAnswerSettlementProcedure, inDecision + `,"by":"me","agreed":true`, "", notYours},
-		{api.DecisionServiceWithdrawDisputeProcedure, inDecision + `,"by":"me"`, "", notYours},
-		{api.ItemServiceLinkAttachmentProcedure, link("javascript:alert(1)"), "command/url", "command/url"},
-		{api.ItemServiceLinkAttachmentProcedure, link("file:///etc/passwd"), "command/url", "command/url"},
-		{api.ItemServiceLinkAttachmentProcedure, inItem + `,"by":"me"`, "command/url", "command/url"},
+		{apipath.SessionServiceSeatParticipants, inSession + chair, notPermitted, ""},
+		{apipath.ItemServiceWithdrawItem, item("mine"), "", ""},
+		{apipath.ItemServiceWithdrawItem, item("other"), forOneself, ""},
+		{apipath.ItemServiceWithdrawItem, item("nobody"), forOneself, ""},
+		{apipath.DecisionServiceRecordAct, objection("RAISED", "me"), "", ""},
+		{apipath.DecisionServiceRecordAct, objection("WITHDRAWN", "other"), forOneself, ""},
+		{apipath.DecisionServiceRecordAct, objection("RAISED", "away"), "", ""},
+		{apipath.SessionServiceAskClarity, inSession, "", ""},
+		{apipath.SessionServiceAskClarity, session("elsewhere"), notAtSession, ""},
+		{apipath.SessionServicePauseSession, inSession, "", ""},
+		{apipath.SessionServicePauseSession, session("left"), "", ""},
+		{apipath.SessionServicePauseSession, session("absent"), notAtSession, ""},
+		{apipath.SessionServicePauseSession, session("elsewhere"), notAtSession, ""},
+		{apipath.DecisionServiceGetOwnBallots, inSession + me, "", forOneself},
+		{apipath.DecisionServiceGetOwnBallots, inSession + `,"participant":"giulia"`, forOneself, ""},
+		{apipath.EvidenceServiceGetSignals, inGroup + me, "", forOneself},
+		{apipath.EvidenceServiceGetSignals, inGroup + `,"participant":"giulia"`, forOneself, ""},
+		{apipath.InitiativeServiceChooseTutor, inGroup + me + `,"tutor":"giulia"`, "", forOneself},
+		{apipath.InitiativeServiceChooseTutor, inGroup + `,"participant":"giulia","tutor":"me"`, forOneself, ""},
+		{apipath.InitiativeServiceChooseTutor, inGroup + `,"tutor":"me"`, forOneself, forOneself},
+		{apipath.InitiativeServiceGetTutoring, inGroup + me, "", forOneself},
+		{apipath.InitiativeServiceGetTutoring, inGroup + `,"participant":"giulia"`, forOneself, ""},
+		{apipath.DecisionServiceAnswerSettlement, inDecision + `,"by":"me","agreed":true`, "", notYours},
+		{apipath.DecisionServiceWithdrawDispute, inDecision + `,"by":"me"`, "", notYours},
+		{apipath.ItemServiceLinkAttachment, link("javascript:alert(1)"), "command/url", "command/url"},
+		{apipath.ItemServiceLinkAttachment, link("file:///etc/passwd"), "command/url", "command/url"},
+		{apipath.ItemServiceLinkAttachment, inItem + `,"by":"me"`, "command/url", "command/url"},
 	} {
 		post(server, test.procedure, test.fields, anna).WantCode(test.forAnna)
 		post(server, test.procedure, test.fields, giulia).WantCode(test.forGiulia)
 	}
 
 	seatless := server.SignIn("seatless", Member(TakePart, ""))
-	post(server, api.ItemServiceWithdrawItemProcedure, item("nobody"), seatless).WantCode(forOneself)
+	post(server, apipath.ItemServiceWithdrawItem, item("nobody"), seatless).WantCode(forOneself)
 }
 
 // Only the person concerned and the tutor they chose last may read signals: no facilitator, no administrator, and
@@ -391,7 +388,7 @@ func TestGetSignals_AllowsOnlyThePersonAndTutor(t *testing.T) {
 			if reader == subject || reader == tutors[subject] {
 				want = ""
 			}
-			got := post(server, api.EvidenceServiceGetSignalsProcedure, inGroup+`,"participant":"`+subject+`"`, browser)
+			got := post(server, apipath.EvidenceServiceGetSignals, inGroup+`,"participant":"`+subject+`"`, browser)
 			if got.Code() != want {
 				t.Fatalf("%s reads the signals of %q with the tutors %v: got %v, want %q", reader, subject, tutors, got, want)
 			}
@@ -414,12 +411,12 @@ func TestOperatorProgramsCannotActAsAPerson(t *testing.T) {
 
 	server := Start(t)
 	for _, test := range []struct{ procedure, fields, code string }{
-		{api.EvidenceServiceGetSignalsProcedure, inGroup + `,"participant":"me"`, forOneself},
-		{api.InitiativeServiceGetTutoringProcedure, inGroup + `,"participant":"me"`, forOneself},
-		{api.InitiativeServiceChooseTutorProcedure, inGroup + `,"participant":"me","tutor":"giulia"`, forOneself},
-		{api.DecisionServiceGetOwnBallotsProcedure, inSession + `,"participant":"me"`, forOneself},
-		{api.DecisionServiceAnswerSettlementProcedure, inDecision + `,"by":"me","agreed":true`, "decision/not-your-dispute"},
-		{api.DecisionServiceWithdrawDisputeProcedure, inDecision + `,"by":"me"`, "decision/not-your-dispute"},
+		{apipath.EvidenceServiceGetSignals, inGroup + `,"participant":"me"`, forOneself},
+		{apipath.InitiativeServiceGetTutoring, inGroup + `,"participant":"me"`, forOneself},
+		{apipath.InitiativeServiceChooseTutor, inGroup + `,"participant":"me","tutor":"giulia"`, forOneself},
+		{apipath.DecisionServiceGetOwnBallots, inSession + `,"participant":"me"`, forOneself},
+		{apipath.DecisionServiceAnswerSettlement, inDecision + `,"by":"me","agreed":true`, "decision/not-your-dispute"},
+		{apipath.DecisionServiceWithdrawDispute, inDecision + `,"by":"me"`, "decision/not-your-dispute"},
 	} {
 		post(server, test.procedure, test.fields, nil).WantCode(test.code)
 	}

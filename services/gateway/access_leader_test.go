@@ -1,4 +1,4 @@
-package access_test
+package gateway_test
 
 import (
 	"slices"
@@ -6,10 +6,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
@@ -29,38 +29,38 @@ func TestTemporaryLeaderLeadsOnlyTheirSession(t *testing.T) {
 
 	const reason = `,"reason":{"clear":"R"}`
 	permitted := map[string]string{
-		api.SessionServiceSetCurrentItemProcedure:   inSessionItem,
-		api.SessionServiceCloseSessionProcedure:     inSession,
-		api.SessionServiceTakeBackOpeningProcedure:  inSession,
-		api.SessionServiceSeatParticipantsProcedure: inSession + `,"seats":[{"participant":"other"}]`,
-		api.ItemServiceGiveFloorProcedure:           inSessionItem + `,"participant":"other"`,
-		api.ItemServiceAdmitItemProcedure:           inItem + reason,
-		api.DecisionServiceOpenVotingProcedure:      inDecision,
-		api.DecisionServiceCloseVotingProcedure:     inDecision,
-		api.DecisionServiceCancelVotingProcedure:    inDecision + reason,
-		api.DecisionServiceStrikeDecisionProcedure:  inDecision,
+		apipath.SessionServiceSetCurrentItem:   inSessionItem,
+		apipath.SessionServiceCloseSession:     inSession,
+		apipath.SessionServiceTakeBackOpening:  inSession,
+		apipath.SessionServiceSeatParticipants: inSession + `,"seats":[{"participant":"other"}]`,
+		apipath.ItemServiceGiveFloor:           inSessionItem + `,"participant":"other"`,
+		apipath.ItemServiceAdmitItem:           inItem + reason,
+		apipath.DecisionServiceOpenVoting:      inDecision,
+		apipath.DecisionServiceCloseVoting:     inDecision,
+		apipath.DecisionServiceCancelVoting:    inDecision + reason,
+		apipath.DecisionServiceStrikeDecision:  inDecision,
 	}
 	for procedure, fields := range permitted {
 		post(server, procedure, fields, anna).WantOK()
 	}
 
 	for _, test := range []struct{ procedure, fields string }{
-		{api.SessionServiceSetCurrentItemProcedure, inItem + `,"session":"orari:t"`},
-		{api.DecisionServiceOpenVotingProcedure, `"workspace":"dsm","decision":"orari:t:d"`},
-		{api.DecisionServiceOpenVotingProcedure, `"workspace":"dsm","decision":"altro:s:d"`},
-		{api.SessionServiceSetAgendaProcedure, inSession + `,"items":["altro:i"]`},
-		{api.SessionServicePrepareSessionProcedure, inSession},
-		{api.SessionServiceCorrectSessionProcedure, inSession},
-		{api.ItemServiceRefuseItemProcedure, inItem + reason},
-		{api.DecisionServiceStrikeDecisionProcedure, inDecision + reason},
-		{api.InitiativeServiceDescribeInitiativeProcedure, inGroup},
-		{api.AccountServiceInviteProcedure, inGroup},
-		{api.AccountServiceInviteProcedure, inGroup + `,"session":"orari:t"`},
-		{api.AccountServiceInviteProcedure, inGroup + `,"session":"orari:s","grant":"GRANT_FACILITATE"`},
-		{api.AccountServiceSetGrantProcedure, inGroup + `,"account":"a","grant":"GRANT_FACILITATE"`},
-		{api.AccountServiceConfirmReturnProcedure, inGroup + `,"session":"orari:s","returnId":"r","participant":"other"`},
-		{api.AccountServiceMakeCardProcedure, inGroup + `,"participant":"other"`},
-		{api.AccountServiceMergeSeatsProcedure, inGroup + `,"participant":"me","with":"other"`},
+		{apipath.SessionServiceSetCurrentItem, inItem + `,"session":"orari:t"`},
+		{apipath.DecisionServiceOpenVoting, `"workspace":"dsm","decision":"orari:t:d"`},
+		{apipath.DecisionServiceOpenVoting, `"workspace":"dsm","decision":"altro:s:d"`},
+		{apipath.SessionServiceSetAgenda, inSession + `,"items":["altro:i"]`},
+		{apipath.SessionServicePrepareSession, inSession},
+		{apipath.SessionServiceCorrectSession, inSession},
+		{apipath.ItemServiceRefuseItem, inItem + reason},
+		{apipath.DecisionServiceStrikeDecision, inDecision + reason},
+		{apipath.InitiativeServiceDescribeInitiative, inGroup},
+		{apipath.AccountServiceInvite, inGroup},
+		{apipath.AccountServiceInvite, inGroup + `,"session":"orari:t"`},
+		{apipath.AccountServiceInvite, inGroup + `,"session":"orari:s","grant":"GRANT_FACILITATE"`},
+		{apipath.AccountServiceSetGrant, inGroup + `,"account":"a","grant":"GRANT_FACILITATE"`},
+		{apipath.AccountServiceConfirmReturn, inGroup + `,"session":"orari:s","returnId":"r","participant":"other"`},
+		{apipath.AccountServiceMakeCard, inGroup + `,"participant":"other"`},
+		{apipath.AccountServiceMergeSeats, inGroup + `,"participant":"me","with":"other"`},
 	} {
 		post(server, test.procedure, test.fields, anna).WantCode(notPermitted)
 	}
@@ -73,7 +73,7 @@ func TestTemporaryLeaderLeadsOnlyTheirSession(t *testing.T) {
 	}
 
 	Return(server, query.LedSessions, &apiv1.LeadsResponse{})
-	post(server, api.SessionServiceCloseSessionProcedure, inSession, anna).For("after the lead").WantCode(notPermitted)
+	post(server, apipath.SessionServiceCloseSession, inSession, anna).For("after the lead").WantCode(notPermitted)
 }
 
 // A temporary leader can invite people to take part in the session, for one day.
@@ -88,7 +88,7 @@ func TestTemporaryAllowsTempLeaderInviteToTheSession(t *testing.T) {
 
 	for grant, hours := range map[apiv1.Grant]uint32{TakePart: 24, Facilitate: 168} {
 		browser := server.SignIn(grant.String(), Member(grant, "me"))
-		post(server, api.AccountServiceInviteProcedure, inGroup+`,"session":"orari:s"`, browser).WantOK()
+		post(server, apipath.AccountServiceInvite, inGroup+`,"session":"orari:s"`, browser).WantOK()
 
 		want := &apiv1.InviteRequest{Workspace: "dsm", Initiative: "orari", Session: "orari:s", Grant: TakePart, Hours: hours}
 		want.UntilMeetingEnds = grant == Facilitate
@@ -115,11 +115,11 @@ func TestLeadIsRequestedOnlyInPerson(t *testing.T) {
 	server, anna, giulia := startWithFacilitator(t)
 	ask := func(participant string, browser []string) Response {
 		fields := inSession + `,"canLead":["forged"],"participant":"` + participant + `"`
-		return post(server, api.SessionServiceAskToLeadProcedure, fields, browser)
+		return post(server, apipath.SessionServiceAskToLead, fields, browser)
 	}
 	agree := func(participant string, browser []string) Response {
 		fields := inSession + `,"with":"x","participant":"` + participant + `"`
-		return post(server, api.SessionServiceAgreeToLeadProcedure, fields, browser)
+		return post(server, apipath.SessionServiceAgreeToLead, fields, browser)
 	}
 
 	ask("me", anna).WantOK()
@@ -143,7 +143,7 @@ func TestLeadIsNotRequestedWhileALeaderIsPresent(t *testing.T) {
 
 	server, anna, giulia := startWithFacilitator(t)
 	askToLead := func() Response {
-		return post(server, api.SessionServiceAskToLeadProcedure, inSession+`,"participant":"me"`, anna)
+		return post(server, apipath.SessionServiceAskToLead, inSession+`,"participant":"me"`, anna)
 	}
 
 	socket := server.Dial(giulia...)
@@ -151,7 +151,7 @@ func TestLeadIsNotRequestedWhileALeaderIsPresent(t *testing.T) {
 	socket.Next()
 	askToLead().For("Giulia has not led yet").WantOK()
 
-	post(server, api.SessionServiceSetCurrentItemProcedure, inSessionItem, giulia).WantOK()
+	post(server, apipath.SessionServiceSetCurrentItem, inSessionItem, giulia).WantOK()
 	askToLead().For("Giulia leads").WantCode("session/leader-here")
 
 	_ = socket.Conn.Close()

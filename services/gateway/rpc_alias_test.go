@@ -1,4 +1,4 @@
-package rpc_test
+package gateway_test
 
 import (
 	"net/http"

@@ -1,4 +1,4 @@
-package rpc_test
+package gateway_test
 
 import (
 	"context"
@@ -14,10 +14,10 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -50,8 +50,8 @@ func TestEveryMethodReachesItsService(t *testing.T) {
 	}
 	for _, method := range methods {
 		// The tests below tests/ call the others with the real services.
-		if service := method.Descriptor.Parent().FullName(); service != api.AccountServiceName &&
-			service != api.FeedServiceName {
+		if service := method.Descriptor.Parent().FullName(); service != "tavolo.api.v1.AccountService" &&
+			service != "tavolo.api.v1.FeedService" {
 			calls++
 			callInBinary(t, server, method)
 		}
@@ -135,13 +135,19 @@ func (operatorClient) Do(r *http.Request) (*http.Response, error) {
 	return http.DefaultClient.Do(r)
 }
 
-func TestGeneratedClientWorksWithGETAndBothEncodings(t *testing.T) {
+func TestConnectClientWorksWithGETAndBothEncodings(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
 	Respond(server, query.Why, func(req *apiv1.WhyRequest) (*apiv1.WhyResponse, error) {
 		return &apiv1.WhyResponse{RuleSays: "about " + req.Who}, nil
 	})
+
+	why := func(req *apiv1.WhyRequest, options ...connect.ClientOption) (*connect.Response[apiv1.WhyResponse], error) {
+		client := connect.NewClient[apiv1.WhyRequest, apiv1.WhyResponse](operatorClient{}, server.URL(apipath.RoleServiceWhy),
+			append(options, connect.WithIdempotency(connect.IdempotencyNoSideEffects))...)
+		return client.CallUnary(t.Context(), connect.NewRequest(req))
+	}
 
 	for name, options := range map[string][]connect.ClientOption{
 		"binary":     nil,
@@ -150,15 +156,14 @@ func TestGeneratedClientWorksWithGETAndBothEncodings(t *testing.T) {
 		"json get":   {connect.WithHTTPGet(), connect.WithProtoJSON()},
 		"compressed": {connect.WithSendGzip()},
 	} {
-		client := api.NewRoleServiceClient(operatorClient{}, server.URL(""), options...)
-		response, err := client.Why(t.Context(), &apiv1.WhyRequest{Workspace: "dsm", Who: "u1"})
-		if err != nil || response.RuleSays != "about u1" {
+		response, err := why(&apiv1.WhyRequest{Workspace: "dsm", Who: "u1"}, options...)
+		if err != nil || response.Msg.RuleSays != "about u1" {
 			t.Errorf("%s: Why = %v, %v; want a response about u1", name, response, err)
 		}
 	}
 
 	Refuse(server, query.Why, "decision/unknown", "decision", "orari:s:d")
-	_, err := api.NewRoleServiceClient(operatorClient{}, server.URL("")).Why(t.Context(), &apiv1.WhyRequest{})
+	_, err := why(&apiv1.WhyRequest{})
 
 	const want = "not_found: it: decision/unknown decision=orari:s:d"
 	var refusal *connect.Error
@@ -173,8 +178,8 @@ func TestJSONResponsesAreCompleteAndDeterministic(t *testing.T) {
 	server := Start(t)
 	server.SetSession("", 5)
 	for _, response := range []Response{
-		server.Post(api.SessionServiceGetSessionProcedure, sessionBody),
-		server.Get(api.SessionServiceGetSessionProcedure + "?encoding=json&message=" + url.QueryEscape(sessionBody)),
+		server.Post(apipath.SessionServiceGetSession, sessionBody),
+		server.Get(apipath.SessionServiceGetSession + "?encoding=json&message=" + url.QueryEscape(sessionBody)),
 		server.Get("/v1/workspaces/dsm/sessions/orari:s"),
 	} {
 		response.WantOK().WantHeader("Content-Type", "application/json")
@@ -211,7 +216,7 @@ func TestRefusalsHaveACodeAndASentence(t *testing.T) {
 
 		for lang, accepted := range map[string]string{"it": "", "en": "en-GB,it;q=0.5"} {
 			for _, response := range []Response{
-				server.Post(api.DecisionServiceGetDecisionProcedure, `{"workspace":"dsm"}`, "Accept-Language", accepted),
+				server.Post(apipath.DecisionServiceGetDecision, `{"workspace":"dsm"}`, "Accept-Language", accepted),
 				server.Get("/v1/workspaces/dsm/decisions/orari:s:d", "Accept-Language", accepted),
 			} {
 				response.WantRefusal(test.status, test.refusal.Code).
@@ -250,11 +255,11 @@ func TestRequestsAreParsedStrictly(t *testing.T) {
 		`{"workspace":"\ud800"}`:                       " encoding=json",
 		"{\"workspace\":\"\xff\"}":                     " column=14 encoding=json line=1",
 	} {
-		wantRefusal(server.Post(api.SessionServiceGetSessionProcedure, body), unreadable, unreadable+details)
+		wantRefusal(server.Post(apipath.SessionServiceGetSession, body), unreadable, unreadable+details)
 	}
 
 	deeplyNested := strings.Repeat(`{"steps":[{"correctDecision":`, 2000)
-	server.Post(api.DecisionServiceCorrectDecisionProcedure, deeplyNested).WantRefusal(http.StatusBadRequest, unreadable)
+	server.Post(apipath.DecisionServiceCorrectDecision, deeplyNested).WantRefusal(http.StatusBadRequest, unreadable)
 	server.Post(openSession, `{"workspace":"dsm","sesion":"x"}`).WantRefusal(http.StatusBadRequest, unreadable)
 
 	valid, err := proto.Marshal(&commandv1.OpenSession{Workspace: "dsm", Session: "orari:s"})
@@ -274,7 +279,7 @@ func TestRequestsAreParsedStrictly(t *testing.T) {
 
 func TestImportIsRefusedUnlessConfigured(t *testing.T) {
 	t.Parallel()
-	Start(t).Post(api.MinutesServiceImportMinutesProcedure, `{"name":"a","file":""}`).
+	Start(t).Post(apipath.MinutesServiceImportMinutes, `{"name":"a","file":""}`).
 		WantRefusal(http.StatusNotImplemented, "gateway/no-import")
 }
 
@@ -291,7 +296,7 @@ func TestInternalErrorsAreLoggedButNotReturned(t *testing.T) {
 	})
 
 	for _, failure := range []string{"panic", "error"} {
-		response := server.Post(api.MinutesServiceImportMinutesProcedure, `{"name":"`+failure+`"}`).
+		response := server.Post(apipath.MinutesServiceImportMinutes, `{"name":"`+failure+`"}`).
 			WantRefusal(http.StatusInternalServerError, "gateway/internal").WantBodyWithout("Ada", "goroutine")
 		if id := response.Header.Get("Tavolo-Correlation"); !strings.Contains(server.Log.String(), id) {
 			t.Errorf("log after the %s = %s, want the correlation %s", failure, server.Log, id)
@@ -313,10 +318,10 @@ func TestElectorateOfTwoThousandIsAccepted(t *testing.T) {
 	electors := `"electors":[` + strings.Repeat(elector+",", 1999) + elector + `]`
 
 	server := Start(t)
-	server.Post(api.RoleServicePowerProcedure, `{"rule":{},`+electors+`}`).WantOK()
-	server.Post(api.DecisionServiceWriteCharterProcedure, `{`+decision+`"charter":{},`+electors+`}`).WantOK()
-	server.Post(api.DecisionServiceOpenVotingProcedure, `{`+decision+electors+`}`).WantOK()
-	server.Post(api.DecisionServiceOpenVotingProcedure, `{`+electors+strings.Repeat(" ", 1<<20)+`}`).
+	server.Post(apipath.RoleServicePower, `{"rule":{},`+electors+`}`).WantOK()
+	server.Post(apipath.DecisionServiceWriteCharter, `{`+decision+`"charter":{},`+electors+`}`).WantOK()
+	server.Post(apipath.DecisionServiceOpenVoting, `{`+decision+electors+`}`).WantOK()
+	server.Post(apipath.DecisionServiceOpenVoting, `{`+electors+strings.Repeat(" ", 1<<20)+`}`).
 		WantStatus(http.StatusRequestEntityTooLarge).WantBody("most=1024", "size=1")
 }
 
@@ -329,9 +334,9 @@ func TestPower_ExpandsSharedFiguresByDefault(t *testing.T) {
 		{Who: "a", Voters: 1, Power: "1/2", Prevent: "1"}, {Who: "b", Voters: 1, SameAs: 1},
 	}})
 
-	server.Post(api.RoleServicePowerProcedure, `{}`).
+	server.Post(apipath.RoleServicePower, `{}`).
 		WantBody(`"who":"b","voters":1,"power":"1/2"`).WantBodyWithout(`"sameAs":1`)
-	server.Post(api.RoleServicePowerProcedure, `{"once":true}`).WantBody(`"who":"b","voters":1,"power":""`, `"sameAs":1`)
+	server.Post(apipath.RoleServicePower, `{"once":true}`).WantBody(`"who":"b","voters":1,"power":""`, `"sameAs":1`)
 
 	for _, req := range Requests(server, query.Power) {
 		if !req.Once {

@@ -1,4 +1,4 @@
-package rpc_test
+package gateway_test
 
 import (
 	"bytes"
@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/peoplecall"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
@@ -23,7 +23,7 @@ func TestRecoveryPhrase_IsParsedHashedAndRateLimited(t *testing.T) {
 	server := Start(t)
 	Refuse(server, peoplecall.Recover, "account/words-unknown")
 	recoverWith := func(words string) Response {
-		return server.Post(api.AccountServiceComeBackProcedure, `{"words":"`+words+`"}`, Anonymous...)
+		return server.Post(apipath.AccountServiceComeBack, `{"words":"`+words+`"}`, Anonymous...)
 	}
 
 	const phrase = "mela fiume tavolo stella libro amico"
@@ -60,13 +60,13 @@ func TestConfirmReturn_RecordsBeforeSigningIn(t *testing.T) {
 		return &peoplev1.ConfirmResponse{}, nil
 	})
 
-	server.Post(api.AccountServiceConfirmReturnProcedure, body, giulia...).WantOK()
+	server.Post(apipath.AccountServiceConfirmReturn, body, giulia...).WantOK()
 	if want := []string{"dry run true after 0 commands", "dry run false after 1 commands"}; !slices.Equal(steps, want) {
 		t.Errorf("requests to the people service = %q, want %q", steps, want)
 	}
 
 	Refuse(server, peoplecall.ConfirmRecovery, "account/back-beyond-own")
-	server.Post(api.AccountServiceConfirmReturnProcedure, body, giulia...).WantCode("account/back-beyond-own")
+	server.Post(apipath.AccountServiceConfirmReturn, body, giulia...).WantCode("account/back-beyond-own")
 
 	want := &commandv1.ConfirmPerson{Workspace: "dsm", Initiative: "orari", Participant: "me"}
 	if got := server.WantCommands(1)[0]; !proto.Equal(got.GetConfirmPerson(), want) || got.Actor.Participant != "giulia" {
@@ -80,7 +80,7 @@ func TestOnlyTheOperatorListsOtherPeoplesDevices(t *testing.T) {
 
 	server := Start(t)
 	ada := server.SignIn("ada", Member(Administer, "", ""))
-	for _, procedure := range []string{api.AccountServiceListDevicesProcedure, api.AccountServiceSignOutProcedure} {
+	for _, procedure := range []string{apipath.AccountServiceListDevices, apipath.AccountServiceSignOut} {
 		server.Post(procedure, `{"account":"account-bruno"}`, ada...).WantStatus(http.StatusForbidden)
 	}
 }

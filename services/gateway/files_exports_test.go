@@ -1,4 +1,4 @@
-package files_test
+package gateway_test
 
 import (
 	"encoding/json"
@@ -9,18 +9,15 @@ import (
 	"testing"
 
 	"github.com/xuri/excelize/v2"
-	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/apipath"
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/files"
 	. "tavolo/services/gateway/internal/gatewaytest"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const exportPath, openDataPath = "/v1/workspaces/dsm/export/", "/open-data/dsm/download"
 
@@ -294,7 +291,7 @@ func TestExports_RefuseExcessRequestsAtOnce(t *testing.T) {
 	// Refused requests occupy no slot.
 	server.Get(exportPath+"roles.csv", Anonymous...).WantCode("account/signed-out")
 	server.Get(exportPath+"roles.csv", OtherEvaluator...).WantCode("gateway/not-permitted")
-	server.Post(api.RoleServicePowerProcedure, `{}`).WantOK()
+	server.Post(apipath.RoleServicePower, `{}`).WantOK()
 
 	Eventually(t, "six files are written at once", func() bool { return len(openWriting)+len(tablesWriting) == 6 })
 	releaseOpen()
