@@ -177,10 +177,10 @@ await Promise.all(readdirSync(assets).filter((name) => /\.(css|js)$/.test(name))
   writeFileSync(join(assets, `${file}.br`), await promisify(brotliCompress)(data, { params: { [constants.BROTLI_PARAM_MODE]: constants.BROTLI_MODE_TEXT, [constants.BROTLI_PARAM_SIZE_HINT]: data.length } }));
 }));
 
-console.log(`KB gzip: style ${kb(css)}, words ${kb(longest())} (${partsApart.map((p) => `${p} ${kb(longest(`-${p}`))}`).join(", ")})`);
+const weights = [`KB gzip: style ${kb(css)}, words ${kb(longest())} (${partsApart.map((p) => `${p} ${kb(longest(`-${p}`))}`).join(", ")})`];
 const tooHeavy = [];
 const weigh = (name, bytes, says = "") => {
-  console.log(`${name.padEnd(10)} ${says}${kb(bytes)} of ${most[name]}`);
+  weights.push(`${name.padEnd(10)} ${says}${kb(bytes)} of ${most[name]}`);
   if (!(bytes <= most[name] * 1024)) tooHeavy.push(`${name} loads ${kb(bytes)} KB, more than ${most[name]}`);
 };
 weigh("frame", size(built("src/frame.tsx")) + size(frameStyle)); // in addition to every screen but the room and the projector
@@ -193,4 +193,5 @@ for (const name of screens) {
 for (const [what, file, part] of [["preparing", "src/preparing/prepare.tsx", "-preparing"], ["charter", "src/deciding/wizard.tsx", "-charter"]]) {
   weigh(`session with ${what}`, sum(needs(built(file), scriptsOf("session"))) + css + longest() + longest("-behind") + longest(part));
 }
+if (tooHeavy.length > 0 || process.argv.includes("--weights")) console.log(weights.join("\n"));
 if (tooHeavy.length > 0) throw new Error(tooHeavy.join("\n"));
