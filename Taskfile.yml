@@ -7,14 +7,17 @@ vars:
   TESTALL: TESTALL_TASK={{.TASK}} go run ./deploy/testall
   BUF: npx --yes --package=@bufbuild/buf@1.75.0 buf
   NFPM: go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.43.0
-  GO_BUILD: go build $REBUILD -trimpath -ldflags="-s -w"
+  GO_BUILD: go build $REBUILD -ldflags="-s -w"
+  # The longest packages start first, so that they do not run alone at the end.
+  GO_PACKAGES: '{{.GO_PACKAGES | default "./tests/... ./..."}}'
   # Packages are built with the Go that go.mod names, also where GOTOOLCHAIN=local keeps daily builds on the installed one.
   RELEASE_GO: GOTOOLCHAIN=$(sed -n 's/^toolchain //p' go.mod)
   BIOME: npx --yes --package=@biomejs/biome@2.6.11 biome
 
-# The same flags for every Go command: the program, the checks and the tests then share what was compiled, also between checkouts.
+# With the same flags for every Go command, the program, the checks and the tests share what was compiled. They leave out
+# debugging data, except in the standard library: `go tool` has compiled that for task, and any flag would compile it again.
 env:
-  GOFLAGS: -trimpath
+  GOFLAGS: -gcflags=all=-dwarf=false -gcflags=std=
 
 tasks:
   default:
@@ -30,39 +33,77 @@ tasks:
 
   client:
     desc: Build the web client.
+    run: once
+    silent: true
     dir: services/gateway/web
     preconditions:
       - {sh: "command -v npm", msg: "node is missing (20 or newer): the web client is built with it. On Debian: apt-get install nodejs npm"}
     cmds:
+      - echo "Building the web client. The first time, npm downloads its libraries."
       - test -d node_modules && test node_modules/.package-lock.json -nt package-lock.json || npm ci --ignore-scripts --no-audit --no-fund
       - npm run --silent build
     sources: [package.json, package-lock.json, build.mjs, copies.mjs, words.mjs, tsconfig.json, "src/**/*", ../../../internal/sentence/*.json, ../../../pkg/catalogue/*/*.json]
     generates: [dist/index.html]
 
-  build:
-    desc: Build ./tavolo.
-    deps: [client]
+  # These packages do not embed the client, so they use the processors while npm waits for the network.
+  libraries:
+    internal: true
+    silent: true
     preconditions:
       - {sh: "command -v gcc", msg: "gcc is missing: SQLite is compiled with it. On Debian: apt-get install gcc"}
+    env: {GOGC: "400"}
+    cmds:
+      - echo "Downloading and compiling SQLite, NATS and other libraries. The first time, this takes some minutes."
+      - go build ./services/views ./services/people
+    sources: [go.mod, go.sum]
+
+  build:
+    desc: Build ./tavolo.
+    deps: [client, libraries]
+    silent: true
     env: {GOGC: "400"} # the compiler and the linker need a seventh less processor time
-    cmds: ["{{.GO_BUILD}} -o tavolo ./services/tavolo"]
+    cmds:
+      - echo "Compiling Tavolo."
+      - "{{.GO_BUILD}} -o tavolo ./services/tavolo"
     sources: ["go.mod", "go.sum", "pkg/**/*", "internal/**/*", "services/**/*.go", "services/**/*.sql", "proto/**/*.go", "examples/*", "services/gateway/site/**/*", "services/gateway/internal/**/*.html", "services/gateway/web/dist/**/*"]
     generates: [tavolo]
 
   test:
-    desc: The tests of the client, of the screens in a browser, and of the Go code.
+    desc: The tests beside the code, and a group's journey and the README's tour in a browser.
+    deps: [build, {task: test-programs, vars: {PROGRAMS: browser}}]
+    silent: true
+    cmds: ["{{.TESTALL}} test"]
+
+  test-system:
+    desc: The tests that `task test` leaves out, which are those below tests/ and the other browser tests.
     deps: [build, test-programs]
-    cmds: ["{{.TESTALL}}"]
+    silent: true
+    cmds: ["{{.TESTALL}} system"]
+
+  race:
+    desc: The tests of the packages that start goroutines, with the race detector.
+    deps: [client]
+    silent: true
+    cmds: ["{{.TESTALL}} race"]
+
+  race-system:
+    desc: The tests below tests/, with the race detector.
+    deps: [client, test-programs]
+    silent: true
+    cmds: ["{{.TESTALL}} race-system"]
 
   test-long:
-    desc: The same tests with every variant, language and random draw. Run it before a release.
-    cmds: ["EVERY_CHECK=1 {{.TASK}} test"]
+    desc: All tests with every variant, language and random draw, and then with the race detector. Run it before a release.
+    deps: [build, test-programs]
+    silent: true
+    cmds: ["{{.TESTALL}} long"]
 
   test-programs:
-    run: once
     desc: Install the browser, the proxies and the other programs that the tests need, or name what is missing.
+    run: when_changed
     interactive: true
-    cmds: [deploy/test-programs.sh]
+    silent: true
+    cmds: ['deploy/test-programs.sh {{.PROGRAMS | default "all"}}']
 
   changed:
     desc: The quick tests beside the files that changed since the last commit. It names what it leaves out.
@@ -71,20 +112,38 @@ tasks:
   compile-tests:
     desc: Compile the Go tests without linking them, when no other work wants the processors.
     env: {GOGC: "400"}
-    cmds: [nice -n 19 go list -export -test ./... >/dev/null]
+    cmds: ["nice -n 19 go list -export -test {{.GO_PACKAGES}} >/dev/null"]
 
   go-tests:
-    desc: Every Go test, and the slowest of them.
+    desc: Every Go test, or those of GO_PACKAGES, and the slowest of them.
     vars:
       EVENTS: {sh: mktemp}
     # Most test programs are small and short-lived, and rarer garbage collections save processor time.
     env: {GOGC: "400"}
     cmds:
       - defer: rm -f {{.EVENTS}}
-      # The longest packages start first, so that they do not run alone at the end. Two tests at a time in each
-      # of three packages keep two processors busy, and leave the whole servers in tests/ enough time to respond.
-      - go tool -modfile=deploy/tools.mod gotestsum --format=pkgname --format-hide-empty-pkg --jsonfile-timing-events={{.EVENTS}} --packages="./tests/... ./..." -- -vet=off -p=3 -parallel=2 -timeout 40m {{.CLI_ARGS}}
+      # Two tests at a time in each of three packages keep two processors busy, and leave the whole servers in tests/
+      # enough time to respond.
+      - go tool -modfile=deploy/tools.mod gotestsum --format=pkgname --format-hide-empty-pkg --jsonfile-timing-events={{.EVENTS}} --packages="{{.GO_PACKAGES}}" -- -vet=off -p=3 -parallel=2 -timeout 40m {{.CLI_ARGS}}
       - go tool -modfile=deploy/tools.mod gotestsum tool slowest --num=12 --jsonfile {{.EVENTS}}
+
+  race-tests:
+    desc: Like go-tests, with the race detector in the tests and in the programs that they start.
+    env: {CGO_CFLAGS: -O1} # SQLite is compiled again, and this takes half the time
+    cmds:
+      # Reports go to files, because a test may kill a program or ignore what it prints.
+      - |
+        reports=$(mktemp -d)
+        status=0
+        GOFLAGS="$GOFLAGS -race" GORACE="log_path=$reports/race atexit_sleep_ms=0" \
+          {{.TASK}} --silent go-tests GO_PACKAGES="{{.GO_PACKAGES}}" -- {{.CLI_ARGS}} || status=1
+        if [ -n "$(ls "$reports")" ]; then
+          echo "FAILED with data races:"
+          cat "$reports"/*
+          status=1
+        fi
+        rm -r "$reports"
+        exit $status
 
   e2e:
     desc: The web client, and its screens in a real browser (Chromium).
@@ -100,7 +159,7 @@ tasks:
     desc: The screens in a real browser (Chromium).
     deps: [build, test-programs]
     dir: services/gateway/web
-    cmds: ['PATH="$PATH:/usr/sbin" npm run --silent e2e'] # Debian keeps nginx and haproxy there
+    cmds: ['PATH="$PATH:/usr/sbin" npm run --silent e2e -- {{.CLI_ARGS}}'] # Debian keeps nginx and haproxy there
 
   firefox:
     desc: Entering, voting and the group's tabs in Firefox.
@@ -226,7 +285,7 @@ tasks:
     cmds:
       - rm -rf .package
       - mkdir -p {{.USR}}/bin
-      - "{{.RELEASE_GO}} {{.GO_BUILD}} -o {{.USR}}/bin/tavolo ./services/tavolo"
+      - "{{.RELEASE_GO}} {{.GO_BUILD}} -trimpath -o {{.USR}}/bin/tavolo ./services/tavolo"
       - install -D -m 644 -t {{.USR}}/lib/systemd/system deploy/package/tavolo.service deploy/package/tavolo-backup.service deploy/package/tavolo-backup.timer
       - install -D -m 644 deploy/package/sysusers.conf {{.USR}}/lib/sysusers.d/tavolo.conf
       - mkdir -p {{.USR}}/share/man/man1 {{.USR}}/share/man/it/man1 {{.USR}}/share/bash-completion/completions {{.USR}}/share/doc/tavolo

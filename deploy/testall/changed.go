@@ -35,7 +35,7 @@ func runChanged() error {
 
 	plan := planQuickRun(files, packages)
 	err = run([][]testSuite{plan.suites})
-	fmt.Printf("\nLeft for `task test` and `task check`:\n  %s\n", strings.Join(plan.left, "\n  "))
+	fmt.Printf("\nLeft for `.ci/run`:\n  %s\n", strings.Join(plan.left, "\n  "))
 	return err
 }
 

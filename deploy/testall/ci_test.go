@@ -20,12 +20,12 @@ func TestCIRunsTestsAndChecksAfterAnyFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, failing := range []string{"", "build", "test", "check", "test check"} {
+	for _, failing := range []string{"", "build", "test", "test-system", "race", "check", "test check"} {
 		ci := exec.Command("../../.ci/run")
 		ci.Env = append(os.Environ(), "PATH="+folder+":"+os.Getenv("PATH"), "FAILING="+failing)
 		output, err := ci.CombinedOutput()
 
-		want := "ran build\nran test\nran check\n"
+		want := "ran build\nran test\nran test-system\nran race\nran check\n"
 		if failing != "" {
 			want += "failed tasks: " + failing + "\n"
 		}

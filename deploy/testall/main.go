@@ -1,8 +1,8 @@
 // Testall runs suites of tests or checks, goes on after a failure, and reports how long each suite took.
 //
-// `task test` runs it in the folder of the project, after building the program. `task changed` runs only the tests beside
-// the changed files (changed.go), and `task check` names its own tasks. The end of the output shows where the time went,
-// and which tests failed.
+// The test tasks run it in the folder of the project (plans.go). `task changed` runs only the tests beside the changed
+// files (changed.go), and `task check` names its own tasks. The end of the output shows where the time went, and which
+// tests failed.
 package main
 
 import (
@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -28,7 +29,7 @@ func taskSuite(name string, args ...string) testSuite {
 	if running := os.Getenv("TESTALL_TASK"); running != "" { // set by Taskfile.yml
 		taskRunner = []string{running}
 	}
-	return testSuite{name: name, command: slices.Concat(batchModePrefix, taskRunner, args)}
+	return testSuite{name: name, command: slices.Concat(batchModePrefix, taskRunner, []string{"--silent"}, args)}
 }
 
 // batchModePrefix runs a command under Linux's batch scheduling policy, in which a waking thread does not preempt a
@@ -40,33 +41,39 @@ var batchModePrefix = func() []string {
 	return []string{"chrt", "--batch", "0"}
 }()
 
-// A stage is a list of test suites that run concurrently. The stages run one after the other. The Go tests keep all
-// processors busy. The browser tests often wait, so the client's tests and the compiler share their stage.
-var testStages = [][]testSuite{
-	{
-		taskSuite("client tests", "client-tests"), taskSuite("browser tests", "browser-tests"),
-		taskSuite("compiling", "compile-tests"),
-	},
-	{taskSuite("Go tests", "go-tests", "--", "-count=1")},
-}
-
 func main() {
-	var err error
-	switch args := os.Args[1:]; {
-	case len(args) == 0:
-		err = run(testStages)
-	case args[0] == "changed":
-		err = runChanged()
-	case args[0] == "each":
-		err = run(stagePerTask(args[1:]))
-	default:
-		err = errors.New("usage: testall [changed | each TASK...]")
-	}
-
-	if err != nil {
+	if err := runCommand(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+}
+
+var errUsage = errors.New("usage: testall test | system | race | race-system | long | changed | each TASK [TASK...]")
+
+func runCommand(args []string) error {
+	switch {
+	case len(args) == 0:
+		return errUsage
+	case args[0] == "changed":
+		return runChanged()
+	case args[0] == "each":
+		return run(stagePerTask(args[1:]))
+	}
+
+	packages, err := listPackages()
+	if err != nil {
+		return err
+	}
+	groups, err := groupPackages(packages)
+	if err != nil {
+		return err
+	}
+
+	stages, ok := groups.plans()[args[0]]
+	if !ok {
+		return errUsage
+	}
+	return run(stages)
 }
 
 func stagePerTask(tasks []string) (stages [][]testSuite) {
@@ -76,7 +83,8 @@ func stagePerTask(tasks []string) (stages [][]testSuite) {
 	return stages
 }
 
-// run runs the stages in order, also after a failure. It then prints a table of durations and the failed tests.
+// run runs the stages in order, also after a failure, and the suites of a stage concurrently. It then prints a table of
+// durations and the failed tests.
 func run(stages [][]testSuite) error {
 	folder, env, err := dataFolder()
 	if err != nil {
@@ -88,7 +96,8 @@ func run(stages [][]testSuite) error {
 	var errs []error
 	start, cpuAtStart := time.Now(), readProcessorTime()
 
-	for _, stage := range stages {
+	for i, stage := range stages {
+		fmt.Printf("\nStep %d of %d: %s\n", i+1, len(stages), suiteNames(stage))
 		cpuBeforeStage := readProcessorTime()
 		results := runStage(stage, env, io.MultiWriter(os.Stdout, &output))
 		cpuUsage := readProcessorTime().since(cpuBeforeStage)
@@ -107,7 +116,15 @@ func run(stages [][]testSuite) error {
 	return errors.Join(errs...)
 }
 
-const rowFormat = "%-14s %4.0f s   %s\n"
+func suiteNames(suites []testSuite) string {
+	var names []string
+	for _, suite := range suites {
+		names = append(names, suite.name)
+	}
+	return strings.Join(names, ", ")
+}
+
+const rowFormat = "%-36s %4.0f s   %s\n"
 
 type suiteResult struct {
 	name     string

@@ -13,6 +13,10 @@ import (
 func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 	t.Parallel()
 
+	if _, err := exec.LookPath("dpkg"); err != nil {
+		t.Skip("only dpkg can compare the versions of Debian packages; CI installs it")
+	}
+
 	script, err := filepath.Abs("../../deploy/package/version.sh")
 	if err != nil {
 		t.Fatal(err)

@@ -1,23 +1,24 @@
-// Runs the browser tests: all of them, or the files named on the command line.
+// Runs the browser tests: all of them, the files named on the command line, or with --except all the others.
 // Prints each failure with its cause, then the totals and the slowest tests. No test runs twice: one that fails only
 // now and then needs a fix.
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { run } from "node:test";
-import { inspect } from "node:util";
+import { inspect, parseArgs } from "node:util";
 
 // One more than processors, because tests also wait. With even more, each test costs more processor time.
 const mostWorkers = Math.min(availableParallelism() + 1, 8);
 const longestRun = (process.env.EVERY_CHECK ? 90 : 30) * 60_000; // milliseconds
 const slowestShown = 12;
 
-const named = process.argv.slice(2).map((file) => resolve(file));
+const { values, positionals } = parseArgs({ options: { except: { type: "boolean" } }, allowPositionals: true });
+const named = positionals.map((file) => resolve(file));
 const all = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith(".test.mjs"))
   .map((file) => join(import.meta.dirname, file))
   .sort((a, b) => statSync(b).size - statSync(a).size); // largest first, so that no long one runs alone at the end
-const files = named.length > 0 ? named : all;
+const files = named.length > 0 && !values.except ? named : all.filter((file) => !named.includes(file));
 
 const taken = mkdtempSync(join(tmpdir(), "tavolo-workers-"));
 process.env.TAVOLO_BROWSER_TESTS = JSON.stringify({ files, taken });
@@ -29,8 +30,9 @@ const unfinished = new Set(files.map((file) => basename(file)));
 let passed = 0;
 let failed = 0;
 tests.on("test:pass", ({ name, file, nesting, details }) => {
-  if (nesting === 0) unfinished.delete(name);
-  else passed++;
+  if (nesting > 0) passed++;
+  else if (unfinished.delete(name))
+    console.log(`passed ${name} (${files.length - unfinished.size} of ${files.length})`);
   if (nesting === 1) took.push({ name, file, seconds: details.duration_ms / 1000 });
 });
 tests.on("test:fail", ({ name, file, details }) => {

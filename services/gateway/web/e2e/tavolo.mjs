@@ -1,14 +1,15 @@
-// The real thing for the browser tests: the built program on a data folder of its own, and Debian's chromium. TAVOLO_BIN names another program.
+// The real thing for the browser tests: the built program on a data folder of its own, and Chrome or Chromium. TAVOLO_BIN names another program.
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { chromium } from "playwright-core";
+import { findBrowser } from "./findbrowser.mjs";
 import { nowhere } from "./typed.mjs";
 
 const program = resolve(import.meta.dirname, process.env.TAVOLO_BIN ?? "../../../../tavolo");
@@ -139,11 +140,9 @@ export async function signIn(context, tavolo, { name = "Giulia", grant = "GRANT_
   return enterAs(context, tavolo.base, secret, name, more);
 }
 
-// The browser alone, without what a window needs, takes half the processor time.
-const browsers = ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"];
-
 // The browser is in Italy, as the meetings are, wherever the test runs.
 async function launch(executablePath, more = []) {
+  assert.ok(executablePath, "found no Chrome or Chromium: run `task test-programs`, or name one in CHROMIUM");
   const browser = await chromium.launch({ env: { ...process.env, TZ: "Europe/Rome" }, executablePath, args: [...flags, ...more] }), make = browser.newContext.bind(browser);
   browser.newContext = async ({ offlineCopy = Boolean(process.env.EVERY_CHECK), ...options } = {}) => {
     const context = await make({ reducedMotion: "reduce", locale: "it-IT", ...options }); // drawing animations costs processor time
@@ -153,10 +152,10 @@ async function launch(executablePath, more = []) {
   };
   return browser;
 }
-export const startBrowser = (...more) => launch(process.env.CHROMIUM ?? browsers.find(existsSync) ?? browsers[1], more);
+export const startBrowser = (...more) => launch(findBrowser(), more);
 
 // startWholeBrowser is for what only a browser with windows can do, such as showing notices.
-export const startWholeBrowser = () => launch(process.env.CHROMIUM ?? browsers[1]);
+export const startWholeBrowser = () => launch(findBrowser({ whole: true }));
 
 // open opens an address in a language and waits until there is something to read. It shows what a first-time user sees,
 // unless folds names the folds of the room that this person has opened before.
