@@ -74,7 +74,7 @@ type restoreCmd struct {
 	Data           string `default:"./tavolo-data" type:"path"`
 	Backup         string `placeholder:"NAME"`
 	WithoutAnswers bool   `name:"without-answers"`
-	Replacement    bool
+	Replacement    *bool
 	TakeOver       bool `name:"take-over" xor:"only"`
 	Drill          bool `xor:"only"`
 	List           bool `xor:"only"`
@@ -87,10 +87,12 @@ func (c *restoreCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	installedDir := readServiceEnvironment()["TAVOLO_DATA"]
 	restore := backups.Restore{
 		Layout: layout, DataBackupDir: c.From, KeysDir: c.KeysFrom, Name: c.Backup, WithoutAnswers: c.WithoutAnswers,
-		Replacement: c.Replacement, IsInstalled: installedDir == c.Data, InstalledDir: installedDir,
+		IsInstalled: isInstalledDir(c.Data), InstalledDir: readServiceEnvironment()["TAVOLO_DATA"],
+	}
+	if c.Replacement != nil {
+		restore.Replacement, restore.TestCopy = *c.Replacement, !*c.Replacement
 	}
 	if restore.IsInstalled && controlsSystemd() {
 		restore.Systemctl = systemctl

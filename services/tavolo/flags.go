@@ -52,7 +52,7 @@ func (f sourceFlags) usesServer() bool {
 	}
 
 	serviceSettings := readServiceEnvironment()
-	isServiceFolder := f.Data == serviceSettings["TAVOLO_DATA"]
+	isServiceFolder := isInstalledDir(f.Data)
 	hasExternalNATS := serviceSettings["TAVOLO_NATS"] != ""
 	// The systemd service's folder cannot be opened while the service runs, or if its event log is stored elsewhere.
 	return isServiceFolder && (hasExternalNATS || apiclient.IsRunning(f.Data))

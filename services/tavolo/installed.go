@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -55,10 +56,15 @@ func readServiceEnvironment() serviceEnvironment {
 // serviceVariable returns an environment variable. If it is not set and dataDir belongs to the installed service, it
 // returns the value from that service's settings.
 func serviceVariable(dataDir, name string) string {
-	if installed := readServiceEnvironment(); installed["TAVOLO_DATA"] == dataDir {
-		return cmp.Or(os.Getenv(name), installed[name])
+	if isInstalledDir(dataDir) {
+		return cmp.Or(os.Getenv(name), readServiceEnvironment()[name])
 	}
 	return os.Getenv(name)
+}
+
+func isInstalledDir(dataDir string) bool {
+	installed := readServiceEnvironment()["TAVOLO_DATA"]
+	return installed != "" && (filepath.Clean(installed) == dataDir || localfile.IsSame(installed, dataDir))
 }
 
 // adoptServiceLanguage makes every command speak the installed service's language, unless the environment has its own

@@ -75,7 +75,7 @@ type serveCmd struct {
 }
 
 // Run starts the services and serves until ctx ends.
-func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	unknown := unknownVariables(os.Environ())
 	for _, finding := range monitor.CheckVariables(unknown) {
 		_, _ = fmt.Fprintln(t.Err, terminal.Explain(finding.Says))
@@ -85,6 +85,9 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if err != nil {
 		return err
 	}
+
+	finish := backups.FirstStart{DataDir: c.Data, PublicURL: c.PublicURL, IsInstalled: isInstalledDir(c.Data)}.Decide(ctx, t)
+	defer func() { err = errors.Join(err, finish()) }()
 	options.CheckAddress(t, c.ConfirmAddress)
 	if backupDir := serviceVariable(c.Data, "TAVOLO_RECORD_BACKUP"); backupDir != "" {
 		options.CompareWithBackup = func(acceptLoss bool) error {

@@ -68,6 +68,14 @@ func (d *logDigest) addFile(path string, content []byte) {
 	})
 }
 
+func (d *logDigest) addFolder(dataDir string) error {
+	_, err := natsfiles.CopyLogs(filepath.Join(dataDir, datadir.LogFolder), func(path string, content []byte) error {
+		d.addFile(path, content)
+		return nil
+	})
+	return err
+}
+
 func (d *logDigest) root(workspace string) history.Hash {
 	root, _ := d.trees[workspace].Root() // a tree has all hashes for its own root in memory
 	return root

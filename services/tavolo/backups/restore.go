@@ -35,9 +35,9 @@ type Restore struct {
 	Name string
 	// WithoutAnswers omits the anonymous answers to open questionnaires.
 	WithoutAnswers bool
-	// Replacement confirms that the restored data replace the original. Otherwise they are a test copy, unless the
-	// operator confirms it at the terminal.
-	Replacement bool
+	// Replacement confirms that the restored data replace the original, and TestCopy that they do not. Without either,
+	// the operator at a terminal decides, or else the first start.
+	Replacement, TestCopy bool
 	// IsInstalled is set if the destination is the data folder of the installed systemd service.
 	IsInstalled bool
 	// InstalledDir is the data folder of that service, or "". It knows where the backups go now.
@@ -50,6 +50,8 @@ type Restore struct {
 	replacedFolder string
 	// keepsTestErasures is set if the operator has said that the erasures in the present test copy were meant.
 	keepsTestErasures bool
+	// isUndecided is set if the first start decides, and isInOriginalDir if it may take over without a public address.
+	isUndecided, isInOriginalDir bool
 }
 
 // Run restores the backup. It extracts and verifies the backup in a staging folder before it changes anything else. An
@@ -70,7 +72,7 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	if err != nil {
 		return err
 	}
-	if t.CanAsk() && !r.Replacement {
+	if t.CanAsk() && !r.Replacement && !r.TestCopy {
 		if r.Replacement, err = t.Confirm(ctx, "cli/restore-ask-replacement"); err != nil {
 			return err
 		}
@@ -97,6 +99,11 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	staged, err := r.stage(ctx, t, backups)
 	if err != nil {
 		return err
+	}
+
+	r.isUndecided = r.leavesDecisionToStart(t, backups)
+	if r.isUndecided && !monitor.HasPublicHome(staged.dir) {
+		r.isInOriginalDir = r.IsInstalled || r.hasOriginalCheckpoints(staged.dir)
 	}
 
 	home := monitor.ReadHome(staged.dir)
@@ -161,12 +168,17 @@ func (r Restore) install(ctx context.Context, t *terminal.Terminal, staged *fill
 
 // noteRestore tells the first start that a loss is deliberate, and the next backup that it begins a new line.
 func (r Restore) noteRestore(backups *sources, home string, former monitor.FormerFolders) error {
-	err := monitor.Restored{At: time.Now(), Newest: backups.newest.Name, Logs: backups.data.info.Logs}.Write(r.statusDir())
+	restored := monitor.Restored{At: time.Now(), Newest: backups.newest.Name, Logs: backups.data.info.Logs}
+	err := restored.Write(r.statusDir())
 	for _, serviceDir := range r.Dirs() {
 		err = errors.Join(err, monitor.WriteHome(serviceDir, home))
 	}
-	if r.Replacement {
-		err = errors.Join(err, r.takeOverFolders(backups.keys[0], backups.newest, former))
+
+	switch {
+	case r.Replacement:
+		return errors.Join(err, r.takeOverDirs(takeover{keys: backups.keys[0], newest: backups.newest, former: former}))
+	case r.isUndecided && err == nil:
+		return r.noteUndecided(restored, former)
 	}
 	return err
 }
@@ -194,7 +206,7 @@ func (r Restore) reportSuccess(t *terminal.Terminal, staged *filler) {
 		_ = t.Say("cli/restore-is-replacement")
 	} else {
 		// A script that was written before --replacement existed may discard everything but errors.
-		_, _ = fmt.Fprintln(t.Err, terminal.Explain(monitor.HoldWarning(r.statusDir(), "")))
+		_, _ = fmt.Fprintln(t.Err, terminal.Explain(monitor.TestCopyWarning(r.statusDir())))
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/natsfiles"
 	"tavolo/services/tavolo/localfile"
 	"tavolo/services/tavolo/monitor"
 )
@@ -35,10 +34,7 @@ func CheckStart(ctx context.Context, dataDir, backupDir string, acceptLoss bool)
 
 	line, err := newContinuity(Layout{DataDir: dataDir}, map[string][]backup.List{backupDir: {newest}})
 	if err == nil {
-		_, err = natsfiles.CopyLogs(filepath.Join(dataDir, datadir.LogFolder), func(path string, content []byte) error {
-			line.digest.addFile(path, content)
-			return nil
-		})
+		err = line.digest.addFolder(dataDir)
 	}
 	// The other checks of the start explain a folder that cannot be read.
 	if err != nil || line.digest.firstBreak(line.predecessors[0].checkpoints) == "" {
@@ -54,22 +50,34 @@ func CheckStart(ctx context.Context, dataDir, backupDir string, acceptLoss bool)
 }
 
 func newestBackup(ctx context.Context, dir string) (newest backup.List, found bool) {
-	result := make(chan []backup.List, 1)
-	go func() {
+	lists, _ := awaitBackupDisk(ctx, dir, func() ([]backup.List, error) {
 		lists, _, _ := backup.Read(dir).ReadableLists()
-		lists, _ = backupsOfKind(dir, lists, kindData)
-		result <- lists
+		return backupsOfKind(dir, lists, kindData)
+	})
+	if len(lists) == 0 {
+		return backup.List{}, false
+	}
+	return lists[0], true
+}
+
+// awaitBackupDisk abandons read after listTimeout, so read must write nothing.
+func awaitBackupDisk[T any](ctx context.Context, dir string, read func() (T, error)) (T, error) {
+	var result, none T
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		result, err = read()
+		done <- err
 	}()
 
 	select {
-	case lists := <-result:
-		if len(lists) > 0 {
-			return lists[0], true
-		}
+	case err := <-done:
+		return result, err
 	case <-time.After(listTimeout):
+		return none, decider.Refuse("upkeep/backup-gone", "folder", dir)
 	case <-ctx.Done():
+		return none, ctx.Err()
 	}
-	return backup.List{}, false
 }
 
 // isOwnBackup spares the usual start a second reading of the log. A folder that made the backup has checkpoints that are

@@ -3,6 +3,7 @@ package backups
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"tavolo/internal/erased"
@@ -14,13 +15,15 @@ import (
 	"tavolo/services/tavolo/terminal"
 )
 
-// A restored folder is a test copy unless the operator confirms that it replaces the original. The address cannot
-// decide that, because a copy may run under the original's, and the original may have none.
+// A restored folder is a test copy until the operator, or the first start after a script's restore, decides that it
+// replaces the original. No later start changes that, because a copy may run under the original's address.
+
+const testCopyAddressPrefix = "test copy of "
 
 // address returns the name under which a data folder makes backups. Each test copy has its own.
 func (l Layout) address() string {
 	if restoredAt := monitor.TestCopy.ReadTime(l.statusDir()); !restoredAt.IsZero() {
-		return "test copy of " + restoredAt.Format(time.RFC3339Nano)
+		return testCopyAddressPrefix + restoredAt.Format(time.RFC3339Nano)
 	}
 	return monitor.Address(monitor.ReadSettings(l.statusDir()).PublicURL)
 }
@@ -37,7 +40,11 @@ func (b Backup) checkMayWrite(dir string) error {
 	case err != nil || isOwn:
 		return err
 	case monitor.IsTestCopy(b.statusDir()):
-		return decider.Refuse("backup/test-copy", "folder", dir)
+		formerCode := "backup/restore-unused" // scripts of 1.0.0 look for it in the message
+		if monitor.HasServed(b.statusDir()) {
+			formerCode = "backup/other-address"
+		}
+		return decider.Refuse("backup/test-copy", "folder", dir, "former", formerCode)
 	}
 	return decider.Refuse("backup/other-address", "address", b.address(), "folder", dir)
 }
@@ -73,52 +80,86 @@ func (r Restore) askAboutTestErasures(ctx context.Context, t *terminal.Terminal,
 func (r Restore) TakeOver(ctx context.Context, t *terminal.Terminal) (err error) {
 	defer func() { err = explainPermission(err, append(r.Dirs(), r.DataBackupDir, r.KeysDir)...) }()
 
-	if !monitor.IsTestCopy(r.statusDir()) {
+	if !slices.ContainsFunc(r.Dirs(), monitor.IsTestCopy) {
+		if monitor.TookOverAtStart(r.statusDir()) { // a script of 1.1.0 may start the copy first
+			return r.confirmTakeover(t)
+		}
 		return terminal.Refuse("cli/restore-no-test-copy", "folder", r.statusDir())
 	}
 
-	r.Name = ""
-	data, keys, err := r.selectArchives()
+	restored := monitor.ReadRestored(r.statusDir())
+	if r.isOriginal() { // the gateway's first start has taken over, and that of a separate service has not
+		restored.Newest = monitor.ReadBackupFolders(r.statusDir()).Newest
+	}
+	plan, err := r.planTakeover(restored)
 	if err != nil {
 		return err
-	}
-	own := Backup{Layout: r.Layout, DataBackupDir: r.DataBackupDir, KeysDir: r.KeysDir}
-	if err := own.checkSameInstallation([]backup.List{data.info}, []backup.List{keys.info}); err != nil {
-		return err
-	}
-	if !monitor.ReadRestored(r.statusDir()).Supersedes(data.info) {
-		return terminal.Refuse("cli/restore-original-went-on", "time", terminal.Minute(data.info.TakenAt))
 	}
 
 	if err := r.stopService(ctx); err != nil {
 		return err
 	}
-	former := monitor.AllBackupFolders(r.statusDir()).With(keys.info.Former...)
-	if err := r.takeOverFolders(keys, data.info, former); err != nil {
+	if err := r.takeOverDirs(plan); err != nil {
 		return err
 	}
+
+	return errors.Join(r.confirmTakeover(t), r.start(ctx, t))
+}
+
+func (r Restore) confirmTakeover(t *terminal.Terminal) error {
+	_ = t.Say("cli/restore-is-replacement")
+	return monitor.UndecidedFile.Remove(r.statusDir())
+}
+
+// takeover is what a replacement inherits: the newest backups in the folders of the restore, and the former folders.
+type takeover struct {
+	keys   *archive
+	newest backup.List
+	former monitor.FormerFolders
+}
+
+// planTakeover refuses folders that have the backups of another installation, or one that is newer than the restore.
+func (r Restore) planTakeover(restored monitor.Restored) (takeover, error) {
+	r.Name = ""
+	data, keys, err := r.selectArchives()
+	if err != nil {
+		return takeover{}, err
+	}
+
+	own := Backup{Layout: r.Layout, DataBackupDir: r.DataBackupDir, KeysDir: r.KeysDir}
+	if err := own.checkSameInstallation([]backup.List{data.info}, []backup.List{keys.info}); err != nil {
+		return takeover{}, err
+	}
+	if !restored.Supersedes(data.info) {
+		return takeover{}, terminal.Refuse("cli/restore-original-went-on", "time", terminal.Minute(data.info.TakenAt))
+	}
+
+	former := monitor.AllBackupFolders(r.statusDir()).With(keys.info.Former...)
+	return takeover{keys: keys, newest: data.info, former: former}, nil
+}
+
+func (r Restore) takeOverDirs(plan takeover) error {
 	for _, dir := range r.Dirs() {
-		err = errors.Join(err, monitor.TestCopy.Remove(dir))
+		if err := r.takeOverDir(plan, dir, r.addressedServicesIn(dir)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// takeOverDir removes the mark of a test copy last, so that an interrupted takeover can be repeated.
+func (r Restore) takeOverDir(plan takeover, dir string, services []string) (err error) {
+	hasStatusPage, hasErasureList := slices.Contains(services, bus.Gateway), slices.Contains(services, bus.People)
+	if plan.keys.hasDecryptionKeys() && (hasStatusPage || hasErasureList) {
+		err = monitor.NoteBackupFolders(dir, r.DataBackupDir, r.KeysDir, plan.newest.Name)
+	}
+	if plan.keys.hasDecryptionKeys() && hasStatusPage {
+		err = errors.Join(err, monitor.LastBackup.WriteTime(dir, plan.newest.TakenAt),
+			plan.former.Remaining(r.DataBackupDir, r.KeysDir).Write(dir))
 	}
 	if err != nil {
 		return err
 	}
 
-	_ = t.Say("cli/restore-is-replacement")
-	return r.start(ctx, t)
-}
-
-// takeOverFolders makes the folders of the restore those of the restored installation. newest is their newest backup.
-func (r Restore) takeOverFolders(keys *archive, newest backup.List, former monitor.FormerFolders) error {
-	if !keys.hasDecryptionKeys() {
-		return nil
-	}
-
-	dir := r.statusDir()
-	return errors.Join(
-		monitor.LastBackup.WriteTime(dir, newest.TakenAt),
-		monitor.NoteBackupFolders(dir, r.DataBackupDir, r.KeysDir, newest.Name),
-		monitor.NoteBackupFolders(r.DirOf(bus.People), r.DataBackupDir, r.KeysDir, newest.Name), // for the list of erasures
-		former.Remaining(r.DataBackupDir, r.KeysDir).Write(dir),
-	)
+	return monitor.TestCopy.Remove(dir)
 }

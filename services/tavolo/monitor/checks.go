@@ -85,6 +85,10 @@ func checkSpace(check, dir string) []upkeep.Matter {
 }
 
 func (m *Monitor) checkHome(settings Settings) []upkeep.Matter {
+	dirs := m.dataDirs()
+	if i := slices.IndexFunc(dirs, IsTestCopy); i >= 0 {
+		return problem("address", TestCopyWarning(dirs[i]))
+	}
 	if !IsAway(m.Dir) {
 		return nil
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"net/url"
 	"strings"
+
+	"tavolo/pkg/bus"
 )
 
 // A copy of a data folder has the original's e-mail addresses, webhooks and signing keys. Its public address is the one
@@ -11,6 +13,9 @@ import (
 
 // noPublicAddress is the address of an installation without --public-url.
 const noPublicAddress = "localhost"
+
+// AddressedServices are the services that know the public address, and that send anything to other machines.
+var AddressedServices = []string{bus.Gateway, bus.People, bus.Feeds}
 
 // Address returns the host of a URL, with its port unless that is a default one. It also accepts a bare host.
 func Address(publicURL string) string {
@@ -25,6 +30,9 @@ func Address(publicURL string) string {
 func ReadHome(dataDir string) string {
 	return cmp.Or(HomeFile.read(dataDir), Address(ReadSettings(dataDir).UsedURL))
 }
+
+// HasPublicHome reports whether a data folder ever ran under a public address.
+func HasPublicHome(dataDir string) bool { return ReadHome(dataDir) != noPublicAddress }
 
 // WriteHome stores the address under which a data folder may send.
 func WriteHome(dataDir, address string) error {

@@ -50,6 +50,8 @@ const (
 	formerFolders StatusFile = "former-backup-folders"
 	// restoredFile holds the last Restored, as JSON.
 	restoredFile StatusFile = "restored"
+	// UndecidedFile holds an UndecidedRestore, as JSON.
+	UndecidedFile StatusFile = "undecided-restore"
 	// freeSpaceFile names the file that lists the free disk space of recent days.
 	freeSpaceFile StatusFile = "disk"
 	// sentAlerts holds when each problem was last e-mailed to the operator.

@@ -82,6 +82,7 @@ func start(ctx context.Context, options Options, leadership *leadership) (*Node,
 		options.saveLastRun() // save now, so that a quick restart does not ask to confirm the date again
 		n.runInBackground(options.saveLastRunRegularly)
 	}
+	options.noteStart()
 	if n.disk != nil {
 		n.runInBackground(n.disk.Watch)
 		n.runPeriodically(logFilesInterval, n.logFiles.look)
