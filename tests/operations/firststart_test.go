@@ -88,7 +88,7 @@ func TestFirstStart_DecidesByPublicAddress(t *testing.T) {
 
 	runScriptedRestores(t, true, map[string]func(*scriptedRestore){
 		"other commands decide nothing": func(s *scriptedRestore) {
-			ExpectTexts(s.t, "restore", s.restore(), "If its public address is then "+s.address)
+			ExpectTexts(s.t, "restore", s.restore(), "If its public address is then "+s.address, "add its --public-url")
 			s.expect(terminal.ExitFailed, "until Tavolo first starts", "doctor", "--data", s.front.data)
 			s.backUp(s.front.data, terminal.ExitRefused, "(backup/restore-unused). (backup/test-copy)")
 			s.expect(0, "Decisive", "roles", "--data", s.front.data)

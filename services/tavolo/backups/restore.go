@@ -333,6 +333,8 @@ func (r Restore) start(ctx context.Context, t *terminal.Terminal) error {
 		return t.Say("cli/restore-start-installed")
 	case r.NATS != "":
 		return t.Say("cli/restore-start-services")
+	case r.isUndecided && monitor.HasPublicHome(r.DataDir):
+		return t.Say("cli/restore-next-step-decides", "arguments", datadir.ShellQuote(r.DataDir))
 	}
 	return t.Say("cli/restore-next-step", "arguments", datadir.ShellQuote(r.DataDir))
 }
