@@ -159,13 +159,13 @@ func TestClientHeadersDoNotReachNATS(t *testing.T) {
 
 	correlation := server.Post(openSession, sessionBody,
 		"Nats-Msg-Id", "x", "Nats-Expected-Last-Sequence", "1", "Tavolo-Correlation", "mine", "Tavolo-Args", "{}",
-		"Tavolo-Audience", "mine",
+		"Tavolo-Audience", "mine", "Tavolo-Caught-Up", "mine",
 	).WantOK().Header.Get("Tavolo-Correlation")
 
 	for name, values := range (<-requests).Header {
 		isOwnCorrelation := name == "Tavolo-Correlation" && values[0] == correlation && correlation != "mine"
-		isOwnAudience := name == "Tavolo-Audience" && values[0] != "mine"
-		if !isOwnCorrelation && !isOwnAudience && name != "Tavolo-Timeout" && name != "Nats-Request-Info" {
+		isOwnSetting := (name == "Tavolo-Audience" || name == "Tavolo-Caught-Up") && values[0] != "mine"
+		if !isOwnCorrelation && !isOwnSetting && name != "Tavolo-Timeout" && name != "Nats-Request-Info" {
 			t.Errorf("the request on the bus has %s: %v, want only the gateway's own headers", name, values)
 		}
 	}

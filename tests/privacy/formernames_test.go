@@ -7,19 +7,19 @@ import (
 	"testing"
 	"time"
 
-	"tavolo/internal/erased"
+	erasures "tavolo/internal/erased"
 	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
 )
 
-func TestNamesTypedBeforeJoiningOutlastNoRenamingOrErasure(t *testing.T) {
+func TestUnmarkedNamesStayHiddenOnceDestroyed(t *testing.T) {
 	t.Parallel()
 	const both, outside = "Annetta Zorzelli e Quirino Balzan ", "[…] e […] tornano"
 	r := openWordingRecord(t, both+"raccontano", both+"propongono")
 	r.operator.SendAll(
-		agreeOn(firstOutcome, both+"tornano"),
+		agreeOn(firstOutcome, both+"tornano"), agreeOn(secondOutcome, "Grazie a Zorzelli e Balzan"),
 		&commandv1.TakeNotes{Workspace: DSM, Session: wordingSession, Item: wordingItem, Edits: []*commandv1.ParagraphEdit{
 			{Paragraph: "a", Text: ClearText("Annetta porta i dolci.")}, {Paragraph: "b", Text: ClearText("Quirino suona.")},
 		}},
@@ -50,9 +50,9 @@ func TestNamesTypedBeforeJoiningOutlastNoRenamingOrErasure(t *testing.T) {
 	r.Browser().ExpectPage("/public/"+DSM, nil, http.StatusOK, outside)
 	MustCallAs[apiv1.ForgetPersonResponse](r.operator,
 		&apiv1.ForgetPersonRequest{Workspace: DSM, Initiative: Orari, Participant: quirino, Reason: "Lo chiede", AtOnce: true})
-	list := erased.In(filepath.Join(r.Options.Dir, datadir.KeysFolder))
+	list := erasures.In(filepath.Join(r.Options.Dir, datadir.KeysFolder))
 	Until(t, "the erasure is complete", func() bool {
-		listed, _ := erased.Read(list)
+		listed, _ := erasures.Read(list)
 		return listed.HasParticipant(DSM, quirino)
 	})
 
@@ -65,6 +65,7 @@ func TestNamesTypedBeforeJoiningOutlastNoRenamingOrErasure(t *testing.T) {
 		r.awaitPublished(outside)
 		ExpectHidden(t, "the group "+when, map[string]string{
 			"meeting": MustCallAs[apiv1.SessionView](r.operator, &apiv1.GetSessionRequest{Workspace: DSM, Session: wordingSession}).String(),
+			"notes":   MustCallAs[apiv1.NotebookView](r.operator, &apiv1.GetNotebookRequest{Workspace: DSM, Session: wordingSession}).String(),
 			"file":    r.minutesFile(),
 		}, hidden, words...)
 	}
@@ -76,7 +77,7 @@ func TestNamesTypedBeforeJoiningOutlastNoRenamingOrErasure(t *testing.T) {
 	// Of all that happened after a backup, a restore has only the list of erasures.
 	whileStopped(func() error {
 		r.Options.Dir = backup
-		return os.Rename(list, erased.In(filepath.Join(backup, datadir.KeysFolder)))
+		return os.Rename(list, erasures.In(filepath.Join(backup, datadir.KeysFolder)))
 	})
 	expectInside("after a restore", AnyWordOf("Quirino", "Balzan"), "Annetta Zorzelli e […] tornano")
 }
