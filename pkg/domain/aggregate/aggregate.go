@@ -150,7 +150,7 @@ func (a *Aggregate) Apply(seq uint64, commit *eventv1.Commit) error {
 	}
 
 	a.Version, a.Seq = commit.Version, seq
-	a.conduct.apply(commit)
+	a.conduct.apply(a.Kind, seq, commit)
 	if a.commitsByID != nil {
 		a.commitsByID[commit.Id] = foldedCommit{seq: seq, method: commit.Method}
 		a.noteMinutesChange(seq, commit)

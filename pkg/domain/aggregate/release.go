@@ -15,40 +15,45 @@ import (
 
 // This file says when a decision leaves its group (docs/rules/names.md). A program is a client with the operator's token.
 
-// conduct says who led a meeting or a decision.
+// conduct says who led a meeting, and who wrote what belongs to it.
 type conduct struct {
 	// openedByProgram is set only for a meeting.
 	openedByProgram bool
-	// ledByPerson is true once a facilitator or a stand-in has recorded more than a ballot. Preparing a meeting does not count.
-	ledByPerson    bool
+	// personLedSeq is the last commit in which a facilitator or a stand-in recorded more than a ballot. Of a group's
+	// commits, only those about tasks count.
+	personLedSeq   uint64
 	wordedByPerson bool
 	// isOfEarlierVersion is true if the decision was posed when no meeting could end without a confirmation.
 	isOfEarlierVersion bool
-	// isReplaced is true if another outcome has taken the id of the released vote.
+	// isReplaced is true if a person has corrected the released vote, or another outcome has taken its id.
 	wasReleased, isReplaced bool
 }
 
-func (c *conduct) apply(commit *eventv1.Commit) {
+func (c *conduct) apply(kind Kind, seq uint64, commit *eventv1.Commit) {
 	capacity := commit.Actor.GetCapacity()
-	isProgram, isCorrection := capacity == eventv1.Capacity_CAPACITY_OPERATOR, false
+	isProgram, isPerson := capacity == eventv1.Capacity_CAPACITY_OPERATOR, capacity == eventv1.Capacity_CAPACITY_FACILITATOR
+	isCorrection := false
 
 	for _, event := range commit.Events {
 		switch event.Fact.(type) {
 		case *eventv1.Event_BallotCast:
 			continue
 		case *eventv1.Event_SessionOpened:
-			c.openedByProgram, c.ledByPerson = isProgram, false
+			c.openedByProgram = isProgram
 		case *eventv1.Event_DecisionCorrected:
 			isCorrection = true
 		case *eventv1.Event_DecisionPosed:
 			c.wordedByPerson, c.isOfEarlierVersion = c.wordedByPerson || !isProgram, commit.Method == 0
-			c.isReplaced = c.isReplaced || c.wasReleased && !isCorrection
+			c.isReplaced = c.isReplaced || c.wasReleased && (isPerson || !isCorrection)
 		case *eventv1.Event_ProposalAmended:
 			c.wordedByPerson = c.wordedByPerson || !isProgram
 		case *eventv1.Event_VoteReleased:
 			c.wasReleased, c.isReplaced = true, false
 		}
-		c.ledByPerson = c.ledByPerson || capacity == eventv1.Capacity_CAPACITY_FACILITATOR
+
+		if isPerson && (kind != Initiative || event.GetTaskTaken() != nil || event.GetTaskReviewed() != nil) {
+			c.personLedSeq = seq
+		}
 	}
 }
 
@@ -62,8 +67,8 @@ func (a *Aggregate) WordingWaits(meeting *session.State) bool {
 	return !meeting.IsReleased() && !isImported && !a.conduct.isReleased()
 }
 
-// ReplacesReleasedVote reports whether a decision was recorded under the id of a vote that had left its group before the
-// end of its meeting, and was struck.
+// ReplacesReleasedVote reports whether a vote left its group before the end of its meeting, and its present wording
+// did not.
 func (a *Aggregate) ReplacesReleasedVote() bool { return a.conduct.isReplaced }
 
 // releaseProgramsVote returns the event that follows these if they close a program's vote.
@@ -88,21 +93,25 @@ func releaseVote(vote, meeting *Aggregate, now time.Time) []*eventv1.Event {
 // endNeedsConfirmation reports whether a person must confirm that an idle meeting is over. That is not so if a program
 // led all of it, unless the end would publish what an earlier version has kept back.
 func endNeedsConfirmation(meeting *Aggregate, load Load) (bool, error) {
-	if !meeting.conduct.openedByProgram || meeting.conduct.ledByPerson {
+	if !meeting.conduct.openedByProgram {
 		return true, nil
 	}
 
-	for _, key := range voteKeys(meeting) {
-		vote, err := load(key)
+	groupKey, _ := meeting.InitiativeKey()
+	items := keysWithin(meeting.Key, Item, meeting.Session.Items)
+	for _, key := range slices.Concat([]Key{meeting.Key, groupKey}, items, voteKeys(meeting)) {
+		part, err := load(key)
 		if err != nil {
 			return true, err
 		}
-
-		hasOutcome := vote.Decision.Phase == decision.Closed || vote.Decision.Phase == decision.Asked
-		wasKeptBack := vote.conduct.isOfEarlierVersion && hasOutcome && vote.WordingWaits(meeting.Session)
-		if vote.conduct.ledByPerson || vote.conduct.wordedByPerson || wasKeptBack {
+		if part.conduct.personLedSeq > meeting.Session.OpenedSeq || part.conduct.wordedByPerson || wasKeptBack(part, meeting) {
 			return true, nil
 		}
 	}
 	return false, nil
+}
+
+func wasKeptBack(vote, meeting *Aggregate) bool {
+	return vote.conduct.isOfEarlierVersion && vote.WordingWaits(meeting.Session) &&
+		(vote.Decision.Phase == decision.Closed || vote.Decision.Phase == decision.Asked)
 }

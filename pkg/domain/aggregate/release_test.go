@@ -25,6 +25,11 @@ func TestOnlyAProgramsVoteLeavesAnOpenMeeting(t *testing.T) {
 	pose := &commandv1.PoseDecision{Workspace: "dsm", Decision: d1, Item: "csm:i1", Question: reason}
 	amend := &commandv1.AmendProposal{Workspace: "dsm", Decision: d1, Text: reason}
 	strike := &commandv1.StrikeDecision{Workspace: "dsm", Decision: d1, Reason: reason}
+	task := &commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Session: first, Text: reason}
+	title := &commandv1.DescribeItem{Workspace: "dsm", Item: "csm:i1", InSession: first, Title: reason}
+	correct := &commandv1.CorrectDecision{Workspace: "dsm", Decision: d1, Reason: reason, Steps: []*commandv1.Command{
+		hoursAgo(firstHours, pose), hoursAgo(firstHours, openVoting), hoursAgo(firstHours, closeVoting),
+	}}
 	release := byProgram(&commandv1.ReleaseVote{Workspace: "dsm", Decision: d1})
 	open, end, agree := byProgram(openVoting), byProgram(closeVoting), byProgram(agreement(groupDecides))
 
@@ -42,6 +47,12 @@ func TestOnlyAProgramsVoteLeavesAnOpenMeeting(t *testing.T) {
 		"an agreement":         {steps: steps{agree, release}, waits: true},
 		"an earlier agreement": {earlierVersion: true, steps: steps{agree}, waits: true, needsConfirmation: true},
 		"published earlier":    {earlierVersion: true, steps: steps{byPerson(pose), open, end, release}, needsConfirmation: true},
+		"beside a task":        {steps: steps{byPerson(task), agree}, waits: true, needsConfirmation: true},
+		"beside a new title":   {steps: steps{byPerson(title), agree}, waits: true, needsConfirmation: true},
+		"corrected by it":      {steps: steps{byProgram(pose), open, end, byProgram(correct)}},
+		"corrected by a person": {
+			steps: steps{byProgram(pose), open, end, byPerson(correct)}, waits: true, needsConfirmation: true,
+		},
 		"struck and posed anew": {
 			steps: steps{byProgram(pose), open, end, byProgram(strike), byPerson(pose), open, end}, waits: true, needsConfirmation: true,
 		},
