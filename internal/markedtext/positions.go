@@ -57,12 +57,20 @@ func (n *Names) Positions(sealed Text, known []*peoplev1.NamePosition) (found []
 	words, marked := sealed.countedWords(), n.Mark(n.KeepFullNames(sealed))
 	covering, sealedRuns, markedRuns := byWord(known, len(words)), sealed.runsAt(words), marked.runsAt(words)
 
+	// A name goes on across a change of style, but not into the next cell of a table.
+	typed := sealed.Typed()
+	continuesName := func(i int) bool {
+		between, previous, own := typed[words[i-1].end:words[i].start], markedRuns[i-1], markedRuns[i]
+		return own == previous && !strings.Contains(between, "\t") ||
+			between == " " && slices.Equal(marked[own].People, marked[previous].People)
+	}
+
 	var current *peoplev1.NamePosition
 	for i := range words {
 		switch name := marked[markedRuns[i]]; {
 		case !name.IsName || sealed[sealedRuns[i]].IsName || covering[i] != nil:
 			current = nil
-		case current != nil && markedRuns[i] == markedRuns[i-1]:
+		case current != nil && continuesName(i):
 			current.Words++
 		default:
 			current = &peoplev1.NamePosition{Word: uint32(i), Words: 1, Participants: name.People}

@@ -21,8 +21,7 @@ func TestPositionSpansStylesAndOutlastsAnErasure(t *testing.T) {
 
 	want := markedtext.Text{
 		{IsName: true, People: []string{"ivo"}}, {Typed: " chiama "},
-		{Typed: "Nicolò", IsName: true, People: []string{"nico"}}, {Typed: " "},
-		{Typed: "D’Orsi", IsName: true, People: []string{"nico"}, Style: bold}, {Typed: ", domani", Style: bold}, {Typed: "."},
+		{Typed: "Nicolò D’Orsi", IsName: true, People: []string{"nico"}}, {Typed: ", domani", Style: bold}, {Typed: "."},
 	}
 	if diff := cmp.Diff(want, written("").WithPositions(positions)); diff != "" {
 		t.Errorf("after the erasure of the first name (-want +got):\n%s", diff)
@@ -39,6 +38,13 @@ func TestErasedPositionTakesAWordOfTwoStyles(t *testing.T) {
 
 	if got, want := written.WithPositions(positions).Typed(), "Viene […] oggi"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestPositionsKeepTheCellsOfARow(t *testing.T) {
+	names := markedtext.NewNames([]markedtext.Person{{ID: "a", Name: "Annetta Zorzelli"}})
+	if positions := names.Positions(markedtext.Plain("Annetta\tZorzelli\t5 euro"), nil); len(positions) != 2 {
+		t.Errorf("got %v, want a position in each of two cells", positions)
 	}
 }
 

@@ -102,11 +102,43 @@ func (s *Search) Positions(opened []*peoplev1.OpenedWords) []*peoplev1.NamePosit
 		s.openedByKey[string(text.Sealed.KeyId)] = opened[i]
 	}
 
+	s.dropUnconcerned()
 	for _, change := range s.changes {
 		s.searchWordings(change)
 		s.searchNotes(change)
 	}
 	return s.found
+}
+
+// dropUnconcerned reads each text once for all changes, so that many changes cost little more than one.
+func (s *Search) dropUnconcerned() {
+	var people []markedtext.Person
+	for _, change := range s.changes {
+		people = append(people, s.namesOf(change)...)
+	}
+	names := markedtext.NewNames(people)
+
+	s.wordings = slices.DeleteFunc(s.wordings, func(w wording) bool { return !s.hasName(w.keyID, names) })
+	for _, meeting := range s.meetings {
+		// A nickname that one paragraph marks is recognised in all paragraphs of its meeting.
+		if len(markedtext.Nicknames(s.group.Initiative, meeting.Session, s.decrypt)) == 0 {
+			meeting.Session.Notes = slices.DeleteFunc(meeting.Session.Notes, func(p session.Paragraph) bool {
+				return !p.HasText() || len(p.Names) == 0 && !s.hasName(p.Text.Sealed.GetKeyId(), names)
+			})
+		}
+	}
+}
+
+// namesOf returns the member under her former name, her new one, and those of her duplicates.
+func (s *Search) namesOf(change Change) []markedtext.Person {
+	isAnother := func(member markedtext.Person) bool { return member.ID != change.before.CanonicalID(change.Participant) }
+	own := slices.DeleteFunc(markedtext.Members(change.before, &session.State{}, s.decrypt), isAnother)
+	return append(own, markedtext.Person{ID: change.Participant, Name: s.decrypt(change.newName)})
+}
+
+func (s *Search) hasName(keyID []byte, names *markedtext.Names) bool {
+	opened := s.openedByKey[string(keyID)]
+	return opened != nil && names.AreIn(markedtext.FromOffsets(opened).WithPositions(opened.FoundNames))
 }
 
 func (s *Search) decrypt(text decider.Words) string {
@@ -116,23 +148,16 @@ func (s *Search) decrypt(text decider.Words) string {
 // searchWordings takes all names in a text that names the member. Names overlap, so once her "Anna" is gone, the rest of
 // another's "anna costa" would no longer be recognised.
 func (s *Search) searchWordings(change Change) {
-	members := markedtext.Members(change.before, &session.State{}, s.decrypt)
-	own := []markedtext.Person{{ID: change.Participant, Name: s.decrypt(change.newName)}}
-	for _, member := range members {
-		if member.ID == change.before.CanonicalID(change.Participant) {
-			own = append(own, member)
-		}
-	}
+	allNames := markedtext.NewNames(markedtext.Members(change.before, &session.State{}, s.decrypt))
+	ownNames, settled := markedtext.NewNames(s.namesOf(change)), s.settledUntil(change.before)
 
-	allNames, ownNames, settled := markedtext.NewNames(members), markedtext.NewNames(own), s.settledUntil(change.before)
 	for _, wording := range s.wordings {
-		opened := s.openedByKey[string(wording.keyID)]
-		sealed := markedtext.FromOffsets(opened)
-		if !ownNames.AreIn(sealed.WithPositions(opened.FoundNames)) {
+		if !s.hasName(wording.keyID, ownNames) {
 			continue
 		}
 
-		for _, position := range allNames.Positions(sealed, opened.FoundNames) {
+		opened := s.openedByKey[string(wording.keyID)]
+		for _, position := range allNames.Positions(markedtext.FromOffsets(opened), opened.FoundNames) {
 			position.Participants = slices.DeleteFunc(slices.Clone(position.Participants), func(id string) bool {
 				return !wording.hasOwners || position.Words == 1 && !wording.writtenAt.After(settled[id])
 			})

@@ -47,7 +47,7 @@ func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRe
 	}
 
 	// After this response the clerk may have all of the person's keys destroyed, and the search needs that of her name.
-	if _, err := ws.AwaitNameSearch(ctx); err != nil {
+	if err := ws.AwaitNameSearch(ctx); err != nil {
 		return nil, err
 	}
 

@@ -27,13 +27,9 @@ func (d *Decrypter) findOrigins(ctx context.Context, texts []*peoplev1.SealedWor
 		return nil, nil
 	}
 
-	commitIDs := make([]string, len(texts))
-	for i, text := range texts {
-		commitIDs[i] = text.Commit
-	}
 	query := sqlq.On(ctx, d.ws.Current().DB).Query(`SELECT commit_id, kind, key FROM origin
 		JOIN aggregate ON aggregate.id = origin.aggregate WHERE commit_id IN (SELECT value FROM json_each(?))`,
-		jsonList(commitIDs))
+		commitList(texts))
 
 	var commitID string
 	var key aggregate.Key
@@ -42,6 +38,14 @@ func (d *Decrypter) findOrigins(ctx context.Context, texts []*peoplev1.SealedWor
 		found[commitID] = append(found[commitID], key)
 		return nil
 	})
+}
+
+func commitList(texts []*peoplev1.SealedWords) string {
+	commitIDs := make([]string, len(texts))
+	for i, text := range texts {
+		commitIDs[i] = text.Commit
+	}
+	return jsonList(commitIDs)
 }
 
 // show returns a text as the reader gets it. For an outsider, a text of unknown origin is empty.

@@ -126,20 +126,21 @@ func (d *Decrypter) admitQueued() {
 func (d *Decrypter) Fetch(ctx context.Context) error {
 	d.reader, d.facts = audience.From(ctx), d.ws.textFacts()
 	d.admitQueued()
-	if len(d.decrypted) == len(d.encrypted) {
+	pending := d.encrypted[len(d.decrypted):]
+	if len(pending) == 0 {
 		return nil
 	}
 
 	// If a member's name changes meanwhile, a text may have been opened without its position, and searched without it.
 	for unfetched := *d; ; *d = unfetched {
-		before, err := d.ws.AwaitNameSearch(ctx)
+		before, err := d.ws.awaitPositions(ctx, pending)
 		if err != nil {
 			return err
 		}
 		if err := d.fetchAdmitted(ctx); err != nil {
 			return err
 		}
-		if after, err := d.ws.AwaitNameSearch(ctx); err != nil || after == before {
+		if after, err := d.ws.awaitPositions(ctx, pending); err != nil || after == before {
 			return err
 		}
 	}

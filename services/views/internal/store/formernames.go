@@ -2,13 +2,17 @@ package store
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"tavolo/internal/audience"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/views/internal/projector"
 )
 
@@ -17,7 +21,7 @@ import (
 //
 //	the commit is projected ──► the name's positions enter the list of erasures ──► its key is destroyed
 //
-// No text of the workspace is decrypted for a reader between the first step and the second. Each start searches again for
+// No text of her group is decrypted for a reader between the first step and the second. Each start searches again for
 // the former names whose keys still exist, so a crash between the steps loses nothing.
 
 // nameSearchTimeout is far above the time for a group's ten years, because a search that never ends would stop all reading.
@@ -45,10 +49,32 @@ func (f *formerNames) needsKey(id []byte) bool {
 	return isNeeded
 }
 
-// AwaitNameSearch returns once the positions of all former names in the current tables are listed. The result grows
-// with each such name.
-func (w *Workspace) AwaitNameSearch(ctx context.Context) (searched uint64, err error) {
-	return w.Reader.Store.awaitNameSearch(ctx, w.ID, w.Current().database)
+// AwaitNameSearch returns once the positions of all former names in the current tables are listed.
+func (w *Workspace) AwaitNameSearch(ctx context.Context) error {
+	_, err := w.Reader.Store.awaitNameSearch(ctx, w.ID, w.Current().database)
+	return err
+}
+
+// awaitPositions is AwaitNameSearch, but does not wait for groups that have none of the texts. The result grows with each
+// search that has ended.
+func (w *Workspace) awaitPositions(ctx context.Context, texts []*peoplev1.SealedWords) (searched uint64, err error) {
+	today := w.Current()
+	if searched = today.database.formerNames.searched.Load(); searched >= today.database.formerNames.latest.Load() {
+		return searched, nil
+	}
+
+	concernsAll := func(text *peoplev1.SealedWords) bool {
+		return audience.ConcernsAllGroups(aggregate.Workspace, text.Field)
+	}
+	isConcerned, err := sqlq.On(ctx, today.DB).Query(`SELECT 1 FROM origin
+		CROSS JOIN aggregate ON aggregate.id = origin.aggregate CROSS JOIN former_name ON former_name.seq > ?
+		WHERE commit_id IN (SELECT value FROM json_each(?))
+			AND (key || ':' BETWEEN initiative || ':' AND initiative || ';' OR kind = ? AND ?)`,
+		int64(searched), commitList(texts), string(aggregate.Workspace), slices.ContainsFunc(texts, concernsAll)).Exists()
+	if err != nil || !isConcerned {
+		return searched, err
+	}
+	return w.Reader.Store.awaitNameSearch(ctx, w.ID, today.database)
 }
 
 func (s *Store) awaitNameSearch(ctx context.Context, workspaceID string, d *database) (searched uint64, err error) {

@@ -480,7 +480,7 @@ func (s *Store) projectionView(d *database) projection.View {
 			s.destroyKeysWithTimeout(s.ctx, id, d)
 		}
 		if len(d.projector.FormerNames) > 0 && s.serving.Load() {
-			s.startNameSearch(s.ctx, id, d)
+			go s.startNameSearch(s.ctx, id, d) // the commits of other groups must not wait for it
 		}
 		s.announce(id, d.projector, seq)
 	}
