@@ -3,6 +3,8 @@ package markedtext
 import (
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
 
 // This file finds the title, wording or task from which a text was made, so that Carry can keep its marks.
@@ -39,6 +41,23 @@ func Correct(replaced []Earlier, t Text) (corrected Text, ok bool) {
 		return t, false
 	}
 	return carry(source.Text.onlyMembers(), t, source.Shown), true
+}
+
+// MarkFillings is for a correction that has fewer gaps than the recorded text, and may be older than an erasure. The erased
+// name can no longer be recognised, so each new word with a capital is marked as a person who is no member.
+func MarkFillings(recorded string, t Text) Text {
+	if strings.Count(t.Typed(), Ellipsis) >= strings.Count(recorded, Ellipsis) {
+		return t
+	}
+
+	var fillings []foundName
+	typed, known := t.Typed(), wordSet(keyOf(splitWords(recorded)))
+	for _, w := range splitWords(typed) {
+		if first, _ := utf8.DecodeRuneInString(typed[w.start:]); w.capital && unicode.IsLetter(first) && !known[w.folded] {
+			fillings = append(fillings, foundName{w.start, w.end, &Form{}})
+		}
+	}
+	return t.withMarks(fillings)
 }
 
 // Copy returns t with the marks of the text from which it was copied. A copy has the very same words, unless a gap shows

@@ -92,3 +92,16 @@ func TestADismissedFullNameStaysAName(t *testing.T) {
 		}
 	}
 }
+
+func TestOlderFileShowsOutsidersNoErasedName(t *testing.T) {
+	const recorded = "Il Comune dà a […] una navetta"
+	for corrected, want := range map[string]string{
+		"Il Comune dà a Orsola Trevisan 2 navette": "Il Comune dà a […] 2 navette",
+		"La Regione dà a […] una navetta":          "La Regione dà a […] una navetta",
+	} {
+		marked := MarkFillings(recorded, Plain(corrected))
+		if got := marked.Hide(func(Run) bool { return true }).String(); got != want || marked.Typed() != corrected {
+			t.Errorf("outsiders read %q and the group %q, want %q and %q", got, marked.Typed(), want, corrected)
+		}
+	}
+}

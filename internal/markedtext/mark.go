@@ -8,9 +8,9 @@ import (
 // Mark returns t with a mark on each name that has none and was not dismissed, for example because its owner joined
 // after t was written. It searches across the marks that t has, so that it finds the rest of a name of which only one
 // word is marked.
-func (n *Names) Mark(t Text) (marked Text) {
-	found := n.find(t.Typed())
+func (n *Names) Mark(t Text) Text { return t.withMarks(n.find(t.Typed())) }
 
+func (t Text) withMarks(found []foundName) (marked Text) {
 	start := 0
 	for _, run := range t {
 		end := start + len(run.String())

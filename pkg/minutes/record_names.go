@@ -44,7 +44,7 @@ func Marker(
 			text[i].People = slices.DeleteFunc(slices.Clone(run.People), func(id string) bool { return id == "" })
 			text[i].LacksOwner = len(run.People) > 0 && len(text[i].People) == 0
 		}
-		return text
+		return markedtext.MarkFillings(replaced[typed], text)
 	}
 }
 
