@@ -185,7 +185,7 @@ func TestAppendAll_RepeatedReturnsOriginalSequence(t *testing.T) {
 }
 
 func TestAppendAll_StagesLargeBatch(t *testing.T) {
-	t.Parallel()
+	eventlog.UseTimeouts(t, time.Minute, time.Minute) // with the race detector, a batch of this size takes seconds
 
 	env := openTestEnv(t, t.TempDir())
 	mustCreate(t, env.log, "w")

@@ -17,8 +17,8 @@ const (
 
 var BatchThreshold = batchThreshold
 
-// ShortenTimeouts shortens the waits for acknowledgements and retries until the test ends.
-func ShortenTimeouts(t testing.TB, ack, retry time.Duration) {
+// UseTimeouts sets the waits for acknowledgements and retries until the test ends.
+func UseTimeouts(t testing.TB, ack, retry time.Duration) {
 	previousAck, previousRetry := ackTimeout, retryTimeout
 	SetTimeouts(ack, retry)
 	t.Cleanup(func() { SetTimeouts(previousAck, previousRetry) })

@@ -485,7 +485,7 @@ func waitForCommits(t *testing.T, reader *eventlog.Log, n uint64) {
 
 func TestAppend_ResolvesLostAcknowledgement(t *testing.T) {
 	for _, fault := range []string{"connection lost", "answers lost"} {
-		eventlog.ShortenTimeouts(t, 500*time.Millisecond, 10*time.Second)
+		eventlog.UseTimeouts(t, 500*time.Millisecond, 10*time.Second)
 		relay, log, reader := behindRelay(t)
 		const concurrent = 2 * eventlog.DefaultBatchThreshold
 		alone := newCommit("alone", 1)
@@ -534,7 +534,7 @@ func TestAppend_ResolvesLostAcknowledgement(t *testing.T) {
 }
 
 func TestAppend_SilentServerReturnsUnknownOutcome(t *testing.T) {
-	eventlog.ShortenTimeouts(t, 100*time.Millisecond, 300*time.Millisecond)
+	eventlog.UseTimeouts(t, 100*time.Millisecond, 300*time.Millisecond)
 	relay, log, reader := behindRelay(t)
 	relay.dropResponses()
 

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -226,7 +227,13 @@ func startStreamServer() *streamServer {
 		s.mu.Lock()
 		s.writers = append(s.writers, w)
 		s.mu.Unlock()
+
 		<-r.Context().Done()
+
+		// The writer must not be in use when its handler returns.
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.writers = slices.DeleteFunc(s.writers, func(other http.ResponseWriter) bool { return other == w })
 	}))
 
 	return s

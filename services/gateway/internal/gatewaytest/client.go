@@ -51,6 +51,9 @@ func (s *Server) Do(method, path, body string, headers ...string) Response {
 	req.Header = Header(headers...)
 	req.Host = cmp.Or(req.Header.Get("Host"), req.Host)
 
+	s.turns.Add(1)
+	defer s.turns.Add(1)
+
 	response, err := http.DefaultClient.Do(req)
 	s.must(err)
 	defer func() { _ = response.Body.Close() }()

@@ -80,6 +80,9 @@ func (s *Server) handlers(service *call.Service) map[string]bus.Handler {
 			s.Mu.Lock()
 			defer s.Mu.Unlock()
 
+			s.turns.Add(1)
+			defer s.turns.Add(1)
+
 			s.requestsMu.Lock()
 			s.requests[method.Subject] = append(s.requests[method.Subject], req)
 			s.requestsMu.Unlock()
@@ -209,6 +212,9 @@ func (s *Server) handleBatch(_ context.Context, batch *commandv1.CommandBatch) (
 
 	s.Mu.Lock()
 	defer s.Mu.Unlock()
+
+	s.turns.Add(1)
+	defer s.turns.Add(1)
 
 	if !batch.Trial {
 		s.Commands = append(s.Commands, batch)

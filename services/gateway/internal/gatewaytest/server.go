@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -53,6 +54,10 @@ type Server struct {
 	requests   map[string][]proto.Message
 
 	bus *bus.Server
+
+	// turns changes when a request of the test, or a fake's work on it, begins or ends. A test shares variables with its
+	// fakes between requests, and an HTTP round trip alone does not order these accesses for the race detector.
+	turns atomic.Uint64
 }
 
 // Log collects what the gateway logs.

@@ -198,7 +198,10 @@ func inHours(hours time.Duration) *timestamppb.Timestamp {
 var unknownRecipient = &smtp.SMTPError{Code: 550, EnhancedCode: smtp.EnhancedCode{5, 1, 1}, Message: "no such user"}
 
 // mailHooks are called before the mail server responds to the sender, the recipient and the complete text.
-type mailHooks struct{ onSender, onRecipient, onText func() error }
+type mailHooks struct {
+	onSender, onRecipient, onText func() error
+	unknownAddress                string
+}
 
 // mailServer collects e-mails.
 type mailServer struct {
@@ -287,6 +290,10 @@ func (s *mailSession) Mail(from string, _ *smtp.MailOptions) error {
 }
 
 func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
+	if to == s.hooks.unknownAddress {
+		return unknownRecipient
+	}
+
 	s.email.to = to
 	return runHook(s.hooks.onRecipient)
 }

@@ -125,11 +125,10 @@ func TestSurvey_ShowsWrongAddresses(t *testing.T) {
 	t.Parallel()
 	f := startWithSurvey(t)
 
-	f.mailServer.setHooks(mailHooks{onRecipient: func() error { return unknownRecipient }})
+	f.mailServer.setHooks(mailHooks{unknownAddress: "barri@example.it"})
 	OK(f.inviteToSurvey(department("3", "barri@example.it")))(t)
 	f.waitUntil("the address shows as wrong", func() bool { return f.organisations()[0].Wrong })
 
-	f.mailServer.setHooks(mailHooks{})
 	OK(f.inviteToSurvey(department("3", "bari@example.it")))(t)
 	invitation := f.waitForEmail(0)
 	WantEqual(t, "recipient", invitation.to, "bari@example.it")

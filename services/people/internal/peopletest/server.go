@@ -129,7 +129,12 @@ func Call[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], req
 	if method.Has(call.ForGateway) {
 		conn = s.Gateway
 	}
-	return bus.Call(context.Background(), conn, method, req)
+
+	// With the race detector, the largest requests take longer than the usual timeout.
+	ctx, cancel := context.WithTimeout(context.Background(), bus.AnswerWithin)
+	defer cancel()
+
+	return bus.Call(ctx, conn, method, req)
 }
 
 // Try is like Call, but returns only the error.

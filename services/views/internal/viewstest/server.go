@@ -27,6 +27,7 @@ import (
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/eventlog"
+	"tavolo/pkg/projection"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -156,7 +157,13 @@ func (s *Server) SendWith(ctx context.Context, method call.Description, req prot
 // Call returns the response to a request, which must succeed.
 func Call[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], req Req) Resp {
 	s.t.Helper()
+
+	// With the race detector, projecting a large vote takes longer than one query waits.
+	deadline := time.Now().Add(time.Minute)
 	resp, err := s.Send(method.Description, req)
+	for decider.CodeOf(err) == projection.CodeNotYet && time.Now().Before(deadline) {
+		resp, err = s.Send(method.Description, req)
+	}
 	if err != nil {
 		s.t.Fatalf("%s(%v): %v", method.Subject, req, err)
 	}
