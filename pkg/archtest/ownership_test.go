@@ -76,6 +76,8 @@ var ownershipTests = []struct{ rule, tests string }{
 	{"A facilitator can let a former member", "TestLeavingEndsTasksAndTutoring"},
 	{"**Endorsing gives no vote.**", "TestFormerMembersAndEndorsersHaveNoVote"},
 
+	{"A facilitator asks one person", "TestPrivateRound_LeavesOwnAnswersAlone"},
+	{"The group's page has one reminder", "TestReminder_SparesImportedPeopleAndEndedGroups"},
 	{
 		"**The record says who gave each answer**",
 		"TestOwnSideOverrulesAnEnteredOne TestEvaluatorsAndMembersReadWhatWasEntered",

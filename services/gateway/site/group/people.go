@@ -99,7 +99,7 @@ func (s pageState) facilitatorSection(waiting []*apiv1.Returning) section {
 	}
 	return section{Rows: mapRows(waiting, toRow), Links: []link{
 		{Text: s.Say("page/group-invite"), Href: s.address("/settings") + "#invite"},
-		s.pageLink("page/answers-title", "/people/answers"),
+		s.pageLink("page/private", "/people/sides"),
 	}}
 }
 

@@ -5,8 +5,10 @@ import (
 	"io"
 	"slices"
 
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -26,6 +28,9 @@ type startPage struct {
 	SideSections         []section
 	// Roles shows the influence of service users. It is nil if the group took no decision in the last twelve months.
 	Roles *mattersBox
+	// Reminder tells a facilitator how many members have not been asked about research, and Ask leads to the question.
+	Reminder string
+	Ask      link
 }
 
 // nextMeeting is the template data of the panel about the group's next meeting.
@@ -97,6 +102,10 @@ func (s pageState) newStartPage(input startInput) startPage {
 		page.Settings = link{Text: s.Say("page/group-settings"), Href: s.address("/settings"), Icon: "gear"}
 	}
 
+	if n := countUnaskedForResearch(people); n > 0 && s.Facilitates && !s.hasEnded {
+		page.Reminder, page.Ask = s.Say("page/private-reminder", "n", n), s.pageLink("page/private", "/people/sides")
+	}
+
 	if s.hasEnded {
 		page.Next = s.endedPanel(group)
 	} else if s.Facilitates && !s.isMember() {
@@ -116,6 +125,17 @@ func (s pageState) newStartPage(input startInput) startPage {
 	}
 
 	return page
+}
+
+// People from minutes files have no entry about research. Evaluators miss none of them, so they cause no reminder.
+func countUnaskedForResearch(people []*apiv1.ParticipantView) (n int) {
+	isUnasked := func(c *eventv1.ConsentStated) bool { return c.Consent == initiative.Research && c.Unasked }
+	for _, member := range people {
+		if member.OrganisationKind() == "" && slices.ContainsFunc(member.Consents, isUnasked) {
+			n++
+		}
+	}
+	return n
 }
 
 // The most revised documents come first, and drafts last. The section has no links if there are no documents.

@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"cmp"
 	"io"
 	"net/http"
 	"net/url"
@@ -34,11 +35,16 @@ type askPage struct {
 	Hidden       []forms.Option
 	Button, Note string
 	Links        doc.Line
+	// IsPrivate makes the browser forget the answers, so that Back does not show them to the next person.
+	IsPrivate bool
 }
 
 // radioGroup is a question with its common choices as cards. The side also has Others, which appear on demand.
 type radioGroup struct {
-	Name, Legend    string
+	Name, Legend string
+	// Lead stands above the choices, and Note below them.
+	Lead, Note      string
+	InRow           bool
 	Choices, Others []forms.Option
 	IsOther         bool
 	Employed        *bool
@@ -47,7 +53,7 @@ type radioGroup struct {
 func (g radioGroup) IsEmployed() bool { return g.Employed != nil && *g.Employed }
 
 func (p askPage) Render(w io.Writer, frame doc.Frame) error {
-	return frame.Write(w, askTemplate, doc.Head{Title: p.Title, Script: p.Passkey != ""}, p)
+	return frame.Write(w, askTemplate, doc.Head{Title: p.Title, Script: p.Passkey != "" || p.IsPrivate}, p)
 }
 
 func (p askPage) showRefused(r *site.Request, err error) error {
@@ -66,22 +72,25 @@ func (q question) radioGroup(loc doc.Locale, value string) radioGroup {
 	group := radioGroup{Name: q.code, Legend: loc.Say(q.legend)}
 	isSide := q.code == sideQuestion.code
 	value, employed := strings.CutSuffix(value, employedSuffix)
-	if isSide {
-		group.Employed = &employed
+	switch q.code {
+	case sideQuestion.code:
+		group.Employed, group.IsOther, group.Note = &employed, value == otherSide, loc.Say("page/who-reads-side")
+	case researchQuestion.code:
+		group.Lead, group.Note, group.InRow = loc.Say("page/research-what"), loc.Say("page/research-free"), true
 	}
 
 	for _, c := range q.choices {
-		option := forms.Option{Value: c.value, Text: loc.Say(c.text), Chosen: c.value == value}
+		option := forms.Option{Value: c.value, Text: loc.Say(cmp.Or(c.ownWords, c.text)), Chosen: c.value == value}
 		if c.hint != "" {
 			option.Hint = loc.Say(c.hint)
 		}
 
 		switch {
 		case strings.HasSuffix(c.value, employedSuffix):
-		case !isSide, c.value == "user", c.value == "family", c.value == "professional":
+		case !isSide, c.value == "user", c.value == "family", c.value == "psw", c.value == "professional":
 			group.Choices = append(group.Choices, option)
 		case c.value == sideUnsaid:
-			other := forms.Option{Value: otherSide, Text: loc.Say("page/side-other"), Chosen: group.IsOther}
+			other := forms.Option{Value: otherSide, Text: loc.Say("page/own-side-others"), Chosen: group.IsOther}
 			group.Choices = append(group.Choices, other, option)
 		default:
 			group.Others, group.IsOther = append(group.Others, option), group.IsOther || option.Chosen
@@ -102,6 +111,15 @@ func (q question) submitted(form url.Values) (choice, bool) {
 	return q.find(value)
 }
 
+// radioGroups returns the questions with the answers of a refused form. Without a form nothing is chosen.
+func radioGroups(loc doc.Locale, form url.Values, asked ...question) (groups []radioGroup) {
+	for _, q := range asked {
+		chosen, _ := q.submitted(form)
+		groups = append(groups, q.radioGroup(loc, cmp.Or(chosen.value, form.Get(q.code))))
+	}
+	return groups
+}
+
 // sendForm records nothing new if the same form sends the same command again.
 func sendForm(r *site.Request, form url.Values, command proto.Message) (*commandv1.Receipt, error) {
 	content, err := proto.MarshalOptions{Deterministic: true}.Marshal(command)
@@ -117,13 +135,10 @@ func sendForm(r *site.Request, form url.Values, command proto.Message) (*command
 }
 
 func (p roster) newPersonPage(form url.Values) askPage {
-	side, _ := sideQuestion.submitted(form)
 	return askPage{
 		Title: p.Say("page/person-add"), Lead: []string{p.Say("page/person-add-what")}, Command: site.NewFormID(),
-		Name: p.nameField(form.Get("name")),
-		Questions: []radioGroup{
-			sideQuestion.radioGroup(p.Locale, side.value), minutesQuestion.radioGroup(p.Locale, form.Get(minutesQuestion.code)),
-		},
+		Name:      p.nameField(form.Get("name")),
+		Questions: radioGroups(p.Locale, form, minutesQuestion, sideQuestion, researchQuestion), IsPrivate: true,
 		Button: p.Say("page/person-add-send"), Note: p.Say("page/person-told-today"),
 	}
 }
@@ -147,8 +162,10 @@ func addPerson(r *site.Request, people roster) error {
 		enrolment.Constituency, enrolment.EmployedByDepartment = side.side()
 		enrolment.Consents = side.sideUnsaidStatements()
 	}
-	if minutes, isAnswered := minutesQuestion.submitted(form); isAnswered {
-		enrolment.Consents = append(enrolment.Consents, minutes.statements(nil)...)
+	for _, q := range []question{minutesQuestion, researchQuestion} {
+		if chosen, isAnswered := q.submitted(form); isAnswered {
+			enrolment.Consents = append(enrolment.Consents, chosen.statements(nil)...)
+		}
 	}
 
 	receipt, err := sendForm(r, form, &commandv1.EnrolParticipants{

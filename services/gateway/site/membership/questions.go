@@ -30,6 +30,8 @@ type question struct {
 // choice is one answer. text and hint are keys of the catalogue.
 type choice struct {
 	value, text, hint string
+	// ownWords replaces text in a form, where the member reads the answer as theirs.
+	ownWords string
 	// consents is nil for a side.
 	consents map[string]bool
 }
@@ -39,24 +41,26 @@ const (
 	sideUnsaid = "-"
 	// employedSuffix follows the side of a member whom the department employs.
 	employedSuffix = "+employed"
+	// researchVersion is the wording of the consent that names evaluators. The client has a copy in entering/answer.ts.
+	researchVersion = 4
 )
 
 var sideQuestion = question{
 	code: "side", label: "page/person-side", legend: "page/person-side-ask",
 	choices: []choice{
-		{value: "user", text: "page/side-user"},
+		{value: "user", text: "page/side-user", ownWords: "page/own-side-user"},
 		{value: "user" + employedSuffix, text: "page/side-user-employed"},
-		{value: "family", text: "page/side-family"},
+		{value: "family", text: "page/side-family", ownWords: "page/own-side-family"},
 		{value: "family" + employedSuffix, text: "page/side-family-employed"},
-		{value: "professional", text: "page/side-professional"},
-		{value: "psw", text: "page/side-psw"},
+		{value: "psw", text: "page/side-psw", ownWords: "page/own-side-psw"},
 		{value: "psw" + employedSuffix, text: "page/side-psw-employed"},
-		{value: "director", text: "constituency/director"},
-		{value: "researcher", text: "constituency/researcher"},
-		{value: "association", text: "constituency/association"},
-		{value: "institution", text: "constituency/institution"},
-		{value: "citizen", text: "constituency/citizen"},
-		{value: sideUnsaid, text: "page/side-unsaid"},
+		{value: "professional", text: "page/side-professional", ownWords: "page/own-side-professional"},
+		{value: "director", text: "constituency/director", ownWords: "page/own-side-director"},
+		{value: "researcher", text: "constituency/researcher", ownWords: "page/own-side-researcher"},
+		{value: "association", text: "constituency/association", ownWords: "page/own-side-association"},
+		{value: "institution", text: "constituency/institution", ownWords: "page/own-side-institution"},
+		{value: "citizen", text: "constituency/citizen", ownWords: "page/own-side-citizen"},
+		{value: sideUnsaid, text: "page/side-unsaid", ownWords: "page/own-side-unsaid"},
 	},
 	answer: func(member *apiv1.ParticipantView) string {
 		switch {
@@ -80,8 +84,7 @@ var minutesQuestion = consentQuestion("minutes", "page/person-minutes", "page/pe
 
 var researchQuestion = consentQuestion("research", "page/person-research", "page/person-research-ask",
 	initiative.Research,
-	choice{value: "yes", text: "page/research-yes", hint: "page/research-yes-hint",
-		consents: map[string]bool{initiative.Research: true}},
+	choice{value: "yes", text: "page/research-yes", consents: map[string]bool{initiative.Research: true}},
 	choice{value: "no", text: "page/research-no", consents: map[string]bool{initiative.Research: false}},
 )
 
@@ -175,11 +178,18 @@ func (c choice) statements(member *apiv1.ParticipantView) (statements []*eventv1
 	for _, code := range []string{initiative.NameInMinutes, initiative.WordsInMinutes, initiative.Research} {
 		if given, isStated := c.consents[code]; isStated && !member.GetConsentSources()[code].GetOwn() {
 			statements = append(statements, &eventv1.ConsentStated{
-				Participant: member.GetParticipant(), Consent: code, Given: given, Version: initiative.ConsentsVersion,
+				Participant: member.GetParticipant(), Consent: code, Given: given, Version: wordingVersion(code),
 			})
 		}
 	}
 	return statements
+}
+
+func wordingVersion(consent string) uint32 {
+	if consent == initiative.Research {
+		return researchVersion
+	}
+	return initiative.ConsentsVersion
 }
 
 func (p roster) recordAnswer(member *apiv1.ParticipantView, chosen choice) proto.Message {

@@ -23,8 +23,8 @@ var Routes = []site.Route{
 	site.FormPageRoute("/w/{workspace}/i/{initiative}/membership/{participant}", loadMemberFormPage),
 
 	{Path: peoplePattern + "/new", Get: site.WhileGroupWorks(withRoster(showNewPerson)), Post: withRoster(addPerson)},
-	{Path: peoplePattern + "/answers", Get: withRoster(showAnswers), Post: withRoster(saveAnswers)},
-	{Path: peoplePattern + "/sides", Get: withRoster(showSides), Post: withRoster(saveSides)},
+	{Path: peoplePattern + "/answers", Get: withRoster(toPrivateStep), Post: withRoster(toPrivateStep)},
+	{Path: peoplePattern + "/sides", Get: withRoster(showPrivateStep), Post: withRoster(savePrivateStep)},
 	{Path: peoplePattern + "/waiting", Get: withRoster(showWaiting), Post: withRoster(confirmWaiting)},
 	{Path: peoplePattern + "/{participant}", Get: withMember(showPerson)},
 	{Path: peoplePattern + "/{participant}/answer/{topic}", Get: withMember(showAnswer), Post: withMember(saveAnswer)},

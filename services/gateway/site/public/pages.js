@@ -92,3 +92,9 @@ function encodeCredential({ id, type, response: source }) {
   }
   return JSON.stringify({ id, rawId: id, type, response });
 }
+
+// A browser can keep a page with its answers for Back, and the next person may hold the device by then.
+addEventListener("pagehide", () => {
+  for (const field of document.querySelectorAll("[data-private] input:checked")) field.checked = false;
+  for (const list of document.querySelectorAll("[data-private] select")) list.value = "";
+});

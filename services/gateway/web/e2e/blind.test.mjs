@@ -68,9 +68,9 @@ async function openSheet(page) {
     .locator(".dock .one")
     .filter({ hasText: /^(Vota|Cambia il voto)/ })
     .click();
-  const unsaid = button(page, "Preferisco non dirlo");
-  await unsaid.or(page.locator(".sheet .ballot")).first().waitFor();
-  if (await unsaid.isVisible()) await unsaid.click();
+  const postpone = button(page, "Rispondo dopo");
+  await postpone.or(page.locator(".sheet .ballot")).first().waitFor();
+  if (await postpone.isVisible()) await postpone.click();
 }
 
 async function put(page, choice) {

@@ -353,15 +353,15 @@ test("Eleven people choose in secret among four options", async () => {
   });
   // The first ballot of a person asks for their constituency, which they may decline to state.
   const fill = async (page) => {
-    const unsaid = page.locator(".sheet").getByRole("button", { name: "Preferisco non dirlo" }),
+    const postpone = page.locator(".sheet").getByRole("button", { name: "Rispondo dopo" }),
       put = page.locator(".sheet").getByRole("button", { name: "Metti nell'urna" });
     await page
       .locator(".dock .one, .sheet .btn.wide")
       .filter({ hasText: /^(Vota|Cambia il voto)$/ })
       .first()
       .click();
-    await unsaid.or(put).first().waitFor();
-    if (await unsaid.isVisible()) await unsaid.click();
+    await postpone.or(put).first().waitFor();
+    if (await postpone.isVisible()) await postpone.click();
     await put.waitFor();
   };
   const put = async (page, title) => {

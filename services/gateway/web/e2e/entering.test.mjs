@@ -174,14 +174,14 @@ test("One comes in by the code, another by the link, with a name and nothing els
   await phone.getByRole("link", { name: "Il tuo profilo" }).click();
   await phone.getByRole("link", { name: /^Cambia ?: Dati per la ricerca/ }).click();
   const chosen = (group) => phone.getByRole("group", { name: group }).locator("input:checked").getAttribute("value");
-  await phone.getByRole("group", { name: "I dati per la ricerca" }).waitFor();
+  await phone.getByRole("group", { name: "Chi valuta e chi fa ricerca" }).waitFor();
   assert.equal(await phone.locator("input[type=radio]:checked[value=no], input[type=radio]:checked[value=yes]").count(), 0, "nothing is answered that was not asked");
-  await choose(phone, "I dati per la ricerca", "Sì, va bene");
+  await choose(phone, "Chi valuta e chi fa ricerca", "Sì");
   await phone.getByRole("button", { name: "Salva" }).click();
   await said(phone, "Salvato.");
   await phone.reload();
   await phone.getByRole("link", { name: /^Cambia ?: Dati per la ricerca/ }).click();
-  await becomes(() => chosen("I dati per la ricerca"), "yes");
+  await becomes(() => chosen("Chi valuta e chi fa ricerca"), "yes");
   await bruno.close();
 });
 
@@ -295,7 +295,7 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   await stale.getByLabel("Carla: la tua pagina").waitFor();
   await turn(stale, "/me?show=side");
   await stale.getByLabel("Sono un familiare").check();
-  await stale.getByLabel("Lavoro nei servizi").check();
+  await stale.getByLabel("Lavoro anche per il dipartimento").check();
   await look(t, stale, "me-side");
   await turn(stale, "/me?show=data");
   await stale.getByRole("button", { name: "Che cosa succede, se lo chiedo" }).click();

@@ -49,7 +49,7 @@ test("A vote that opens reaches the page, and the ballot the record", async () =
   await call("DecisionService/OpenVoting", { decision });
 
   await press("Vota");
-  await press("Preferisco non dirlo");
+  await press("Rispondo dopo");
   await click('//label[normalize-space()="A favore"]');
   await press("Conferma il voto");
   await until("the ballot", async () => (await call("DecisionService/GetDecision", { decision })).ballots?.length);

@@ -50,6 +50,19 @@ export async function found(page, choices) {
   return followChecklist(page, choices);
 }
 
+// askInPrivate begins on the first step of "Ask in private". `answers` has the labels that each person chooses, by name.
+export async function askInPrivate(page, answers) {
+  for (const _ of Object.keys(answers)) {
+    const title = await page.getByRole("heading", { level: 1, name: "Chiedi in privato a" }).innerText();
+    const [, labels] = Object.entries(answers).find(([name]) => title.includes(name));
+    for (const label of labels) await page.getByLabel(label, { exact: true }).check();
+
+    const step = page.url();
+    await page.getByRole("button", { name: /^Salva/ }).click();
+    await page.waitForURL((url) => url.href !== step);
+  }
+}
+
 // handOver makes a member facilitator. She needs a phone or a printed card. `group` is the path of the group's page.
 export async function handOver(page, group, name) {
   await page.goto(new URL(`${group}/settings`, page.url()).href);

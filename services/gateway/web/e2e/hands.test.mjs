@@ -3,20 +3,20 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { laptop } from "./committee.mjs";
 import { activeItem, agree, endMeeting } from "./console.mjs";
-import { found } from "./founding.mjs";
+import { askInPrivate, found } from "./founding.mjs";
 import { inspect, photograph } from "./screens.mjs";
 import { becomes, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
 const sides = {
-  Marta: "Lavora nei servizi",
-  Ada: "Usa i servizi",
-  Bruno: "Usa i servizi",
-  Enzo: "Usa i servizi",
-  Franca: "Usa i servizi",
-  Giorgio: "È un familiare",
-  Hanna: "Lavora nei servizi",
-  Irene: "Preferisce non dirlo",
-  Mino: "Usa i servizi",
+  Marta: "Lavoro nei servizi",
+  Ada: "Uso i servizi",
+  Bruno: "Uso i servizi",
+  Enzo: "Uso i servizi",
+  Franca: "Uso i servizi",
+  Giorgio: "Sono un familiare",
+  Hanna: "Lavoro nei servizi",
+  Irene: "Preferisco non dirlo",
+  Mino: "Uso i servizi",
 };
 
 let tavolo, browser, page, ids, sheet;
@@ -88,11 +88,7 @@ test("The minutes lead to the missing sides, which then give the agreement its r
   await page.getByText("Manca la parte di qualcuno").first().waitFor();
   await page.getByRole("link", { name: /^Manca la parte di 9 persone/ }).click();
 
-  for (const [name, side] of Object.entries(sides)) {
-    await page.getByRole("radiogroup", { name }).getByRole("radio", { name: side, exact: true }).check();
-  }
-  await look("hands-sides");
-  await press("Salva le risposte");
+  await askInPrivate(page, Object.fromEntries(Object.entries(sides).map(([name, side]) => [name, [side]])));
 
   await page.waitForURL(/\/minutes/);
   const minutes = await page.locator("main").innerText();

@@ -52,11 +52,11 @@ test("The facilitator adds a member by name and records her answers", async () =
   await tab.goto(tavolo.base + people);
   await follow("Aggiungi una persona");
   await tab.getByLabel("Nome", { exact: true }).fill("Hanna");
-  await tab.getByLabel("Usa i servizi", { exact: true }).check();
+  for (const label of ["Uso i servizi", "Sì"]) await tab.getByLabel(label, { exact: true }).check();
   await press("Aggiungi al gruppo");
   const hanna = (await member("Hanna")).participant;
   await tab.goto(`${tavolo.base}${people}/${hanna}`);
-  assert.match(await text(), /Usa i servizi\s+Detto a Giulia il.*Nome nel verbale\s+Da chiedere/s);
+  assert.match(await text(), /Usa i servizi\s+Detto a Giulia il.*Nome nel verbale\s+Da chiedere.*ricerca\s+Sì/s);
 
   await follow(/^Cambia ?: Nome nel verbale/);
   await tab.getByLabel("Sì, con quello che dice").check();
@@ -67,25 +67,11 @@ test("The facilitator adds a member by name and records her answers", async () =
   await readable(`${people}/${hanna}`, "person");
 });
 
-test("One page takes everybody's answers, except those that members gave themselves", async () => {
-  await tab.goto(`${tavolo.base}${people}/new`);
-  await tab.getByLabel("Nome", { exact: true }).fill("Ivo");
-  await press("Aggiungi al gruppo");
-  await tab.goto(`${tavolo.base}${people}/answers`);
-  const row = (name) => tab.getByRole("group", { name, exact: true });
-  assert.equal(await row("Ada").getByLabel("Parte").count(), 0);
-
-  await row("Ivo").getByLabel("Parte").selectOption({ label: "È un familiare" });
-  await row("Hanna").getByLabel("Dati per la ricerca").selectOption({ label: "No" });
-  await press("Salva le risposte");
-  assert.equal((await member("Ivo")).constituency, "family");
-  await readable(`${people}/answers`, "answers");
-});
-
 test("A member cannot open the pages about other members", async () => {
   for (const path of [
     "new",
     "answers",
+    "sides",
     "waiting",
     group.of.bruno,
     `${group.of.bruno}/card`,
@@ -114,6 +100,7 @@ test("With her card a member reads what was entered for her, and is told to repl
 });
 
 test("A listed member who gets a phone takes her name once the facilitator confirms", async () => {
+  await enrol("Ivo");
   const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative, grant: "GRANT_TAKE_PART" });
   const phone = await newPhone();
   const ask = (method, data) => phone.request.post(`${tavolo.base}/tavolo.api.v1.AccountService/${method}`, { data });
@@ -204,7 +191,7 @@ test("Before a vote by sides, the facilitator reads whose side is unstated", asy
 
   const lead = await showLead();
   await press("Apri il voto", lead);
-  await lead.locator(':has(> a[href*="/people/answers"])', { hasText: "Nora" }).waitFor();
+  await lead.locator(':has(> a[href*="/people/sides"])', { hasText: "Nora" }).waitFor();
   await photograph(lead, "sides-unstated");
 });
 

@@ -292,7 +292,7 @@ test("A new participant votes after six taps", async () => {
   await tap(one(page).getByText("Vota"));
   await page.getByRole("group", { name: "Per chi sei qui?" }).waitFor();
   await spoken(page, "for-whom", true);
-  await tap(page.getByRole("button", { name: "Preferisco non dirlo" }));
+  await tap(page.getByRole("button", { name: "Rispondo dopo" }));
   await tap(page.getByText("A favore", { exact: true }));
   await tap(page.getByRole("button", { name: "Conferma il voto" }));
   await one(page).getByText("Hai votato: A favore. Cambia").waitFor();

@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { agree, endMeeting, notesOf, openVote } from "./console.mjs";
-import { found, handOver } from "./founding.mjs";
+import { askInPrivate, found, handOver } from "./founding.mjs";
 import { turn } from "./screens.mjs";
 import { becomes, enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
-const sideAnswers = { user: "Usa i servizi", family: "È un familiare", professional: "Lavora nei servizi" };
+const sideAnswers = { user: "Uso i servizi", family: "Sono un familiare", professional: "Lavoro nei servizi" };
 const sides = {
   Ada: "user",
   Bruno: "user",
@@ -35,13 +35,13 @@ const press = (where, name) => where.getByRole("button", { name, exact: true }).
 const newLaptop = () => browser.newContext({ viewport: { width: 1280, height: 800 } });
 
 async function recordAnswers(lead, group) {
-  await lead.goto(`${tavolo.base}${group}/people/answers`);
-  for (const [name, side] of Object.entries({ ...sides, Marta: "professional" })) {
-    const row = lead.getByRole("group", { name, exact: true });
-    await row.getByLabel("Parte", { exact: true }).selectOption({ label: sideAnswers[side] });
-    await row.getByLabel("Nome nel verbale").selectOption({ label: "Sì, con quello che dice" });
-  }
-  await press(lead, "Salva le risposte");
+  await lead.goto(tavolo.base + group);
+  await lead.getByRole("link", { name: "Chiedi in privato" }).click();
+  const answers = Object.entries({ ...sides, Marta: "professional" }).map(([name, side]) => [
+    name,
+    [sideAnswers[side], name === "Mino" ? "No" : "Sì"],
+  ]);
+  await askInPrivate(lead, Object.fromEntries(answers));
   await lead.waitForURL((url) => url.pathname.endsWith("/people"));
 }
 
@@ -184,9 +184,17 @@ async function rolesIn({ workspace, initiative }) {
   return roles;
 }
 
+async function usersForEvaluator({ workspace }) {
+  const { secret } = await tavolo.call("AccountService/Invite", { workspace, grant: "GRANT_READ" });
+  const context = await browser.newContext();
+  await enterAs(context, tavolo.base, secret, "Paola");
+  return (await tavolo.callAs(context, "RoleService/ListPersonRoles", { workspace })).users ?? [];
+}
+
 test("Nine members without phones have the same roles as nine with phones", { timeout: 600_000 }, async () => {
   const group = await playWithoutPhones();
   const recorded = await rolesIn(group);
   assert.deepEqual(recorded.users.map(({ role }) => role).sort(), ["consultative", "decisive", "decisive"]);
+  assert.equal((await usersForEvaluator(group)).length, 4, "rows of five service users, of whom one said no");
   assert.deepEqual(recorded, await rolesIn(await playWithPhones(group.workspace)));
 });

@@ -25,7 +25,7 @@ export function UnstatedSides({ workspace, session, seats = [] }: Props) {
   return (
     <p class="notice">
       {t("web/sides-unstated", { n: unstated.length, who: enumerate(unstated.map(called)) })}{" "}
-      <a href={`${address.initiative(workspace, initiative)}/people/answers?${back}`}>{t("web/sides-record")}</a>
+      <a href={`${address.initiative(workspace, initiative)}/people/sides?${back}`}>{t("web/sides-record")}</a>
     </p>
   );
 }

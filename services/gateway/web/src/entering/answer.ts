@@ -1,23 +1,31 @@
 // Records the consents that people were not asked for when they signed in.
 import { tell } from "../api";
-import type { Here } from "../meeting/here";
-import { besideName, open } from "./unasked";
+import { type Member, besideName, open, research } from "./unasked";
 
 export const nameInMinutes = "name_in_minutes",
   wordsInMinutes = "words_in_minutes";
-export const askedLater = [nameInMinutes, wordsInMinutes, "research", besideName];
+export const askedLater = [nameInMinutes, wordsInMinutes, research, besideName];
 
 // consentsVersion is the version of the wording. Increase it with every change of what a consent means.
 export const consentsVersion = 3;
 
-// answer records the given responses.
-export async function answer({ workspace, initiative, mine = "" }: Here, said: Record<string, boolean>): Promise<void> {
+// researchVersion is the wording of the consent that names evaluators. The server has a copy in site/membership.
+const researchVersion = 4;
+
+// answer records the given responses, and returns the sequence of their commit.
+export async function answer(
+  { workspace, initiative, mine = "" }: Omit<Member, "takesPart">,
+  said: Record<string, boolean>,
+): Promise<string | undefined> {
   const consents = Object.entries(said).map(([consent, given]) => ({
     participant: mine,
     consent,
     given,
-    version: consentsVersion,
+    version: consent === research ? researchVersion : consentsVersion,
   }));
-  await tell("InitiativeService/StateConsents", { workspace, initiative, participant: mine, consents });
-  open.value = { ...open.value, [mine]: (open.value[mine] ?? []).filter((c) => !(c in said)) };
+  const receipt = await tell("InitiativeService/StateConsents", { workspace, initiative, participant: mine, consents });
+
+  const unasked = open.value[mine];
+  if (unasked) open.value = { ...open.value, [mine]: unasked.filter((c) => !(c in said)) };
+  return receipt.sequence;
 }

@@ -2,7 +2,8 @@
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Choice, type Problems } from "../parts/form";
-import { besideName } from "./unasked";
+import { besideName, research } from "./unasked";
+import { Research } from "./whom";
 import { type Key, t } from "../words";
 
 const yesNo = (id: string, yes: Key, no: Key) => ({ id, options: [{ value: "yes", label: t(yes) }, { value: "no", label: t(no) }] });
@@ -17,6 +18,7 @@ const consents = [
 export type ConsentAnswers = Record<string, boolean | undefined>;
 
 export function Consents({ id, codes, answers, set }: { id: string; codes: string[]; answers: ConsentAnswers; set: (answers: ConsentAnswers) => void }) {
+  if (codes.includes(research)) return <Research id={`${id}-${research}`} answer={answers[research]} set={(given) => set({ [research]: given })} />;
   return (
     <>
       <p class="know notice">{t("web/consents-what")}</p>

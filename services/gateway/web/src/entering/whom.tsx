@@ -1,112 +1,109 @@
-// The question which constituency a person belongs to. It is asked when it matters and can be skipped. Most people
-// choose one; service users and relatives who also work there choose both. Only peer workers are asked whether the
-// department employs them.
+// The two questions that a person answers in private: their side, and the consent to research. A facilitator asks them
+// in the same words (site/membership/ask.go).
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { Choice } from "../parts/form";
+import { Check, Choice, type Problems, Select } from "../parts/form";
 import { type Key, t } from "../words";
+import "../parts/radiocards.css";
 
-export const works = "professional",
-  peer = "psw";
-const near = ["user", "family"];
+const unsaid = "unsaid";
+const other = "other";
+const mayBeEmployed = ["user", "family", "psw"];
 
-const first: [string, Key, Key][] = [
-  ["user", "web/capacity-user", "web/capacity-user-what"],
-  ["family", "web/capacity-family", "web/capacity-family-what"],
-  [peer, "web/capacity-psw", "web/capacity-psw-what"],
-  [works, "web/capacity-professional", "web/capacity-professional-what"],
-];
-const others: [string, Key, Key][] = [
-  ["director", "web/capacity-director", "web/capacity-director-what"],
-  ["researcher", "web/capacity-researcher", "web/capacity-researcher-what"],
-  ["association", "web/capacity-association", "web/capacity-association-what"],
-  ["institution", "web/capacity-institution", "web/capacity-institution-what"],
-  ["citizen", "web/capacity-citizen", "web/capacity-citizen-what"],
-];
+const common: Record<string, Key> = {
+  user: "web/capacity-user",
+  family: "web/capacity-family",
+  psw: "web/capacity-psw",
+  professional: "web/capacity-professional",
+  [other]: "web/capacity-others",
+  [unsaid]: "web/capacity-unsaid",
+};
+const others: Record<string, Key> = {
+  director: "web/capacity-director",
+  researcher: "web/capacity-researcher",
+  association: "web/capacity-association",
+  institution: "web/capacity-institution",
+  citizen: "web/capacity-citizen",
+};
 
 // sideAnswer returns the words with which a person names a side. A side that the department added has none.
-export const sideAnswer = (side: string): Key | undefined => [...first, ...others].find(([code]) => code === side)?.[1];
+export const sideAnswer = (side: string): Key | undefined => common[side] ?? others[side];
 
-export interface Sits {
-  constituency: string;
-  employedByDepartment: boolean;
-}
-
-// pick returns the choice after a tap. A second constituency is added if both can be recorded together, and otherwise
-// replaces the first.
-export function pick(chosen: string[], one: string): string[] {
-  if (chosen.includes(one)) return chosen.filter((c) => c !== one);
-  const both =
-    chosen.length === 1 && [...chosen, one].includes(works) && [...chosen, one].some((c) => near.includes(c));
-  return both ? [...chosen, one] : [one];
-}
-
-// sitsFor returns the choice as the record states it. `paid` means that the department employs the person, as a peer
-// worker says, or as it was recorded before.
-export function sitsFor(chosen: string[], paid: boolean): Sits {
-  const constituency = chosen.find((c) => c !== works) ?? chosen[0] ?? "";
-  return {
-    constituency,
-    employedByDepartment: chosen.length > 1 || (paid && constituency !== "" && !near.includes(constituency)),
-  };
-}
-
+// `side` is empty until the person chooses.
 export interface WhomAnswer {
-  chosen: string[];
-  paid: boolean | undefined;
+  side: string;
+  employed: boolean;
 }
+
+// sitsFor returns the choice as the record states it.
+export const sitsFor = ({ side, employed }: WhomAnswer) => ({
+  constituency: side === unsaid ? "" : side,
+  employedByDepartment: employed,
+});
+
+export const whomProblems = (id: string, { side }: WhomAnswer): Problems =>
+  side === other ? { [`${id}-which`]: { key: "web/capacity-missing" } } : {};
 
 // useWhom holds the choice, and begins with the one already recorded.
-export function useWhom(before?: ParticipantViewJson): [WhomAnswer, (answer: WhomAnswer) => void] {
-  const side = before?.constituency ?? "",
-    paid = before?.employedByDepartment;
-  return useState<WhomAnswer>({ chosen: side ? (near.includes(side) && paid ? [side, works] : [side]) : [], paid });
+export const useWhom = (before?: ParticipantViewJson) =>
+  useState<WhomAnswer>({ side: before?.constituency ?? "", employed: before?.employedByDepartment ?? false });
+
+const options = (sides: Record<string, Key>) => Object.entries(sides).map(([value, key]) => ({ value, label: t(key) }));
+
+interface Props<Answer> {
+  id: string;
+  answer: Answer;
+  set: (answer: Answer) => void;
 }
 
-export function Whom({ id, answer, set }: { id: string; answer: WhomAnswer; set: (answer: WhomAnswer) => void }) {
-  const { chosen, paid } = answer;
-  const options = (list: typeof first) =>
-    list.map(([code, says, what]) => (
-      <div key={code} class="option">
-        <input
-          type="checkbox"
-          id={`${id}-${code}`}
-          checked={chosen.includes(code)}
-          onChange={() => set({ ...answer, chosen: pick(chosen, code) })}
-          aria-describedby={`${id}-${code}-what`}
-        />
-        <label for={`${id}-${code}`}>{t(says)}</label>
-        <p class="hint" id={`${id}-${code}-what`}>
-          {t(what)}
-        </p>
-      </div>
-    ));
+export function Whom({ id, answer: { side, employed }, set }: Props<WhomAnswer>) {
+  const card = side && !common[side] ? other : side;
+  const choose = (value: string) => set({ side: value, employed: employed && mayBeEmployed.includes(value) });
   return (
     <>
-      <fieldset id={id} class="ask one-of" aria-describedby={`${id}-use`}>
-        <legend>{t("web/capacity")}</legend>
-        <p class="hint" id={`${id}-use`}>
-          {t("web/capacity-use")} {t("web/capacity-who-sees")}
-        </p>
-        {options(first)}
-        <details class="more" open={others.some(([code]) => chosen.includes(code))}>
-          <summary>{t("web/capacity-others")}</summary>
-          {options(others)}
-        </details>
-      </fieldset>
-      {chosen.includes(peer) && (
+      <div class="radio-cards">
         <Choice
-          id={`${id}-paid`}
-          label={t("web/employed-ask")}
-          hint={t("web/employed-hint")}
-          value={paid === undefined ? undefined : paid ? "yes" : "no"}
-          set={(v) => set({ ...answer, paid: v === "yes" })}
-          options={[
-            { value: "yes", label: t("web/yes") },
-            { value: "no", label: t("web/no") },
-          ]}
+          id={id}
+          label={t("web/capacity")}
+          hint={`${t("web/capacity-use")} ${t("web/capacity-who-sees")}`}
+          options={options(common)}
+          value={card}
+          set={choose}
+        />
+      </div>
+      {card === other && (
+        <Select
+          id={`${id}-which`}
+          label={t("web/capacity-which")}
+          options={[{ value: other, label: "" }, ...options(others)]}
+          value={side}
+          set={choose}
+        />
+      )}
+      {mayBeEmployed.includes(side) && (
+        <Check
+          id={`${id}-employed`}
+          label={t("web/capacity-employed")}
+          value={employed}
+          set={(value) => set({ side, employed: value })}
         />
       )}
     </>
+  );
+}
+
+export function Research({ id, answer, set }: Props<boolean | undefined>) {
+  return (
+    <div class="radio-cards in-row">
+      <Choice
+        id={id}
+        label={t("web/consent-research")}
+        hint={t("web/consent-research-what")}
+        options={options({ yes: "web/yes", no: "web/no" })}
+        value={answer === undefined ? undefined : answer ? "yes" : "no"}
+        set={(value) => set(value === "yes")}
+      />
+      <p class="hint">{t("web/consent-research-free")}</p>
+    </div>
   );
 }

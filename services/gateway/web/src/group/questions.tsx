@@ -8,6 +8,7 @@ import { Matters, matterOf, recorded } from "../preparing/matter";
 import { go } from "../route";
 import { t } from "../words";
 import { type Group, backToSettings, settingsAddress } from "./group";
+import "../parts/radiocards.css";
 
 interface Props {
   group: Group;

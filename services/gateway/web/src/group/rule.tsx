@@ -10,6 +10,7 @@ import { Choice, Field, Form, type Problems } from "../parts/form";
 import { own } from "../typed";
 import { type Key, day, label, t } from "../words";
 import type { Group } from "./group";
+import "../parts/radiocards.css";
 
 type LastWord = NonNullable<StandingRuleViewJson["lastWord"]>;
 

@@ -88,7 +88,7 @@ export function Waiting({ start }: { start: Start }) {
         </li>
       ))}
       {running.length + waiting.length === 0 && (
-        <li class="row">
+        <li class="row nothing-waits">
           <Disc icon="i-check" />
           <div>
             <b>{t("web/home-nothing")}</b> <span>{t("web/home-nothing-what")}</span>

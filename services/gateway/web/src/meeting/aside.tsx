@@ -5,7 +5,7 @@ import { awaits } from "../deciding/ballots";
 import { deskOf, lapsedProxy, ownProxy } from "../deciding/desk";
 import { Proxied } from "../deciding/proxied";
 import { Unsent } from "../deciding/voting";
-import { besideName, useUnasked } from "../entering/unasked";
+import { isPrivate, useUnasked } from "../entering/unasked";
 import { outbox } from "../outbox";
 import { Loaded } from "../parts/loaded";
 import { A } from "../parts/screen";
@@ -63,9 +63,7 @@ export function Aside({ here }: { here: Here }) {
       {here.takesPart && (here.view.calls ?? 0) > 0 && (
         <Loaded file={companion}>{(m) => <m.Called here={here} />}</Loaded>
       )}
-      {here.present && unasked.includes(besideName) && (
-        <Loaded file={forWhom}>{(m) => <m.Beforehand here={here} />}</Loaded>
-      )}
+      {here.present && unasked.some(isPrivate) && <Loaded file={forWhom}>{(m) => <m.Beforehand here={here} />}</Loaded>}
       {!here.facilitates && last?.phase === "DECISION_PHASE_CLOSED" && !last.summary?.way && (
         <Loaded file={ownVote}>
           {(m) => (

@@ -6,7 +6,7 @@ import { Ballot, choiceName, useOwn } from "../deciding/voting";
 import { asks } from "../parts/summary";
 import { boxed } from "../deciding/box";
 import { castBy, type Given } from "../deciding/ballots";
-import { besideName, useUnasked } from "../entering/unasked";
+import { besideName, postponed, useUnasked } from "../entering/unasked";
 import { me } from "../me";
 import { own } from "../typed";
 import { t, withWords } from "../words";
@@ -56,7 +56,7 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
     }
     close();
   };
-  if (vote.owes && who === here.mine && unasked.includes(besideName)) {
+  if (vote.owes && who === here.mine && unasked.includes(besideName) && !postponed.value.includes(who)) {
     return (
       <div class="sheet">
         <Loaded file={forWhom}>{(m) => <m.ForWhom here={here} />}</Loaded>

@@ -1,10 +1,10 @@
 // What the person said about themselves, or what a facilitator recorded for them, and the forms that change it.
 import { useState } from "preact/hooks";
 import { ask, tell } from "../api";
-import { consentsVersion, nameInMinutes, wordsInMinutes } from "../entering/answer";
+import { answer as recordConsents, nameInMinutes, wordsInMinutes } from "../entering/answer";
 import { Consents, consentProblems, gives, useConsents } from "../entering/seat";
 import { besideName } from "../entering/unasked";
-import { Whom, sideAnswer, sitsFor, useWhom } from "../entering/whom";
+import { Whom, sideAnswer, sitsFor, useWhom, whomProblems } from "../entering/whom";
 import type { AnswerSourceJson } from "../gen/tavolo/api/v1/person_pb";
 import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
@@ -81,8 +81,8 @@ function sourceText(group: InitiativeViewJson, source: AnswerSourceJson | undefi
 function sideText({ constituency: side, employedByDepartment }: ParticipantViewJson): string {
   const key = side ? sideAnswer(side) : "web/capacity-unsaid";
   const text = key ? t(key) : constituency(side);
-  const alsoWorks = employedByDepartment && (side === "user" || side === "family");
-  return alsoWorks ? `${text}. ${t("web/capacity-professional")}` : text;
+  const alsoWorks = employedByDepartment && (side === "user" || side === "family" || side === "psw");
+  return alsoWorks ? `${text}. ${t("web/capacity-employed")}` : text;
 }
 
 function minutesText(member: ParticipantViewJson): string {
@@ -150,11 +150,8 @@ interface FormProps {
   member: ParticipantViewJson | undefined;
 }
 
-async function saveConsents(seat: Seat, answers: [string, boolean][]): Promise<string | undefined> {
-  const { participant } = seat;
-  const consents = answers.map(([consent, given]) => ({ participant, consent, given, version: consentsVersion }));
-  return (await tell("InitiativeService/StateConsents", { ...seat, consents })).sequence;
-}
+const saveConsents = (seat: Seat, answers: [string, boolean][]) =>
+  recordConsents({ ...seat, mine: seat.participant }, Object.fromEntries(answers));
 
 // A command that changes nothing has no sequence.
 function finishAt(seat: Seat, ...sequences: (string | undefined)[]): void {
@@ -168,14 +165,14 @@ function finishAt(seat: Seat, ...sequences: (string | undefined)[]): void {
 function SideForm({ seat, member }: FormProps) {
   const [whom, setWhom] = useWhom(member);
   const [showSide, setShowSide] = useState(gives(member, besideName));
-  const hasSide = whom.chosen.length > 0;
+  const side = sitsFor(whom);
+  const hasSide = side.constituency !== "";
   const send = async () => {
-    const side = sitsFor(whom.chosen, whom.paid === true);
     const { sequence } = await tell("InitiativeService/DeclareCapacity", { ...seat, ...side });
     finishAt(seat, sequence, await saveConsents(seat, [[besideName, showSide && hasSide]]));
   };
   return (
-    <Form action={t("web/save")} send={send} cancel={backToProfile}>
+    <Form action={t("web/save")} check={() => whomProblems("side", whom)} send={send} cancel={backToProfile}>
       <Whom id="side" answer={whom} set={setWhom} />
       {hasSide && <Check id="side-beside" label={t("web/capacity-beside")} value={showSide} set={setShowSide} />}
       <p class="hint">{t("web/me-capacity-when")}</p>

@@ -9,6 +9,7 @@ import type { HomeChangeJson, HomeGroupJson } from "../gen/tavolo/api/v1/home_pb
 import { Groups, type Start, isMember } from "../home/groups";
 import { NextMeetings } from "../home/meetings";
 import { News } from "../home/news";
+import { PrivateQuestions } from "../home/private";
 import { Waiting } from "../home/waiting";
 import { follow } from "../live";
 import { entered, me, recognise, runs, seat, signedIn } from "../me";
@@ -57,6 +58,7 @@ export function Home() {
           <Left />
           {asked.data && <Warnings start={asked.data} />}
           {asked.data && <Waiting start={asked.data} />}
+          {asked.data && <Questions start={asked.data} />}
         </Screen>
       </div>
       {asked.data && <Beside start={asked.data} reload={reload} />}
@@ -148,6 +150,9 @@ function Warnings({ start: { workspaces, view } }: { start: Start }) {
     </>
   );
 }
+
+const Questions = ({ start }: { start: Start }) =>
+  start.view.groups?.map((g) => <PrivateQuestions key={`${g.workspace} ${g.initiative}`} start={start} group={g} />);
 
 const hasGroups = ({ view }: Start): boolean => (view.groups ?? []).length > 0;
 

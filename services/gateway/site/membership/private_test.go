@@ -1,0 +1,35 @@
+package membership
+
+import (
+	"strings"
+	"testing"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+func TestPrivateRound_LeavesOwnAnswersAlone(t *testing.T) {
+	t.Parallel()
+
+	type sources = map[string]*apiv1.AnswerSource
+	own, entered := &apiv1.AnswerSource{Own: true}, &apiv1.AnswerSource{Entered: true}
+	for name, tt := range map[string]struct {
+		side        *apiv1.AnswerSource
+		consents    sources
+		again, want string
+	}{
+		"side skipped on her phone": {consents: sources{"capacity_beside_name": own}, want: "research"},
+		"again, with her own no":    {side: entered, consents: sources{"research": own}, again: "anna", want: "side"},
+		"again, with her own side":  {side: own, consents: sources{"research": entered}, again: "anna", want: "research"},
+		"another person again":      {side: entered, consents: sources{"research": entered}, again: "bruno"},
+	} {
+		member := &apiv1.ParticipantView{Participant: "anna", SideSource: tt.side, ConsentSources: tt.consents}
+
+		var codes []string
+		for _, q := range (privateRound{again: tt.again}).questionsFor(member) {
+			codes = append(codes, q.code)
+		}
+		if got := strings.Join(codes, " "); got != tt.want {
+			t.Errorf("%s: questions = %q, want %q", name, got, tt.want)
+		}
+	}
+}

@@ -1,0 +1,136 @@
+// The step that asks for the side and for research, and what only the member reads about her absence.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { askInPrivate, found } from "./founding.mjs";
+import { inspectInItalian, photograph, plainReader, settled } from "./screens.mjs";
+import { becomes, open, startBrowser, startTavolo } from "./tavolo.mjs";
+
+let tavolo, browser, lead, phone, ids, reader;
+before(async () => {
+  [tavolo, browser] = await Promise.all([startTavolo({ demo: false }), startBrowser()]);
+  lead = await open(await browser.newContext(), tavolo.link, "", "it");
+  ids = await found(lead, { names: ["Anna", "Bruno", "Carla"] });
+  reader = plainReader(browser);
+});
+after(async () => {
+  await browser?.close();
+  await tavolo?.end();
+});
+
+const call = (method, request) => tavolo.call(method, { workspace: ids.workspace, ...request });
+const text = (page) => page.locator("main").innerText();
+const follow = (name) => lead.getByRole("link", { name }).click();
+const press = (page, name) => page.getByRole("button", { name }).click();
+const choose = (page, label) => page.getByLabel(label, { exact: true }).check();
+const chosen = (page) => page.locator("main input:checked").count();
+
+async function member(name) {
+  const { participants } = await call("InitiativeService/GetInitiative", { initiative: ids.initiative });
+  return participants.find((person) => person.name === name);
+}
+
+async function answersOf(name) {
+  const { constituency, employedByDepartment, consents } = await member(name);
+  const { unasked, given, version } = consents.find(({ consent }) => consent === "research");
+  const research = unasked ? "unasked" : `${given ? "yes" : "no"} to wording ${version}`;
+  return `${constituency || "-"}${employedByDepartment ? " employed" : ""}, ${research}`;
+}
+
+async function enter(context, name) {
+  const { secret } = await call("AccountService/Invite", { initiative: ids.initiative, grant: "GRANT_TAKE_PART" });
+  const page = await open(context, tavolo.base, `/enter#${secret}`, "it");
+  await page.getByLabel("Il tuo nome qui").fill(name);
+  await page.getByRole("button", { name: "Entra", exact: true }).click();
+  await page.getByLabel(`${name}: la tua pagina`).waitFor();
+  return page;
+}
+
+test("A step starts empty, and saves nothing unfinished", async () => {
+  await lead.goto(`${tavolo.base}${ids.group}/people/answers`); // an address of earlier versions
+  await askInPrivate(lead, { Marta: ["Lavoro nei servizi", "No"] });
+  assert.match(await text(lead), /Anna.*2 di 4/s);
+  assert.equal(await chosen(lead), 0);
+  await reader(lead.context(), lead.url(), "private-step");
+
+  await press(lead, "Salva");
+  await lead.getByRole("alert").getByText("Scegli una risposta").waitFor();
+  for (const label of ["Altro", "Sì"]) await choose(lead, label);
+  await press(lead, "Salva");
+  await lead.getByRole("alert").getByText("Scegli quale parte").waitFor();
+  assert.equal(await chosen(lead), 2);
+  assert.equal(await answersOf("Anna"), "-, unasked");
+});
+
+test("A wrong tap is corrected, and the next person cannot read the answers", async () => {
+  await askInPrivate(lead, { Anna: ["Faccio supporto tra pari", "Lavoro anche per il dipartimento", "No"] });
+  await becomes(() => answersOf("Anna"), "psw employed, no to wording 4");
+
+  await follow(/Chiedi di nuovo a .?Anna/);
+  await becomes(() => text(lead), /2 di 4/);
+  assert.equal(await chosen(lead), 0);
+  await askInPrivate(lead, { Anna: ["Uso i servizi", "Sì"] });
+  await becomes(() => answersOf("Anna"), "user, yes to wording 4");
+
+  await lead.goBack();
+  assert.equal(await chosen(lead), 0);
+  await lead.goForward();
+});
+
+test("The reminder leads to the open questions, and ends with them", async () => {
+  await follow(/Bruno.? più tardi/);
+  await becomes(() => text(lead), /4 di 4/);
+  await askInPrivate(lead, { Carla: ["Uso i servizi"] });
+
+  await lead.goto(tavolo.base + ids.group);
+  assert.match(await text(lead), /2 persone non hanno detto/);
+  await reader(lead.context(), lead.url(), "private-reminder");
+  await follow("Chiedi in privato");
+  await askInPrivate(lead, { Bruno: ["Sì"] });
+  assert.doesNotMatch(await text(lead), /Per chi sei qui/);
+  await askInPrivate(lead, { Carla: ["No"] });
+  assert.equal(await answersOf("Bruno"), "-, yes to wording 4");
+  assert.equal(await answersOf("Carla"), "user, no to wording 4");
+
+  await lead.goto(tavolo.base + ids.group);
+  assert.doesNotMatch(await text(lead), /Chiedi in privato/);
+});
+
+test("A member who enters by herself gets the same step, and her answers win", async () => {
+  const context = await browser.newContext({ viewport: { width: 360, height: 740 } });
+  phone = await enter(context, "Dora");
+  await press(phone, "Domande per te");
+  await phone.getByRole("group", { name: "Per chi sei qui?" }).waitFor();
+  assert.equal(await chosen(phone), 0);
+  const groupPage = await context.request.get(`${tavolo.base}${ids.group}?lang=it`);
+  assert.doesNotMatch(await groupPage.text(), /Chiedi in privato/);
+
+  await lead.goto(`${tavolo.base}${ids.group}/people/sides`);
+  await askInPrivate(lead, { Bruno: ["Preferisco non dirlo"] });
+  for (const label of ["Uso i servizi", "No"]) await choose(phone, label);
+  await settled(phone);
+  await photograph(phone, "private-own");
+  await inspectInItalian(phone);
+  await press(phone, "Salva");
+  await phone.getByRole("button", { name: "Domande per te" }).waitFor({ state: "detached" });
+
+  await askInPrivate(lead, { Dora: ["Sono un familiare", "Sì"] });
+  assert.equal(await answersOf("Dora"), "user, no to wording 4");
+  await follow("Chiedi in privato");
+  await lead.getByText("Hai già chiesto a tutti").waitFor();
+});
+
+test("On a shared tablet, unsaved answers leave with their person", async () => {
+  const context = await browser.newContext();
+  await (await enter(context, "Elio")).close();
+  const tablet = await enter(context, "Fabia");
+  await press(tablet, "Domande per te");
+  await choose(tablet, "Uso i servizi");
+
+  await press(tablet, "Passa a…");
+  await tablet.getByRole("button", { name: "Elio", exact: true }).click();
+  await tablet.getByLabel("Elio: la tua pagina").waitFor();
+  await press(tablet, "Domande per te");
+  await tablet.getByRole("group", { name: "Per chi sei qui?" }).waitFor();
+  assert.equal(await chosen(tablet), 0);
+  await context.close();
+});
