@@ -33,6 +33,8 @@ type Input struct {
 	Matter eventv1.Matter
 	// Me is the reader's participant id, or "" if the reader is not a participant.
 	Me string
+	// OwnAbsence tells a reader without a role that they missed the meeting, and whether the item was theirs.
+	OwnAbsence string
 	// Public is true if anyone may read the page. It then contains no names of people.
 	Public bool
 	// MayTakePart is true if the reader may take part in the group. Leads is true if the reader leads the meeting.
@@ -103,6 +105,7 @@ func newBuilder(loc doc.Locale, input Input) Builder {
 	people.Anonymous = input.Public
 
 	builder := Builder{People: people, Decision: input.Decision, Roles: input.Roles}
+	builder.reader, builder.ownAbsence = input.Me, input.OwnAbsence
 	if input.Public {
 		builder.Roles = access.PublicRoles(input.Decision, input.Roles)
 	}
@@ -356,6 +359,9 @@ type Builder struct {
 	// Roles has an entry for each person and stakeholder group. An entry (a Judgement) states their role in the
 	// decision, such as "decisive" or "consultative".
 	Roles []*apiv1.Judgement
+
+	// reader and ownAbsence are empty in the minutes, which read the same for everyone.
+	reader, ownAbsence string
 }
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.

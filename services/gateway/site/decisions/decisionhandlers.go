@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/personroles"
 	"tavolo/internal/requeststage"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -95,6 +96,9 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	input.MayErase = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_ADMINISTER
 	input.GroupHasEnded = group.Group.GetInitiative().GetEndedAt() != nil
 
+	if input.OwnAbsence, err = loadOwnAbsence(r, input); err != nil {
+		return input, err
+	}
 	if input.IsAddressee, err = isAddressee(r, input); err != nil {
 		return input, err
 	}
@@ -113,6 +117,19 @@ func loadForMember(r *site.Request) (input Input, err error) {
 
 	input.ReplacementID, err = findReplacementVote(r, input.Decision, ownBallots.Ballots)
 	return input, err
+}
+
+func loadOwnAbsence(r *site.Request, input Input) (string, error) {
+	tookNoPart := func(j *apiv1.Judgement) bool { return j.Participant == input.Me && !personroles.TookPart(j) }
+	if input.Me == "" || !slices.ContainsFunc(input.Roles, tookNoPart) {
+		return "", nil
+	}
+
+	absence, err := site.LoadOwnAbsence(r, doc.SessionOf(input.Decision.Id), input.Me)
+	if absence != "" && input.Origin.GetProposedBy() == input.Me {
+		absence = r.Say("page/own-proposed") + " " + absence
+	}
+	return absence, err
 }
 
 func isAddressee(r *site.Request, input Input) (bool, error) {

@@ -65,7 +65,17 @@ func (b Builder) roleRow(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
 	return []doc.Line{who, b.RoleName(judgement.Role), doc.Plain(b.RoleReason(judgement))}
 }
 
+// isOwnAbsence reports whether the reader had no role because they missed the meeting. The rules have one reason for
+// that and for being left out.
+func (b Builder) isOwnAbsence(judgement *apiv1.Judgement) bool {
+	return b.ownAbsence != "" && judgement.Participant == b.reader
+}
+
 func (b Builder) roleReason(judgement *apiv1.Judgement) string {
+	if b.isOwnAbsence(judgement) {
+		return b.ownAbsence
+	}
+
 	text := b.Say("reason/" + judgement.Reason)
 	if judgement.Reason == "no_decision" && b.Decision.GetUndecided() != "" {
 		text += " " + b.OutcomeReason() + "."

@@ -12,6 +12,7 @@ import (
 
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -109,7 +110,8 @@ func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 	for _, obstacle := range response.Obstacles {
 		remedies = append(remedies, b.Plain("remedy/"+obstacle.Remedy))
 	}
-	if len(remedies) > 0 {
+	// The remedy for "not invited" blames the rule, which did not keep an absent reader out.
+	if len(remedies) > 0 && (!b.isOwnAbsence(assignedRole) || role.Reason(assignedRole.Reason) != role.NotInvited) {
 		blocks = append(blocks, b.Paragraph("why/in-the-way"), doc.Bullets(remedies))
 		if response.DecisiveWithout {
 			blocks = append(blocks, b.Paragraph("why/otherwise-decisive"))

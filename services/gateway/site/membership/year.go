@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"tavolo/internal/outcometext"
@@ -49,7 +50,12 @@ func showYear(r *site.Request) error {
 		return err
 	}
 
-	page := buildYearPage(r.Locale(), target.Workspace, target.Initiative, year)
+	absences, err := loadAbsences(r, participant, year)
+	if err != nil {
+		return err
+	}
+
+	page := buildYearPage(r.Locale(), target.Workspace, target.Initiative, year, absences)
 	if participant != r.Caller().ParticipantIn(target) {
 		people, err := loadRoster(r)
 		if err != nil {
@@ -61,6 +67,26 @@ func showYear(r *site.Request) error {
 	return r.Show(http.StatusOK, page)
 }
 
+// loadAbsences returns, by session id, a sentence for each meeting that decided on a member's proposal without them.
+func loadAbsences(r *site.Request, participant string, year *apiv1.OwnYear) (map[string]string, error) {
+	absences := map[string]string{}
+	for _, proposal := range year.Proposals {
+		tookPart := slices.ContainsFunc(year.Decisions, func(d *apiv1.OwnDecision) bool { return d.Id == proposal.Decision })
+		session := doc.SessionOf(proposal.Decision)
+		if _, isLoaded := absences[session]; isLoaded || tookPart || proposal.Summary.GetDecidedAt() == nil {
+			continue
+		}
+
+		absence, err := site.LoadOwnAbsence(r, session, participant)
+		if err != nil {
+			return nil, err
+		}
+		absences[session] = absence
+	}
+
+	return absences, nil
+}
+
 // headingOf keeps a questioned agreement apart, so that the member who denied it does not read that they decided it.
 func headingOf(d *apiv1.OwnDecision) string {
 	if label := d.Summary.GetLabel(); decision.Label(label) == decision.LabelQuestioned {
@@ -69,7 +95,7 @@ func headingOf(d *apiv1.OwnDecision) string {
 	return d.Role
 }
 
-func buildYearPage(loc doc.Locale, workspace, initiative string, year *apiv1.OwnYear) yearPage {
+func buildYearPage(loc doc.Locale, workspace, initiative string, year *apiv1.OwnYear, absences map[string]string) yearPage {
 	title := func(text string) string { return cmp.Or(typed.Isolate(text), loc.Say("page/year-no-title")) }
 	page := yearPage{
 		Title: loc.Say("page/year-own", "year", year.Year), Summary: loc.Say("page/year-nothing"),
@@ -108,6 +134,9 @@ func buildYearPage(loc doc.Locale, workspace, initiative string, year *apiv1.Own
 		words.Reason = typed.Isolate(cmp.Or(proposal.Reason, words.Reason))
 		if sentences := words.Sentences(); sentences != "" {
 			row.Lines = []string{sentences}
+		}
+		if absence := absences[doc.SessionOf(proposal.Decision)]; absence != "" {
+			row.Lines = append(row.Lines, loc.Say("page/own-proposed")+" "+absence)
 		}
 		proposals = append(proposals, row)
 	}

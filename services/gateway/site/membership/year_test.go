@@ -17,7 +17,7 @@ func TestYearPage_DoesNotCallAMissingTitleDeleted(t *testing.T) {
 
 	page := buildYearPage("en", "dsm", "orari", &apiv1.OwnYear{
 		Year: 2025, Decisions: []*apiv1.OwnDecision{{Id: "orari:s1:d1", Role: "decisive", At: timestamppb.Now()}},
-	})
+	}, nil)
 	if got, want := page.Sections[0].Rows[0].Title, "No title available"; got != want {
 		t.Errorf("title = %q, want %q", got, want)
 	}
@@ -29,14 +29,14 @@ func TestYearPage_DoesNotCallAnOpinionApproved(t *testing.T) {
 	page := buildYearPage("en", "dsm", "orari", &apiv1.OwnYear{Proposals: []*apiv1.OwnProposal{{
 		Decision: "orari:s1:d1", State: "adopted",
 		Summary: &feedv1.Summary{State: "adopted", Kind: "request", Label: "waiting", Request: &feedv1.RequestSummary{}},
-	}}})
+	}}}, nil)
 	if got, want := page.Sections[0].Rows[0].Status.Text, "Waiting for management"; got != want {
 		t.Errorf("badge = %q, want %q", got, want)
 	}
 }
 
 func yearLines(year *apiv1.OwnYear) []string {
-	page := buildYearPage("en", "dsm", "orari", year)
+	page := buildYearPage("en", "dsm", "orari", year, nil)
 
 	lines := []string{page.Summary}
 	for _, section := range page.Sections {
@@ -74,7 +74,7 @@ func TestYearPage_SaysWhyAProposalWasRefused(t *testing.T) {
 
 	page := buildYearPage("en", "dsm", "orari", &apiv1.OwnYear{Proposals: []*apiv1.OwnProposal{
 		{Title: "Garden", State: "not_admitted", Reason: "It is not ours"}, {Title: "Bus", State: "proposed"},
-	}})
+	}}, nil)
 
 	refused, open := page.Sections[0].Rows[0].Lines, page.Sections[0].Rows[1].Lines
 	if len(refused) != 1 || !strings.Contains(refused[0], "It is not ours") || len(open) > 0 {

@@ -134,3 +134,35 @@ test("On a shared tablet, unsaved answers leave with their person", async () => 
   assert.equal(await chosen(tablet), 0);
   await context.close();
 });
+
+test("Only the proposer reads that she had sent her apologies", async () => {
+  const [marta, anna, dora] = (await Promise.all(["Marta", "Anna", "Dora"].map(member))).map((p) => p.participant);
+  const [session, item, decision] = [ids.session, `${ids.initiative}:orto`, `${ids.session}:d1`];
+  const send = (method, request) => tavolo.callAs(lead.context(), method, { workspace: ids.workspace, ...request });
+  await call("ItemService/ProposeItem", { item, title: { clear: "Un orto" }, proposedBy: dora });
+  await send("ItemService/AdmitItem", { item, reason: { clear: "Riguarda tutti." } });
+  await send("SessionService/OpenSession", { session });
+  await send("SessionService/SetAgenda", { session, items: [item] });
+  const seats = [{ participant: marta }, { participant: anna }, { participant: dora, absent: true, excused: true }];
+  await send("SessionService/SeatParticipants", { session, seats });
+  const wording = { clear: "Facciamo un orto." };
+  await send("DecisionService/RecordAgreement", { decision, item, wording, lastWord: "LAST_WORD_GROUP" });
+  const { sequence } = await send("SessionService/CloseSession", { session });
+
+  const path = `/w/${ids.workspace}/d/${decision}`;
+  const pages = {
+    decision: `${path}?at=${sequence}`,
+    why: `${path}/why`,
+    live: `${path}/live`,
+    year: `${ids.group}/people/${dora}/year`,
+  };
+  for (const [name, address] of Object.entries(pages)) {
+    await phone.goto(tavolo.base + address);
+    await becomes(() => text(phone), /Hai proposto tu questo punto. Non eri all.incontro, e avevi avvisato/);
+    assert.doesNotMatch(await text(phone), /né un invito|mancava un voto/, name);
+    await photograph(phone, `excused-${name}`);
+  }
+
+  await lead.goto(`${tavolo.base}${path}/why?who=${dora}`);
+  assert.doesNotMatch(await text(lead), /avvisato/);
+});

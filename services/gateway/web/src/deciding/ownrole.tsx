@@ -7,6 +7,7 @@ import { Problem } from "../parts/screen";
 import { Why } from "../parts/why";
 import { Act } from "../meeting/doing";
 import { t } from "../words";
+import { ownAbsence } from "./absence";
 import type { Desk } from "./desk";
 
 export function OwnRole({ desk }: { desk: Desk }) {
@@ -16,12 +17,12 @@ export function OwnRole({ desk }: { desk: Desk }) {
   if (asked.problem) return <Problem asked={asked} />;
   const judged = asked.data?.decisions?.[0]?.roles?.[0];
   if (!judged) return null;
-  const part = `own-${id.replaceAll(":", "-")}`;
+  const part = `own-${id.replaceAll(":", "-")}`, absence = ownAbsence(desk, judged);
   return (
     <div class="own-role" role="status">
       {judged.role !== "other" && <p class="median"><span>{t("web/own-role")}</span> <RoleName role={judged.role} /></p>}
-      {judged.reason === "no_decision" && d.undecided ? null : <p>{sentence("reason", judged.reason)}</p>}
-      <Act look="small" expanded={open} controls={part} onClick={() => setOpen(!open)}>{t(judged.role === "decisive" ? "web/own-why" : "web/own-why-not")}</Act>
+      {judged.reason === "no_decision" && d.undecided ? null : <p>{absence ?? sentence("reason", judged.reason)}</p>}
+      {!absence && <Act look="small" expanded={open} controls={part} onClick={() => setOpen(!open)}>{t(judged.role === "decisive" ? "web/own-why" : "web/own-why-not")}</Act>}
       <div id={part}>{open && <Why workspace={workspace} decision={id} sequence={sequence} who={mine} />}</div>
     </div>
   );

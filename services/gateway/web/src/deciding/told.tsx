@@ -13,6 +13,8 @@ import { address } from "../route";
 import { own } from "../typed";
 import { t } from "../words";
 import { asks } from "../parts/summary";
+import { ownAbsence } from "./absence";
+import { deskOf } from "./desk";
 import { Unconfirmed } from "./unconfirmed";
 import { whoLeads } from "./voting";
 
@@ -55,7 +57,7 @@ export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
           )}
           {judged.reason === "no_decision"
             ? `${whyOutcome(d) ?? t("web/outcome-none-what")}.`
-            : sentence("reason", judged.reason)}
+            : (ownAbsence(deskOf(workspace, d, here.view, [], sequence), judged) ?? sentence("reason", judged.reason))}
         </p>
       )}
     </div>
