@@ -134,7 +134,13 @@ test("An objection appears in the room, and the feed waits for the close", async
   await vote.send("RecordAct", { act, reason: { clear: "Non passa il bus." } });
   await becomes(() => text(phone), /Non passa il bus/);
 
-  await vote.send("AmendProposal", { text: { clear: "Giovedì alle 15" }, objector: group.of.bruno });
+  // A person amends it, because a program's own wording would not wait.
+  await tavolo.callAs(group.contexts.giulia, "DecisionService/AmendProposal", {
+    workspace,
+    decision: vote.decision,
+    text: { clear: "Giovedì alle 15" },
+    objector: group.of.bruno,
+  });
   await vote.send("BeginRound", { round: "ROUND_CONSENT" });
   await vote.cast("CHOICE_FOR");
   await vote.send("CloseVoting");
