@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/aggregate"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -93,9 +93,11 @@ func TestCommandIDBelongsToOneMethod(t *testing.T) {
 		for _, id := range []string{"of 1.1.0", "used", "new"} {
 			cmd := &commandv1.Command{Id: id}
 			cmd.ProtoReflect().Mutable(methods.Get(i))
-			isRefused := decider.CodeOf(vote.CheckCommandID(cmd)) == "command/id-reused"
-			if want := id == "used" && cmd.GetCloseVoting() == nil; isRefused != want {
-				t.Errorf("%s under the id %q is refused: %t, want %t", methods.Get(i).Name(), id, isRefused, want)
+			err := vote.CheckCommandID(cmd)
+			if want := id == "used" && cmd.GetCloseVoting() == nil; (err != nil) != want {
+				t.Errorf("%s under the id %q: error %v, want a refusal: %t", methods.Get(i).Name(), id, err, want)
+			} else if want {
+				decidertest.Answer{T: t, Err: err}.Refused("command/id-reused")
 			}
 		}
 	}

@@ -48,7 +48,8 @@ var expectedCodes = map[string]string{
 		people/text-too-long people/too-many-words people/answer-too-large vault/not-text session/document-too-large
 		session/document-kind session/document-damaged`,
 	"failed_precondition": `decision/not-open decision/too-late decision/recused workspace/already-founded
-		session/closed account/invitation-ended eventlog/id-reused eventlog/no-workspace feeds/subscription-ended`,
+		session/closed account/invitation-ended eventlog/id-reused eventlog/no-workspace feeds/subscription-ended
+		command/id-reused`,
 }
 
 func TestRefusalsMapToConnectCodes(t *testing.T) {

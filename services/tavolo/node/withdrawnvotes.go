@@ -57,7 +57,7 @@ func (n *Node) releaseInWorkspace(ctx context.Context, nc *nats.Conn, workspace 
 		command.Id = uuid.Must(uuid.NewV7()).String()
 		command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK}
 		if _, err := bus.Record(ctx, nc, workspace, command); err != nil {
-			return fmt.Errorf("release a vote of %s: %w", workspace, err)
+			return fmt.Errorf("%s: %w", workspace, err)
 		}
 	}
 

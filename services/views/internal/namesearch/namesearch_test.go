@@ -63,14 +63,14 @@ func (r *record) seal(text markedtext.Text) *eventv1.Sealed {
 }
 
 func (r *record) open(sealed *eventv1.Sealed) *peoplev1.OpenedWords {
-	key, isErased := string(sealed.GetKeyId()), r.group.Initiative.IsErased
-	text := slices.Clone(r.texts[key])
+	key, isErased := sealed.GetKeyId(), r.group.Initiative.IsErased
+	text, found := slices.Clone(r.texts[string(key)]), slices.Clone(r.positions[string(key)])
 	for i := range text {
 		if slices.ContainsFunc(text[i].People, isErased) {
 			text[i].Typed = ""
 		}
 	}
-	return &peoplev1.OpenedWords{Text: text.Typed(), Names: text.Offsets("g"), FoundNames: slices.Clone(r.positions[key])}
+	return &peoplev1.OpenedWords{Text: text.Typed(), Names: text.Offsets("g"), FoundNames: found}
 }
 
 func (r *record) read(sealed *eventv1.Sealed) markedtext.Text {
