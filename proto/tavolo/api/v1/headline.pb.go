@@ -287,7 +287,8 @@ type Headline struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
-	// The median role and the number of decisions by role.
+	// The median role and the number of decisions by role. It adds all matters together, so no page shows it:
+	// `first_page.rows[].word` replaces it.
 	Roles *RoleCount `protobuf:"bytes,2,opt,name=roles,proto3" json:"roles,omitempty"`
 	// What it rests on.
 	Basis *Basis `protobuf:"bytes,3,opt,name=basis,proto3" json:"basis,omitempty"`
@@ -574,7 +575,9 @@ type Basis struct {
 	// Number of the initiatives that took the decisions. With more than one, a person can count several times in `users`.
 	Groups uint32 `protobuf:"varint,8,opt,name=groups,proto3" json:"groups,omitempty"`
 	// Who vouches for the decisive roles. Absent: there are none, or the reader may not know.
-	Vouching      *Vouching `protobuf:"bytes,100,opt,name=vouching,proto3" json:"vouching,omitempty"`
+	Vouching *Vouching `protobuf:"bytes,100,opt,name=vouching,proto3" json:"vouching,omitempty"`
+	// Number of different people of all sides, counted like `users`. Absent: withheld, or a sum over departments.
+	People        *uint32 `protobuf:"varint,870,opt,name=people,proto3,oneof" json:"people,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -670,6 +673,13 @@ func (x *Basis) GetVouching() *Vouching {
 		return x.Vouching
 	}
 	return nil
+}
+
+func (x *Basis) GetPeople() uint32 {
+	if x != nil && x.People != nil {
+		return *x.People
+	}
+	return 0
 }
 
 // Vouching divides the decisions in which users had a decisive role by the best evidence for it.
@@ -1754,7 +1764,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\fdistribution\x18\x03 \x03(\v2*.tavolo.api.v1.RoleCount.DistributionEntryR\fdistribution\x1a?\n" +
 	"\x11DistributionEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xbb\x02\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xe4\x02\n" +
 	"\x05Basis\x12\x1c\n" +
 	"\tdecisions\x18\x01 \x01(\rR\tdecisions\x12\x1a\n" +
 	"\bmeetings\x18\x02 \x01(\rR\bmeetings\x12\x19\n" +
@@ -1764,8 +1774,10 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\rwritten_later\x18\x06 \x01(\rR\fwrittenLater\x12\x19\n" +
 	"\bleft_out\x18\a \x01(\rR\aleftOut\x12\x16\n" +
 	"\x06groups\x18\b \x01(\rR\x06groups\x123\n" +
-	"\bvouching\x18d \x01(\v2\x17.tavolo.api.v1.VouchingR\bvouchingB\b\n" +
-	"\x06_users\"\xc2\x01\n" +
+	"\bvouching\x18d \x01(\v2\x17.tavolo.api.v1.VouchingR\bvouching\x12\x1c\n" +
+	"\x06people\x18\xe6\x06 \x01(\rH\x01R\x06people\x88\x01\x01B\b\n" +
+	"\x06_usersB\t\n" +
+	"\a_people\"\xc2\x01\n" +
 	"\bVouching\x12,\n" +
 	"\x12confirmed_by_users\x18\x01 \x01(\rR\x10confirmedByUsers\x12.\n" +
 	"\x13in_approved_minutes\x18\x02 \x01(\rR\x11inApprovedMinutes\x12-\n" +

@@ -118,6 +118,15 @@ export declare type EvidencePeriodJson = {
   daysInUtc?: boolean;
 
   /**
+   * Table 3 reads an unknown area as "no", and a confirmed decision keeps the finding entered_by_staff. This reproduces
+   * figures that were cited under version 4 of their rules. before_matters implies it. Without effect if known_at is
+   * unset.
+   *
+   * @generated from field: bool before_fifth_version = 870;
+   */
+  beforeFifthVersion?: boolean;
+
+  /**
    * Derives the roles as before roles/3. This reproduces figures that were cited under version 2 of their rules.
    * latest_labels implies it. Without effect if known_at is unset.
    *
@@ -356,7 +365,8 @@ export declare type LedgerRowJson = {
   key?: string;
 
   /**
-   * The median role: of decisions up to the workspace level, of departments above it.
+   * The median role: of decisions up to the workspace level, of departments above it. Over many decisions it adds
+   * matters together: Headline.first_page.rows[].word, from ListHeadlines, replaces it.
    *
    * @generated from field: string role = 2;
    */
@@ -984,6 +994,14 @@ export declare type Table3RowJson = {
    * @generated from field: uint32 questioned = 851;
    */
   questioned?: number;
+
+  /**
+   * The record of at least one department answers this row, so that it can be compared with the survey. No record
+   * answers the item extent or the option do_not_know.
+   *
+   * @generated from field: bool answerable = 870;
+   */
+  answerable?: boolean;
 };
 
 /**

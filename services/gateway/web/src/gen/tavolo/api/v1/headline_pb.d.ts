@@ -185,7 +185,8 @@ export declare type HeadlineJson = {
   workspace?: string;
 
   /**
-   * The median role and the number of decisions by role.
+   * The median role and the number of decisions by role. It adds all matters together, so no page shows it:
+   * `first_page.rows[].word` replaces it.
    *
    * @generated from field: tavolo.api.v1.RoleCount roles = 2;
    */
@@ -407,6 +408,13 @@ export declare type BasisJson = {
    * @generated from field: tavolo.api.v1.Vouching vouching = 100;
    */
   vouching?: VouchingJson;
+
+  /**
+   * Number of different people of all sides, counted like `users`. Absent: withheld, or a sum over departments.
+   *
+   * @generated from field: optional uint32 people = 870;
+   */
+  people?: number;
 };
 
 /**
