@@ -65,6 +65,7 @@ type Evaluation struct {
 	influenceStats []departmentFigures
 	trendSeries    []*apiv1.ListTrendsResponse
 	personRoles    []*apiv1.ListPersonRolesResponse
+	peopleTables   []*apiv1.PeopleTable
 	// workspacesByID is an index of Workspaces, built on first use.
 	workspacesByID map[string]*apiv1.WorkspaceView
 	// releasedPeople has the number of people affected by each finding, keyed by the finding's index. It has only the
@@ -103,6 +104,9 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 		}
 	}
 
+	if tableName == marksName {
+		document.Tables = append(document.Tables, *MarksTable(e.peopleTables))
+	}
 	if tableName == "" && len(e.received()) > 0 {
 		document.Tables = append(document.Tables, e.receivedTable())
 	}

@@ -309,6 +309,7 @@ const (
 	RoleServiceListRoles       = "/tavolo.api.v1.RoleService/ListRoles"
 	RoleServiceWhy             = "/tavolo.api.v1.RoleService/Why"
 	RoleServicePower           = "/tavolo.api.v1.RoleService/Power"
+	RoleServiceGetPeopleTable  = "/tavolo.api.v1.RoleService/GetPeopleTable"
 	RoleServiceListPersonRoles = "/tavolo.api.v1.RoleService/ListPersonRoles"
 	RoleServiceSummariseRoles  = "/tavolo.api.v1.RoleService/SummariseRoles"
 )

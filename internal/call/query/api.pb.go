@@ -163,6 +163,9 @@ var Why = declareRPC[*v1.WhyRequest, *v1.WhyResponse]("Why")
 // Power computes each voter's power under a rule, before the vote.
 var Power = declareRPC[*v1.PowerRequest, *v1.PowerResponse]("Power")
 
+// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
+var GetPeopleTable = declareRPC[*v1.GetPeopleTableRequest, *v1.PeopleTable]("GetPeopleTable")
+
 // ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
 var ListPersonRoles = declareRPC[*v1.ListPersonRolesRequest, *v1.ListPersonRolesResponse]("ListPersonRoles")
 

@@ -151,6 +151,17 @@ func removeObjections(decision *apiv1.DecisionView) {
 	}
 }
 
+// removeObjectionFromProof takes the proof of one person's role, in which an act before the close is their objection.
+func removeObjectionFromProof(explanation *apiv1.WhyResponse) {
+	for _, commit := range explanation.Proof {
+		if slices.Contains(commit.Events, "voting_closed") {
+			break
+		}
+		commit.Events = slices.DeleteFunc(commit.Events, func(event string) bool { return event == "act_recorded" })
+	}
+	explanation.Proof = slices.DeleteFunc(explanation.Proof, func(commit *apiv1.Proof) bool { return len(commit.Events) == 0 })
+}
+
 // removeDisputedBallots removes the contents of disputed or corrected ballots, because they show how a person voted.
 // The disputes themselves and their outcomes are kept.
 func removeDisputedBallots(decision *apiv1.DecisionView) {
@@ -349,4 +360,20 @@ func (g *Guard) ProtectObjector(ctx context.Context, req *Request, whyReq *apiv1
 	}
 
 	return nil
+}
+
+// RequireResearch answers an evaluator about a person who stays out of research as about an unknown one.
+func (g *Guard) RequireResearch(ctx context.Context, req *Request, whyReq *apiv1.WhyRequest) error {
+	if !req.Reader().IsEvaluator || role.IsGroup(whyReq.Who) {
+		return nil
+	}
+
+	list, err := bus.Call(ctx, g.Conn, query.ListRoles, &apiv1.ListRolesRequest{
+		Workspace: whyReq.Workspace, Decision: whyReq.Decision, AsOf: whyReq.AsOf, KnownAt: whyReq.KnownAt,
+		Who: whyReq.Who, ForResearch: true,
+	})
+	if err == nil && len(list.Decisions) == 0 {
+		return decider.Refuse("role/not-judged")
+	}
+	return err
 }

@@ -62,7 +62,7 @@ const (
 var exportTables = []string{
 	"roles", "departments", "table3", "findings", "decisions", "events", "strength", "trends",
 	"cautions", "checks", "votes", "proposals", "ballots", "path", "months", "blind_spots", "people", "spread",
-	"matters", "requests", "visits",
+	"matters", "requests", "visits", "marks",
 }
 
 // exportFiles maps the name of each downloadable file to its description.

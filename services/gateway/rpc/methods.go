@@ -53,6 +53,8 @@ var (
 		preparedBy((*API).checkRoleExplanation)
 	// ListPersonRoles counts each person's roles, and how they are spread among service users.
 	ListPersonRoles = apiQuery(query.ListPersonRoles, access.Reader.RedactPersonRoles, asInMinutes)
+	// GetPeopleTable returns each service user's role in each decision.
+	GetPeopleTable = apiQuery(query.GetPeopleTable, access.Reader.RedactPeopleTable, asInMinutes)
 	// SummariseRoles returns the median level of influence (role) over many decisions.
 	SummariseRoles = apiQuery(query.SummariseRoles, noRedaction)
 	// ListRoleLedger returns a table of who had how much influence (which role) in each decision.

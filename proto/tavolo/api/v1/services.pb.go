@@ -213,7 +213,7 @@ var File_tavolo_api_v1_services_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1btavolo/api/v1/console.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x18tavolo/api/v1/home.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1btavolo/api/v1/ownyear.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x1btavolo/api/v1/preview.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1btavolo/api/v1/wording.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a\x1ftavolo/command/v1/command.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\"~\n" +
+	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1btavolo/api/v1/console.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x18tavolo/api/v1/home.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1btavolo/api/v1/ownyear.proto\x1a\x1ftavolo/api/v1/peopletable.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x1btavolo/api/v1/preview.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1btavolo/api/v1/wording.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a\x1ftavolo/command/v1/command.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\"~\n" +
 	"\x18ListWorkingGroupsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
@@ -389,11 +389,12 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"BeginRound\x12\x1d.tavolo.command.v1.BeginRound\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
 	"\rAmendProposal\x12 .tavolo.command.v1.AmendProposal\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12e\n" +
 	"\rGetOwnBallots\x12#.tavolo.api.v1.GetOwnBallotsRequest\x1a$.tavolo.api.v1.GetOwnBallotsResponse\"\t\xea\xf9\x18\x02\b\x02\x90\x02\x01\x12X\n" +
-	"\vGetDecision\x12!.tavolo.api.v1.GetDecisionRequest\x1a\x1b.tavolo.api.v1.DecisionView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\xd7\x03\n" +
+	"\vGetDecision\x12!.tavolo.api.v1.GetDecisionRequest\x1a\x1b.tavolo.api.v1.DecisionView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\xb6\x04\n" +
 	"\vRoleService\x12Y\n" +
 	"\tListRoles\x12\x1f.tavolo.api.v1.ListRolesRequest\x1a .tavolo.api.v1.ListRolesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12G\n" +
 	"\x03Why\x12\x19.tavolo.api.v1.WhyRequest\x1a\x1a.tavolo.api.v1.WhyResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12M\n" +
-	"\x05Power\x12\x1b.tavolo.api.v1.PowerRequest\x1a\x1c.tavolo.api.v1.PowerResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12k\n" +
+	"\x05Power\x12\x1b.tavolo.api.v1.PowerRequest\x1a\x1c.tavolo.api.v1.PowerResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12]\n" +
+	"\x0eGetPeopleTable\x12$.tavolo.api.v1.GetPeopleTableRequest\x1a\x1a.tavolo.api.v1.PeopleTable\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12k\n" +
 	"\x0fListPersonRoles\x12%.tavolo.api.v1.ListPersonRolesRequest\x1a&.tavolo.api.v1.ListPersonRolesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12h\n" +
 	"\x0eSummariseRoles\x12$.tavolo.api.v1.SummariseRolesRequest\x1a%.tavolo.api.v1.SummariseRolesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\x9f\x03\n" +
 	"\x0eMinutesService\x12X\n" +
@@ -570,39 +571,41 @@ var file_tavolo_api_v1_services_proto_goTypes = []any{
 	(*ListRolesRequest)(nil),          // 151: tavolo.api.v1.ListRolesRequest
 	(*WhyRequest)(nil),                // 152: tavolo.api.v1.WhyRequest
 	(*PowerRequest)(nil),              // 153: tavolo.api.v1.PowerRequest
-	(*ListPersonRolesRequest)(nil),    // 154: tavolo.api.v1.ListPersonRolesRequest
-	(*SummariseRolesRequest)(nil),     // 155: tavolo.api.v1.SummariseRolesRequest
-	(*ImportMinutesRequest)(nil),      // 156: tavolo.api.v1.ImportMinutesRequest
-	(*ReadDocumentRequest)(nil),       // 157: tavolo.api.v1.ReadDocumentRequest
-	(*PreviewMinutesRequest)(nil),     // 158: tavolo.api.v1.PreviewMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 159: tavolo.api.v1.ExportMinutesRequest
-	(*v1.Receipt)(nil),                // 160: tavolo.command.v1.Receipt
-	(*RetentionView)(nil),             // 161: tavolo.api.v1.RetentionView
-	(*ListWorkspacesResponse)(nil),    // 162: tavolo.api.v1.ListWorkspacesResponse
-	(*HomeView)(nil),                  // 163: tavolo.api.v1.HomeView
-	(*HomeChange)(nil),                // 164: tavolo.api.v1.HomeChange
-	(*ListWordingsResponse)(nil),      // 165: tavolo.api.v1.ListWordingsResponse
-	(*OwnYear)(nil),                   // 166: tavolo.api.v1.OwnYear
-	(*GetTutoringResponse)(nil),       // 167: tavolo.api.v1.GetTutoringResponse
-	(*InitiativeView)(nil),            // 168: tavolo.api.v1.InitiativeView
-	(*NotebookView)(nil),              // 169: tavolo.api.v1.NotebookView
-	(*NotesView)(nil),                 // 170: tavolo.api.v1.NotesView
-	(*SessionView)(nil),               // 171: tavolo.api.v1.SessionView
-	(*ProposalsView)(nil),             // 172: tavolo.api.v1.ProposalsView
-	(*ListVoteRulesResponse)(nil),     // 173: tavolo.api.v1.ListVoteRulesResponse
-	(*ListContributionsResponse)(nil), // 174: tavolo.api.v1.ListContributionsResponse
-	(*GetBallotPapersResponse)(nil),   // 175: tavolo.api.v1.GetBallotPapersResponse
-	(*ListOwnAgreementsResponse)(nil), // 176: tavolo.api.v1.ListOwnAgreementsResponse
-	(*GetOwnBallotsResponse)(nil),     // 177: tavolo.api.v1.GetOwnBallotsResponse
-	(*DecisionView)(nil),              // 178: tavolo.api.v1.DecisionView
-	(*ListRolesResponse)(nil),         // 179: tavolo.api.v1.ListRolesResponse
-	(*WhyResponse)(nil),               // 180: tavolo.api.v1.WhyResponse
-	(*PowerResponse)(nil),             // 181: tavolo.api.v1.PowerResponse
-	(*ListPersonRolesResponse)(nil),   // 182: tavolo.api.v1.ListPersonRolesResponse
-	(*SummariseRolesResponse)(nil),    // 183: tavolo.api.v1.SummariseRolesResponse
-	(*ReadDocumentResponse)(nil),      // 184: tavolo.api.v1.ReadDocumentResponse
-	(*PreviewMinutesResponse)(nil),    // 185: tavolo.api.v1.PreviewMinutesResponse
-	(*ExportMinutesResponse)(nil),     // 186: tavolo.api.v1.ExportMinutesResponse
+	(*GetPeopleTableRequest)(nil),     // 154: tavolo.api.v1.GetPeopleTableRequest
+	(*ListPersonRolesRequest)(nil),    // 155: tavolo.api.v1.ListPersonRolesRequest
+	(*SummariseRolesRequest)(nil),     // 156: tavolo.api.v1.SummariseRolesRequest
+	(*ImportMinutesRequest)(nil),      // 157: tavolo.api.v1.ImportMinutesRequest
+	(*ReadDocumentRequest)(nil),       // 158: tavolo.api.v1.ReadDocumentRequest
+	(*PreviewMinutesRequest)(nil),     // 159: tavolo.api.v1.PreviewMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 160: tavolo.api.v1.ExportMinutesRequest
+	(*v1.Receipt)(nil),                // 161: tavolo.command.v1.Receipt
+	(*RetentionView)(nil),             // 162: tavolo.api.v1.RetentionView
+	(*ListWorkspacesResponse)(nil),    // 163: tavolo.api.v1.ListWorkspacesResponse
+	(*HomeView)(nil),                  // 164: tavolo.api.v1.HomeView
+	(*HomeChange)(nil),                // 165: tavolo.api.v1.HomeChange
+	(*ListWordingsResponse)(nil),      // 166: tavolo.api.v1.ListWordingsResponse
+	(*OwnYear)(nil),                   // 167: tavolo.api.v1.OwnYear
+	(*GetTutoringResponse)(nil),       // 168: tavolo.api.v1.GetTutoringResponse
+	(*InitiativeView)(nil),            // 169: tavolo.api.v1.InitiativeView
+	(*NotebookView)(nil),              // 170: tavolo.api.v1.NotebookView
+	(*NotesView)(nil),                 // 171: tavolo.api.v1.NotesView
+	(*SessionView)(nil),               // 172: tavolo.api.v1.SessionView
+	(*ProposalsView)(nil),             // 173: tavolo.api.v1.ProposalsView
+	(*ListVoteRulesResponse)(nil),     // 174: tavolo.api.v1.ListVoteRulesResponse
+	(*ListContributionsResponse)(nil), // 175: tavolo.api.v1.ListContributionsResponse
+	(*GetBallotPapersResponse)(nil),   // 176: tavolo.api.v1.GetBallotPapersResponse
+	(*ListOwnAgreementsResponse)(nil), // 177: tavolo.api.v1.ListOwnAgreementsResponse
+	(*GetOwnBallotsResponse)(nil),     // 178: tavolo.api.v1.GetOwnBallotsResponse
+	(*DecisionView)(nil),              // 179: tavolo.api.v1.DecisionView
+	(*ListRolesResponse)(nil),         // 180: tavolo.api.v1.ListRolesResponse
+	(*WhyResponse)(nil),               // 181: tavolo.api.v1.WhyResponse
+	(*PowerResponse)(nil),             // 182: tavolo.api.v1.PowerResponse
+	(*PeopleTable)(nil),               // 183: tavolo.api.v1.PeopleTable
+	(*ListPersonRolesResponse)(nil),   // 184: tavolo.api.v1.ListPersonRolesResponse
+	(*SummariseRolesResponse)(nil),    // 185: tavolo.api.v1.SummariseRolesResponse
+	(*ReadDocumentResponse)(nil),      // 186: tavolo.api.v1.ReadDocumentResponse
+	(*PreviewMinutesResponse)(nil),    // 187: tavolo.api.v1.PreviewMinutesResponse
+	(*ExportMinutesResponse)(nil),     // 188: tavolo.api.v1.ExportMinutesResponse
 }
 var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	2,   // 0: tavolo.api.v1.ListWorkingGroupsResponse.groups:type_name -> tavolo.api.v1.WorkingGroupView
@@ -758,171 +761,173 @@ var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	151, // 150: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
 	152, // 151: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
 	153, // 152: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
-	154, // 153: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
-	155, // 154: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
-	156, // 155: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
-	157, // 156: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
-	158, // 157: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
-	159, // 158: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
-	160, // 159: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
-	160, // 160: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
-	160, // 161: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
-	160, // 162: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
-	160, // 163: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
-	160, // 164: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
-	160, // 165: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
-	161, // 166: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
-	162, // 167: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
-	163, // 168: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
-	164, // 169: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
-	160, // 170: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
-	160, // 171: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
-	160, // 172: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
-	160, // 173: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
-	160, // 174: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
-	160, // 175: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
-	160, // 176: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
-	160, // 177: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
-	160, // 178: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
-	160, // 179: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
-	160, // 180: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
-	160, // 181: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 182: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
-	160, // 183: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
-	160, // 184: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
-	160, // 185: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
-	160, // 186: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
-	160, // 187: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
-	160, // 188: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
-	160, // 189: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
-	160, // 190: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
-	160, // 191: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
-	160, // 192: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
-	165, // 193: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
-	160, // 194: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
-	166, // 195: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
-	167, // 196: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
-	168, // 197: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
-	160, // 198: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
-	160, // 199: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
-	160, // 200: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
-	160, // 201: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
-	160, // 202: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
-	160, // 203: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
-	160, // 204: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
-	160, // 205: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
-	160, // 206: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
-	160, // 207: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
-	169, // 208: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
-	170, // 209: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
-	160, // 210: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
-	160, // 211: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
-	160, // 212: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
-	1,   // 213: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
-	160, // 214: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
-	160, // 215: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
-	160, // 216: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
-	160, // 217: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
-	160, // 218: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
-	160, // 219: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
-	160, // 220: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
-	160, // 221: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
-	160, // 222: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
-	160, // 223: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
-	160, // 224: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
-	160, // 225: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
-	160, // 226: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
-	160, // 227: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
-	160, // 228: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
-	160, // 229: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
-	160, // 230: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
-	160, // 231: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
-	160, // 232: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
-	160, // 233: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
-	160, // 234: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
-	160, // 235: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
-	160, // 236: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
-	160, // 237: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
-	160, // 238: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
-	160, // 239: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
-	160, // 240: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
-	160, // 241: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
-	160, // 242: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
-	160, // 243: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
-	160, // 244: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
-	171, // 245: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
-	172, // 246: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
-	173, // 247: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
-	160, // 248: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
-	160, // 249: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
-	160, // 250: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
-	160, // 251: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
-	160, // 252: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
-	160, // 253: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
-	160, // 254: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
-	160, // 255: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
-	174, // 256: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
-	160, // 257: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
-	160, // 258: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
-	160, // 259: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
-	160, // 260: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
-	160, // 261: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
-	160, // 262: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
-	160, // 263: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
-	160, // 264: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
-	160, // 265: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
-	160, // 266: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
-	160, // 267: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
-	160, // 268: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 269: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
-	160, // 270: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
-	160, // 271: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
-	160, // 272: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
-	160, // 273: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
-	160, // 274: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
-	160, // 275: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
-	175, // 276: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
-	160, // 277: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
-	160, // 278: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
-	160, // 279: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
-	160, // 280: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
-	160, // 281: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
-	160, // 282: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
-	160, // 283: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
-	160, // 284: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
-	160, // 285: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 286: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
-	160, // 287: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
-	176, // 288: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
-	160, // 289: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
-	160, // 290: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
-	160, // 291: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
-	160, // 292: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
-	160, // 293: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
-	160, // 294: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
-	160, // 295: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
-	160, // 296: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 297: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 298: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
-	160, // 299: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
-	160, // 300: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
-	160, // 301: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
-	160, // 302: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
-	160, // 303: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
-	160, // 304: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
-	177, // 305: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
-	178, // 306: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
-	179, // 307: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
-	180, // 308: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
-	181, // 309: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
-	182, // 310: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
-	183, // 311: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
-	160, // 312: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
-	184, // 313: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
-	185, // 314: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
-	186, // 315: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
-	159, // [159:316] is the sub-list for method output_type
-	2,   // [2:159] is the sub-list for method input_type
+	154, // 153: tavolo.api.v1.RoleService.GetPeopleTable:input_type -> tavolo.api.v1.GetPeopleTableRequest
+	155, // 154: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
+	156, // 155: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
+	157, // 156: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
+	158, // 157: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
+	159, // 158: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
+	160, // 159: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
+	161, // 160: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
+	161, // 161: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
+	161, // 162: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
+	161, // 163: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
+	161, // 164: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
+	161, // 165: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
+	161, // 166: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
+	162, // 167: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
+	163, // 168: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
+	164, // 169: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
+	165, // 170: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
+	161, // 171: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
+	161, // 172: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
+	161, // 173: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
+	161, // 174: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
+	161, // 175: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
+	161, // 176: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
+	161, // 177: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
+	161, // 178: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
+	161, // 179: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
+	161, // 180: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
+	161, // 181: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
+	161, // 182: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
+	161, // 183: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
+	161, // 184: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
+	161, // 185: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
+	161, // 186: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
+	161, // 187: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
+	161, // 188: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
+	161, // 189: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
+	161, // 190: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
+	161, // 191: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
+	161, // 192: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
+	161, // 193: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
+	166, // 194: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
+	161, // 195: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
+	167, // 196: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
+	168, // 197: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
+	169, // 198: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
+	161, // 199: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
+	161, // 200: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
+	161, // 201: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
+	161, // 202: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
+	161, // 203: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
+	161, // 204: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
+	161, // 205: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
+	161, // 206: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
+	161, // 207: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
+	161, // 208: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
+	170, // 209: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
+	171, // 210: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
+	161, // 211: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
+	161, // 212: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
+	161, // 213: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
+	1,   // 214: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
+	161, // 215: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
+	161, // 216: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
+	161, // 217: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
+	161, // 218: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
+	161, // 219: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
+	161, // 220: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
+	161, // 221: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
+	161, // 222: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
+	161, // 223: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
+	161, // 224: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
+	161, // 225: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
+	161, // 226: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
+	161, // 227: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
+	161, // 228: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
+	161, // 229: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
+	161, // 230: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
+	161, // 231: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
+	161, // 232: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
+	161, // 233: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
+	161, // 234: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
+	161, // 235: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
+	161, // 236: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
+	161, // 237: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
+	161, // 238: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
+	161, // 239: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
+	161, // 240: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
+	161, // 241: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
+	161, // 242: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
+	161, // 243: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
+	161, // 244: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
+	161, // 245: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
+	172, // 246: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
+	173, // 247: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
+	174, // 248: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
+	161, // 249: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
+	161, // 250: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
+	161, // 251: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
+	161, // 252: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
+	161, // 253: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
+	161, // 254: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
+	161, // 255: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
+	161, // 256: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
+	175, // 257: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
+	161, // 258: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
+	161, // 259: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
+	161, // 260: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
+	161, // 261: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
+	161, // 262: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
+	161, // 263: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
+	161, // 264: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
+	161, // 265: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
+	161, // 266: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
+	161, // 267: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
+	161, // 268: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
+	161, // 269: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
+	161, // 270: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
+	161, // 271: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
+	161, // 272: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
+	161, // 273: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
+	161, // 274: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
+	161, // 275: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
+	161, // 276: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
+	176, // 277: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
+	161, // 278: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
+	161, // 279: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
+	161, // 280: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
+	161, // 281: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
+	161, // 282: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
+	161, // 283: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
+	161, // 284: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
+	161, // 285: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
+	161, // 286: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
+	161, // 287: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
+	161, // 288: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
+	177, // 289: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
+	161, // 290: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
+	161, // 291: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
+	161, // 292: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
+	161, // 293: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
+	161, // 294: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
+	161, // 295: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
+	161, // 296: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
+	161, // 297: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
+	161, // 298: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
+	161, // 299: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
+	161, // 300: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
+	161, // 301: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
+	161, // 302: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
+	161, // 303: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
+	161, // 304: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
+	161, // 305: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
+	178, // 306: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
+	179, // 307: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
+	180, // 308: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
+	181, // 309: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
+	182, // 310: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
+	183, // 311: tavolo.api.v1.RoleService.GetPeopleTable:output_type -> tavolo.api.v1.PeopleTable
+	184, // 312: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
+	185, // 313: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
+	161, // 314: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
+	186, // 315: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
+	187, // 316: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
+	188, // 317: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
+	160, // [160:318] is the sub-list for method output_type
+	2,   // [2:160] is the sub-list for method input_type
 	2,   // [2:2] is the sub-list for extension type_name
 	2,   // [2:2] is the sub-list for extension extendee
 	0,   // [0:2] is the sub-list for field type_name
@@ -941,6 +946,7 @@ func file_tavolo_api_v1_services_proto_init() {
 	file_tavolo_api_v1_home_proto_init()
 	file_tavolo_api_v1_notes_proto_init()
 	file_tavolo_api_v1_ownyear_proto_init()
+	file_tavolo_api_v1_peopletable_proto_init()
 	file_tavolo_api_v1_personroles_proto_init()
 	file_tavolo_api_v1_preview_proto_init()
 	file_tavolo_api_v1_record_proto_init()

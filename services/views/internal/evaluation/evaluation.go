@@ -64,6 +64,7 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 		bus.Handle(query.ListFindings, store.WithReader(q.store, q.listFindings)),
 		bus.Handle(query.ListHeadlines, store.WithReader(q.store, q.listHeadlines)),
 		bus.Handle(query.ListPersonRoles, store.WithReader(q.store, q.listPersonRoles)),
+		bus.Handle(query.GetPeopleTable, store.WithReader(q.store, q.getPeopleTable)),
 		bus.Handle(query.GetOwnMark, store.AtSequence(q.store, getOwnMark)),
 		bus.Handle(query.PublicMeetings, store.WithWorkspace(q.store, nil, publicMeetings)),
 		bus.Handle(query.GetFigures, store.WithReader(q.store, q.getFigures)),

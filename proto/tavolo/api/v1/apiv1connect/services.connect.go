@@ -489,6 +489,9 @@ const (
 	RoleServiceWhyProcedure = "/tavolo.api.v1.RoleService/Why"
 	// RoleServicePowerProcedure is the fully-qualified name of the RoleService's Power RPC.
 	RoleServicePowerProcedure = "/tavolo.api.v1.RoleService/Power"
+	// RoleServiceGetPeopleTableProcedure is the fully-qualified name of the RoleService's
+	// GetPeopleTable RPC.
+	RoleServiceGetPeopleTableProcedure = "/tavolo.api.v1.RoleService/GetPeopleTable"
 	// RoleServiceListPersonRolesProcedure is the fully-qualified name of the RoleService's
 	// ListPersonRoles RPC.
 	RoleServiceListPersonRolesProcedure = "/tavolo.api.v1.RoleService/ListPersonRoles"
@@ -5523,6 +5526,8 @@ type RoleServiceClient interface {
 	Why(context.Context, *v11.WhyRequest) (*v11.WhyResponse, error)
 	// Power computes each voter's power under a rule, before the vote.
 	Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error)
+	// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
+	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
 	// ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
 	// SummariseRoles returns the median role over many decisions.
@@ -5561,6 +5566,13 @@ func NewRoleServiceClient(httpClient connect.HTTPClient, baseURL string, opts ..
 			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 			connect.WithClientOptions(opts...),
 		),
+		getPeopleTable: connect.NewClient[v11.GetPeopleTableRequest, v11.PeopleTable](
+			httpClient,
+			baseURL+RoleServiceGetPeopleTableProcedure,
+			connect.WithSchema(roleServiceMethods.ByName("GetPeopleTable")),
+			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+			connect.WithClientOptions(opts...),
+		),
 		listPersonRoles: connect.NewClient[v11.ListPersonRolesRequest, v11.ListPersonRolesResponse](
 			httpClient,
 			baseURL+RoleServiceListPersonRolesProcedure,
@@ -5583,6 +5595,7 @@ type roleServiceClient struct {
 	listRoles       *connect.Client[v11.ListRolesRequest, v11.ListRolesResponse]
 	why             *connect.Client[v11.WhyRequest, v11.WhyResponse]
 	power           *connect.Client[v11.PowerRequest, v11.PowerResponse]
+	getPeopleTable  *connect.Client[v11.GetPeopleTableRequest, v11.PeopleTable]
 	listPersonRoles *connect.Client[v11.ListPersonRolesRequest, v11.ListPersonRolesResponse]
 	summariseRoles  *connect.Client[v11.SummariseRolesRequest, v11.SummariseRolesResponse]
 }
@@ -5608,6 +5621,15 @@ func (c *roleServiceClient) Why(ctx context.Context, req *v11.WhyRequest) (*v11.
 // Power calls tavolo.api.v1.RoleService.Power.
 func (c *roleServiceClient) Power(ctx context.Context, req *v11.PowerRequest) (*v11.PowerResponse, error) {
 	response, err := c.power.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// GetPeopleTable calls tavolo.api.v1.RoleService.GetPeopleTable.
+func (c *roleServiceClient) GetPeopleTable(ctx context.Context, req *v11.GetPeopleTableRequest) (*v11.PeopleTable, error) {
+	response, err := c.getPeopleTable.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -5640,6 +5662,8 @@ type RoleServiceHandler interface {
 	Why(context.Context, *v11.WhyRequest) (*v11.WhyResponse, error)
 	// Power computes each voter's power under a rule, before the vote.
 	Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error)
+	// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
+	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
 	// ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
 	// SummariseRoles returns the median role over many decisions.
@@ -5674,6 +5698,13 @@ func NewRoleServiceHandler(svc RoleServiceHandler, opts ...connect.HandlerOption
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
+	roleServiceGetPeopleTableHandler := connect.NewUnaryHandlerSimple(
+		RoleServiceGetPeopleTableProcedure,
+		svc.GetPeopleTable,
+		connect.WithSchema(roleServiceMethods.ByName("GetPeopleTable")),
+		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+		connect.WithHandlerOptions(opts...),
+	)
 	roleServiceListPersonRolesHandler := connect.NewUnaryHandlerSimple(
 		RoleServiceListPersonRolesProcedure,
 		svc.ListPersonRoles,
@@ -5696,6 +5727,8 @@ func NewRoleServiceHandler(svc RoleServiceHandler, opts ...connect.HandlerOption
 			roleServiceWhyHandler.ServeHTTP(w, r)
 		case RoleServicePowerProcedure:
 			roleServicePowerHandler.ServeHTTP(w, r)
+		case RoleServiceGetPeopleTableProcedure:
+			roleServiceGetPeopleTableHandler.ServeHTTP(w, r)
 		case RoleServiceListPersonRolesProcedure:
 			roleServiceListPersonRolesHandler.ServeHTTP(w, r)
 		case RoleServiceSummariseRolesProcedure:
@@ -5719,6 +5752,10 @@ func (UnimplementedRoleServiceHandler) Why(context.Context, *v11.WhyRequest) (*v
 
 func (UnimplementedRoleServiceHandler) Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.RoleService.Power is not implemented"))
+}
+
+func (UnimplementedRoleServiceHandler) GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.RoleService.GetPeopleTable is not implemented"))
 }
 
 func (UnimplementedRoleServiceHandler) ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error) {
