@@ -9,6 +9,15 @@ for (const button of document.querySelectorAll("button[data-copy]")) {
   });
 }
 
+// A filter applies as soon as it is chosen. Arrow keys choose each option that they pass, so they get the button back.
+for (const form of document.querySelectorAll("form[data-applies]")) {
+  const button = form.querySelector("button");
+  button.hidden = true;
+  form.addEventListener("keydown", (event) => { if (!["Tab", "Shift"].includes(event.key)) button.hidden = false; });
+  form.addEventListener("change", () => { if (button.hidden) form.requestSubmit(); });
+  addEventListener("pageshow", () => form.reset());
+}
+
 // The minutes and the invitation print themselves. The dialog waits for the font, and does not return with the page.
 document.querySelector("button[data-print]")?.addEventListener("click", () => print());
 if (document.querySelector("[data-prints]")) {
