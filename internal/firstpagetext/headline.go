@@ -52,7 +52,7 @@ func (c clause) isPredicate() bool { return predicateKeys[c.word] != "" }
 
 func clausesOf(rows []*apiv1.MatterRow) (clauses []clause) {
 	for _, row := range rows {
-		if unknownKeys[row.Word] != "" && row.Matter != eventv1.Matter_MATTER_PLANS {
+		if unknownKeys[row.Word] != "" && row.Matter != eventv1.Matter_MATTER_PLANS && len(rows) > 1 {
 			continue
 		}
 		i := slices.IndexFunc(clauses, func(c clause) bool { return c.word == row.Word })

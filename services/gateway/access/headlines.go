@@ -48,6 +48,13 @@ func (r Reader) RedactHeadlines(list *apiv1.ListHeadlinesResponse) {
 	list.Path = paths.OfHeadlines(list.Headlines)
 }
 
+// RedactEvaluatedDecisions is like RedactRoles.
+func (r Reader) RedactEvaluatedDecisions(list *apiv1.ListEvaluatedDecisionsResponse) {
+	for _, evaluated := range list.Decisions {
+		r.redactDecisionRoles(evaluated.Decision)
+	}
+}
+
 // redactHeadlineForMember redacts one key figure of a report, so that members cannot infer who is a service user.
 func redactHeadlineForMember(keyFigure *apiv1.Headline) {
 	keyFigure.NewUsers, keyFigure.Spread, keyFigure.SidesWithheld = nil, nil, true
@@ -130,7 +137,7 @@ func withholdWarningDetails(list *apiv1.ListHeadlinesResponse) {
 	for _, keyFigure := range list.Headlines {
 		withholdQuotes(keyFigure.FirstPage)
 		for _, warning := range keyFigure.Cautions {
-			warning.Decisions, warning.Items, warning.Answer = nil, nil, ""
+			warning.Decisions, warning.Items, warning.Wordings, warning.Answer = nil, nil, nil, ""
 		}
 	}
 }

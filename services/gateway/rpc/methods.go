@@ -67,6 +67,8 @@ var (
 	// ListHeadlines returns a report's key figures. API tokens for statistics may call it.
 	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, allowStatisticsToken, asInMinutes).
 			restrictedBy(access.RestrictHeadlines)
+	ListEvaluatedDecisions = apiQuery(query.ListEvaluatedDecisions, access.Reader.RedactEvaluatedDecisions, asInMinutes)
+	ListYears = apiQuery(query.ListYears, noRedaction, asInMinutes)
 	// GetOwnMark reports whether the caller marked an agenda item as important.
 	GetOwnMark = apiQuery(query.GetOwnMark, ownDataOnly, onBehalfOf("participant"), selfOnly)
 

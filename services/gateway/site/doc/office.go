@@ -47,9 +47,7 @@ func NewOfficeFormat(source string, entries ...string) OfficeFormat {
 }
 
 // Write renders the format's XML templates with data, and writes the resulting ZIP archive to w.
-func (f OfficeFormat) Write(w io.Writer, data any) error { return f.write(w, data, nil) }
-
-func (f OfficeFormat) write(w io.Writer, data any, pictures [][]byte) error {
+func (f OfficeFormat) Write(w io.Writer, data any) error {
 	archive := zip.NewWriter(w)
 	addEntry := func(name string, compression uint16, content []byte) error {
 		entry, err := archive.CreateHeader(&zip.FileHeader{Name: name, Method: compression})
@@ -69,12 +67,6 @@ func (f OfficeFormat) write(w io.Writer, data any, pictures [][]byte) error {
 			return err
 		}
 		if err := addEntry(name, compression, content.Bytes()); err != nil {
-			return err
-		}
-	}
-
-	for i, picture := range pictures {
-		if err := addEntry("word/media/picture"+Itoa(i+1)+".png", zip.Deflate, picture); err != nil {
 			return err
 		}
 	}

@@ -130,9 +130,6 @@ func (r territoryReport) loneDepartment(d firstpagetext.Department) (blocks []do
 	if row.Waits != "" {
 		blocks = append(blocks, doc.Facts(r.Fact("page/region-answers", row.Waits)))
 	}
-	if spread := r.textWriter(nil).DescribeSpread(r.headline().GetSpread()); spread != "" {
-		blocks = append(blocks, r.Paragraph("page/first-spread", "spread", spread))
-	}
 
 	var plans []doc.Line
 	for _, plan := range d.PublicPlans {

@@ -38,7 +38,7 @@ type departmentResult struct {
 func (q *Queries) listHeadlines(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListHeadlinesRequest,
 ) (*apiv1.ListHeadlinesResponse, error) {
-	if req.WithRows && req.Workspace == "" {
+	if (req.WithRows || req.Matter != 0 || req.NamedCases > 0) && req.Workspace == "" {
 		return nil, decider.Refuse("evidence/workspace-missing")
 	}
 
@@ -47,7 +47,8 @@ func (q *Queries) listHeadlines(
 		return nil, err
 	}
 
-	s.onlyPublic = req.OnlyPublic
+	s.onlyPublic, s.matter = req.OnlyPublic, req.Matter
+	s.skipOtherYears()
 	if req.FirstPageOnly && !s.from.IsZero() {
 		s.readsSince = s.from.Add(-longestMeeting)
 	}
@@ -66,7 +67,10 @@ func (q *Queries) listHeadlines(
 		ReceivedLeftOut: leftOut, LeftOut: s.leftOutMessages(),
 	}
 	var roles []evidence.QuarterRoles
-	for _, result := range departmentResults {
+	for i, result := range departmentResults {
+		if err := s.nameAllCases(ctx, s.departments[i].Workspace, result.apiResult.Cautions, req.NamedCases); err != nil {
+			return nil, err
+		}
 		if req.FirstPageOnly {
 			result.apiResult, result.roles = onlyFirstPage(result.apiResult), nil
 		} else if req.WithRows {
@@ -107,7 +111,7 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 		apiResult.Checks = append(apiResult.Checks, sensitivityCheckMessage(check))
 	}
 
-	firstPage := periodData.FirstPage(s.asOf)
+	firstPage := s.firstPage(facts, periodData)
 	apiResult.FirstPage = firstPageCounts(&firstPage)
 
 	requestsOneDepartment := s.Workspace != ""
@@ -131,6 +135,16 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 	}
 
 	return departmentResult{apiResult: apiResult, votesAndProposals: periodData, roles: periodData.RolesByQuarter()}, err
+}
+
+func (s *selection) firstPage(facts *evidence.Reading, ofAllMatters evidence.PeriodData) evidence.FirstPage {
+	if s.matter == 0 {
+		return ofAllMatters.FirstPage(s.asOf)
+	}
+
+	page := facts.OnMatter(s.matter).PeriodData(s.stakeholders, s.from, s.to, s.asOf).FirstPage(s.asOf)
+	page.Rows = slices.DeleteFunc(page.Rows, func(row evidence.MatterRow) bool { return row.Matter != s.matter })
+	return page
 }
 
 func onlyFirstPage(headline *apiv1.Headline) *apiv1.Headline {

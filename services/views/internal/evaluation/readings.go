@@ -36,6 +36,7 @@ type initiativeFactsKey struct {
 	asOfMilli                 int64
 	forMembers                bool // without the decisions whose roles wait
 	readsSince                time.Time
+	years yearSpan
 }
 
 // cachedInitiativeFacts is a cache entry with the facts from which an initiative's statistics are computed. It is valid
@@ -54,6 +55,7 @@ type departmentFactsKey struct {
 	stage                     eventv1.Stage
 	onlyPublic, forMembers    bool
 	readsSince                time.Time
+	years yearSpan
 }
 
 // cachedDepartmentFacts is a cache entry with the facts from which a department's statistics are computed.
@@ -110,7 +112,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 			}
 		}
 
-		facts, err := s.initiativeFacts(ctx, d.Workspace, progress)
+		facts, err := s.factsOfYears(ctx, d.Workspace, progress)
 		if err != nil {
 			return nil, err
 		}
@@ -123,7 +125,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	}
 
 	cacheKey := departmentFactsKey{workspaceID: d.ID, initiativeID: s.Initiative,
-		scope: s.Scope, area: s.Area, stage: s.Stage, onlyPublic: s.onlyPublic, readsSince: s.readsSince}
+		scope: s.Scope, area: s.Area, stage: s.Stage, onlyPublic: s.onlyPublic, readsSince: s.readsSince, years: s.years}
 	_, cacheKey.forMembers = store.Member(ctx)
 	cached, isCached := s.queries.departmentCache.Get(cacheKey)
 	if !isCached || !slices.Equal(cached.inputs, factsPerInitiative) { // a changed initiative has a new pointer
@@ -139,15 +141,20 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	return facts, nil
 }
 
-// The result is cached until the initiative gets a new commit.
-func (s *selection) initiativeFacts(
-	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
-) (*evidence.Reading, error) {
+func (s *selection) initiativeKey(ctx context.Context, ws *store.Workspace, progress initiativeProgress) initiativeFactsKey {
 	cacheKey := initiativeFactsKey{workspaceID: ws.ID, initiativeID: progress.initiativeID, readsSince: s.readsSince}
 	_, cacheKey.forMembers = store.Member(ctx)
 	if progress.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
 		cacheKey.asOfMilli = s.asOf.UnixMilli()
 	}
+return cacheKey
+}
+
+// The result is cached until the initiative gets a new commit.
+func (s *selection) initiativeFacts(
+	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
+) (*evidence.Reading, error) {
+	cacheKey := s.initiativeKey(ctx, ws, progress)
 	if entry, cached := s.queries.initiativeCache.Get(cacheKey); cached && entry.lastCommitSeq == progress.seq {
 		return entry.facts, nil
 	}

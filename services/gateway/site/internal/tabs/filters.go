@@ -84,11 +84,11 @@ func (s *Selection) periodField() field {
 			period.Value = name
 		}
 	}
-	period.Options = append(period.Options, option{wholeRecord, s.Say("page/report-ever")})
+	period.Options = append(period.Options, option{WholeRecord, s.Say("page/report-ever")})
 
 	switch {
 	case from == "" && to == "":
-		period.Value = wholeRecord
+		period.Value = WholeRecord
 	case period.Value == "":
 		period.Options = append(period.Options, option{"", s.Locale().DayRange(from, to)})
 	}

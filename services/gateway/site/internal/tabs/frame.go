@@ -40,8 +40,11 @@ type Page struct {
 	// Access tells an evaluator what the groups see of her, and when her right ends.
 	Access string
 
-	tabName  string
+	// Name says in the browser's title what the page is.
+	Name string
+
 	crumbs   []doc.Link
+ query string
 	template doc.Template
 }
 
@@ -70,7 +73,8 @@ func (s *Selection) Page(tab string, template doc.Template, content any, own ...
 		Title: s.Name(), Filters: s.form(kept, s.mainFields()...),
 		More:   s.form(kept, append(s.recordFields(), s.labelFields()...)...),
 		Report: s.Links.File("report.docx", s.Locale()), Notices: s.notices(kept), Content: content, Access: s.accessNote(),
-		TabsLabel: s.Say("page/first-pages"), tabName: s.Say(tabKeys[tab].long), crumbs: s.territoryCrumbs(), template: template,
+		TabsLabel: s.Say("page/first-pages"), Name: s.Say(tabKeys[tab].long), crumbs: s.territoryCrumbs(), template: template,
+query: s.URL.RawQuery,
 	}
 
 	all := []string{Overview, People, Decisions, Groups, Data}
@@ -87,10 +91,20 @@ func (s *Selection) Page(tab string, template doc.Template, content any, own ...
 	return page
 }
 
+// WholeDepartmentsPage is like Page, for figures that only the period and the view of service users can narrow.
+func (s *Selection) WholeDepartmentsPage(tab string, template doc.Template, content any, own ...string) Page {
+	page, kept := s.Page(tab, template, content, own...), s.Links.With(own...)
+	page.Filters, page.More = s.form(kept, s.periodField()), s.form(kept, s.recordFields()...)
+	return page
+}
+
 // Render implements doc.Page.
 func (p Page) Render(w io.Writer, frame doc.Frame) error {
-	head := doc.Titled(p.tabName, p.Title)
+	head := doc.Titled(p.Name, p.Title)
 	head.Crumb, head.Script, frame.Trail.Crumbs = typed.Isolate(p.Title), true, p.crumbs
+	if frame.Here.RawQuery == "" { // after a POST, the other languages need the filters too
+		frame.Here.RawQuery = p.query
+	}
 	return frame.Write(w, p.template, head, p)
 }
 

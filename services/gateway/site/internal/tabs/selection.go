@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -25,8 +24,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// wholeRecord is the value of the parameter "period" with which a reader asks for all years. Its other values are years.
-const wholeRecord = "all"
+// WholeRecord is the value of the parameter "period" with which a reader asks for all years. Its other values are years.
+const WholeRecord = "all"
 
 // Selection is a request for a tab, with what its address selects.
 type Selection struct {
@@ -51,8 +50,7 @@ func Handle(show func(*Selection) error) site.Handler {
 			return r.Redirect("/enter?" + url.Values{"back": {r.URL.RequestURI()}}.Encode())
 		}
 
-		s := &Selection{Request: r}
-		err := s.load()
+		s, err := Load(r)
 		if code := decider.CodeOf(err); r.Workspace() == "" && (code == "gateway/not-found" || code == "gateway/not-permitted") {
 			return r.Show(http.StatusOK, s.withoutDepartments())
 		}
@@ -61,6 +59,12 @@ func Handle(show func(*Selection) error) site.Handler {
 		}
 		return show(s)
 	}
+}
+
+// Load reads what the address of a request selects. It refuses a caller who may not read that.
+func Load(r *site.Request) (*Selection, error) {
+	s := &Selection{Request: r}
+	return s, s.load()
 }
 
 func (s *Selection) load() (err error) {
@@ -77,11 +81,9 @@ func (s *Selection) load() (err error) {
 	}
 
 	if s.Territory == nil {
-		departments, err := rpc.ListWorkspaces.Call(s.Context(), s.API, &apiv1.ListWorkspacesRequest{})
-		if err != nil {
-			return err
-		}
-		s.Department = site.FindDepartment(departments, s.Workspace())
+		if s.Department, err = site.LoadDepartment(s.Request); err != nil {
+return err
+}
 	}
 	return s.loadYears()
 }
@@ -102,7 +104,7 @@ func readLinks(r *site.Request) (Links, error) {
 	switch period := given.Get("period"); period {
 	case "":
 		return links, nil
-	case wholeRecord:
+	case WholeRecord:
 		return links.With("period", period, "from", "", "to", ""), nil
 	default:
 		year, err := time.Parse("2006", period)
@@ -129,21 +131,14 @@ func (s *Selection) FileRequest() *http.Request {
 	return request
 }
 
-func (s *Selection) loadYears() error {
-	always := proto.CloneOf(s.Filter)
-	always.Period.From, always.Period.To, always.Level = nil, nil, apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER
-	quarters, err := rpc.ListRoleLedger.Call(s.Context(), s.API, always)
-	for _, row := range quarters.GetRows() {
-		_, quarter, _ := strings.Cut(row.Key, "/")
-		yearText, _, _ := strings.Cut(quarter, "-")
-		if year, err := strconv.Atoi(yearText); err == nil {
-			s.Years = append(s.Years, year)
-		}
-	}
 
-	slices.Sort(s.Years)
-	slices.Reverse(s.Years)
-	s.Years = slices.Compact(s.Years)
+func (s *Selection) loadYears() error {
+	list, err := rpc.ListYears.Call(s.Context(), s.API, &apiv1.ListYearsRequest{
+		Workspace: s.Workspace(), Initiative: s.Filter.Initiative, Period: proto.CloneOf(s.Filter.Period),
+	})
+	for _, year := range list.GetYears() {
+		s.Years = append(s.Years, int(year))
+	}
 	return err
 }
 
