@@ -56,7 +56,8 @@ func TestEveryTextExistsAndIsUsed(t *testing.T) {
 		}
 	}
 
-	computedKey := regexp.MustCompile(`^page/(month|weekday|means|act|erase-kind)-`)
+	computedKey := regexp.MustCompile(
+`^page/(month|weekday|means|erase-kind|band|blind|caution|check|direction|path)-`)
 	for _, key := range catalogue.Pages.Codes("it") {
 		if !used[key] && !computedKey.MatchString(key) {
 			t.Errorf("%s has a text, but no page uses it", key)

@@ -12,8 +12,8 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  audit: 62, decision: 63.2, enter: 54.9, following: 54.2, home: 62.3, settings: 62.1, me: 63.9, nowhere: 47.6, past: 81.1, projector: 62.2, session: 59.5,
-  table3: 61, territory: 63.4, "session with preparing": 77.6, "session with charter": 80.3,
+  decision: 63.2, enter: 54.9, following: 54.2, home: 62.3, settings: 62.1, me: 63.9, nowhere: 47.6, past: 81.1, projector: 62.2, session: 59.5,
+  "session with preparing": 77.6, "session with charter": 80.3,
 };
 
 const out = "dist", assets = join(out, "assets");
@@ -138,7 +138,7 @@ const kb = (bytes) => (bytes / 1024).toFixed(1);
 const sum = (files) => [...files].reduce((bytes, file) => bytes + size(file), 0);
 const css = size(style) + size(warm);
 const longest = (part = "") => Math.max(...languages.map((l) => size(wordsFile(l + part))));
-const apart = { audit: ["-auditing"], table3: ["-auditing"], territory: ["-auditing"], following: ["-following"], past: ["-past", "-notebook"], home: ["-entering", "-home"], enter: ["-entering"], me: ["-entering", "-forgetting", "-profile"], settings: ["-entering", "-preparing"] };
+const apart = { following: ["-following"], past: ["-past", "-notebook"], home: ["-entering", "-home"], enter: ["-entering"], me: ["-entering", "-forgetting", "-profile"], settings: ["-entering", "-preparing"] };
 // The page, and one a screen and language which names at once all that it will need, so that nothing is asked for only when something else has come.
 const escape = (text) => text.replace(/&/g, "&amp;").replace(/</g, "&lt;");
 const page = (ahead, framed = true) => readFileSync("src/index.html", "utf8")

@@ -139,9 +139,6 @@ var screens = map[string]string{
 	"/w/{workspace}/s/{id}":                 "session",
 	"/w/{workspace}/s/{id}/projector":       "projector",
 	"/w/{workspace}/d/{id}/live":            "decision",
-	"/w/{workspace}/audit/{page}":           "audit",
-	"/table3":                               "table3",
-	"/territory/{place...}":                 "territory",
 	"/following":                            "following",
 }
 

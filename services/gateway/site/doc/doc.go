@@ -76,9 +76,6 @@ type Collapsible struct {
 	Title  string
 	Open   bool
 	Blocks []Block
-	// Unprinted is a notice for paper printouts, which stands in for the content of a collapsed section. It may be
-	// empty.
-	Unprinted string
 }
 
 // Code is a code block with a copy button, for example for a shell command.

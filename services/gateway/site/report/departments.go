@@ -93,7 +93,7 @@ func (r territoryReport) comparison(
 		drawn = append(drawn, r.addMatters(each, name, d.Page, matters)...)
 	}
 
-	content := newSheet(r.Section("places", "page/places", append([]doc.Block{{Table: total}}, places...)...),
+	content := newSheet(r.Section("places", "page/places-title", append([]doc.Block{{Table: total}}, places...)...),
 		r.Section("departments", "page/departments-each", doc.Block{Table: each}))
 	content.Key = r.firstPageWriter().Key(drawn...)
 	return content
