@@ -17,6 +17,7 @@ import (
 	"tavolo/services/gateway/site/meeting"
 	"tavolo/services/gateway/site/membership"
 	"tavolo/services/gateway/site/minutes"
+	"tavolo/services/gateway/site/people"
 	"tavolo/services/gateway/site/public"
 	"tavolo/services/gateway/site/questionnaires"
 	"tavolo/services/gateway/site/report"
@@ -29,7 +30,7 @@ func PageRoutes(storesDocuments bool) []site.Route {
 		confirmation.Routes, membership.Routes,
 		admin.Routes, coding.Routes, decisions.Routes, influence.Routes, jointdocument.Routes, meeting.Routes,
 		minutes.Routes, public.Routes, questionnaires.Routes, report.Routes,
-		about.Routes, group.Routes, visit.Routes,
+		about.Routes, group.Routes, visit.Routes, people.Routes,
 	)
 	if storesDocuments {
 		routes = append(routes, meeting.DocumentRoutes...)

@@ -74,6 +74,7 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		query.ListRoleLedger.Subject: &apiv1.ListRoleLedgerRequest{
 			Period: period, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
 		},
+		query.GetPeopleTable.Subject:  &apiv1.GetPeopleTableRequest{Workspace: "dsm", Period: period},
 		query.ListPersonRoles.Subject: &apiv1.ListPersonRolesRequest{Workspace: "dsm", Period: period},
 		query.ListEvents.Subject:      &apiv1.ListEventsRequest{Workspace: "dsm"},
 		query.CompareShares.Subject:   &apiv1.CompareSharesRequest{Pairs: []*apiv1.SharePair{{}}},

@@ -284,7 +284,7 @@ func (r *yearReading) register() {
 func (r *yearReading) ownYearPage() {
 	page := r.fetch(r.devices[r.reader], fmt.Sprint(groupAddress, "/people/", r.reader.id, "/year?year=", drawnYearNumber))
 	withRole := matching(r.recorded(), func(o *modelOutcome) bool { return o.usersRole() != "" })
-	r.each(passages{}.addElements(page, "li"), withRole, func(o *modelOutcome, row string) { r.expectLabel(o, row, r.label(o)) })
+	r.each(passages{}.addElements(page, "tr", "li"), withRole, func(o *modelOutcome, row string) { r.expectLabel(o, row, r.label(o)) })
 }
 
 // outcomePages reads the members' page and the public page of each outcome that has changed.

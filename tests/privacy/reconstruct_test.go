@@ -231,6 +231,7 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 		add(&apiv1.ListFindingsRequest{Workspace: department, Period: p})
 		add(&apiv1.GetFiguresRequest{Workspace: department, Period: p})
 		add(&apiv1.ListHeadlinesRequest{Workspace: department, Period: p, WithRows: true})
+		add(&apiv1.GetPeopleTableRequest{Workspace: department, Period: p})
 		add(&apiv1.ListPersonRolesRequest{Workspace: department, Period: p})
 		add(&apiv1.GetFiguresRequest{Workspace: department, Period: p, Initiative: "gruppo"})
 		add(&apiv1.GetFiguresRequest{Period: &apiv1.EvidencePeriod{

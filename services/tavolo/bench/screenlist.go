@@ -60,7 +60,7 @@ var reportNamePattern = regexp.MustCompile(strings.Join([]string{
 	`report`, `export`, `snapshot`, `open-data`, `/me/data`, `coding`, `\{initiative\}/roles`,
 	`EvidenceService/(GetFigures|ListTrends|ListShares|Compare|GetTable3|ListEvents|ListRevisions)`,
 	`figures\.txt`, `/audit`, `^/public/\{workspace\}/figures`,
-	`findings`, `ListFindings`, `ListHeadlines`, `ListPersonRoles`, // they count all years of their period
+	`findings`, `ListFindings`, `ListHeadlines`, `ListPersonRoles`, `GetPeopleTable`, // they count all years of their period
 	`/erase\b`, `ListWordings`, // they offer every version of a group's texts
 }, "|"))
 

@@ -30,6 +30,10 @@ func showRoleExplanations(r *site.Request) error {
 		return err
 	}
 
+	if r.URL.Query().Has("person") {
+		return showPersonProof(r, input)
+	}
+
 	var roleHolderIDs []string
 	if requested := r.URL.Query().Get("who"); requested != "" {
 		roleHolderIDs = []string{requested}

@@ -128,11 +128,12 @@ func (s pageState) memberRow(people doc.People, member *apiv1.ParticipantView, a
 }
 
 func (s pageState) memberState(member *apiv1.ParticipantView, account *apiv1.GrantLine) string {
+	open := int(member.OpenQuestions) + countUnaskedForResearch([]*apiv1.ParticipantView{member})
 	switch {
 	case account.GetGrant() >= apiv1.Grant_GRANT_FACILITATE:
 		return s.Say("page/person-facilitates")
-	case member.OpenQuestions > 0:
-		return s.Say("page/person-open-questions", "n", member.OpenQuestions)
+	case open > 0:
+		return s.Say("page/person-open-questions", "n", open)
 	case member.OrganisationKind() == "" && !account.GetHasDevice():
 		return s.Say("page/person-without-phone")
 	}

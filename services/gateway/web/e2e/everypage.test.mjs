@@ -78,6 +78,8 @@ const visits = {
   "/me": [ofMember(), ..."notices support devices data name side minutes research".split(" ").map(ownSetting)],
   "/news/{token}": [{ reader: "visitor", token: "spent", fails: true }],
   "/summaries/{token}": [{ reader: "visitor", token: "spent", fails: true }],
+  "/w/{workspace}/audit/people": [ofEvaluator()],
+  "/w/{workspace}/audit/people/{initiative}/{number}": [ofEvaluator({ number: 1 })],
   "/w/{workspace}/i/{initiative}": [mainPage(), {}],
   "/w/{workspace}/i/{initiative}/meetings": [{ whole }],
   "/w/{workspace}/i/{initiative}/decisions": [ofMember()],

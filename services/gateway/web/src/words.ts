@@ -112,8 +112,8 @@ export async function speak(language: Language): Promise<void> {
   document.documentElement.lang = language;
 }
 
-// An argument, with the Italian article before it. That is elided before 8 and 11 ("l'8 marzo"), as in pkg/catalogue/text.go.
-const argument = /(\b(?:[Ii]|[Dd]?[Aa]|de)l )?\{\{\.([a-z_]+)\}\}/g;
+// An argument, with the Italian article before it. That is elided before 8 and 11 ("l'8 marzo"), and "a Anna" becomes "ad Anna", as in pkg/catalogue/text.go.
+const argument = /(\b(?:[Ii]|[Dd]?[Aa]|de)l | a )?\{\{\.([a-z_]+)\}\}/g;
 
 const elided = (article: string): string => article === "Il " ? "L'" : article.replace(/(il)? /, "l'");
 
@@ -130,6 +130,7 @@ export function render(text: Text, language: Language, args: Arguments = {}): st
   return form.replace(argument, (_, article = "", name: string) => {
     const value = args[name];
     const filled = value === undefined ? "…" : typeof value === "number" ? number(value, language) : own(value);
+    if (article === " a ") return (/^A(?!d)/.test(filled) ? " ad " : article) + filled;
     return (/^(8|11)\b/.test(filled) ? elided(article) : article) + filled;
   });
 }

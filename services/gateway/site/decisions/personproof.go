@@ -1,0 +1,76 @@
+package decisions
+
+import (
+	"net/http"
+	"slices"
+
+	"tavolo/internal/peopletable"
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/files"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/people"
+)
+
+// showPersonProof proves one mark of the tab People, for the number in the parameter "person".
+func showPersonProof(r *site.Request, input Input) error {
+	filter, err := files.ParseExportRequest(files.WithOnlyFilters(r.Request))
+	if err != nil {
+		return err
+	}
+	parts, err := people.LoadParts(r, input.Decision.Id, filter.Period)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(parts, func(p people.Part) bool { return doc.Itoa(p.Person.Number) == r.URL.Query().Get("person") })
+	if i < 0 {
+		return decider.Refuse("gateway/not-found")
+	}
+
+	explain := func(who string) (*apiv1.WhyResponse, error) {
+		return rpc.Why.Call(r.Context(), r.API, &apiv1.WhyRequest{
+			Workspace: input.Workspace, Decision: input.Decision.Id, Who: who,
+			AsOf: filter.Period.AsOf, KnownAt: filter.Period.KnownAt,
+		})
+	}
+
+	// Only being heard rests on entries of the person. All other marks rest on those of the whole decision.
+	who := filter.Period.Who
+	if parts[i].Mark.Kind == peopletable.Consultative {
+		who = parts[i].Person.Participant
+	}
+	explanation, err := explain(who)
+	if decider.CodeOf(err) == "role/not-judged" { // the person took part under a pseudonym that was merged later
+		explanation, err = explain(filter.Period.Who)
+	}
+	if err != nil {
+		return err
+	}
+
+	return r.Show(http.StatusOK, personProofPage(r.Locale(), input, parts[i], explanation.Proof))
+}
+
+func personProofPage(loc doc.Locale, input Input, part people.Part, proof []*apiv1.Proof) doc.Document {
+	b := newBuilder(loc, input)
+	for _, commit := range proof {
+		commit.Events = slices.DeleteFunc(commit.Events, func(event string) bool { return event == "ballot_cast" })
+		commit.Ballots = nil
+	}
+	entries := b.evidenceLines(slices.DeleteFunc(proof, func(commit *apiv1.Proof) bool { return len(commit.Events) == 0 }))
+	if part.Mark.Kind == peopletable.Absent {
+		entries = append(entries, loc.Plain("page/marks-proof-absent"))
+	}
+
+	page := doc.Document{Title: doc.Plain(loc.Say("page/marks-proof") + ": " + part.Name)}
+	page.Add(
+		doc.Paragraph(doc.UserText(feedv1.Wording(b.Decision))),
+		doc.Block{Para: &doc.Para{Line: part.Word, Class: "lead"}}, doc.Paragraph(doc.Plain(part.Reason)),
+		loc.Section("rule", "page/marks-proof-rule", b.Charter()),
+		loc.Section("entries", "page/marks-proof-entries", loc.BulletsOr(entries, "page/why-no-proof")),
+	)
+	doc.SetLevels(page.Blocks, 2)
+	return page
+}
