@@ -13,7 +13,7 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 const most = {
   frame: 13,
   audit: 62, decision: 63.2, enter: 54.9, following: 54.2, home: 62.3, settings: 62.1, me: 63.9, nowhere: 47.6, past: 81.1, projector: 62.2, session: 59.5,
-  table3: 61, territory: 63.4, "session with preparing": 77.6, "session with charter": 80.3,
+  table3: 61, territory: 63.4, "session with preparing": 77.8, "session with charter": 80.3,
 };
 
 const out = "dist", assets = join(out, "assets");

@@ -64,12 +64,15 @@ test("From the first link to a meeting of nine named members in at most 15 taps"
 
 test("Preparing saves by itself, and its next step is the invitation", async () => {
   await page.getByLabel("Luogo").fill("Giardino");
+  await page.getByLabel("Chi l'ha proposto?").selectOption({ label: "Ada" });
   for (const title of ["Turni in cucina", "Festa di primavera"]) {
     await page.getByLabel("Scrivi un altro punto").fill(title);
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: title }).waitFor();
     await page.locator("form:has(#propose-title) [aria-disabled=true]").waitFor({ state: "detached" });
   }
+  await page.getByText("Proposto da Ada").waitFor();
+  assert.equal((await meeting()).items[1].proposedBy, undefined, "the facilitator only typed the second item");
   await becomes(async () => (await meeting()).session.place, "Giardino");
   await page.getByText("Senza telefono: Ada, Bruno").waitFor();
   await tidy(page, "founding-prepare");
