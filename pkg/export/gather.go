@@ -43,7 +43,8 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	evaluation := &Evaluation{
 		KnownAt: period.KnownAt, From: timeOrZero(period.From), To: timeOrZero(period.To),
 		daysInUTC: period.DaysInUtc, beforeMatters: citation.BeforeMatters(period),
-		Regional: len(period.Regions) > 0, Chosen: describeFilter(filter),
+		beforeFifthVersion: citation.BeforeFifthVersion(period),
+		Regional:           len(period.Regions) > 0, Chosen: describeFilter(filter),
 	}
 	if table == "decisions" { // this table is derived from the table "roles"
 		table = "roles"

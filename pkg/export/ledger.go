@@ -59,8 +59,8 @@ type Evaluation struct {
 	KnownAt *timestamppb.Timestamp
 	// Regional is true if the export is limited to some regions. Only HideSmall reads it.
 	Regional bool
-	// daysInUTC and beforeMatters reproduce the files of an earlier citation.
-	daysInUTC, beforeMatters bool
+	// These reproduce the files of an earlier citation.
+	daysInUTC, beforeMatters, beforeFifthVersion bool
 	// influenceStats has each department's statistics on the influence of service users, such as their voting power.
 	influenceStats []departmentFigures
 	trendSeries    []*apiv1.ListTrendsResponse
@@ -528,8 +528,12 @@ func (e *Evaluation) methodParagraphs() []Labels {
 	}
 	paragraphs := []Labels{
 		provenance, LabelsFor("codebook/role"), LabelsFor("codebook/matters"), LabelsFor("codebook/confirmed"),
-		LabelsFor("codebook/excluded"), LabelsFor("codebook/views"), LabelsFor("codebook/percentages"), suppression,
+		LabelsFor("codebook/excluded"), LabelsFor("codebook/views"), LabelsFor("codebook/percentages"),
 	}
+	if !e.beforeFifthVersion {
+		paragraphs = append(paragraphs, LabelsFor("codebook/areas"))
+	}
+	paragraphs = append(paragraphs, suppression)
 	if e.beforeMatters {
 		paragraphs = append(paragraphs, LabelsFor("codebook/before-matters"))
 	}

@@ -51,6 +51,7 @@ type decisionFacts struct {
 	matterClaim      decision.MatterClaim
 	request          requestState
 	denial           denialFacts
+	peers            peerFacts
 
 	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
 
@@ -107,6 +108,8 @@ type userInfluence struct {
 	// answerSet is nil while the answer counts in no total. Reading.ApplyLabels sets it.
 	answerSet        *answerSet
 	hasTwoOwnBallots bool
+	// answersDue is nil unless members could answer. Reading.ApplyLabels sets it.
+	answersDue *AnswersDue
 }
 
 // sessionExtract holds what the evaluation needs to know about a session.
@@ -124,6 +127,7 @@ type sessionExtract struct {
 	// attendance lists the service users who were present, once narrowly and once widely defined.
 	attendance        perUserDefinition[Attendance]
 	attendees         []string
+	unnamedAttendees  int
 	minutesApprovedAt time.Time
 	findings          []Finding
 }
@@ -246,6 +250,9 @@ func OfSession(a *aggregate.Aggregate) Part {
 			extract.attendees = append(extract.attendees, seat.Participant)
 		}
 	}
+	for _, headCount := range a.Session.Unnamed {
+		extract.unnamedAttendees += int(headCount)
+	}
 
 	return Part{session: extract}
 }
@@ -359,6 +366,7 @@ func OfDecision(
 		matterClaim:      vote.MatterClaim(),
 		request:          requestStateOf(vote),
 		denial:           denialOf(vote),
+		peers:            peersIn(roleInput, judgements),
 	}
 
 	for _, act := range vote.Acts {

@@ -111,7 +111,7 @@ func withholdQuotes(page *apiv1.FirstPage) {
 		}
 	}
 	for _, wait := range page.LongestWaits {
-		wait.Decision, wait.Wording = "", ""
+		wait.Decision, wait.Wording, wait.Label, wait.Tally = "", "", "", nil
 	}
 	for _, step := range page.NextSteps {
 		step.Decision = nil
@@ -140,6 +140,6 @@ func withholdWarningDetails(list *apiv1.ListHeadlinesResponse) {
 // user. The number of roles that service users confirmed goes for the same reason.
 func withholdUserCount(basis *apiv1.Basis) {
 	if basis != nil {
-		basis.Users, basis.UsersIncomplete, basis.Vouching = nil, false, nil
+		basis.Users, basis.People, basis.UsersIncomplete, basis.Vouching = nil, nil, false, nil
 	}
 }

@@ -139,8 +139,10 @@ func (s *snapshot) setURLs(r *http.Request, subject snapshotSubject, period *api
 	parameters.Set("asOf", s.AsOf)
 	parameters.Set("knownAt", s.KnownAt)
 	switch {
-	case !period.BeforeMatters:
+	case !period.BeforeFifthVersion:
 		parameters.Set("figures", CurrentMethodVersion)
+	case !period.BeforeMatters:
+		parameters.Set("figures", mattersMethodVersion)
 	case !period.DaysInUtc:
 		parameters.Set("figures", scopeMethodVersion)
 	case !period.LatestLabels:

@@ -17,7 +17,8 @@ import (
 
 // departmentWith returns a department whose rows have parts of the given kinds, all with the same wording.
 func departmentWith(wording string, visits int, kinds ...string) Input {
-	quote := &apiv1.Quote{Decision: "csm:s:d1", Wording: wording, At: march}
+	quote := &apiv1.Quote{Decision: "csm:s:d1", Wording: wording, At: march, Label: "rejected"}
+	quote.Tally = &eventv1.Tally{For: 2, Against: 8}
 	page := &apiv1.FirstPage{
 		MatterAssumed: 4, LongestWaits: []*apiv1.Quote{quote, quote, quote},
 		Requests: &apiv1.RequestCounts{Sent: 17, Yes: 5, InPart: 3, No: 4, Waiting: 5, Done: 6},
@@ -31,6 +32,7 @@ func departmentWith(wording string, visits int, kinds ...string) Input {
 	}
 	for _, matter := range decision.Matters() {
 		row := &apiv1.MatterRow{Matter: matter, Word: kinds[0], Decisions: uint32(6 * len(kinds))}
+		row.Progress = &apiv1.RowProgress{InForce: 5, Done: 2}
 		for _, kind := range kinds {
 			part := &apiv1.RowPart{Kind: kind, Decisions: 6, Latest: []*apiv1.Quote{quote, quote}}
 			if kind == "decisive" || kind == "consultative" {
@@ -66,7 +68,7 @@ func TestPaperAndTerminalTellTheFirstPageOfTheScreen(t *testing.T) {
 	for name, page := range map[string]string{"screen": screen, "paper": paper, "file": word, "terminal": terminal.String()} {
 		doctest.WantTexts(t, name, page, "gave opinions on the department", "answered 12 of 17", "4 confirmed by them",
 			"«Open on Saturdays»", "Paola Neri", "4 decisions state no matter", "14 different", "9 proposals: 3 passed",
-			"5 are still waiting", "Management: hear «Consulta»")
+			"5 are still waiting", "Management: hear «Consulta»", "(Rejected; 2 for, 8 against)", "Done: 2 of 5")
 		doctest.WantNoTexts(t, name, page, "half of the decisions", "approved minutes", "interval")
 		doctest.Want(t, name+" names a proposal", strings.Contains(page, "Two seats for us"), name == "screen")
 	}

@@ -137,7 +137,7 @@ func (r territoryReport) loneDepartment(d firstpagetext.Department) (blocks []do
 	var plans []doc.Line
 	for _, plan := range d.PublicPlans {
 		quote := writer.Quote(plan)
-		plans = append(plans, doc.Plain(quote.Text).Add(" ", doc.Piece{Text: quote.Day, Quiet: true}))
+		plans = append(plans, doc.Plain(quote.WithOutcome()).Add(" ", doc.Piece{Text: quote.Day, Quiet: true}))
 	}
 	return append(blocks, r.OptionalList("plans", "page/region-plans", plans)...)
 }

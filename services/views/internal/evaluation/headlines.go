@@ -108,11 +108,11 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 	}
 
 	firstPage := periodData.FirstPage(s.asOf)
-	apiResult.FirstPage = firstPageCounts(&firstPage)
+	apiResult.Path = pathMessage(&periodData.Path)
+	apiResult.FirstPage = s.firstPageCounts(&firstPage, apiResult.Path)
 
 	requestsOneDepartment := s.Workspace != ""
 	cautions := evidence.Cautions(periodData, sensitivityChecks)
-	apiResult.Path = pathMessage(&periodData.Path)
 	apiResult.BlindSpots = blindSpotMessages(evidence.BlindSpots(periodData, cautions))
 	for _, caution := range cautions {
 		apiResult.Cautions = append(apiResult.Cautions, cautionMessage(caution, requestsOneDepartment))
@@ -125,9 +125,9 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 			apiResult.Groups[id].Vouching = nil // no page shows it, and it would narrow down who answered
 		}
 		err = errors.Join(s.addRepliesToCautions(ctx, d, apiResult.Cautions),
-			addFirstPageWords(ctx, d.Workspace, &firstPage, apiResult.FirstPage))
+			s.addFirstPageWords(ctx, d.Workspace, &firstPage, apiResult.FirstPage))
 	} else {
-		err = presentAmongOthers(ctx, d.Workspace, apiResult, periodData.Votes)
+		err = s.presentAmongOthers(ctx, d.Workspace, apiResult, periodData.Votes)
 	}
 
 	return departmentResult{apiResult: apiResult, votesAndProposals: periodData, roles: periodData.RolesByQuarter()}, err
@@ -178,7 +178,7 @@ func sampleSizeMessage(size evidence.Basis) *apiv1.Basis {
 		Decisions: uint32(size.Decisions), Meetings: uint32(size.Meetings), LeftOut: uint32(size.LeftOut),
 		Users: proto.Uint32(uint32(size.Users)), UsersIncomplete: size.UsersIncomplete, Groups: uint32(size.Groups),
 		HeldHere: uint32(size.HeldLive), WrittenLater: uint32(size.Decisions - size.HeldLive),
-		Vouching: vouchingMessage(size.Vouching),
+		Vouching: vouchingMessage(size.Vouching), People: proto.Uint32(uint32(size.People)),
 	}
 }
 

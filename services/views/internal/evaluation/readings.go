@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/citation"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -134,6 +135,9 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	facts := cached.combined.FilterBySessionKind(s.Kind)
 	if origin := s.Period.GetOrigin(); origin != apiv1.Origin_ORIGIN_UNSPECIFIED {
 		facts = facts.FilterByOrigin(origin == apiv1.Origin_ORIGIN_HELD_HERE)
+	}
+	if citation.BeforeFifthVersion(s.Period) {
+		facts = facts.BeforeFifthVersion()
 	}
 
 	return facts, nil

@@ -64,6 +64,8 @@ func (q *Queries) getTable3(
 	table3 := evidence.Table3
 	if req.Period.GetEarlierRoles() || req.Period.GetLatestLabels() {
 		table3 = evidence.Table3BeforeThirdVersion
+	} else if citation.BeforeFifthVersion(req.Period) {
+		table3 = evidence.Table3BeforeFifthVersion
 	}
 	surveyTable, err := table3(departments, population, int(req.Least))
 	if err != nil {
@@ -127,7 +129,7 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 		}
 		switch usersAttended {
 		case "yes":
-			answers.Engages = true
+			answers.Engages, answers.AreaUnknown = true, answers.AreaUnknown || area == 0
 		case "":
 			answers.Unsaid = true
 		}
@@ -169,7 +171,7 @@ func (s *selection) usersAttendedSQL() string {
 
 func surveyRowMessage(row *evidence.Row) *apiv1.Table3Row {
 	message := &apiv1.Table3Row{
-		Item: row.Item, Option: row.Option, Departments: row.Departments,
+		Item: row.Item, Option: row.Option, Departments: row.Departments, Answerable: row.Answerable(),
 		NotConfirmed: uint32(row.NotConfirmed), Questioned: uint32(row.Questioned),
 	}
 	if row.Evidenced != nil {
