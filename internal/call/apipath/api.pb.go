@@ -118,10 +118,12 @@ const (
 
 // The methods of HeadlineService.
 const (
-	HeadlineServiceListHeadlines = "/tavolo.api.v1.HeadlineService/ListHeadlines"
-	HeadlineServiceAnswerCaution = "/tavolo.api.v1.HeadlineService/AnswerCaution"
-	HeadlineServiceMarkItem      = "/tavolo.api.v1.HeadlineService/MarkItem"
-	HeadlineServiceGetOwnMark    = "/tavolo.api.v1.HeadlineService/GetOwnMark"
+	HeadlineServiceListHeadlines          = "/tavolo.api.v1.HeadlineService/ListHeadlines"
+	HeadlineServiceListEvaluatedDecisions = "/tavolo.api.v1.HeadlineService/ListEvaluatedDecisions"
+	HeadlineServiceListYears              = "/tavolo.api.v1.HeadlineService/ListYears"
+	HeadlineServiceAnswerCaution          = "/tavolo.api.v1.HeadlineService/AnswerCaution"
+	HeadlineServiceMarkItem               = "/tavolo.api.v1.HeadlineService/MarkItem"
+	HeadlineServiceGetOwnMark             = "/tavolo.api.v1.HeadlineService/GetOwnMark"
 )
 
 // The methods of JointDocumentService.

@@ -89,6 +89,12 @@ var SearchGroup = declareRPC[*v1.SearchGroupRequest, *v1.SearchGroupResponse]("S
 // ListHeadlines returns the role of users in each department, with its basis, checks and cautions.
 var ListHeadlines = declareRPC[*v1.ListHeadlinesRequest, *v1.ListHeadlinesResponse]("ListHeadlines")
 
+// ListEvaluatedDecisions lists the decisions behind the first page, each with its outcome, matter and role.
+var ListEvaluatedDecisions = declareRPC[*v1.ListEvaluatedDecisionsRequest, *v1.ListEvaluatedDecisionsResponse]("ListEvaluatedDecisions")
+
+// ListYears lists the calendar years in which decisions were taken.
+var ListYears = declareRPC[*v1.ListYearsRequest, *v1.ListYearsResponse]("ListYears")
+
 // GetOwnMark says whether the caller has marked an item.
 var GetOwnMark = declareRPC[*v1.GetOwnMarkRequest, *v1.GetOwnMarkResponse]("GetOwnMark")
 

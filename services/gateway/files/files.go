@@ -62,8 +62,8 @@ func New(config Config) (*Files, error) {
 	state, err := newFeedState(config.Conn, config.Edge.Limits.Addresses)
 	return &Files{
 		Config: config, feedState: state,
-oneDepartmentQueue: newExportQueue(maxRunningExports, maxQueuedExports),
-multiDepartmentQueue: newExportQueue(maxMultiDepartmentExports, maxQueuedExports),
-		publicCache: publicCache{maxBytes: maxPublicCacheBytes}, filteredCache: publicCache{maxBytes: maxFilteredCacheBytes},
+		oneDepartmentQueue:   newExportQueue(maxRunningExports, maxQueuedExports),
+		multiDepartmentQueue: newExportQueue(maxMultiDepartmentExports, maxQueuedExports),
+		publicCache:          publicCache{maxBytes: maxPublicCacheBytes}, filteredCache: publicCache{maxBytes: maxFilteredCacheBytes},
 	}, err
 }

@@ -51,8 +51,6 @@ type snapshotSubject struct {
 	table string
 }
 
-
-
 // Cite returns the snapshot of a department or, if territory is set, of its Table 3. r must have the parameters from
 // which req was parsed. Cite waits in the queue of the exports.
 func (fl *Files) Cite(
@@ -166,8 +164,10 @@ func (s *Snapshot) setURLs(r *http.Request, subject snapshotSubject, period *api
 	parameters.Set("asOf", s.AsOf)
 	parameters.Set("knownAt", s.KnownAt)
 	switch {
-	case !period.BeforeMatters:
+	case !period.BeforeFifthVersion:
 		parameters.Set("figures", CurrentMethodVersion)
+	case !period.BeforeMatters:
+		parameters.Set("figures", mattersMethodVersion)
 	case !period.DaysInUtc:
 		parameters.Set("figures", scopeMethodVersion)
 	case !period.LatestLabels:

@@ -68,7 +68,7 @@ var (
 	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, allowStatisticsToken, asInMinutes).
 			restrictedBy(access.RestrictHeadlines)
 	ListEvaluatedDecisions = apiQuery(query.ListEvaluatedDecisions, access.Reader.RedactEvaluatedDecisions, asInMinutes)
-	ListYears = apiQuery(query.ListYears, noRedaction, asInMinutes)
+	ListYears              = apiQuery(query.ListYears, noRedaction, asInMinutes)
 	// GetOwnMark reports whether the caller marked an agenda item as important.
 	GetOwnMark = apiQuery(query.GetOwnMark, ownDataOnly, onBehalfOf("participant"), selfOnly)
 

@@ -1,6 +1,7 @@
 package decisions
 
 import (
+	"cmp"
 	"math"
 	"math/big"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -47,9 +49,16 @@ func showRoleExplanations(r *site.Request) error {
 		slices.Reverse(roleHolderIDs)
 	}
 
+	filter, err := files.ParseExportRequest(files.WithOnlyFilters(r.Request))
+	if err != nil {
+		return err
+	}
+	asOf, knownAt := filter.Period.AsOf, filter.Period.KnownAt
+
 	var explanations []*apiv1.WhyResponse
 	for _, holderID := range roleHolderIDs {
 		request := &apiv1.WhyRequest{Workspace: input.Workspace, Decision: input.Decision.Id, Who: holderID}
+		request.AsOf, request.KnownAt = asOf, knownAt
 		explanation, err := rpc.Why.Call(r.Context(), r.API, request)
 		if err != nil {
 			return err
@@ -57,7 +66,11 @@ func showRoleExplanations(r *site.Request) error {
 		explanations = append(explanations, explanation)
 	}
 
-	return r.Show(http.StatusOK, roleExplanationsPage(r.Locale(), input, explanations))
+	page := roleExplanationsPage(r.Locale(), input, explanations)
+	if then := cmp.Or(asOf, knownAt); then != nil {
+		page.Blocks = slices.Insert(page.Blocks, 0, r.Locale().Notice("page/why-as-of", "when", r.Locale().Moment(then)))
+	}
+	return r.Show(http.StatusOK, page)
 }
 
 // roleHolderID returns the id of the person or stakeholder group whose role the judgement states, for use in URLs. For

@@ -2,6 +2,7 @@ package group
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -54,6 +55,9 @@ func (req groupRequest) mattersInWords(rows []firstpagetext.Row) []doc.Block {
 		line := doc.Plain(row.Title+": ").Add("", doc.Strong(row.Word)...).Add(".")
 		for _, count := range row.Counts {
 			line = line.Add(" " + count.Text.String() + ".")
+		}
+		if more := strings.TrimSpace(row.Peers + " " + row.AnswersDue); more != "" {
+			line = line.Add(" " + more)
 		}
 		lines = append(lines, line)
 	}

@@ -136,7 +136,6 @@ var influenceRatingKeys = [maxInfluenceRating]string{
 	"page/influence-extent-5",
 }
 
-
 // thanksPage gives the role in each decision, because one role for the meeting would add its matters together.
 func thanksPage(loc doc.Locale, title string, decisions []*apiv1.DecisionRoles) SurveyPage {
 	page := SurveyPage{Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-thanks")}}

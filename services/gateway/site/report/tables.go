@@ -32,7 +32,7 @@ type decisionRow struct {
 func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	d := evaluated.Decision
 	row := decisionRow{
-		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(feedv1.Wording(d)), Href: doc.DecisionAddress(d.Workspace, doc.FullID(d)),
+		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(feedv1.Wording(d)), Href: r.rowAddress(d),
 		Status: r.StatusOf(d), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
 		Reason: r.Say("reason/" + d.Roles[0].Reason),
 	}
@@ -48,14 +48,22 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 
 	switch tally := d.Summary.GetTally(); {
 	case tally != nil:
-		row.Result = r.Say("page/list-totals", "for", tally.For, "against", tally.Against)
+		row.Result = r.Say("page/first-tally", "for", tally.For, "against", tally.Against)
 		if tally.Abstain > 0 {
-			row.Result += ", " + r.Say("page/list-abstained", "n", tally.Abstain)
+			row.Result += ", " + r.Say("page/first-tally-abstained", "n", tally.Abstain)
 		}
 	case len(d.Winners) > 0:
 		row.Result = typed.Isolate(r.List(apiv1.Titles(d.Winners, d.WinnerTitles)))
 	}
 	return row
+}
+
+// rowAddress leads to the decision or, in the record of an earlier day, to the proof of its role on that day.
+func (r report) rowAddress(d *apiv1.DecisionRoles) string {
+	if period := r.input.Filter.GetPeriod(); period.GetAsOf() == nil && period.GetKnownAt() == nil {
+		return doc.DecisionAddress(d.Workspace, doc.FullID(d))
+	}
+	return r.input.links.With("who", r.input.Who).At("/w/" + d.Workspace + "/d/" + doc.FullID(d) + "/why")
 }
 
 func (r report) quote(wording string) string {

@@ -126,9 +126,9 @@ func (s *selection) describeDecisions(ctx context.Context, page []listedDecision
 			for i, d := range page {
 				if d.ws == ws && states[d.Decision] != nil {
 					described[i] = s.describeDecision(d, states[d.Decision].Decision, decrypt)
-if hasTotals[d.Decision] {
-described[i].Decision.Summary.Tally = present.ReadableTally(ctx, ws.ID, states[d.Decision])
-}
+					if hasTotals[d.Decision] {
+						described[i].Decision.Summary.Tally = present.ReadableTally(ctx, ws.ID, states[d.Decision])
+					}
 				}
 			}
 		})
@@ -177,7 +177,7 @@ func (s *selection) describeDecision(d listedDecision, vote *decision.State, dec
 		Id: strings.TrimPrefix(d.Decision, d.Session+":"), ClosedAt: timestamppb.New(d.ClosedAt), Matter: d.Matter,
 		Outcome: vote.Final(), Options: uint32(len(vote.Options)), Winners: present.Winners(vote), Tied: vote.Tied,
 		Summary: present.SummaryWithoutSteps(vote, s.asOf, decrypt), Origin: present.Origin(d.HeldLive),
-		Roles:   []*apiv1.Judgement{{Who: s.stakeholders, Role: string(d.Role), Reason: string(d.Reason)}},
+		Roles: []*apiv1.Judgement{{Who: s.stakeholders, Role: string(d.Role), Reason: string(d.Reason)}},
 	}
 	message.WinnerTitles, message.TiedTitles = present.SealedTitles(vote).Decrypt(len(message.Winners), decrypt)
 	return &apiv1.EvaluatedDecision{Decision: message, Kind: string(d.Kind)}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/citation"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -36,7 +37,7 @@ type initiativeFactsKey struct {
 	asOfMilli                 int64
 	forMembers                bool // without the decisions whose roles wait
 	readsSince                time.Time
-	years yearSpan
+	years                     yearSpan
 }
 
 // cachedInitiativeFacts is a cache entry with the facts from which an initiative's statistics are computed. It is valid
@@ -55,7 +56,7 @@ type departmentFactsKey struct {
 	stage                     eventv1.Stage
 	onlyPublic, forMembers    bool
 	readsSince                time.Time
-	years yearSpan
+	years                     yearSpan
 }
 
 // cachedDepartmentFacts is a cache entry with the facts from which a department's statistics are computed.
@@ -137,6 +138,9 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	if origin := s.Period.GetOrigin(); origin != apiv1.Origin_ORIGIN_UNSPECIFIED {
 		facts = facts.FilterByOrigin(origin == apiv1.Origin_ORIGIN_HELD_HERE)
 	}
+	if citation.BeforeFifthVersion(s.Period) {
+		facts = facts.BeforeFifthVersion()
+	}
 
 	return facts, nil
 }
@@ -147,7 +151,7 @@ func (s *selection) initiativeKey(ctx context.Context, ws *store.Workspace, prog
 	if progress.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
 		cacheKey.asOfMilli = s.asOf.UnixMilli()
 	}
-return cacheKey
+	return cacheKey
 }
 
 // The result is cached until the initiative gets a new commit.

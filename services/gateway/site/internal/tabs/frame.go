@@ -44,7 +44,7 @@ type Page struct {
 	Name string
 
 	crumbs   []doc.Link
- query string
+	query    string
 	template doc.Template
 }
 
@@ -74,7 +74,7 @@ func (s *Selection) Page(tab string, template doc.Template, content any, own ...
 		More:   s.form(kept, append(s.recordFields(), s.labelFields()...)...),
 		Report: s.Links.File("report.docx", s.Locale()), Notices: s.notices(kept), Content: content, Access: s.accessNote(),
 		TabsLabel: s.Say("page/first-pages"), Name: s.Say(tabKeys[tab].long), crumbs: s.territoryCrumbs(), template: template,
-query: s.URL.RawQuery,
+		query: s.URL.RawQuery,
 	}
 
 	all := []string{Overview, People, Decisions, Groups, Data}

@@ -82,8 +82,8 @@ func (s *Selection) load() (err error) {
 
 	if s.Territory == nil {
 		if s.Department, err = site.LoadDepartment(s.Request); err != nil {
-return err
-}
+			return err
+		}
 	}
 	return s.loadYears()
 }
@@ -130,7 +130,6 @@ func (s *Selection) FileRequest() *http.Request {
 	request.URL.RawQuery = s.Links.ForFiles().Query.Encode()
 	return request
 }
-
 
 func (s *Selection) loadYears() error {
 	list, err := rpc.ListYears.Call(s.Context(), s.API, &apiv1.ListYearsRequest{
