@@ -10,6 +10,7 @@ import (
 	"tavolo/internal/outcometext"
 	"tavolo/internal/peopletable"
 	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -165,11 +166,15 @@ func (w Writer) Reason(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
 // reasonCode tells apart what the rules give one reason.
 func reasonCode(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
 	reason, outside := role.Reason(mark.Reason), summary.GetOutside()
+	isRequest := reason == role.NeedsRatification ||
+		reason == role.AdviceGiven && decision.Kind(summary.GetKind()) == decision.KindRequest
 	switch {
 	case mark.Kind == peopletable.DidNotVote:
 		return string(role.Absent)
-	case reason == role.NeedsRatification && summary.GetRequest().GetToOtherBody():
+	case isRequest && summary.GetRequest().GetToOtherBody():
 		return "asked_others"
+	case isRequest:
+		return string(role.NeedsRatification)
 	case outside == nil || reason != role.AdviceGiven && reason != role.InformedOnly:
 		return mark.Reason
 	case outside.ByManagement:

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	. "tavolo/tests/systemtest"
 )
 
@@ -45,10 +44,12 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 	}
 
 	// One person refuses, one turns out to be her, and two others are one.
-	e.send(e.operator, refuseResearch(first.Participant),
-		&commandv1.MergeParticipants{Workspace: DSM, Initiative: Orari, Participant: first.Participant, Into: people[14]},
-		&commandv1.MergeParticipants{Workspace: DSM, Initiative: Orari, Participant: people[2], Into: people[15]})
-	merged := expectRows("an evaluator", evaluator, 12).Groups[0].Table.People[11]
+	e.send(e.operator, refuseResearch(people[14]))
+	for kept, second := range map[string]string{first.Participant: people[14], people[2]: people[15]} {
+		MustCallAs[apiv1.MergeSeatsResponse](e.operator,
+			&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: kept, With: second})
+	}
+	merged := expectRows("an evaluator", evaluator, 12).Groups[0].Table.People[0]
 	ExpectCode(t, "the merged person's first mark", merged.Cells[1].Marks[0].Kind, "decisive")
 
 	request.Period = &apiv1.EvidencePeriod{AsOf: before.AsOf, KnownAt: before.KnownAt}
@@ -65,6 +66,6 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 		unknown := evaluator.ExpectPage(page+"999", nil, http.StatusNotFound)
 		ExpectCode(t, "a refused number", textOf(parsePage(refused)), textOf(parsePage(unknown)))
 	}
-	why := &apiv1.WhyRequest{Workspace: DSM, Decision: agreementID(3), Who: people[14]}
+	why := &apiv1.WhyRequest{Workspace: DSM, Decision: agreementID(3), Who: first.Participant}
 	ExpectCode(t, "the role of a person who refuses", evaluator.Call(why, &apiv1.WhyResponse{}), "role/not-judged")
 }

@@ -123,9 +123,9 @@ const [kit] = await new PurgeCSS().purge({
 const own = readFileSync("src/style.css", "utf8");
 const { code } = await esbuild.transform(fonts + kit.css + own, { loader: "css", minify: true, legalComments: "none" });
 const style = hashed("app.css", code);
-const frameRules = ["icons", "screens", "frame", "pages", "firstpage", "territory", "evaluation", "people"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
+const frameRules = ["icons", "screens", "frame", "pages", "firstpage", "territory", "evaluation"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
 const frameStyle = hashed("frame.css", (await esbuild.transform(frameRules, { loader: "css", minify: true })).code);
-hashed("minutes.css", (await esbuild.transform(readFileSync("src/minutes.css", "utf8"), { loader: "css", minify: true })).code);
+for (const name of ["minutes.css", "people.css"]) hashed(name, (await esbuild.transform(readFileSync(`src/${name}`, "utf8"), { loader: "css", minify: true })).code);
 
 // A screen loads the start, its own file, what these share with others, the style and the words of one language.
 const size = (file) => gzipSync(readFileSync(join(assets, basename(file)))).length;

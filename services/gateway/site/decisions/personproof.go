@@ -60,7 +60,12 @@ func personProofPage(loc doc.Locale, input Input, part people.Part, proof []*api
 		commit.Ballots = nil
 	}
 	entries := b.evidenceLines(slices.DeleteFunc(proof, func(commit *apiv1.Proof) bool { return len(commit.Events) == 0 }))
-	if part.Mark.Kind == peopletable.Absent {
+	switch part.Mark.Kind {
+	case peopletable.Decisive, peopletable.Consultative:
+		entries = append(entries, loc.Plain("page/marks-proof-took-part"))
+	case peopletable.LeftOut, peopletable.DidNotVote:
+		entries = append(entries, loc.Plain("page/marks-proof-present"))
+	case peopletable.Absent:
 		entries = append(entries, loc.Plain("page/marks-proof-absent"))
 	}
 

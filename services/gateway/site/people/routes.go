@@ -12,6 +12,7 @@ import (
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
+	"tavolo/services/gateway/web"
 )
 
 //go:embed *.html
@@ -61,6 +62,11 @@ func showPerson(s *tabs.Selection) error {
 	page.Period, page.Notices, page.crumbs = new(s.PeriodForm()), s.Page(tabs.People, nil, nil).Notices, s.CrumbsTo(tabs.People)
 	return s.Show(status, page)
 }
+
+// styled gives a page the style sheet of this package, which would slow down every other page.
+type styled struct{}
+
+func (styled) Style() string { return web.PeopleStyle() }
 
 // writer builds this package's pages in one language.
 type writer struct {

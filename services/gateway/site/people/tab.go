@@ -27,6 +27,7 @@ const (
 )
 
 type tab struct {
+	styled
 	Headline []peopletext.Sentence
 	Key      []keyEntry
 	// Whose is the heading of the first column.
@@ -86,9 +87,12 @@ var meaningKeys = map[string]string{
 }
 
 func (w writer) tab(table *apiv1.PeopleTable, matters []eventv1.Matter, links tabs.Links) tab {
+	rows := slices.DeleteFunc(slices.Clone(table.Rows), func(row *apiv1.MatterRow) bool {
+		return !slices.Contains(matters, row.Matter)
+	})
 	page := tab{
 		Headline: w.words.Headline(table), Key: w.key(table), Notes: w.words.Notes(table), Whose: w.Say("page/marks-users"),
-		AnswersDue: firstpagetext.Writer{Language: string(w.Locale), Now: table.AsOf.AsTime()}.AnswersDue(table.Rows...),
+		AnswersDue: firstpagetext.Writer{Language: string(w.Locale), Now: table.AsOf.AsTime()}.AnswersDue(rows...),
 		Onward:     doc.Link{Text: w.Say("page/marks-to-overview"), Href: links.Page(tabs.Overview)},
 		CanAsk:     table.Decisions > 0 && !table.Withheld,
 	}

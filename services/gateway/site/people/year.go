@@ -4,7 +4,6 @@ import (
 	"io"
 	"net/url"
 
-	"tavolo/internal/peopletable"
 	"tavolo/internal/peopletext"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
@@ -20,6 +19,7 @@ const unfolded = 10
 
 // Year is the page with one person's role in each decision of one group.
 type Year struct {
+	styled
 	Title, Lead string
 	Headline    []peopletext.Sentence
 	Matters     []matterPart
@@ -64,13 +64,7 @@ func OwnYear(loc doc.Locale, workspace string, own *apiv1.OwnYear) Year {
 
 	var page Year
 	for _, person := range own.Table.GetPeople() {
-		page = w.year(&apiv1.PeopleTable{Workspace: workspace}, &apiv1.PeopleOfGroup{Table: own.Table}, person,
-			func(mark *apiv1.RoleMark) url.Values {
-				if mark.Kind == peopletable.Decisive || mark.Kind == peopletable.Consultative {
-					return url.Values{"who": {person.Participant}}
-				}
-				return nil // the rules judge no one who is on no list
-			})
+		page = w.year(&apiv1.PeopleTable{Workspace: workspace}, &apiv1.PeopleOfGroup{Table: own.Table}, person, nil)
 	}
 	if len(page.Matters) == 0 {
 		page.Headline = []peopletext.Sentence{{Claim: loc.Say("page/year-nothing")}}
@@ -81,7 +75,7 @@ func OwnYear(loc doc.Locale, workspace string, own *apiv1.OwnYear) Year {
 }
 
 func (w writer) personYear(all *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, person *apiv1.MarkRow, links tabs.Links) Year {
-	page := w.year(all, group, person, func(*apiv1.RoleMark) url.Values { return proofQuery(links.Query, person) })
+	page := w.year(all, group, person, proofQuery(links.Query, person))
 
 	seatKey := "page/marks-seat"
 	if links.Query.Get("who") == evidence.Broad {
@@ -94,9 +88,7 @@ func (w writer) personYear(all *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, p
 	return page
 }
 
-func (w writer) year(
-	all *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, person *apiv1.MarkRow, proof func(*apiv1.RoleMark) url.Values,
-) Year {
+func (w writer) year(all *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, person *apiv1.MarkRow, proof url.Values) Year {
 	page := Year{Lead: w.words.CameTo(person), Headline: w.words.PersonHeadline(group.Table, person, group.Rows)}
 	if unmarked := w.words.Unmarked(group.Table); unmarked != "" {
 		page.Notes = []string{unmarked}
@@ -106,7 +98,7 @@ func (w writer) year(
 		var rows []decisionRow
 		for j, mark := range person.Cells[i].Marks {
 			if mark.Kind != "" {
-				rows = append(rows, w.decisionRow(all.Workspace, column.Decisions[j], mark, proof(mark)))
+				rows = append(rows, w.decisionRow(all.Workspace, column.Decisions[j], mark, proof))
 			}
 		}
 
@@ -130,7 +122,10 @@ func (w writer) decisionRow(workspace string, d *apiv1.MarkedDecision, mark *api
 		row.Wording = "«" + typed.Isolate(wording) + "»"
 	}
 	if tally := d.Summary.GetTally(); tally != nil {
-		row.Totals = w.Say("page/marks-totals", "for", tally.For, "against", tally.Against)
+		row.Totals = w.Say("page/first-tally", "for", tally.For, "against", tally.Against)
+		if tally.Abstain > 0 {
+			row.Totals += ", " + w.Say("page/first-tally-abstained", "n", tally.Abstain)
+		}
 	}
 	return row
 }

@@ -113,12 +113,17 @@ test("The group agrees, votes, asks and is told, in three meetings", async () =>
   await choose(marta, "Lo chiediamo");
   await choose(marta, "Un servizio");
   await press(marta, "Nessuno è contrario");
-  //OUTSIDE
+  await press(activeItem(marta), "Ha deciso qualcun altro");
+  await marta.getByLabel("Che cosa è stato deciso?").fill("Il centro nord chiude.");
+  for (const name of [/^La direzione/, "No, ci ha solo informati", "I piani del dipartimento"]) await choose(marta, name);
+  await press(marta, "Scrivi la decisione");
   await endMeeting(marta);
 });
 
 test("An invited evaluator reads each role by matter, and a reason within three taps", async (t) => {
-  await marta.locator("a.brand").click();
+  await toGroup(marta);
+  await follow(marta, "Impostazioni");
+  await follow(marta, "Cambia: Chi facilita");
   await marta.locator('main a[href$="/rights"]').click();
   await press(marta, "Crea l'invito");
   paola = await onNewLaptop(await marta.locator("#link").innerText());

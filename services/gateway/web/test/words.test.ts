@@ -173,6 +173,10 @@ test("A count chooses the form, and a missing argument shows as an ellipsis", ()
   assert.equal(render("{{.who}} e {{.other}}", "it", { who: "Ada {{.other}}" }), "Ada {{.other}} e …");
 });
 
+test("Italian says ad Anna, but a Ada", () => {
+  assert.equal(render("Tocca a {{.who}} e a {{.other}}", "it", { who: "Anna", other: "Ada" }), "Tocca ad Anna e a Ada");
+});
+
 test("An Italian article is elided before 8 and 11", () => {
   const text = "Il {{.day}}, il {{.day}}, dal {{.day}}, per {{.day}}";
   assert.equal(render(text, "it", { day: "8 marzo" }), "L'8 marzo, l'8 marzo, dall'8 marzo, per 8 marzo");

@@ -101,9 +101,11 @@ func withDenials(decisions []peopletable.Decision, votes []evidence.Vote) (stand
 	return standing
 }
 
-func (s *selection) matterRows(data evidence.PeriodData) []*apiv1.MatterRow {
-	page := data.FirstPage(s.asOf)
-	return firstPageCounts(&page).Rows
+func (s *selection) matterRows(data evidence.PeriodData) (rows []*apiv1.MatterRow) {
+	for _, row := range data.FirstPage(s.asOf).Rows {
+		rows = append(rows, rowMessage(row))
+	}
+	return rows
 }
 
 func (s *selection) rolesRequest() *apiv1.ListRolesRequest {

@@ -78,7 +78,7 @@ function MatterCounts({ matter, counts }: { matter: string; counts: MarkCountJso
   return (
     <div>
       <h3>{t(matters[matter] ?? "web/year-no-matter")}</h3>
-      <p class="mark-key">
+      <p>
         {counts.map(({ kind = "", decisions = 0 }) => (
           <span key={kind} class={`role-sign round ${kind === "left_out" ? "none" : kind}`}>
             {t(kinds[kind] ?? "web/year-other", { n: decisions })}
