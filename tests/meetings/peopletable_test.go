@@ -43,6 +43,8 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 		e.devices["Ada"].ExpectPage(fmt.Sprint(page, first.Number), nil, http.StatusNotFound)
 	}
 
+	evaluator.ExpectPage("/w/"+DSM+"/d/"+agreementID(0), nil, http.StatusOK, fmt.Sprint(proof, first.Number))
+
 	// One person refuses, one turns out to be her, and two others are one.
 	e.send(e.operator, refuseResearch(people[14]))
 	for kept, second := range map[string]string{first.Participant: people[14], people[2]: people[15]} {

@@ -29,6 +29,8 @@ type Input struct {
 	// Roles lists the role that each person and stakeholder group had in the decision.
 	Roles            []*apiv1.Judgement
 	RoleRulesVersion string
+	// ServiceUsers has their marks, for a reader outside the group.
+	ServiceUsers []doc.Block
 	// Matter is the one under which figures count the decision, whether stated or assumed.
 	Matter eventv1.Matter
 	// Me is the reader's participant id, or "" if the reader is not a participant.
@@ -60,9 +62,10 @@ type Page struct {
 	MainAction   doc.Link
 	NoScriptHref string
 	// Steps is the decision's timeline.
-	Steps []timelineStep
-	Tasks []doc.Row
-	Roles []sidePanelRole
+	Steps        []timelineStep
+	Tasks        []doc.Row
+	Roles        []sidePanelRole
+	ServiceUsers []doc.Block
 	// RolesExplanationHref is the URL of the page that explains the roles. It is empty on public pages.
 	RolesExplanationHref string
 	Details              []doc.Collapsible
@@ -89,7 +92,7 @@ func Decision(loc doc.Locale, input Input) Page {
 		Status: loc.StatusOf(b.Decision), Title: b.title(),
 		StateSummary: strings.TrimSpace(b.stateSummary() + " " + b.About(input.Matter)),
 		Notices:      b.topNotices(), Steps: b.timeline(input.Origin), Roles: b.sidePanelRoles(input.Me),
-		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input),
+		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input), ServiceUsers: input.ServiceUsers,
 	}
 	if !input.Public {
 		page.setMainAction(loc, input)

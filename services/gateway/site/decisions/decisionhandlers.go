@@ -19,13 +19,17 @@ import (
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
+	"tavolo/services/gateway/site/people"
 )
 
 // If the caller may not read the decision, or asks for ?public, showDecision serves the public version without names,
 // provided that the group is public.
-func showDecision(r *site.Request) error {
+func showDecision(r *site.Request) (err error) {
 	input, memberErr := loadForMember(r)
 	if memberErr == nil && !r.URL.Query().Has("public") {
+		if input.ServiceUsers, err = people.InDecision(r, input.Decision.Id, nil); err != nil {
+			return err
+		}
 		return r.Show(http.StatusOK, Decision(r.Locale(), input))
 	}
 

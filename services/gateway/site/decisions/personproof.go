@@ -1,14 +1,12 @@
 package decisions
 
 import (
-	"net/http"
 	"slices"
 
 	"tavolo/internal/peopletable"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
-	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -16,12 +14,8 @@ import (
 )
 
 // showPersonProof proves one mark of the tab People, for the number in the parameter "person".
-func showPersonProof(r *site.Request, input Input) error {
-	filter, err := files.ParseExportRequest(files.WithOnlyFilters(r.Request))
-	if err != nil {
-		return err
-	}
-	parts, err := people.LoadParts(r, input.Decision.Id, filter.Period)
+func showPersonProof(r *site.Request, input Input, period *apiv1.EvidencePeriod) error {
+	parts, err := people.LoadParts(r, input.Decision.Id, period)
 	if err != nil {
 		return err
 	}
@@ -33,24 +27,24 @@ func showPersonProof(r *site.Request, input Input) error {
 	explain := func(who string) (*apiv1.WhyResponse, error) {
 		return rpc.Why.Call(r.Context(), r.API, &apiv1.WhyRequest{
 			Workspace: input.Workspace, Decision: input.Decision.Id, Who: who,
-			AsOf: filter.Period.AsOf, KnownAt: filter.Period.KnownAt,
+			AsOf: period.AsOf, KnownAt: period.KnownAt,
 		})
 	}
 
 	// Only being heard rests on entries of the person. All other marks rest on those of the whole decision.
-	who := filter.Period.Who
+	who := period.Who
 	if parts[i].Mark.Kind == peopletable.Consultative {
 		who = parts[i].Person.Participant
 	}
 	explanation, err := explain(who)
 	if decider.CodeOf(err) == "role/not-judged" { // the person took part under a pseudonym that was merged later
-		explanation, err = explain(filter.Period.Who)
+		explanation, err = explain(period.Who)
 	}
 	if err != nil {
 		return err
 	}
 
-	return r.Show(http.StatusOK, personProofPage(r.Locale(), input, parts[i], explanation.Proof))
+	return showAsOf(r, personProofPage(r.Locale(), input, parts[i], explanation.Proof), period)
 }
 
 func personProofPage(loc doc.Locale, input Input, part people.Part, proof []*apiv1.Proof) doc.Document {

@@ -21,6 +21,7 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/people"
 )
 
 // showRoleExplanations serves the page that explains why someone had their role in a decision, such as "decisive" or
@@ -32,8 +33,12 @@ func showRoleExplanations(r *site.Request) error {
 		return err
 	}
 
+	filter, err := files.ParseExportRequest(files.WithOnlyFilters(r.Request))
+	if err != nil {
+		return err
+	}
 	if r.URL.Query().Has("person") {
-		return showPersonProof(r, input)
+		return showPersonProof(r, input, filter.Period)
 	}
 
 	var roleHolderIDs []string
@@ -49,16 +54,16 @@ func showRoleExplanations(r *site.Request) error {
 		slices.Reverse(roleHolderIDs)
 	}
 
-	filter, err := files.ParseExportRequest(files.WithOnlyFilters(r.Request))
-	if err != nil {
-		return err
+	if evidence.IsUserGroup(filter.Period.Who) {
+		if input.ServiceUsers, err = people.InDecision(r, input.Decision.Id, filter.Period); err != nil {
+			return err
+		}
 	}
-	asOf, knownAt := filter.Period.AsOf, filter.Period.KnownAt
 
 	var explanations []*apiv1.WhyResponse
 	for _, holderID := range roleHolderIDs {
 		request := &apiv1.WhyRequest{Workspace: input.Workspace, Decision: input.Decision.Id, Who: holderID}
-		request.AsOf, request.KnownAt = asOf, knownAt
+		request.AsOf, request.KnownAt = filter.Period.AsOf, filter.Period.KnownAt
 		explanation, err := rpc.Why.Call(r.Context(), r.API, request)
 		if err != nil {
 			return err
@@ -66,8 +71,11 @@ func showRoleExplanations(r *site.Request) error {
 		explanations = append(explanations, explanation)
 	}
 
-	page := roleExplanationsPage(r.Locale(), input, explanations)
-	if then := cmp.Or(asOf, knownAt); then != nil {
+	return showAsOf(r, roleExplanationsPage(r.Locale(), input, explanations), filter.Period)
+}
+
+func showAsOf(r *site.Request, page doc.Document, period *apiv1.EvidencePeriod) error {
+	if then := cmp.Or(period.AsOf, period.KnownAt); then != nil {
 		page.Blocks = slices.Insert(page.Blocks, 0, r.Locale().Notice("page/why-as-of", "when", r.Locale().Moment(then)))
 	}
 	return r.Show(http.StatusOK, page)
@@ -95,6 +103,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 		page.Add(doc.NewSection("why-"+doc.Itoa(i), doc.Plain(subjectName), b.roleExplanation(explanation)...))
 		evidenceTables = append(evidenceTables, b.evidenceTable(subjectName, explanation))
 	}
+	page.Add(input.ServiceUsers...)
 
 	var roleLinks []doc.Line
 	for _, judgement := range slices.DeleteFunc(rolesInDisplayOrder(b.Roles), b.isFormerMemberWithoutRole) {

@@ -72,14 +72,19 @@ func (w writer) parts(table *apiv1.MarkTable, decisionID string) (parts []Part) 
 	return parts
 }
 
-// InDecision returns LoadParts as a table that leads to each proof, or nil if no one is shown.
+// InDecision returns LoadParts as a table that leads to each proof, or nil if no one is shown. The group's own
+// facilitator gets none, because members look at a decision on her screen.
 func InDecision(r *site.Request, decisionID string, period *apiv1.EvidencePeriod) ([]doc.Block, error) {
+	if r.Caller().ParticipantIn(r.InitiativeOf(decisionID)) != "" {
+		return nil, nil
+	}
+
 	parts, err := LoadParts(r, decisionID, period)
 	if len(parts) == 0 {
 		return nil, err
 	}
 
-	table := r.Locale().Table("page/marks-in-decision", "page/who", "page/role", "page/marks-why")
+	table := r.Locale().Table("page/marks-in-decision", "page/who", "page/role", "page/why")
 	for _, part := range parts {
 		proof := proofAddress(r.Workspace(), decisionID, proofQuery(r.URL.Query(), part.Person))
 		table.AddRow(doc.Line{{Text: part.Name, Href: proof}}, part.Word, doc.Plain(part.Reason))

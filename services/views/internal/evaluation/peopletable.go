@@ -42,9 +42,7 @@ func (q *Queries) getPeopleTable(
 		return nil, err
 	}
 
-	if !s.from.IsZero() {
-		s.readsSince = s.from.Add(-longestMeeting)
-	}
+	s.skipOtherYears()
 	facts, err := s.departmentFacts(ctx, d)
 	if err != nil {
 		return nil, err
