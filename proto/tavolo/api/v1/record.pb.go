@@ -2556,7 +2556,9 @@ type MinutesFrame struct {
 	// The adopted outcomes of a closed session as they stood at its close, with the steps that it wrote down.
 	OutcomesAtClose []*OpenPoint `protobuf:"bytes,800,rep,name=outcomes_at_close,json=outcomesAtClose,proto3" json:"outcomes_at_close,omitempty"`
 	// The group's own texts; for approved minutes, those at the approval. Absent: it has written none.
-	Letterhead    *Letterhead `protobuf:"bytes,910,opt,name=letterhead,proto3" json:"letterhead,omitempty"`
+	Letterhead *Letterhead `protobuf:"bytes,910,opt,name=letterhead,proto3" json:"letterhead,omitempty"`
+	// An earlier version approved the minutes, so they also say whether a request was sent.
+	TellsSending  bool `protobuf:"varint,1100,opt,name=tells_sending,json=tellsSending,proto3" json:"tells_sending,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2631,6 +2633,13 @@ func (x *MinutesFrame) GetLetterhead() *Letterhead {
 		return x.Letterhead
 	}
 	return nil
+}
+
+func (x *MinutesFrame) GetTellsSending() bool {
+	if x != nil {
+		return x.TellsSending
+	}
+	return false
 }
 
 // SessionView is a session with its participants and its agenda.
@@ -10266,7 +10275,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tfew_seats\x18\xec\x04 \x01(\bR\bfewSeats\x12\x18\n" +
 	"\aseat_of\x18\xed\x04 \x01(\tR\x06seatOf\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
-	"forMinutes\"\xbe\x02\n" +
+	"forMinutes\"\xe4\x02\n" +
 	"\fMinutesFrame\x12\x1e\n" +
 	"\n" +
 	"department\x18\x01 \x01(\tR\n" +
@@ -10280,7 +10289,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x11outcomes_at_close\x18\xa0\x06 \x03(\v2\x18.tavolo.api.v1.OpenPointR\x0foutcomesAtClose\x12:\n" +
 	"\n" +
 	"letterhead\x18\x8e\a \x01(\v2\x19.tavolo.api.v1.LetterheadR\n" +
-	"letterhead\"\xce\x10\n" +
+	"letterhead\x12$\n" +
+	"\rtells_sending\x18\xcc\b \x01(\bR\ftellsSending\"\xce\x10\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +

@@ -341,7 +341,8 @@ type ChangeTask struct {
 	People *TaskPeople `protobuf:"bytes,5,opt,name=people,proto3" json:"people,omitempty"`
 	// The last day for the task, as yyyy-mm-dd. Empty: not fixed.
 	Due *string `protobuf:"bytes,6,opt,name=due,proto3,oneof" json:"due,omitempty"`
-	// Full id of the session in which the change is made. A stand-in must name it.
+	// Full id of the session in which the change is made. A stand-in must name it. Once the task's own session has
+	// closed, only a change that names it corrects its draft minutes.
 	InSession string `protobuf:"bytes,7,opt,name=in_session,json=inSession,proto3" json:"in_session,omitempty"`
 	// Id of the TakeTask command, in place of the task's number, which a device without a connection does not know.
 	TakenIn       string `protobuf:"bytes,940,opt,name=taken_in,json=takenIn,proto3" json:"taken_in,omitempty"`

@@ -146,6 +146,18 @@ const (
 	// InitiativeServiceWriteLetterheadProcedure is the fully-qualified name of the InitiativeService's
 	// WriteLetterhead RPC.
 	InitiativeServiceWriteLetterheadProcedure = "/tavolo.api.v1.InitiativeService/WriteLetterhead"
+	// InitiativeServiceExplainRequestProcedure is the fully-qualified name of the InitiativeService's
+	// ExplainRequest RPC.
+	InitiativeServiceExplainRequestProcedure = "/tavolo.api.v1.InitiativeService/ExplainRequest"
+	// InitiativeServiceSendLetterProcedure is the fully-qualified name of the InitiativeService's
+	// SendLetter RPC.
+	InitiativeServiceSendLetterProcedure = "/tavolo.api.v1.InitiativeService/SendLetter"
+	// InitiativeServiceTakeBackLetterProcedure is the fully-qualified name of the InitiativeService's
+	// TakeBackLetter RPC.
+	InitiativeServiceTakeBackLetterProcedure = "/tavolo.api.v1.InitiativeService/TakeBackLetter"
+	// InitiativeServiceRevokeLetterLinkProcedure is the fully-qualified name of the InitiativeService's
+	// RevokeLetterLink RPC.
+	InitiativeServiceRevokeLetterLinkProcedure = "/tavolo.api.v1.InitiativeService/RevokeLetterLink"
 	// InitiativeServiceNameManagementProcedure is the fully-qualified name of the InitiativeService's
 	// NameManagement RPC.
 	InitiativeServiceNameManagementProcedure = "/tavolo.api.v1.InitiativeService/NameManagement"
@@ -962,6 +974,14 @@ type InitiativeServiceClient interface {
 	ReviewTask(context.Context, *v1.ReviewTask) (*v1.Receipt, error)
 	// WriteLetterhead sets the heading, the closing text or the signatures of the group's minutes.
 	WriteLetterhead(context.Context, *v1.WriteLetterhead) (*v1.Receipt, error)
+	// ExplainRequest gives the reason that a letter prints below a request.
+	ExplainRequest(context.Context, *v1.ExplainRequest) (*v1.Receipt, error)
+	// SendLetter sends several requests to one addressee.
+	SendLetter(context.Context, *v1.SendLetter) (*v1.Receipt, error)
+	// TakeBackLetter undoes SendLetter, until an answer arrives.
+	TakeBackLetter(context.Context, *v1.TakeBackLetter) (*v1.Receipt, error)
+	// RevokeLetterLink ends the links of a letter.
+	RevokeLetterLink(context.Context, *v1.RevokeLetterLink) (*v1.Receipt, error)
 	// NameManagement says who answers the group's requests for the management.
 	NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error)
 	// EndTask ends a task, or makes it unassigned again.
@@ -1120,6 +1140,30 @@ func NewInitiativeServiceClient(httpClient connect.HTTPClient, baseURL string, o
 			connect.WithSchema(initiativeServiceMethods.ByName("WriteLetterhead")),
 			connect.WithClientOptions(opts...),
 		),
+		explainRequest: connect.NewClient[v1.ExplainRequest, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceExplainRequestProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("ExplainRequest")),
+			connect.WithClientOptions(opts...),
+		),
+		sendLetter: connect.NewClient[v1.SendLetter, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceSendLetterProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("SendLetter")),
+			connect.WithClientOptions(opts...),
+		),
+		takeBackLetter: connect.NewClient[v1.TakeBackLetter, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceTakeBackLetterProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("TakeBackLetter")),
+			connect.WithClientOptions(opts...),
+		),
+		revokeLetterLink: connect.NewClient[v1.RevokeLetterLink, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceRevokeLetterLinkProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("RevokeLetterLink")),
+			connect.WithClientOptions(opts...),
+		),
 		nameManagement: connect.NewClient[v1.NameManagement, v1.Receipt](
 			httpClient,
 			baseURL+InitiativeServiceNameManagementProcedure,
@@ -1204,6 +1248,10 @@ type initiativeServiceClient struct {
 	changeTask             *connect.Client[v1.ChangeTask, v1.Receipt]
 	reviewTask             *connect.Client[v1.ReviewTask, v1.Receipt]
 	writeLetterhead        *connect.Client[v1.WriteLetterhead, v1.Receipt]
+	explainRequest         *connect.Client[v1.ExplainRequest, v1.Receipt]
+	sendLetter             *connect.Client[v1.SendLetter, v1.Receipt]
+	takeBackLetter         *connect.Client[v1.TakeBackLetter, v1.Receipt]
+	revokeLetterLink       *connect.Client[v1.RevokeLetterLink, v1.Receipt]
 	nameManagement         *connect.Client[v1.NameManagement, v1.Receipt]
 	endTask                *connect.Client[v1.EndTask, v1.Receipt]
 	listWordings           *connect.Client[v11.ListWordingsRequest, v11.ListWordingsResponse]
@@ -1404,6 +1452,42 @@ func (c *initiativeServiceClient) WriteLetterhead(ctx context.Context, req *v1.W
 	return nil, err
 }
 
+// ExplainRequest calls tavolo.api.v1.InitiativeService.ExplainRequest.
+func (c *initiativeServiceClient) ExplainRequest(ctx context.Context, req *v1.ExplainRequest) (*v1.Receipt, error) {
+	response, err := c.explainRequest.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// SendLetter calls tavolo.api.v1.InitiativeService.SendLetter.
+func (c *initiativeServiceClient) SendLetter(ctx context.Context, req *v1.SendLetter) (*v1.Receipt, error) {
+	response, err := c.sendLetter.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// TakeBackLetter calls tavolo.api.v1.InitiativeService.TakeBackLetter.
+func (c *initiativeServiceClient) TakeBackLetter(ctx context.Context, req *v1.TakeBackLetter) (*v1.Receipt, error) {
+	response, err := c.takeBackLetter.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// RevokeLetterLink calls tavolo.api.v1.InitiativeService.RevokeLetterLink.
+func (c *initiativeServiceClient) RevokeLetterLink(ctx context.Context, req *v1.RevokeLetterLink) (*v1.Receipt, error) {
+	response, err := c.revokeLetterLink.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
 // NameManagement calls tavolo.api.v1.InitiativeService.NameManagement.
 func (c *initiativeServiceClient) NameManagement(ctx context.Context, req *v1.NameManagement) (*v1.Receipt, error) {
 	response, err := c.nameManagement.CallUnary(ctx, connect.NewRequest(req))
@@ -1529,6 +1613,14 @@ type InitiativeServiceHandler interface {
 	ReviewTask(context.Context, *v1.ReviewTask) (*v1.Receipt, error)
 	// WriteLetterhead sets the heading, the closing text or the signatures of the group's minutes.
 	WriteLetterhead(context.Context, *v1.WriteLetterhead) (*v1.Receipt, error)
+	// ExplainRequest gives the reason that a letter prints below a request.
+	ExplainRequest(context.Context, *v1.ExplainRequest) (*v1.Receipt, error)
+	// SendLetter sends several requests to one addressee.
+	SendLetter(context.Context, *v1.SendLetter) (*v1.Receipt, error)
+	// TakeBackLetter undoes SendLetter, until an answer arrives.
+	TakeBackLetter(context.Context, *v1.TakeBackLetter) (*v1.Receipt, error)
+	// RevokeLetterLink ends the links of a letter.
+	RevokeLetterLink(context.Context, *v1.RevokeLetterLink) (*v1.Receipt, error)
 	// NameManagement says who answers the group's requests for the management.
 	NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error)
 	// EndTask ends a task, or makes it unassigned again.
@@ -1683,6 +1775,30 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 		connect.WithSchema(initiativeServiceMethods.ByName("WriteLetterhead")),
 		connect.WithHandlerOptions(opts...),
 	)
+	initiativeServiceExplainRequestHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceExplainRequestProcedure,
+		svc.ExplainRequest,
+		connect.WithSchema(initiativeServiceMethods.ByName("ExplainRequest")),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceSendLetterHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceSendLetterProcedure,
+		svc.SendLetter,
+		connect.WithSchema(initiativeServiceMethods.ByName("SendLetter")),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceTakeBackLetterHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceTakeBackLetterProcedure,
+		svc.TakeBackLetter,
+		connect.WithSchema(initiativeServiceMethods.ByName("TakeBackLetter")),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceRevokeLetterLinkHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceRevokeLetterLinkProcedure,
+		svc.RevokeLetterLink,
+		connect.WithSchema(initiativeServiceMethods.ByName("RevokeLetterLink")),
+		connect.WithHandlerOptions(opts...),
+	)
 	initiativeServiceNameManagementHandler := connect.NewUnaryHandlerSimple(
 		InitiativeServiceNameManagementProcedure,
 		svc.NameManagement,
@@ -1785,6 +1901,14 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 			initiativeServiceReviewTaskHandler.ServeHTTP(w, r)
 		case InitiativeServiceWriteLetterheadProcedure:
 			initiativeServiceWriteLetterheadHandler.ServeHTTP(w, r)
+		case InitiativeServiceExplainRequestProcedure:
+			initiativeServiceExplainRequestHandler.ServeHTTP(w, r)
+		case InitiativeServiceSendLetterProcedure:
+			initiativeServiceSendLetterHandler.ServeHTTP(w, r)
+		case InitiativeServiceTakeBackLetterProcedure:
+			initiativeServiceTakeBackLetterHandler.ServeHTTP(w, r)
+		case InitiativeServiceRevokeLetterLinkProcedure:
+			initiativeServiceRevokeLetterLinkHandler.ServeHTTP(w, r)
 		case InitiativeServiceNameManagementProcedure:
 			initiativeServiceNameManagementHandler.ServeHTTP(w, r)
 		case InitiativeServiceEndTaskProcedure:
@@ -1894,6 +2018,22 @@ func (UnimplementedInitiativeServiceHandler) ReviewTask(context.Context, *v1.Rev
 
 func (UnimplementedInitiativeServiceHandler) WriteLetterhead(context.Context, *v1.WriteLetterhead) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.WriteLetterhead is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) ExplainRequest(context.Context, *v1.ExplainRequest) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.ExplainRequest is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) SendLetter(context.Context, *v1.SendLetter) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.SendLetter is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) TakeBackLetter(context.Context, *v1.TakeBackLetter) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.TakeBackLetter is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) RevokeLetterLink(context.Context, *v1.RevokeLetterLink) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.RevokeLetterLink is not implemented"))
 }
 
 func (UnimplementedInitiativeServiceHandler) NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error) {

@@ -1290,6 +1290,13 @@ export declare type MinutesFrameJson = {
    * @generated from field: tavolo.api.v1.Letterhead letterhead = 910;
    */
   letterhead?: LetterheadJson;
+
+  /**
+   * An earlier version approved the minutes, so they also say whether a request was sent.
+   *
+   * @generated from field: bool tells_sending = 1100;
+   */
+  tellsSending?: boolean;
 };
 
 /**

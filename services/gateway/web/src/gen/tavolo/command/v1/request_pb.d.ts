@@ -226,7 +226,8 @@ export declare type ChangeTaskJson = {
   due?: string;
 
   /**
-   * Full id of the session in which the change is made. A stand-in must name it.
+   * Full id of the session in which the change is made. A stand-in must name it. Once the task's own session has
+   * closed, only a change that names it corrects its draft minutes.
    *
    * @generated from field: string in_session = 7;
    */

@@ -25,6 +25,7 @@ import type { InfluencePeriodClosedJson, InfluencePeriodOpenedJson, InfluenceSwi
 import type { SourcesStatedJson } from "./source_pb";
 import type { ActTakenBackJson, ManagementNamedJson, MemberAskedJson, TaskReviewedJson } from "./request_pb";
 import type { LetterheadWrittenJson } from "./letterhead_pb";
+import type { LetterLinkedJson, LetterLinkRevokedJson, LetterSentJson, LetterTakenBackJson, RequestExplainedJson } from "./letter_pb";
 import type { VisitRecordedJson, VisitWithdrawnJson } from "./visit_pb";
 import type { InitiativeEndedJson, InitiativeReopenedJson } from "./ending_pb";
 
@@ -1352,6 +1353,41 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.LetterheadWritten letterhead_written = 910;
    */
   letterheadWritten?: LetterheadWrittenJson;
+
+  /**
+   * See RequestExplained.
+   *
+   * @generated from field: tavolo.event.v1.RequestExplained request_explained = 1100;
+   */
+  requestExplained?: RequestExplainedJson;
+
+  /**
+   * See LetterSent.
+   *
+   * @generated from field: tavolo.event.v1.LetterSent letter_sent = 1101;
+   */
+  letterSent?: LetterSentJson;
+
+  /**
+   * See LetterLinked.
+   *
+   * @generated from field: tavolo.event.v1.LetterLinked letter_linked = 1102;
+   */
+  letterLinked?: LetterLinkedJson;
+
+  /**
+   * See LetterLinkRevoked.
+   *
+   * @generated from field: tavolo.event.v1.LetterLinkRevoked letter_link_revoked = 1103;
+   */
+  letterLinkRevoked?: LetterLinkRevokedJson;
+
+  /**
+   * See LetterTakenBack.
+   *
+   * @generated from field: tavolo.event.v1.LetterTakenBack letter_taken_back = 1104;
+   */
+  letterTakenBack?: LetterTakenBackJson;
 
   /**
    * See TaskReviewed.
