@@ -14,6 +14,7 @@ import (
 	"tavolo/services/gateway/site/group"
 	"tavolo/services/gateway/site/influence"
 	"tavolo/services/gateway/site/jointdocument"
+	"tavolo/services/gateway/site/letter"
 	"tavolo/services/gateway/site/meeting"
 	"tavolo/services/gateway/site/membership"
 	"tavolo/services/gateway/site/minutes"
@@ -27,7 +28,7 @@ import (
 // PageRoutes returns the routes of all pages. storesDocuments reports whether the server has a store for documents.
 func PageRoutes(storesDocuments bool) []site.Route {
 	routes := slices.Concat(
-		confirmation.Routes, membership.Routes,
+		confirmation.Routes, letter.Routes, membership.Routes,
 		admin.Routes, coding.Routes, decisions.Routes, influence.Routes, jointdocument.Routes, meeting.Routes,
 		minutes.Routes, public.Routes, questionnaires.Routes, report.Routes,
 		about.Routes, group.Routes, visit.Routes, people.Routes,

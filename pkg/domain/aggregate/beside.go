@@ -23,6 +23,7 @@ import (
 //	TakeTask           gives the task's decision its due date and its result, like the other commands of tasks
 //	ForgetParticipant  does the same for the tasks that it drops
 //	RecordFollowUp     ends the members' approvals if its meeting has closed, and so does ReviewTask
+//	SendLetter         sends the letter's new requests, and TakeBackLetter undoes that
 //	AnswerCircle       notes in the item of a round that the participant spoke on it
 //	CorrectAttendance  takes people who were not there out of the session's agreements and outside decisions
 //	CloseSession       suspends the session's open votes that have no deadline of their own
@@ -95,6 +96,10 @@ func sideEffectsByCommand(
 		return profileSideEffects(target.Key, c.DeclareCapacity, load, at)
 	case *commandv1.Command_OpenQuestionnaire:
 		return linkToItem(Key{Item, c.OpenQuestionnaire.Item}, target.ID, load, at)
+	case *commandv1.Command_SendLetter:
+		return sendRequests(ownEvents[0], load)
+	case *commandv1.Command_TakeBackLetter:
+		return unsendRequests(target.Initiative.Letters, c.TakeBackLetter.Letter, load, at)
 	case *commandv1.Command_AnswerCircle:
 		return noteTurnInRound(target, c.AnswerCircle, ownEvents[0].OccurredAt, load)
 	case *commandv1.Command_OpenVoting, *commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision,
@@ -239,7 +244,7 @@ func involvesOthers(cmd *commandv1.Command) bool {
 		return true
 	case *commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision, *commandv1.Command_TakeBackOutcome:
 		return true
-	case *commandv1.Command_CountAgreementAnswers:
+	case *commandv1.Command_CountAgreementAnswers, *commandv1.Command_SendLetter, *commandv1.Command_TakeBackLetter:
 		return true
 	case *commandv1.Command_RecordMemberRequest:
 		return !isImport(cmd)
@@ -315,6 +320,8 @@ func keysOfOthers(target Key, cmd *commandv1.Command, load Load) ([]Key, error) 
 			return nil, err
 		}
 		return keysWithin(target, Item, []string{meeting.Session.RoundItem()}), nil
+	case *commandv1.Command_SendLetter, *commandv1.Command_TakeBackLetter:
+		return keysOfLetter(target, cmd, load)
 	case *commandv1.Command_OpenQuestionnaire:
 		itemKey := Key{Item, c.OpenQuestionnaire.Item}
 		return []Key{itemKey}, itemKey.check()

@@ -57,13 +57,18 @@ func decideInInitiative(
 		if err := cmp.Or(checkNotEnded(a, cmd), checkNothingRuns(a, cmd.GetEndInitiative(), load, now)); err != nil {
 			return nil, err
 		}
-		if err := checkTaskReferences(a, cmd, load); err != nil {
+		if err := cmp.Or(checkTaskReferences(a, cmd, load), checkLetterReferences(a, cmd, load)); err != nil {
 			return nil, err
 		}
 		if cmd.GetAskRoom().GetTold() && workspaceState.MinutesNeedConsent() {
 			return askRoomForConsent(a.Initiative, cmd, now)
 		}
-		return initiative.Decide(a.Initiative, cmd, now)
+
+		events, err := initiative.Decide(a.Initiative, cmd, now)
+		if err != nil {
+			return nil, err
+		}
+		return events, markLaterTaskEvents(a, cmd, events, load)
 	}
 
 	initiativeKey, _ := a.InitiativeKey()
@@ -192,6 +197,9 @@ func decideVoteCommand(
 	// Counts below a privacy threshold are hidden. Pass on every threshold that has applied since the group's creation.
 	voteContext.SmallCells = workspaceState.ThresholdsSince(group.Initiative.BegunSeq)
 	if voteContext, err = withLateChange(voteContext, vote, meeting, cmd, load, now); err != nil {
+		return nil, err
+	}
+	if voteContext, err = withLetterLink(voteContext, vote, group, cmd.GetAnswerConfirmation().GetLink(), load); err != nil {
 		return nil, err
 	}
 	events, err := decision.DecideIn(vote.Decision, cmd, voteContext, now)

@@ -66,6 +66,7 @@ var erasableTexts = map[protoreflect.FullName]erasableText{
 	"ItemRefused.reason":            {"reason", false},
 	"SessionCalledOff.reason":       {"reason", false},
 	"AttendanceCorrected.reason":    {"reason", false},
+	"RequestExplained.reason":       {"reason", true},
 	"InitiativeEnded.reason":        {"reason", false},
 	"QuestionnaireCancelled.reason": {"reason", false},
 
@@ -142,6 +143,8 @@ func slotWithinKind(message protoreflect.Message) string {
 		return parent.Id
 	case *eventv1.LetterheadWritten:
 		return parent.Part.String()
+	case *eventv1.RequestExplained:
+		return parent.Decision
 	case *eventv1.TaskTaken:
 		return strconv.Itoa(int(parent.Number))
 	}

@@ -35,6 +35,7 @@ var sealedTexts = map[protoreflect.FullName]textRule{
 
 	// Reasons, disputes, reports and inquiries.
 	"UnloggedDecisionReported.text": {ownerInFieldBy, expiresWithWords},
+	"RequestExplained.reason":       {ownedByActor, expiresWithWords},
 	"InitiativeEnded.reason":        {ownedByActor, expiresWithWords},
 	"MembershipEnded.reason":        {ownerInFieldParticipant, expiresWithWords},
 	"AttendanceCorrected.reason":    {ownedByActor, expiresWithWords},

@@ -151,6 +151,8 @@ var (
 	// ListOutcomes returns a group's outcomes. The caller must be allowed to read the group, or hold its link for the
 	// management.
 	ListOutcomes = privateQuery(query.ListOutcomes)
+	// Letters needs a caller who facilitates the group.
+	Letters = privateQuery(query.Letters)
 	// LedSessions returns the meetings that the caller chairs in place of a facilitator.
 	LedSessions = privateQuery(query.LedSessions)
 	// DepartmentFigures returns the content of a department's signed file. The caller must administer the department, or

@@ -23,6 +23,8 @@ type docx struct {
 	Links []string
 	// NumberedLists have the ids that follow bulletNumberingID.
 	NumberedLists []numberedList
+	// Picture has the bytes of the file's one PNG, if it has one.
+	Picture string
 	// fontSizeXML is added to every text run while a table or a first page with a reduced font size is being written.
 	fontSizeXML string
 }

@@ -2,6 +2,7 @@
 <Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types">
   <Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>
   <Default Extension="xml" ContentType="application/xml"/>
+  {{if .Picture}}<Default Extension="png" ContentType="image/png"/>{{end}}
   <Override PartName="/word/document.xml"
     ContentType="application/vnd.openxmlformats-officedocument.wordprocessingml.document.main+xml"/>
   <Override PartName="/word/styles.xml"
@@ -37,6 +38,7 @@
   <Relationship Id="styles" Type="{{$types}}/styles" Target="styles.xml"/>
   <Relationship Id="numbering" Type="{{$types}}/numbering" Target="numbering.xml"/>
   <Relationship Id="footer" Type="{{$types}}/footer" Target="footer.xml"/>
+  {{if .Picture}}<Relationship Id="picture" Type="{{$types}}/image" Target="picture.png"/>{{end}}
   {{range $i, $address := .Links}}
     <Relationship Id="link{{next $i}}" Type="{{$types}}/hyperlink" Target="{{escape $address}}" TargetMode="External"/>
   {{end}}
@@ -151,6 +153,8 @@
   </w:style>
 </w:styles>
 {{end}}
+
+{{define "word/picture.png"}}{{.Picture}}{{end}}
 
 {{define "word/footer.xml"}}
 <w:ftr xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main">

@@ -60,7 +60,8 @@ func (f OfficeFormat) Write(w io.Writer, data any) error {
 
 	for _, name := range f.entries {
 		content, compression := bytes.NewBufferString(xmlDeclaration), zip.Deflate
-		if name == "mimetype" { // plain and uncompressed, because programs read an OpenDocument type at a fixed offset
+		// Programs read an OpenDocument type at a fixed offset, and a picture is compressed already.
+		if name == "mimetype" || strings.HasSuffix(name, ".png") {
 			content, compression = &bytes.Buffer{}, zip.Store
 		}
 		if err := f.templates().ExecuteTemplate(content, name, data); err != nil {

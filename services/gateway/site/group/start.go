@@ -113,7 +113,7 @@ func (s pageState) newStartPage(input startInput) startPage {
 	}
 
 	if !s.isEvaluator {
-		names := doc.NewGroupPeople(s.Locale, group.GetParticipants())
+		names := doc.NewGroupPeople(s.Locale, doc.MembersAndGuests(group))
 		page.SideSections = append(page.SideSections, section{
 			Title: s.Say("page/group-open-tasks"), SeeAll: s.pageLink("page/group-all", "/tasks"),
 			Rows: s.taskRows(names, input.tasks), Empty: s.Say("page/group-no-tasks"),

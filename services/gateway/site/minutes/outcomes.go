@@ -68,7 +68,12 @@ func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {
 	if quote := b.Quote(view.AskedBy, decisionWording(view)); len(quote) > 0 && quote[0].Verbatim {
 		names.AskedBy = b.shownName(view.AskedBy)
 	}
-	return b.OutcomeWords(cmp.Or(summary, &feedv1.Summary{State: feedv1.State(view)}), names)
+
+	words := b.OutcomeWords(cmp.Or(summary, &feedv1.Summary{State: feedv1.State(view)}), names)
+	if b.isOnlyAsked(summary) {
+		words.Label, words.Course = b.Say("page/minutes-request"), ""
+	}
+	return words
 }
 
 func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
@@ -92,7 +97,7 @@ func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
 	if voteKey != "" {
 		fact.Name = b.Say(voteKey)
 		summary, _ := b.atClose(view)
-		sentences = append(sentences, asSentence(b.LaterState(&apiv1.DecisionView{Summary: summary})))
+		sentences = append(sentences, asSentence(b.laterState(summary)))
 	}
 	sentences = append(sentences, words.Whose, words.Course, quoted(words.Reason), words.Result)
 	sentences = append(sentences, b.lateChangesOfOutcome(view))

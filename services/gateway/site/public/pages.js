@@ -9,6 +9,25 @@ for (const button of document.querySelectorAll("button[data-copy]")) {
   });
 }
 
+// A letter has its link only once it is sent, but a browser copies only during the tap. So the clipboard gets a promise.
+// If that fails, the form is sent as without this script, and the next page has the text.
+const copies = document.querySelector("button[data-copies]");
+copies?.addEventListener("click", async (event) => {
+  event.preventDefault();
+  try {
+    const body = new URLSearchParams([...new FormData(copies.form), [copies.name, copies.value]]);
+    const sent = fetch(copies.form.action, { method: "POST", body });
+    const text = sent.then(async (response) => {
+      const next = new DOMParser().parseFromString(await response.text(), "text/html");
+      return new Blob([next.getElementById(copies.dataset.copies).textContent], { type: "text/plain" });
+    });
+    await Promise.all([text, navigator.clipboard.write([new ClipboardItem({ "text/plain": text })])]);
+    location.assign(`${(await sent).url}#copied`);
+  } catch {
+    copies.form.requestSubmit(copies);
+  }
+});
+
 // A filter applies as soon as it is chosen. Arrow keys choose each option that they pass, so they get the button back.
 for (const form of document.querySelectorAll("form[data-applies]")) {
   const button = form.querySelector("button");
@@ -18,7 +37,7 @@ for (const form of document.querySelectorAll("form[data-applies]")) {
   addEventListener("pageshow", () => form.reset());
 }
 
-// The minutes and the invitation print themselves. The dialog waits for the font, and does not return with the page.
+// Minutes, invitations and letters print themselves. The dialog waits for the font, and does not return with the page.
 document.querySelector("button[data-print]")?.addEventListener("click", () => print());
 if (document.querySelector("[data-prints]")) {
   const address = new URL(location);

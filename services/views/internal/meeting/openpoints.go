@@ -64,7 +64,8 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 			continue
 		}
 
-		point := openPoint{kind: apiv1.OpenPointKind_OPEN_POINT_KIND_TASK, task: task, due: task.Due, since: task.TakenAt}
+		point := openPoint{kind: apiv1.OpenPointKind_OPEN_POINT_KIND_TASK, task: task, since: task.TakenAt}
+		point.due = r.knownTask(task).Due
 		if point.outcome, err = r.outcomeOfTask(ctx, ws, task); err != nil {
 			return err
 		}
@@ -164,6 +165,14 @@ func (r *sessionRecord) knownState(outcome *aggregate.Aggregate) *decision.State
 	return outcome.Decision.AtClose(r.meeting.ID, r.meeting.Session.ClosedAt)
 }
 
+// knownTask returns an earlier task as the minutes of this meeting have it.
+func (r *sessionRecord) knownTask(task *initiative.Task) initiative.Task {
+	if meeting := r.meeting.Session; r.frame.saysOnlyAgreed() && meeting.Phase == session.Closed {
+		return task.AsReviewedIn(r.meeting.ID)
+	}
+	return *task
+}
+
 func (r *sessionRecord) outcomeOfTask(
 	ctx context.Context, ws *store.Workspace, task *initiative.Task,
 ) (*aggregate.Aggregate, error) {
@@ -220,7 +229,7 @@ func (r *sessionRecord) openPointViews(decrypt present.Decrypt) (views []*apiv1.
 		view.Kind, view.Late = point.kind, point.isLate(cmp.Or(r.meeting.Session.OpenedAt, r.now))
 
 		if point.task != nil {
-			view.Task, view.Steps = present.Tasks(group, []initiative.Task{*point.task}, decrypt)[0], nil
+			view.Task, view.Steps = present.Tasks(group, []initiative.Task{r.knownTask(point.task)}, decrypt)[0], nil
 			if review := point.task.ReviewIn(r.meeting.ID); review.Step != 0 {
 				view.Steps = []*apiv1.ReportedStep{{Step: review.Step, RecordedBy: group.CanonicalID(review.By)}}
 			}
@@ -233,7 +242,11 @@ func (r *sessionRecord) openPointViews(decrypt present.Decrypt) (views []*apiv1.
 func (r *sessionRecord) outcomesAtClose(decrypt present.Decrypt) (views []*apiv1.OpenPoint) {
 	for _, outcome := range r.decisions {
 		if outcome.Decision.IsAdopted() && r.meeting.Session.Phase == session.Closed {
-			views = append(views, r.outcomeView(outcome, decrypt))
+			view := r.outcomeView(outcome, decrypt)
+			if r.frame.saysOnlyAgreed() && outcome.Decision.Kind() == decision.KindDecision {
+				view.Summary.Due = cmp.Or(r.agreedDue(outcome.ID), view.Summary.Due)
+			}
+			views = append(views, view)
 		}
 	}
 	return views

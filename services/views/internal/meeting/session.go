@@ -147,7 +147,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 		view.LateChanges = record.lateChangeViews(record.lateChanges, decrypt)
 		view.ChangesToApprove = record.lateChangeViews(record.changesToApprove, decrypt)
 		view.UsualRule = present.StandingRule(usualRule(group, cmp.Or(meeting.OpenedAt, now)), decrypt)
-		view.Tasks = present.Tasks(group, meetingTasks(record.meeting, group), decrypt)
+		view.Tasks = present.Tasks(group, record.tasks(), decrypt)
 		view.Documents, view.Dates = documentViews(meeting, group, decrypt), datesView(meeting, group, decrypt)
 		view.Themes = survey.Themes(meeting.Themes, decrypt)
 		view.AttendanceCorrections = attendanceCorrections(meeting, decrypt)

@@ -47,6 +47,7 @@ const (
 	AnsweredRequestToGroup    Relation = "answered"   // Link.At is the time of an answer, also of a corrected one
 	AdoptedOutcomeToGroup     Relation = "adopted"    // Link.At is the time of the outcome, as in the next relation
 	WaitingRequestToGroup     Relation = "waiting"
+	UnsentRequestToGroup      Relation = "unsent"    // also a dormant one
 	AbandonedRequestToGroup   Relation = "abandoned" // Link.At is when the group stopped waiting
 	CarriedOverRequestToGroup Relation = "carried"   // its wait is over; Link.At is each New Year's Day within the wait
 	PostponingSessionToItem   Relation = "postponed"
@@ -172,6 +173,9 @@ func outcomeLinks(vote *decision.State, initiativeID string) []Link {
 			lastStepAt = max(lastStepAt, act.At.UnixMilli())
 		}
 		links = append(links, Link{UnfinishedOutcomeToGroup, initiativeID, lastStepAt})
+	}
+	if vote.Progress() == decision.LabelUnsent {
+		links = append(links, Link{Relation: UnsentRequestToGroup, Target: initiativeID})
 	}
 	for _, act := range slices.Concat(vote.Acts, vote.CorrectedActs) {
 		if vote.Request() != nil && decision.IsAnswer(vote.Step(act)) {

@@ -193,7 +193,7 @@ function Details({ book, id, draft, change }: DetailsProps) {
                 id={id}
                 value={task}
                 set={(task) => change({ task })}
-                people={listed(book)}
+                people={assignable(book)}
                 nextMeeting={nextMeeting}
               />
             )}

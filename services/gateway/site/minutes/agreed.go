@@ -1,0 +1,48 @@
+package minutes
+
+import (
+	"slices"
+
+	"tavolo/internal/outcometext"
+	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// Minutes say what the meeting agreed. This file keeps out the sending of requests, and what follows from tasks later.
+// Minutes that an earlier version approved have both, and keep them.
+
+func (b builder) saysOnlyAgreed() bool { return !b.input.Session.GetMinutesFrame().GetTellsSending() }
+
+// isOnlyAsked reports whether the minutes call an outcome a request, because its label would say whether it was sent.
+func (b builder) isOnlyAsked(summary *feedv1.Summary) bool {
+	label := outcometext.LabelOf(summary)
+	return b.saysOnlyAgreed() && (label == decision.LabelUnsent || label == decision.LabelWaiting)
+}
+
+func (b builder) laterState(summary *feedv1.Summary) string {
+	if b.isOnlyAsked(summary) {
+		return ""
+	}
+	return b.LaterState(&apiv1.DecisionView{Summary: summary})
+}
+
+func isSendingOrOfTasks(act *apiv1.ActView) bool {
+	return act.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT || act.Act.GetFromTasks()
+}
+
+// keepOnlyAgreed modifies the builder's own copy of the session.
+func (b builder) keepOnlyAgreed() {
+	for _, point := range b.input.Session.GetOpenPoints() {
+		point.Steps = slices.DeleteFunc(point.Steps, func(step *apiv1.ReportedStep) bool {
+			return step.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT
+		})
+	}
+	for _, item := range b.input.Session.GetItems() {
+		for _, view := range item.Decisions {
+			view.Acts = slices.DeleteFunc(view.Acts, isSendingOrOfTasks)
+			view.CorrectedActs = slices.DeleteFunc(view.CorrectedActs, isSendingOrOfTasks)
+		}
+	}
+}
