@@ -239,6 +239,7 @@ func (r *namingRecord) decide() {
 		},
 		&commandv1.RequestConfirmation{Decision: agreement, LinkHash: linkHash[:]},
 		&commandv1.RecordFollowUp{Decision: agreement, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT},
+		&commandv1.ExplainRequest{Initiative: exchangeGroup, Decision: agreement},
 		&commandv1.NameManagement{Initiative: exchangeGroup, LinkHash: linkHash[:]},
 		&commandv1.RecordOutsideDecision{
 			Decision: outside, Item: item, Present: people, Hearing: commandv1.Hearing_HEARING_ONLY_TOLD,

@@ -135,7 +135,10 @@ const visits = {
   "/w/{workspace}/d/{decision}/change": [ofMember()],
   "/w/{workspace}/d/{decision}/codes": [{ decision: openVote }],
   "/w/{workspace}/d/{decision}/confirm": [ofMember({ decision: waiting })],
-  "/w/{workspace}/d/{decision}/request": [{ decision: waiting }],
+  "/w/{workspace}/d/{decision}/request": [{ decision: waiting, isAlias: true }],
+  "/w/{workspace}/d/{decision}/reason": [{ decision: waiting }],
+  "/w/{workspace}/i/{initiative}/letters/{letter}": [{ letter: "prima" }],
+  "/w/{workspace}/i/{initiative}/letters/{letter}/word": [{ letter: "prima", isAlias: true }],
   "/confirm/{workspace}/{decision}/{link}": [{ decision: waiting, link: secret, reader: "visitor" }],
   "/confirm/{workspace}/{initiative}/requests/{link}": [{ link: secret, reader: "visitor" }],
   "/w/{workspace}/q/{questionnaire}": [{}, { questionnaire: closedQuestions }],
@@ -272,6 +275,7 @@ async function addSubjects(giulia, lia, liasBrowser) {
   const linkHash = createHash("sha256").update(secret).digest("base64");
   await call("DecisionService/RequestConfirmation", { decision: waiting, linkHash, sent: true });
   await call("InitiativeService/NameManagement", { initiative, linkHash });
+  await call("InitiativeService/SendLetter", { initiative, letter: "prima", reminders: [waiting] });
   await holdVote(openVote, "Fare un orto?", { rule: { method: "METHOD_CONSENT" } }, false);
 
   await call("SessionService/PrepareSession", { session: planned, title: text("Il prossimo"), startsAt: inDays(9) });

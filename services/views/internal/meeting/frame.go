@@ -96,7 +96,7 @@ func (f *minutesFrame) saysOnlyAgreed() bool { return f != nil && !f.tellsSendin
 func (r *sessionRecord) tasks() []initiative.Task {
 	tasks := meetingTasks(r.meeting, r.group.Initiative)
 	for i := range tasks {
-		if r.frame != nil && tasks[i].Session == r.meeting.ID {
+		if r.frame.saysOnlyAgreed() && tasks[i].Session == r.meeting.ID {
 			tasks[i] = tasks[i].AsAgreed()
 		}
 	}
