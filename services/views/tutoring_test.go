@@ -88,7 +88,7 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		query.ListOutcomes.Subject: &apiv1.ListOutcomesRequest{
 			Workspace: "dsm", Initiative: "csm", Year: uint32(server.Now.Year()),
 		},
-		query.Letters.Subject: &apiv1.LettersRequest{Workspace: "dsm", Initiative: "csm"},
+		query.Letters.Subject:       &apiv1.LettersRequest{Workspace: "dsm", Initiative: "csm"},
 		query.ListProposals.Subject: &apiv1.ListProposalsRequest{Workspace: "dsm", Session: "csm:g1"},
 		query.SearchGroup.Subject:   &apiv1.SearchGroupRequest{Workspace: "dsm", Initiative: "csm", Words: "quando"},
 	}

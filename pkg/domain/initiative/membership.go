@@ -117,7 +117,9 @@ func (s *State) evolveMembershipEnded(e *eventv1.MembershipEnded, f decider.Fact
 	s.releaseDuties(e.Participant)
 	for _, task := range s.Tasks {
 		if s.DoesTask(&task, e.Participant) && task.Open() {
-			s.evolveTaskEnded(s.givenBack(&task, e.Participant), f)
+			givenBack := s.givenBack(&task, e.Participant)
+			givenBack.AfterMeeting = true
+			s.evolveTaskEnded(givenBack, f)
 		}
 	}
 }
