@@ -282,6 +282,8 @@ const (
 	DecisionServiceRecordAgreement       = "/tavolo.api.v1.DecisionService/RecordAgreement"
 	DecisionServiceRecordMemberRequest   = "/tavolo.api.v1.DecisionService/RecordMemberRequest"
 	DecisionServiceRecordFollowUp        = "/tavolo.api.v1.DecisionService/RecordFollowUp"
+	DecisionServiceTakeBackStep          = "/tavolo.api.v1.DecisionService/TakeBackStep"
+	DecisionServiceDoubtOutcome          = "/tavolo.api.v1.DecisionService/DoubtOutcome"
 	DecisionServiceRecordOutsideDecision = "/tavolo.api.v1.DecisionService/RecordOutsideDecision"
 	DecisionServiceTakeBackOutcome       = "/tavolo.api.v1.DecisionService/TakeBackOutcome"
 	DecisionServiceAnswerAgreement       = "/tavolo.api.v1.DecisionService/AnswerAgreement"

@@ -42,6 +42,8 @@ const (
 	OpenPointKind_OPEN_POINT_KIND_TASK OpenPointKind = 4
 	// An answer has arrived since the last meeting, and nothing remains to be done.
 	OpenPointKind_OPEN_POINT_KIND_ANSWERED OpenPointKind = 5
+	// The group has called an outcome off since the last meeting.
+	OpenPointKind_OPEN_POINT_KIND_CALLED_OFF OpenPointKind = 6
 )
 
 // Enum value maps for OpenPointKind.
@@ -53,6 +55,7 @@ var (
 		3: "OPEN_POINT_KIND_TO_DO",
 		4: "OPEN_POINT_KIND_TASK",
 		5: "OPEN_POINT_KIND_ANSWERED",
+		6: "OPEN_POINT_KIND_CALLED_OFF",
 	}
 	OpenPointKind_value = map[string]int32{
 		"OPEN_POINT_KIND_UNSPECIFIED": 0,
@@ -61,6 +64,7 @@ var (
 		"OPEN_POINT_KIND_TO_DO":       3,
 		"OPEN_POINT_KIND_TASK":        4,
 		"OPEN_POINT_KIND_ANSWERED":    5,
+		"OPEN_POINT_KIND_CALLED_OFF":  6,
 	}
 )
 
@@ -461,14 +465,15 @@ const file_tavolo_api_v1_request_proto_rawDesc = "" +
 	"\rListedOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x121\n" +
 	"\asummary\x18\x02 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x129\n" +
-	"\arequest\x18\x03 \x01(\v2\x1f.tavolo.api.v1.ConfirmationViewR\arequest*\xbc\x01\n" +
+	"\arequest\x18\x03 \x01(\v2\x1f.tavolo.api.v1.ConfirmationViewR\arequest*\xdc\x01\n" +
 	"\rOpenPointKind\x12\x1f\n" +
 	"\x1bOPEN_POINT_KIND_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16OPEN_POINT_KIND_UNSENT\x10\x01\x12\x1b\n" +
 	"\x17OPEN_POINT_KIND_WAITING\x10\x02\x12\x19\n" +
 	"\x15OPEN_POINT_KIND_TO_DO\x10\x03\x12\x18\n" +
 	"\x14OPEN_POINT_KIND_TASK\x10\x04\x12\x1c\n" +
-	"\x18OPEN_POINT_KIND_ANSWERED\x10\x05B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\x18OPEN_POINT_KIND_ANSWERED\x10\x05\x12\x1e\n" +
+	"\x1aOPEN_POINT_KIND_CALLED_OFF\x10\x06B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_request_proto_rawDescOnce sync.Once

@@ -346,7 +346,7 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\x14WithdrawContribution\x12'.tavolo.command.v1.WithdrawContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12[\n" +
 	"\x10HideContribution\x12#.tavolo.command.v1.HideContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12_\n" +
 	"\x12ForgetContribution\x12%.tavolo.command.v1.ForgetContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12c\n" +
-	"\x14CorrectContributions\x12'.tavolo.command.v1.CorrectContributions\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x032\xbb\x1b\n" +
+	"\x14CorrectContributions\x12'.tavolo.command.v1.CorrectContributions\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x032\xe5\x1c\n" +
 	"\x0fDecisionService\x12S\n" +
 	"\fPoseDecision\x12\x1f.tavolo.command.v1.PoseDecision\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
 	"\fWriteCharter\x12\x1f.tavolo.command.v1.WriteCharter\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12O\n" +
@@ -366,7 +366,9 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\x0eClaimConsensus\x12!.tavolo.command.v1.ClaimConsensus\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fRecordAgreement\x12\".tavolo.command.v1.RecordAgreement\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12a\n" +
 	"\x13RecordMemberRequest\x12&.tavolo.command.v1.RecordMemberRequest\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12W\n" +
-	"\x0eRecordFollowUp\x12!.tavolo.command.v1.RecordFollowUp\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12e\n" +
+	"\x0eRecordFollowUp\x12!.tavolo.command.v1.RecordFollowUp\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
+	"\fTakeBackStep\x12\x1f.tavolo.command.v1.TakeBackStep\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12S\n" +
+	"\fDoubtOutcome\x12\x1f.tavolo.command.v1.DoubtOutcome\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12e\n" +
 	"\x15RecordOutsideDecision\x12(.tavolo.command.v1.RecordOutsideDecision\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fTakeBackOutcome\x12\".tavolo.command.v1.TakeBackOutcome\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fAnswerAgreement\x12\".tavolo.command.v1.AnswerAgreement\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12q\n" +
@@ -546,66 +548,68 @@ var file_tavolo_api_v1_services_proto_goTypes = []any{
 	(*v1.RecordAgreement)(nil),        // 126: tavolo.command.v1.RecordAgreement
 	(*v1.RecordMemberRequest)(nil),    // 127: tavolo.command.v1.RecordMemberRequest
 	(*v1.RecordFollowUp)(nil),         // 128: tavolo.command.v1.RecordFollowUp
-	(*v1.RecordOutsideDecision)(nil),  // 129: tavolo.command.v1.RecordOutsideDecision
-	(*v1.TakeBackOutcome)(nil),        // 130: tavolo.command.v1.TakeBackOutcome
-	(*v1.AnswerAgreement)(nil),        // 131: tavolo.command.v1.AnswerAgreement
-	(*ListOwnAgreementsRequest)(nil),  // 132: tavolo.api.v1.ListOwnAgreementsRequest
-	(*v1.CloseVoting)(nil),            // 133: tavolo.command.v1.CloseVoting
-	(*v1.CancelVoting)(nil),           // 134: tavolo.command.v1.CancelVoting
-	(*v1.RequestConfirmation)(nil),    // 135: tavolo.command.v1.RequestConfirmation
-	(*v1.AnswerConfirmation)(nil),     // 136: tavolo.command.v1.AnswerConfirmation
-	(*v1.RecordAct)(nil),              // 137: tavolo.command.v1.RecordAct
-	(*v1.MakeInquiry)(nil),            // 138: tavolo.command.v1.MakeInquiry
-	(*v1.AnswerInquiry)(nil),          // 139: tavolo.command.v1.AnswerInquiry
-	(*v1.CorrectDecision)(nil),        // 140: tavolo.command.v1.CorrectDecision
-	(*v1.StrikeDecision)(nil),         // 141: tavolo.command.v1.StrikeDecision
-	(*v1.ContestMinutes)(nil),         // 142: tavolo.command.v1.ContestMinutes
-	(*v1.AnswerBallotClaim)(nil),      // 143: tavolo.command.v1.AnswerBallotClaim
-	(*v1.SettleDispute)(nil),          // 144: tavolo.command.v1.SettleDispute
-	(*v1.AnswerSettlement)(nil),       // 145: tavolo.command.v1.AnswerSettlement
-	(*v1.WithdrawDispute)(nil),        // 146: tavolo.command.v1.WithdrawDispute
-	(*v1.BeginRound)(nil),             // 147: tavolo.command.v1.BeginRound
-	(*v1.AmendProposal)(nil),          // 148: tavolo.command.v1.AmendProposal
-	(*GetOwnBallotsRequest)(nil),      // 149: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetDecisionRequest)(nil),        // 150: tavolo.api.v1.GetDecisionRequest
-	(*ListRolesRequest)(nil),          // 151: tavolo.api.v1.ListRolesRequest
-	(*WhyRequest)(nil),                // 152: tavolo.api.v1.WhyRequest
-	(*PowerRequest)(nil),              // 153: tavolo.api.v1.PowerRequest
-	(*GetPeopleTableRequest)(nil),     // 154: tavolo.api.v1.GetPeopleTableRequest
-	(*ListPersonRolesRequest)(nil),    // 155: tavolo.api.v1.ListPersonRolesRequest
-	(*SummariseRolesRequest)(nil),     // 156: tavolo.api.v1.SummariseRolesRequest
-	(*ImportMinutesRequest)(nil),      // 157: tavolo.api.v1.ImportMinutesRequest
-	(*ReadDocumentRequest)(nil),       // 158: tavolo.api.v1.ReadDocumentRequest
-	(*PreviewMinutesRequest)(nil),     // 159: tavolo.api.v1.PreviewMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 160: tavolo.api.v1.ExportMinutesRequest
-	(*v1.Receipt)(nil),                // 161: tavolo.command.v1.Receipt
-	(*RetentionView)(nil),             // 162: tavolo.api.v1.RetentionView
-	(*ListWorkspacesResponse)(nil),    // 163: tavolo.api.v1.ListWorkspacesResponse
-	(*HomeView)(nil),                  // 164: tavolo.api.v1.HomeView
-	(*HomeChange)(nil),                // 165: tavolo.api.v1.HomeChange
-	(*ListWordingsResponse)(nil),      // 166: tavolo.api.v1.ListWordingsResponse
-	(*OwnYear)(nil),                   // 167: tavolo.api.v1.OwnYear
-	(*GetTutoringResponse)(nil),       // 168: tavolo.api.v1.GetTutoringResponse
-	(*InitiativeView)(nil),            // 169: tavolo.api.v1.InitiativeView
-	(*NotebookView)(nil),              // 170: tavolo.api.v1.NotebookView
-	(*NotesView)(nil),                 // 171: tavolo.api.v1.NotesView
-	(*SessionView)(nil),               // 172: tavolo.api.v1.SessionView
-	(*ProposalsView)(nil),             // 173: tavolo.api.v1.ProposalsView
-	(*ListVoteRulesResponse)(nil),     // 174: tavolo.api.v1.ListVoteRulesResponse
-	(*ListContributionsResponse)(nil), // 175: tavolo.api.v1.ListContributionsResponse
-	(*GetBallotPapersResponse)(nil),   // 176: tavolo.api.v1.GetBallotPapersResponse
-	(*ListOwnAgreementsResponse)(nil), // 177: tavolo.api.v1.ListOwnAgreementsResponse
-	(*GetOwnBallotsResponse)(nil),     // 178: tavolo.api.v1.GetOwnBallotsResponse
-	(*DecisionView)(nil),              // 179: tavolo.api.v1.DecisionView
-	(*ListRolesResponse)(nil),         // 180: tavolo.api.v1.ListRolesResponse
-	(*WhyResponse)(nil),               // 181: tavolo.api.v1.WhyResponse
-	(*PowerResponse)(nil),             // 182: tavolo.api.v1.PowerResponse
-	(*PeopleTable)(nil),               // 183: tavolo.api.v1.PeopleTable
-	(*ListPersonRolesResponse)(nil),   // 184: tavolo.api.v1.ListPersonRolesResponse
-	(*SummariseRolesResponse)(nil),    // 185: tavolo.api.v1.SummariseRolesResponse
-	(*ReadDocumentResponse)(nil),      // 186: tavolo.api.v1.ReadDocumentResponse
-	(*PreviewMinutesResponse)(nil),    // 187: tavolo.api.v1.PreviewMinutesResponse
-	(*ExportMinutesResponse)(nil),     // 188: tavolo.api.v1.ExportMinutesResponse
+	(*v1.TakeBackStep)(nil),           // 129: tavolo.command.v1.TakeBackStep
+	(*v1.DoubtOutcome)(nil),           // 130: tavolo.command.v1.DoubtOutcome
+	(*v1.RecordOutsideDecision)(nil),  // 131: tavolo.command.v1.RecordOutsideDecision
+	(*v1.TakeBackOutcome)(nil),        // 132: tavolo.command.v1.TakeBackOutcome
+	(*v1.AnswerAgreement)(nil),        // 133: tavolo.command.v1.AnswerAgreement
+	(*ListOwnAgreementsRequest)(nil),  // 134: tavolo.api.v1.ListOwnAgreementsRequest
+	(*v1.CloseVoting)(nil),            // 135: tavolo.command.v1.CloseVoting
+	(*v1.CancelVoting)(nil),           // 136: tavolo.command.v1.CancelVoting
+	(*v1.RequestConfirmation)(nil),    // 137: tavolo.command.v1.RequestConfirmation
+	(*v1.AnswerConfirmation)(nil),     // 138: tavolo.command.v1.AnswerConfirmation
+	(*v1.RecordAct)(nil),              // 139: tavolo.command.v1.RecordAct
+	(*v1.MakeInquiry)(nil),            // 140: tavolo.command.v1.MakeInquiry
+	(*v1.AnswerInquiry)(nil),          // 141: tavolo.command.v1.AnswerInquiry
+	(*v1.CorrectDecision)(nil),        // 142: tavolo.command.v1.CorrectDecision
+	(*v1.StrikeDecision)(nil),         // 143: tavolo.command.v1.StrikeDecision
+	(*v1.ContestMinutes)(nil),         // 144: tavolo.command.v1.ContestMinutes
+	(*v1.AnswerBallotClaim)(nil),      // 145: tavolo.command.v1.AnswerBallotClaim
+	(*v1.SettleDispute)(nil),          // 146: tavolo.command.v1.SettleDispute
+	(*v1.AnswerSettlement)(nil),       // 147: tavolo.command.v1.AnswerSettlement
+	(*v1.WithdrawDispute)(nil),        // 148: tavolo.command.v1.WithdrawDispute
+	(*v1.BeginRound)(nil),             // 149: tavolo.command.v1.BeginRound
+	(*v1.AmendProposal)(nil),          // 150: tavolo.command.v1.AmendProposal
+	(*GetOwnBallotsRequest)(nil),      // 151: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetDecisionRequest)(nil),        // 152: tavolo.api.v1.GetDecisionRequest
+	(*ListRolesRequest)(nil),          // 153: tavolo.api.v1.ListRolesRequest
+	(*WhyRequest)(nil),                // 154: tavolo.api.v1.WhyRequest
+	(*PowerRequest)(nil),              // 155: tavolo.api.v1.PowerRequest
+	(*GetPeopleTableRequest)(nil),     // 156: tavolo.api.v1.GetPeopleTableRequest
+	(*ListPersonRolesRequest)(nil),    // 157: tavolo.api.v1.ListPersonRolesRequest
+	(*SummariseRolesRequest)(nil),     // 158: tavolo.api.v1.SummariseRolesRequest
+	(*ImportMinutesRequest)(nil),      // 159: tavolo.api.v1.ImportMinutesRequest
+	(*ReadDocumentRequest)(nil),       // 160: tavolo.api.v1.ReadDocumentRequest
+	(*PreviewMinutesRequest)(nil),     // 161: tavolo.api.v1.PreviewMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 162: tavolo.api.v1.ExportMinutesRequest
+	(*v1.Receipt)(nil),                // 163: tavolo.command.v1.Receipt
+	(*RetentionView)(nil),             // 164: tavolo.api.v1.RetentionView
+	(*ListWorkspacesResponse)(nil),    // 165: tavolo.api.v1.ListWorkspacesResponse
+	(*HomeView)(nil),                  // 166: tavolo.api.v1.HomeView
+	(*HomeChange)(nil),                // 167: tavolo.api.v1.HomeChange
+	(*ListWordingsResponse)(nil),      // 168: tavolo.api.v1.ListWordingsResponse
+	(*OwnYear)(nil),                   // 169: tavolo.api.v1.OwnYear
+	(*GetTutoringResponse)(nil),       // 170: tavolo.api.v1.GetTutoringResponse
+	(*InitiativeView)(nil),            // 171: tavolo.api.v1.InitiativeView
+	(*NotebookView)(nil),              // 172: tavolo.api.v1.NotebookView
+	(*NotesView)(nil),                 // 173: tavolo.api.v1.NotesView
+	(*SessionView)(nil),               // 174: tavolo.api.v1.SessionView
+	(*ProposalsView)(nil),             // 175: tavolo.api.v1.ProposalsView
+	(*ListVoteRulesResponse)(nil),     // 176: tavolo.api.v1.ListVoteRulesResponse
+	(*ListContributionsResponse)(nil), // 177: tavolo.api.v1.ListContributionsResponse
+	(*GetBallotPapersResponse)(nil),   // 178: tavolo.api.v1.GetBallotPapersResponse
+	(*ListOwnAgreementsResponse)(nil), // 179: tavolo.api.v1.ListOwnAgreementsResponse
+	(*GetOwnBallotsResponse)(nil),     // 180: tavolo.api.v1.GetOwnBallotsResponse
+	(*DecisionView)(nil),              // 181: tavolo.api.v1.DecisionView
+	(*ListRolesResponse)(nil),         // 182: tavolo.api.v1.ListRolesResponse
+	(*WhyResponse)(nil),               // 183: tavolo.api.v1.WhyResponse
+	(*PowerResponse)(nil),             // 184: tavolo.api.v1.PowerResponse
+	(*PeopleTable)(nil),               // 185: tavolo.api.v1.PeopleTable
+	(*ListPersonRolesResponse)(nil),   // 186: tavolo.api.v1.ListPersonRolesResponse
+	(*SummariseRolesResponse)(nil),    // 187: tavolo.api.v1.SummariseRolesResponse
+	(*ReadDocumentResponse)(nil),      // 188: tavolo.api.v1.ReadDocumentResponse
+	(*PreviewMinutesResponse)(nil),    // 189: tavolo.api.v1.PreviewMinutesResponse
+	(*ExportMinutesResponse)(nil),     // 190: tavolo.api.v1.ExportMinutesResponse
 }
 var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	2,   // 0: tavolo.api.v1.ListWorkingGroupsResponse.groups:type_name -> tavolo.api.v1.WorkingGroupView
@@ -736,198 +740,202 @@ var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	126, // 125: tavolo.api.v1.DecisionService.RecordAgreement:input_type -> tavolo.command.v1.RecordAgreement
 	127, // 126: tavolo.api.v1.DecisionService.RecordMemberRequest:input_type -> tavolo.command.v1.RecordMemberRequest
 	128, // 127: tavolo.api.v1.DecisionService.RecordFollowUp:input_type -> tavolo.command.v1.RecordFollowUp
-	129, // 128: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
-	130, // 129: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
-	131, // 130: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
-	132, // 131: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
-	133, // 132: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
-	134, // 133: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
-	135, // 134: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
-	136, // 135: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
-	137, // 136: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
-	138, // 137: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
-	139, // 138: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
-	140, // 139: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
-	141, // 140: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
-	142, // 141: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
-	143, // 142: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
-	144, // 143: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
-	145, // 144: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
-	146, // 145: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
-	147, // 146: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
-	148, // 147: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
-	149, // 148: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
-	150, // 149: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
-	151, // 150: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
-	152, // 151: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
-	153, // 152: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
-	154, // 153: tavolo.api.v1.RoleService.GetPeopleTable:input_type -> tavolo.api.v1.GetPeopleTableRequest
-	155, // 154: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
-	156, // 155: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
-	157, // 156: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
-	158, // 157: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
-	159, // 158: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
-	160, // 159: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
-	161, // 160: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
-	161, // 161: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
-	161, // 162: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
-	161, // 163: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
-	161, // 164: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
-	161, // 165: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
-	161, // 166: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
-	162, // 167: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
-	163, // 168: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
-	164, // 169: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
-	165, // 170: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
-	161, // 171: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
-	161, // 172: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
-	161, // 173: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
-	161, // 174: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
-	161, // 175: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
-	161, // 176: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
-	161, // 177: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
-	161, // 178: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
-	161, // 179: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
-	161, // 180: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
-	161, // 181: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
-	161, // 182: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
-	161, // 183: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
-	161, // 184: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
-	161, // 185: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
-	161, // 186: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
-	161, // 187: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
-	161, // 188: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
-	161, // 189: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
-	161, // 190: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
-	161, // 191: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
-	161, // 192: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
-	161, // 193: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
-	166, // 194: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
-	161, // 195: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
-	167, // 196: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
-	168, // 197: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
-	169, // 198: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
-	161, // 199: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
-	161, // 200: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
-	161, // 201: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
-	161, // 202: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
-	161, // 203: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
-	161, // 204: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
-	161, // 205: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
-	161, // 206: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
-	161, // 207: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
-	161, // 208: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
-	170, // 209: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
-	171, // 210: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
-	161, // 211: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
-	161, // 212: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
-	161, // 213: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
-	1,   // 214: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
-	161, // 215: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
-	161, // 216: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
-	161, // 217: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
-	161, // 218: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
-	161, // 219: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
-	161, // 220: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
-	161, // 221: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
-	161, // 222: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
-	161, // 223: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
-	161, // 224: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
-	161, // 225: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
-	161, // 226: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
-	161, // 227: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
-	161, // 228: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
-	161, // 229: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
-	161, // 230: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
-	161, // 231: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
-	161, // 232: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
-	161, // 233: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
-	161, // 234: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
-	161, // 235: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
-	161, // 236: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
-	161, // 237: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
-	161, // 238: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
-	161, // 239: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
-	161, // 240: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
-	161, // 241: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
-	161, // 242: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
-	161, // 243: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
-	161, // 244: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
-	161, // 245: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
-	172, // 246: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
-	173, // 247: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
-	174, // 248: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
-	161, // 249: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
-	161, // 250: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
-	161, // 251: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
-	161, // 252: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
-	161, // 253: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
-	161, // 254: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
-	161, // 255: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
-	161, // 256: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
-	175, // 257: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
-	161, // 258: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
-	161, // 259: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
-	161, // 260: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
-	161, // 261: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
-	161, // 262: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
-	161, // 263: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
-	161, // 264: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
-	161, // 265: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
-	161, // 266: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
-	161, // 267: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
-	161, // 268: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
-	161, // 269: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
-	161, // 270: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
-	161, // 271: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
-	161, // 272: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
-	161, // 273: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
-	161, // 274: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
-	161, // 275: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
-	161, // 276: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
-	176, // 277: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
-	161, // 278: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
-	161, // 279: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
-	161, // 280: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
-	161, // 281: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
-	161, // 282: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
-	161, // 283: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
-	161, // 284: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
-	161, // 285: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
-	161, // 286: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
-	161, // 287: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
-	161, // 288: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
-	177, // 289: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
-	161, // 290: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
-	161, // 291: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
-	161, // 292: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
-	161, // 293: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
-	161, // 294: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
-	161, // 295: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
-	161, // 296: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
-	161, // 297: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
-	161, // 298: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
-	161, // 299: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
-	161, // 300: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
-	161, // 301: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
-	161, // 302: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
-	161, // 303: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
-	161, // 304: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
-	161, // 305: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
-	178, // 306: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
-	179, // 307: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
-	180, // 308: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
-	181, // 309: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
-	182, // 310: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
-	183, // 311: tavolo.api.v1.RoleService.GetPeopleTable:output_type -> tavolo.api.v1.PeopleTable
-	184, // 312: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
-	185, // 313: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
-	161, // 314: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
-	186, // 315: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
-	187, // 316: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
-	188, // 317: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
-	160, // [160:318] is the sub-list for method output_type
-	2,   // [2:160] is the sub-list for method input_type
+	129, // 128: tavolo.api.v1.DecisionService.TakeBackStep:input_type -> tavolo.command.v1.TakeBackStep
+	130, // 129: tavolo.api.v1.DecisionService.DoubtOutcome:input_type -> tavolo.command.v1.DoubtOutcome
+	131, // 130: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
+	132, // 131: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
+	133, // 132: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
+	134, // 133: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
+	135, // 134: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
+	136, // 135: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
+	137, // 136: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
+	138, // 137: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
+	139, // 138: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
+	140, // 139: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
+	141, // 140: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
+	142, // 141: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
+	143, // 142: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
+	144, // 143: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
+	145, // 144: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
+	146, // 145: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
+	147, // 146: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
+	148, // 147: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
+	149, // 148: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
+	150, // 149: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
+	151, // 150: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
+	152, // 151: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
+	153, // 152: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
+	154, // 153: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
+	155, // 154: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
+	156, // 155: tavolo.api.v1.RoleService.GetPeopleTable:input_type -> tavolo.api.v1.GetPeopleTableRequest
+	157, // 156: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
+	158, // 157: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
+	159, // 158: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
+	160, // 159: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
+	161, // 160: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
+	162, // 161: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
+	163, // 162: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
+	163, // 163: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
+	163, // 164: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
+	163, // 165: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
+	163, // 166: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
+	163, // 167: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
+	163, // 168: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
+	164, // 169: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
+	165, // 170: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
+	166, // 171: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
+	167, // 172: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
+	163, // 173: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
+	163, // 174: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
+	163, // 175: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
+	163, // 176: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
+	163, // 177: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
+	163, // 178: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
+	163, // 179: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
+	163, // 180: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
+	163, // 181: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
+	163, // 182: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
+	163, // 183: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
+	163, // 184: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
+	163, // 185: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
+	163, // 186: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
+	163, // 187: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
+	163, // 188: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
+	163, // 189: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
+	163, // 190: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
+	163, // 191: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
+	163, // 192: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
+	163, // 193: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
+	163, // 194: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
+	163, // 195: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
+	168, // 196: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
+	163, // 197: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
+	169, // 198: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
+	170, // 199: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
+	171, // 200: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
+	163, // 201: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
+	163, // 202: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
+	163, // 203: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
+	163, // 204: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
+	163, // 205: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
+	163, // 206: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
+	163, // 207: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
+	163, // 208: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
+	163, // 209: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
+	163, // 210: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
+	172, // 211: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
+	173, // 212: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
+	163, // 213: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
+	163, // 214: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
+	163, // 215: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
+	1,   // 216: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
+	163, // 217: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
+	163, // 218: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
+	163, // 219: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
+	163, // 220: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
+	163, // 221: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
+	163, // 222: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
+	163, // 223: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
+	163, // 224: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
+	163, // 225: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
+	163, // 226: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
+	163, // 227: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
+	163, // 228: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
+	163, // 229: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
+	163, // 230: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
+	163, // 231: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
+	163, // 232: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
+	163, // 233: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
+	163, // 234: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
+	163, // 235: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
+	163, // 236: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
+	163, // 237: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
+	163, // 238: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
+	163, // 239: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
+	163, // 240: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
+	163, // 241: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
+	163, // 242: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
+	163, // 243: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
+	163, // 244: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
+	163, // 245: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
+	163, // 246: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
+	163, // 247: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
+	174, // 248: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
+	175, // 249: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
+	176, // 250: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
+	163, // 251: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
+	163, // 252: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
+	163, // 253: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
+	163, // 254: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
+	163, // 255: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
+	163, // 256: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
+	163, // 257: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
+	163, // 258: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
+	177, // 259: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
+	163, // 260: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
+	163, // 261: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
+	163, // 262: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
+	163, // 263: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
+	163, // 264: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
+	163, // 265: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
+	163, // 266: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
+	163, // 267: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
+	163, // 268: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
+	163, // 269: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
+	163, // 270: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
+	163, // 271: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
+	163, // 272: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
+	163, // 273: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
+	163, // 274: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
+	163, // 275: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
+	163, // 276: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
+	163, // 277: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
+	163, // 278: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
+	178, // 279: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
+	163, // 280: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
+	163, // 281: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
+	163, // 282: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
+	163, // 283: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
+	163, // 284: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
+	163, // 285: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
+	163, // 286: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
+	163, // 287: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
+	163, // 288: tavolo.api.v1.DecisionService.TakeBackStep:output_type -> tavolo.command.v1.Receipt
+	163, // 289: tavolo.api.v1.DecisionService.DoubtOutcome:output_type -> tavolo.command.v1.Receipt
+	163, // 290: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
+	163, // 291: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
+	163, // 292: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
+	179, // 293: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
+	163, // 294: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
+	163, // 295: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
+	163, // 296: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
+	163, // 297: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
+	163, // 298: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
+	163, // 299: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
+	163, // 300: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
+	163, // 301: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
+	163, // 302: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
+	163, // 303: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
+	163, // 304: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
+	163, // 305: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
+	163, // 306: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
+	163, // 307: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
+	163, // 308: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
+	163, // 309: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
+	180, // 310: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
+	181, // 311: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
+	182, // 312: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
+	183, // 313: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
+	184, // 314: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
+	185, // 315: tavolo.api.v1.RoleService.GetPeopleTable:output_type -> tavolo.api.v1.PeopleTable
+	186, // 316: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
+	187, // 317: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
+	163, // 318: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
+	188, // 319: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
+	189, // 320: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
+	190, // 321: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
+	162, // [162:322] is the sub-list for method output_type
+	2,   // [2:162] is the sub-list for method input_type
 	2,   // [2:2] is the sub-list for extension type_name
 	2,   // [2:2] is the sub-list for extension extendee
 	0,   // [0:2] is the sub-list for field type_name

@@ -417,6 +417,12 @@ const (
 	// DecisionServiceRecordFollowUpProcedure is the fully-qualified name of the DecisionService's
 	// RecordFollowUp RPC.
 	DecisionServiceRecordFollowUpProcedure = "/tavolo.api.v1.DecisionService/RecordFollowUp"
+	// DecisionServiceTakeBackStepProcedure is the fully-qualified name of the DecisionService's
+	// TakeBackStep RPC.
+	DecisionServiceTakeBackStepProcedure = "/tavolo.api.v1.DecisionService/TakeBackStep"
+	// DecisionServiceDoubtOutcomeProcedure is the fully-qualified name of the DecisionService's
+	// DoubtOutcome RPC.
+	DecisionServiceDoubtOutcomeProcedure = "/tavolo.api.v1.DecisionService/DoubtOutcome"
 	// DecisionServiceRecordOutsideDecisionProcedure is the fully-qualified name of the
 	// DecisionService's RecordOutsideDecision RPC.
 	DecisionServiceRecordOutsideDecisionProcedure = "/tavolo.api.v1.DecisionService/RecordOutsideDecision"
@@ -4250,6 +4256,10 @@ type DecisionServiceClient interface {
 	RecordMemberRequest(context.Context, *v1.RecordMemberRequest) (*v1.Receipt, error)
 	// RecordFollowUp writes down what became of a request or a decision.
 	RecordFollowUp(context.Context, *v1.RecordFollowUp) (*v1.Receipt, error)
+	// TakeBackStep takes back a step that the caller wrote by mistake.
+	TakeBackStep(context.Context, *v1.TakeBackStep) (*v1.Receipt, error)
+	// DoubtOutcome says in secret that an outcome which was called done is not.
+	DoubtOutcome(context.Context, *v1.DoubtOutcome) (*v1.Receipt, error)
 	// RecordOutsideDecision records that someone outside the group decided.
 	RecordOutsideDecision(context.Context, *v1.RecordOutsideDecision) (*v1.Receipt, error)
 	// TakeBackOutcome undoes either of the two during the meeting.
@@ -4411,6 +4421,18 @@ func NewDecisionServiceClient(httpClient connect.HTTPClient, baseURL string, opt
 			connect.WithSchema(decisionServiceMethods.ByName("RecordFollowUp")),
 			connect.WithClientOptions(opts...),
 		),
+		takeBackStep: connect.NewClient[v1.TakeBackStep, v1.Receipt](
+			httpClient,
+			baseURL+DecisionServiceTakeBackStepProcedure,
+			connect.WithSchema(decisionServiceMethods.ByName("TakeBackStep")),
+			connect.WithClientOptions(opts...),
+		),
+		doubtOutcome: connect.NewClient[v1.DoubtOutcome, v1.Receipt](
+			httpClient,
+			baseURL+DecisionServiceDoubtOutcomeProcedure,
+			connect.WithSchema(decisionServiceMethods.ByName("DoubtOutcome")),
+			connect.WithClientOptions(opts...),
+		),
 		recordOutsideDecision: connect.NewClient[v1.RecordOutsideDecision, v1.Receipt](
 			httpClient,
 			baseURL+DecisionServiceRecordOutsideDecisionProcedure,
@@ -4568,6 +4590,8 @@ type decisionServiceClient struct {
 	recordAgreement       *connect.Client[v1.RecordAgreement, v1.Receipt]
 	recordMemberRequest   *connect.Client[v1.RecordMemberRequest, v1.Receipt]
 	recordFollowUp        *connect.Client[v1.RecordFollowUp, v1.Receipt]
+	takeBackStep          *connect.Client[v1.TakeBackStep, v1.Receipt]
+	doubtOutcome          *connect.Client[v1.DoubtOutcome, v1.Receipt]
 	recordOutsideDecision *connect.Client[v1.RecordOutsideDecision, v1.Receipt]
 	takeBackOutcome       *connect.Client[v1.TakeBackOutcome, v1.Receipt]
 	answerAgreement       *connect.Client[v1.AnswerAgreement, v1.Receipt]
@@ -4739,6 +4763,24 @@ func (c *decisionServiceClient) RecordMemberRequest(ctx context.Context, req *v1
 // RecordFollowUp calls tavolo.api.v1.DecisionService.RecordFollowUp.
 func (c *decisionServiceClient) RecordFollowUp(ctx context.Context, req *v1.RecordFollowUp) (*v1.Receipt, error) {
 	response, err := c.recordFollowUp.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// TakeBackStep calls tavolo.api.v1.DecisionService.TakeBackStep.
+func (c *decisionServiceClient) TakeBackStep(ctx context.Context, req *v1.TakeBackStep) (*v1.Receipt, error) {
+	response, err := c.takeBackStep.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// DoubtOutcome calls tavolo.api.v1.DecisionService.DoubtOutcome.
+func (c *decisionServiceClient) DoubtOutcome(ctx context.Context, req *v1.DoubtOutcome) (*v1.Receipt, error) {
+	response, err := c.doubtOutcome.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -4981,6 +5023,10 @@ type DecisionServiceHandler interface {
 	RecordMemberRequest(context.Context, *v1.RecordMemberRequest) (*v1.Receipt, error)
 	// RecordFollowUp writes down what became of a request or a decision.
 	RecordFollowUp(context.Context, *v1.RecordFollowUp) (*v1.Receipt, error)
+	// TakeBackStep takes back a step that the caller wrote by mistake.
+	TakeBackStep(context.Context, *v1.TakeBackStep) (*v1.Receipt, error)
+	// DoubtOutcome says in secret that an outcome which was called done is not.
+	DoubtOutcome(context.Context, *v1.DoubtOutcome) (*v1.Receipt, error)
 	// RecordOutsideDecision records that someone outside the group decided.
 	RecordOutsideDecision(context.Context, *v1.RecordOutsideDecision) (*v1.Receipt, error)
 	// TakeBackOutcome undoes either of the two during the meeting.
@@ -5136,6 +5182,18 @@ func NewDecisionServiceHandler(svc DecisionServiceHandler, opts ...connect.Handl
 		DecisionServiceRecordFollowUpProcedure,
 		svc.RecordFollowUp,
 		connect.WithSchema(decisionServiceMethods.ByName("RecordFollowUp")),
+		connect.WithHandlerOptions(opts...),
+	)
+	decisionServiceTakeBackStepHandler := connect.NewUnaryHandlerSimple(
+		DecisionServiceTakeBackStepProcedure,
+		svc.TakeBackStep,
+		connect.WithSchema(decisionServiceMethods.ByName("TakeBackStep")),
+		connect.WithHandlerOptions(opts...),
+	)
+	decisionServiceDoubtOutcomeHandler := connect.NewUnaryHandlerSimple(
+		DecisionServiceDoubtOutcomeProcedure,
+		svc.DoubtOutcome,
+		connect.WithSchema(decisionServiceMethods.ByName("DoubtOutcome")),
 		connect.WithHandlerOptions(opts...),
 	)
 	decisionServiceRecordOutsideDecisionHandler := connect.NewUnaryHandlerSimple(
@@ -5309,6 +5367,10 @@ func NewDecisionServiceHandler(svc DecisionServiceHandler, opts ...connect.Handl
 			decisionServiceRecordMemberRequestHandler.ServeHTTP(w, r)
 		case DecisionServiceRecordFollowUpProcedure:
 			decisionServiceRecordFollowUpHandler.ServeHTTP(w, r)
+		case DecisionServiceTakeBackStepProcedure:
+			decisionServiceTakeBackStepHandler.ServeHTTP(w, r)
+		case DecisionServiceDoubtOutcomeProcedure:
+			decisionServiceDoubtOutcomeHandler.ServeHTTP(w, r)
 		case DecisionServiceRecordOutsideDecisionProcedure:
 			decisionServiceRecordOutsideDecisionHandler.ServeHTTP(w, r)
 		case DecisionServiceTakeBackOutcomeProcedure:
@@ -5428,6 +5490,14 @@ func (UnimplementedDecisionServiceHandler) RecordMemberRequest(context.Context, 
 
 func (UnimplementedDecisionServiceHandler) RecordFollowUp(context.Context, *v1.RecordFollowUp) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.RecordFollowUp is not implemented"))
+}
+
+func (UnimplementedDecisionServiceHandler) TakeBackStep(context.Context, *v1.TakeBackStep) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.TakeBackStep is not implemented"))
+}
+
+func (UnimplementedDecisionServiceHandler) DoubtOutcome(context.Context, *v1.DoubtOutcome) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.DoubtOutcome is not implemented"))
 }
 
 func (UnimplementedDecisionServiceHandler) RecordOutsideDecision(context.Context, *v1.RecordOutsideDecision) (*v1.Receipt, error) {

@@ -169,5 +169,5 @@ export declare type ListedOutcomeJson = {
  *
  * @generated from enum tavolo.api.v1.OpenPointKind
  */
-export declare type OpenPointKindJson = "OPEN_POINT_KIND_UNSPECIFIED" | "OPEN_POINT_KIND_UNSENT" | "OPEN_POINT_KIND_WAITING" | "OPEN_POINT_KIND_TO_DO" | "OPEN_POINT_KIND_TASK" | "OPEN_POINT_KIND_ANSWERED";
+export declare type OpenPointKindJson = "OPEN_POINT_KIND_UNSPECIFIED" | "OPEN_POINT_KIND_UNSENT" | "OPEN_POINT_KIND_WAITING" | "OPEN_POINT_KIND_TO_DO" | "OPEN_POINT_KIND_TASK" | "OPEN_POINT_KIND_ANSWERED" | "OPEN_POINT_KIND_CALLED_OFF";
 

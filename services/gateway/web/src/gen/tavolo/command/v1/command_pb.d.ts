@@ -19,7 +19,7 @@ import type { CreateJointDocumentJson, MovePassageJson, PublishVersionJson, Remo
 import type { CloseInfluencePeriodJson, DrawnInfluenceJson, OpenInfluencePeriodJson, SubmitInfluenceJson, SwitchInfluenceJson } from "./influence_pb";
 import type { StateSourcesJson } from "./source_pb";
 import type { AdoptMinutesJson, AnswerConfirmationJson, EndMembershipJson, NoteMissedDeadlineJson, RequestConfirmationJson, ResumeMembershipJson } from "./commitments_pb";
-import type { ChangeTaskJson, NameManagementJson, RecordFollowUpJson, RecordMemberRequestJson, ReviewTaskJson } from "./request_pb";
+import type { ChangeTaskJson, DoubtOutcomeJson, NameManagementJson, RecordFollowUpJson, RecordMemberRequestJson, ReviewTaskJson, TakeBackStepJson } from "./request_pb";
 import type { WriteLetterheadJson } from "./letterhead_pb";
 import type { RecordVisitJson, WithdrawVisitJson } from "./visit_pb";
 import type { EndInitiativeJson, ReopenInitiativeJson } from "./ending_pb";
@@ -1202,6 +1202,20 @@ export declare type CommandJson = {
    * @generated from field: tavolo.command.v1.RecordFollowUp record_follow_up = 801;
    */
   recordFollowUp?: RecordFollowUpJson;
+
+  /**
+   * Takes back a step of an outcome.
+   *
+   * @generated from field: tavolo.command.v1.TakeBackStep take_back_step = 1001;
+   */
+  takeBackStep?: TakeBackStepJson;
+
+  /**
+   * Doubts in secret that an outcome is done.
+   *
+   * @generated from field: tavolo.command.v1.DoubtOutcome doubt_outcome = 1002;
+   */
+  doubtOutcome?: DoubtOutcomeJson;
 
   /**
    * See NameManagement.
