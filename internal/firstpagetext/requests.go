@@ -42,7 +42,8 @@ func (w Writer) Answers(page *apiv1.FirstPage) Answers {
 	counts := cmp.Or(page.GetRequests(), &apiv1.RequestCounts{})
 	answers := Answers{
 		Sentence: w.AnswersSentence(counts), Stages: w.stages(counts),
-		Rest: join(" ", w.count("page/first-unanswered", counts.Unanswered), w.count("page/first-unsent", counts.Unsent)),
+		Rest: join(" ", w.count("page/first-passed-on", counts.PassedOn), w.count("page/first-unanswered", counts.Unanswered),
+			w.count("page/first-unsent", counts.Unsent)),
 	}
 
 	for _, quote := range page.GetLongestWaits() {

@@ -20,7 +20,7 @@ var unencrypted = map[protoreflect.Name]string{
 	"objector": "a pseudonym", "took_part": "pseudonyms", "implementer": "a pseudonym", "chair": "a pseudonym", "holder": "a pseudonym", "tutor": "a pseudonym", "among": "pseudonyms", "with": "a pseudonym",
 	"to": "a pseudonym", "veto": "pseudonyms", "requires_for": "pseudonyms", "mandate": "an id that the author of a minutes file chose",
 	"item": "an id", "items": "ids", "session": "an id", "decision": "an id", "repeats": "an id",
-	"from_item": "an id", "in_place_of": "an id",
+	"from_item": "an id", "in_place_of": "an id", "texts_in": "random",
 	"contested_by": "a pseudonym", "claimed_by": "a pseudonym", "agreed": "pseudonyms",
 	"confirmer": "a pseudonym", "removed": "pseudonyms", "in_session": "an id",
 	"participants": "pseudonyms", "option": "an id", "winners": "ids", "tied": "ids", "requires": "codes of constituencies",

@@ -221,7 +221,7 @@ func newRolesTable() Table {
 	))
 	table.column("flags").Words = flagValues()
 
-	table.column("rule").About = LabelsFor("about/rule-number", "version", role.Version)
+	table.column("rule").About = LabelsFor("about/rule-number", "version", role.LatestVersion)
 
 	return table
 }

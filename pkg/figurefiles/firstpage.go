@@ -105,7 +105,8 @@ func hasInvalidOutcome(quote *apiv1.Quote) bool {
 
 func isValidRequests(r *apiv1.RequestCounts) bool {
 	granted := r.GetYes() + r.GetInPart()
-	return r.GetSent() == granted+r.GetNo()+r.GetQuestionsAnswered()+r.GetWaiting()+r.GetUnanswered() && r.GetDone() <= granted
+	others := r.GetNo() + r.GetQuestionsAnswered() + r.GetWaiting() + r.GetUnanswered() + r.GetPassedOn()
+	return r.GetSent() == granted+others && r.GetDone() <= granted
 }
 
 func isValidVisit(visit *apiv1.VisitView) bool {

@@ -18,7 +18,7 @@ import (
 //
 //	OpenVoting         adds the vote to the session, and lists absent people who wrote on its item in advance
 //	RecordAgreement    does the same, and so does RecordOutsideDecision
-//	in_place_of        marks the outcome whose place a new one takes as replaced
+//	in_place_of        marks the outcome whose place a new one takes as replaced, and moves its tasks
 //	TakeBackOutcome    drops the outcome's open tasks, destroys their texts, and undoes in_place_of
 //	TakeTask           gives the task's decision its due date and its result, like the other commands of tasks
 //	ForgetParticipant  does the same for the tasks that it drops
@@ -100,13 +100,14 @@ func sideEffectsByCommand(
 	case *commandv1.Command_OpenVoting, *commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision,
 		*commandv1.Command_RecordMemberRequest:
 		begun, begunErr := beginInSession(target, cmd, ownEvents[0].OccurredAt, load)
-		replaced, replacedErr := updateReplacedOutcome(target, cmd, load, cmp.Or(cmd.OccurredAt, at))
+		replaced, replacedErr := giveWay(target, cmd, ownEvents, load, cmp.Or(cmd.OccurredAt, at))
 		dropped, tasksErr := dropTasksIfRejected(target, cmd, ownEvents, load)
 		return append(append(replaced, begun), dropped...), cmp.Or(begunErr, replacedErr, tasksErr)
 	case *commandv1.Command_TakeBackOutcome:
-		ofTasks, tasksErr := takeBackTasks(target, load, ownEvents[0].OccurredAt)
-		restored, restoredErr := updateReplacedOutcome(target, cmd, load, ownEvents[0].OccurredAt)
-		return append(ofTasks, restored...), cmp.Or(tasksErr, restoredErr)
+		if target.Decision.InPlaceOf != "" {
+			return standAgain(target, ownEvents[0], load)
+		}
+		return takeBackTasks(target, load, ownEvents[0].OccurredAt)
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
 		*commandv1.Command_ReviewTask, *commandv1.Command_ForgetParticipant:
 		ofDecision, decisionErr := updateDecisionsOfTasks(target, cmd, ownEvents, load)

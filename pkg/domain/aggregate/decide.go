@@ -200,7 +200,11 @@ func decideVoteCommand(
 	}
 	events = append(events, releaseProgramsVote(vote, meeting, cmd, events)...)
 
-	if cmd.GetRecordAgreement().GetReplace() || cmd.GetCorrectDecision() != nil {
+	if id := decision.InPlaceOf(cmd); id != "" {
+		if events, err = takeOver(vote, group, id, events, load); err != nil {
+			return nil, err
+		}
+	} else if cmd.GetRecordAgreement().GetReplace() || cmd.GetCorrectDecision() != nil {
 		events = append(events, keepTasks(vote, group.Initiative, events)...)
 	}
 

@@ -28,6 +28,7 @@ var erasableTexts = map[protoreflect.FullName]erasableText{
 	"ProposalAmended.text":    {"amendment", false},
 	"Option.title":            {"option", true},
 	"CharterWritten.ratifier": {"addressee", true},
+	"ActRecorded.ratifier":    {"addressee", true},
 	"TaskTaken.text":          {"task", true},
 
 	"ItemProposed.title":        {"item", true},

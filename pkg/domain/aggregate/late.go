@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -107,44 +106,4 @@ func withLateChange(
 		room.AnswersUntil = now.AddDate(0, 0, decision.DaysToAnswerLate)
 	}
 	return room, nil
-}
-
-// replacedOutcome returns the outcome that a command marks as replaced, or lets stand again. It has at most one key.
-func replacedOutcome(vote *Aggregate, cmd *commandv1.Command) []Key {
-	id := decision.InPlaceOf(cmd)
-	if cmd.GetTakeBackOutcome() != nil {
-		id = vote.Decision.InPlaceOf
-	}
-	return keysWithin(vote.Key, Decision, []string{id})
-}
-
-func updateReplacedOutcome(
-	vote *Aggregate, cmd *commandv1.Command, load Load, at *timestamppb.Timestamp,
-) ([]SideEffect, error) {
-	keys, sessionID := replacedOutcome(vote, cmd), vote.sessionKey().ID
-	if len(keys) == 0 || keys[0] == vote.Key || keys[0].sessionKey().ID != sessionID {
-		if decision.InPlaceOf(cmd) != "" {
-			return nil, decider.Refuse("decision/nothing-to-replace")
-		}
-		return nil, nil
-	}
-
-	old, err := load(keys[0])
-	if err != nil {
-		return nil, err
-	}
-
-	facts := old.Decision.StandAgain(sessionID)
-	if cmd.GetTakeBackOutcome() == nil {
-		replaced, err := old.Decision.GiveWay(sessionID)
-		if err != nil {
-			return nil, err
-		}
-		facts = []proto.Message{replaced}
-	}
-
-	if len(facts) == 0 {
-		return nil, nil
-	}
-	return []SideEffect{{Key: old.Key, Events: decider.Events(at, facts...)}}, nil
 }

@@ -98,6 +98,7 @@ var sealedTexts = map[protoreflect.FullName]textRule{
 	"SessionCorrected.place":       {ownedByGroup, staysAsRecord},
 	"DecisionPosed.question":       {ownedByGroup, staysAsRecord},
 	"CharterWritten.ratifier":      {ownedByGroup, staysAsRecord},
+	"ActRecorded.ratifier":         {ownedByGroup, staysAsRecord},
 	"Option.title":                 {ownedByGroup, staysAsRecord},
 	"ProposalAmended.text":         {ownedByGroup, staysAsRecord},
 	"QuestionnaireCreated.title":   {ownedByGroup, staysAsRecord},

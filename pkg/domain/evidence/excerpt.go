@@ -13,7 +13,7 @@ import (
 func (facts *Reading) During(from, to time.Time) *Reading {
 	excerpt := *facts
 	excerpt.decisions = filter(facts.decisions, func(d *decisionFacts) bool {
-		return inPeriod(d.closedAt, from, to) || d.request == requestWaiting
+		return inPeriod(d.closedAt, from, to) || d.request.waits()
 	})
 	excerpt.items = filter(facts.items, func(i *itemFacts) bool { return inPeriod(i.proposedAt, from, to) })
 	excerpt.advice = filter(facts.advice, func(a *adviceFacts) bool { return inPeriod(a.At, from, to) })
@@ -79,7 +79,7 @@ func (facts *Reading) List(whoCountsAsUser string, from, to, asOf time.Time) []L
 
 		listed := ListedVote{
 			Vote:      d.asVote(whoCountsAsUser, facts.openFindings(d), asOf),
-			IsRequest: d.request != noRequest, IsWaiting: d.request == requestWaiting,
+			IsRequest: d.request != noRequest, IsWaiting: d.request.waits(),
 		}
 		if listed.CountsInRoleStats() && !listed.isReplaced {
 			listed.Kind = listed.partKind()

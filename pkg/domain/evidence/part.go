@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
@@ -370,7 +371,9 @@ func OfDecision(
 	}
 
 	for _, act := range vote.Acts {
-		facts.actSeqs = append(facts.actSeqs, act.Seq)
+		if !history.IsDoubt(act) {
+			facts.actSeqs = append(facts.actSeqs, act.Seq)
+		}
 	}
 
 	_, sessionID, _ := decision.Split(d.ID)
@@ -391,7 +394,7 @@ func OfDecision(
 	facts.findings = slices.Concat(roleFindings(d, roleInput, judgements), lastMinuteChangeFindings(d, changes),
 		staffEntryFindings(d, roleInput), arrivalFindings(d), earlyCloseFindings(d), removedVoteFindings(d),
 		removedMemberFindings(d), correctionFindings(d, agendaItem, meeting, roleInput, judgements))
-	facts.findings = append(facts.findings, sideChangeFindings(d, changes)...)
+	facts.findings = slices.Concat(facts.findings, sideChangeFindings(d, changes), changedAnswerFindings(d))
 	if vote.Repeats != "" && !vote.OnSecondCall() { // repeating a vote that missed its quorum is regular
 		repeatFinding := newFinding(VoteRepeated, d, vote.PosedSeq)
 		repeatFinding.Decisions = []string{vote.Repeats, d.ID}

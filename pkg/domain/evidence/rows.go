@@ -254,7 +254,7 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, findings []Finding, asOf 
 	return vote
 }
 
-// implementationStatus counts both refused and overdue as not done.
+// implementationStatus counts refused, called off and overdue as not done.
 func (d *decisionFacts) implementationStatus(asOf time.Time) Effect {
 	implementation := d.implementation
 	switch {
@@ -262,7 +262,7 @@ func (d *decisionFacts) implementationStatus(asOf time.Time) Effect {
 		return EffectNotAdopted
 	case implementation.done:
 		return EffectDone
-	case implementation.refused:
+	case implementation.refused, implementation.calledOff:
 		return EffectNotDone
 	case implementation.due.IsZero():
 		return EffectUndated

@@ -52,7 +52,7 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 		"SessionView":  "current_item approved_by", "FloorView": "speaking hands suggested", "TalkTime": "who",
 		"LeadView": "participant", "LeadAsk": "participant among agreed", "LeadChange": "participant",
 		"OptionView": "id title", "CircleView": "next", "FormView": "kind item",
-		"ConfirmationView": "confirmer due", "MinutesView": "approved_in",
+		"ConfirmationView": "confirmer due", "MinutesView": "approved_in", "ActView": "other_body",
 		"ItemSource": "questionnaire title", // the source's session is omitted, because only the group may read its minutes
 	} {
 		for _, name := range strings.Fields(names) {

@@ -194,7 +194,7 @@ func MatterRows(w io.Writer, who string, departments []*apiv1.Headline) error {
 // Rules prints the rules that determine a role, in the order in which they are tried. The first matching rule wins.
 func Rules(w io.Writer, lang string) error {
 	sentence := func(key string, args ...string) string { return catalogue.CommandLine.Say(lang, key, args...) }
-	_, _ = fmt.Fprintln(w, sentence("rules/intro", "version", role.Version))
+	_, _ = fmt.Fprintln(w, sentence("rules/intro", "version", role.LatestVersion))
 
 	table := terminal.NewTable(w)
 	for _, rule := range role.Rules {

@@ -171,6 +171,8 @@ func sectionOf(entry *feedv1.Entry) string {
 		return overdue
 	case label == decision.LabelRejected, label == decision.LabelReversed, label == decision.LabelNotDone:
 		return refused
+	case label == decision.LabelCalledOff:
+		return otherNews
 	case part == publiclist.Answered:
 		return answered
 	case part == publiclist.Decided:

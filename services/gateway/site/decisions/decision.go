@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/history"
 	"tavolo/internal/outcometext"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
@@ -40,10 +42,12 @@ type Input struct {
 	// Public is true if anyone may read the page. It then contains no names of people.
 	Public bool
 	// MayTakePart is true if the reader may take part in the group. Leads is true if the reader leads the meeting.
-	MayTakePart, Leads bool
+	MayTakePart, Leads, Facilitates bool
+	// FormID is for the page's buttons.
+	FormID string
 	// MayErase is true if the reader administers the group.
 	MayErase bool
-	// IsAddressee is true if the decision is a request that waits for the reader's answer.
+	// IsAddressee is true if the decision is a request that the reader can answer.
 	IsAddressee bool
 	// GroupHasEnded is true if the group is read-only.
 	GroupHasEnded bool
@@ -56,11 +60,16 @@ type Input struct {
 type Page struct {
 	Status              *doc.Status
 	Title, StateSummary string
-	// Notices appear above the timeline: warnings, the full proposal, and the reason of an answer.
+	// Notices appear above the timeline: warnings and the full proposal.
 	Notices []doc.Block
 	// MainAction is the primary button, such as "Vote". NoScriptHref, if set, is its URL in browsers without JavaScript.
 	MainAction   doc.Link
 	NoScriptHref string
+	// FormHref is the address of the form "What happened?", to which the page's buttons post too.
+	FormHref, FormID string
+	OffersForm       bool
+	// SeenNote says who reads whether the reader has seen it done. It is empty if she is not asked.
+	SeenNote string
 	// Steps is the decision's timeline.
 	Steps        []timelineStep
 	Tasks        []doc.Row
@@ -91,12 +100,13 @@ func Decision(loc doc.Locale, input Input) Page {
 	page := Page{
 		Status: loc.StatusOf(b.Decision), Title: b.title(),
 		StateSummary: strings.TrimSpace(b.stateSummary() + " " + b.About(input.Matter)),
-		Notices:      b.topNotices(), Steps: b.timeline(input.Origin), Roles: b.sidePanelRoles(input.Me),
+		Notices:      b.topNotices(), Steps: b.timeline(input), Roles: b.sidePanelRoles(input.Me),
 		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input), ServiceUsers: input.ServiceUsers,
 	}
 	if !input.Public {
 		page.setMainAction(loc, input)
 		page.addLinks(loc, input)
+		page.addForms(loc, input)
 	}
 
 	doc.SetLevels(page.Notices, 2)
@@ -109,6 +119,7 @@ func newBuilder(loc doc.Locale, input Input) Builder {
 
 	builder := Builder{People: people, Decision: input.Decision, Roles: input.Roles}
 	builder.reader, builder.ownAbsence = input.Me, input.OwnAbsence
+	builder.facilitates, builder.mayWrite = input.Facilitates, input.MayTakePart && !input.GroupHasEnded
 	if input.Public {
 		builder.Roles = access.PublicRoles(input.Decision, input.Roles)
 	}
@@ -131,7 +142,12 @@ func (b Builder) stateSummary() string {
 	}
 
 	words := b.Words()
-	words.Reason = "" // see reasonPanel
+	words.Reason = "" // the timeline has it, and the answer too
+	if answer := b.Decision.Summary.GetRequest().GetAnswer(); answer == "in_part" && b.label() == decision.LabelDone {
+		words.Course = b.Say("page/means-done-in-part")
+	} else if answer != "" {
+		words.Course = ""
+	}
 	text := words.Sentences()
 	if key := labelExplanationKeys[b.label()]; key != "" {
 		text += " " + b.Say(key)
@@ -148,7 +164,7 @@ func (b Builder) topNotices() (blocks []doc.Block) {
 		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: b.Labelled("page/chosen", b.Result()...), Class: "lead"}})
 	}
 
-	blocks = slices.Concat(blocks, b.reasonPanel(), b.DisputeWarnings())
+	blocks = append(blocks, b.DisputeWarnings()...)
 	if b.Anonymous { // a public page: instead of the rest, say that individuals are left out
 		return append(blocks, b.Note("page/public-what"))
 	}
@@ -185,7 +201,9 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 	isReader := func(j *apiv1.Judgement) bool { return readerID != "" && j.Participant == readerID }
 	isServiceUsers := func(j *apiv1.Judgement) bool { return j.Who == evidence.Strict }
 	addFirstMatch("page/your-role", isReader)
-	addFirstMatch("page/group-users-role", isServiceUsers)
+	if len(roles) == 0 {
+		addFirstMatch("page/group-users-role", isServiceUsers)
+	}
 
 	return roles
 }
@@ -198,17 +216,20 @@ func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
 		}
 	}
 
+	var how []doc.Block
 	if b.hadNoVote() {
-		addCollapsible("page/details-agreement", b.detailsWithoutVote()...)
+		how = b.detailsWithoutVote()
 	} else if !b.isMemberRequest() {
-		addCollapsible("page/details-votes",
-			b.Section("outcome", "page/outcome", b.Outcome()...),
-			b.Section("charter", "page/charter", b.Charter()),
-			b.Section("electorate", "page/electorate", b.Electorate()...))
+		how = []doc.Block{
+			b.Section("outcome", "page/outcome", b.Outcome()...), b.Section("charter", "page/charter", b.Charter()),
+			b.Section("electorate", "page/electorate", b.Electorate()...),
+		}
 	}
 	if len(b.Roles) > 0 {
-		addCollapsible("page/details-roles", b.GroupRoles("")...)
+		how = append(how, b.Section("other-roles", "page/details-roles", b.GroupRoles("")...))
 	}
+
+	addCollapsible("page/details-agreement", how...)
 	addCollapsible("page/details-record", slices.Concat(
 		b.overviewWithMinutesLink(input), b.sourcesSection(input.Workspace), b.objectionsSection(), b.correctionsSection(),
 	)...)
@@ -295,7 +316,7 @@ func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	case acceptsBallots && isParticipant:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-ballot"), Href: basePath + "/live"}
 		p.NoScriptHref = basePath + "/ballot"
-	case input.IsAddressee:
+	case input.IsAddressee && awaitsAnswer(view):
 		p.MainAction = doc.Link{Text: loc.Say("page/to-confirm"), Href: basePath + "/confirm"}
 	case label == decision.LabelUnsent && input.Leads:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-request"), Href: basePath + "/request"}
@@ -328,10 +349,9 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 	leadsMeeting := input.Leads
 	isClosed := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 	label := outcometext.LabelOf(view.Summary)
-	isRequest := view.Request != nil
-	isImplementer := input.Me != "" && implementer(view) == input.Me
 
-	addIf(leadsMeeting && isRequest && label != decision.LabelUnsent, "page/to-write-answer", "/request")
+	addIf(input.Facilitates && label == decision.LabelWaiting, "page/step-to-letter", "/request")
+	addIf(input.IsAddressee && !awaitsAnswer(view), "page/confirm-correct", "/confirm")
 	if leadsMeeting && label.IsAdopted() && !input.GroupHasEnded {
 		groupID, _, _ := decision.Split(view.Id)
 		address := doc.InitiativeAddress(input.Workspace, groupID, "/tasks/new?"+url.Values{"decision": {view.Id}}.Encode())
@@ -345,11 +365,27 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 		addIf(leadsMeeting, "page/to-change", "/change")
 		return
 	}
-	addIf(leadsMeeting || isImplementer, "page/to-follow-up", "/live")
 	addIf(leadsMeeting && slices.ContainsFunc(view.Inquiries, isUnanswered), "page/to-answer-inquiry", "/live#inquiries")
 	addIf(!input.MayTakePart, "page/to-inquire", "/live#inquiries")
-	addIf(input.MayTakePart && mayHaveSeenDone(input.Decision, input.Me), "page/do-seen", "/change")
 	addIf(input.MayTakePart, "page/to-report-mistake", "/change")
+}
+
+func (p *Page) addForms(loc doc.Locale, input Input) {
+	view := input.Decision
+	if input.GroupHasEnded || !input.MayTakePart {
+		return
+	}
+
+	p.FormHref, p.FormID = decisionPath(input.Workspace, view.Id)+"/happened", input.FormID
+	p.OffersForm = len(stepsFor(view, input.Me, input.Facilitates)) > 0
+
+	switch {
+	case input.Me == "", requeststage.Of(view.Summary) != history.Done, hasVouched(view, input.Me):
+	case view.FewCanDoubt:
+		p.SeenNote = loc.Say("page/do-seen-few")
+	default:
+		p.SeenNote = loc.Say("page/do-seen-what")
+	}
 }
 
 func isUnanswered(inquiry *apiv1.InquiryView) bool { return inquiry.AnsweredAt == nil }
@@ -364,7 +400,8 @@ type Builder struct {
 	Roles []*apiv1.Judgement
 
 	// reader and ownAbsence are empty in the minutes, which read the same for everyone.
-	reader, ownAbsence string
+	reader, ownAbsence    string
+	facilitates, mayWrite bool
 }
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.

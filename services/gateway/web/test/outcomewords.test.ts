@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { outcomeWords, sentences, stepWords } from "../src/parts/outcomewords";
+import { outcomeWords, sentences } from "../src/parts/outcomewords";
 import { type Language, spoken } from "../src/words";
 // @ts-expect-error: a plain script of the build
 import { wordsOf } from "../words.mjs";

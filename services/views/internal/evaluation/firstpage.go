@@ -30,7 +30,7 @@ func (s *selection) firstPageCounts(page *evidence.FirstPage, path *apiv1.Path) 
 		ToOtherBodies: uint32(page.ToOtherBodies), AnswersWithheld: page.AnswersWithheld,
 		Requests: &apiv1.RequestCounts{
 			Sent: uint32(requests.Sent()), Yes: uint32(requests.Yes), InPart: uint32(requests.InPart),
-			No: uint32(requests.No), QuestionsAnswered: uint32(requests.QuestionsAnswered),
+			No: uint32(requests.No), QuestionsAnswered: uint32(requests.QuestionsAnswered), PassedOn: uint32(requests.PassedOn),
 			Waiting: uint32(requests.Waiting), Unanswered: uint32(requests.Unanswered), Done: uint32(requests.Done),
 			Unsent: uint32(requests.Unsent),
 		},

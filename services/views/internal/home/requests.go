@@ -53,7 +53,7 @@ func (p *groupPage) isAddressee(request *decision.Confirmation, stage *feedv1.Su
 }
 
 func (p *groupPage) isNewsToMe(act *decision.Act) bool {
-	return !p.isMe(act.Actor.GetParticipant()) && p.isWithin(tables.FollowUpDisplayPeriod, act.At)
+	return !p.isMe(act.Actor.GetParticipant()) && p.isWithin(tables.FollowUpDisplayPeriod, act.Written())
 }
 
 // lacksAddressee reports whether the member who was to answer has left, or an older request never named anyone.

@@ -127,7 +127,7 @@ func releasedOutcomes(
 				return nil, err
 			}
 			if !meeting.IsReleased() {
-				vote.Acts[i].Words = decider.Words{}
+				vote.Acts[i].Words, vote.Acts[i].Body = decider.Words{}, decider.Words{}
 			}
 		}
 
