@@ -351,7 +351,7 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\x14WithdrawContribution\x12'.tavolo.command.v1.WithdrawContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12[\n" +
 	"\x10HideContribution\x12#.tavolo.command.v1.HideContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12_\n" +
 	"\x12ForgetContribution\x12%.tavolo.command.v1.ForgetContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12c\n" +
-	"\x14CorrectContributions\x12'.tavolo.command.v1.CorrectContributions\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x032\xbb\x1b\n" +
+	"\x14CorrectContributions\x12'.tavolo.command.v1.CorrectContributions\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x032\xe5\x1c\n" +
 	"\x0fDecisionService\x12S\n" +
 	"\fPoseDecision\x12\x1f.tavolo.command.v1.PoseDecision\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
 	"\fWriteCharter\x12\x1f.tavolo.command.v1.WriteCharter\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12O\n" +
@@ -371,7 +371,9 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\x0eClaimConsensus\x12!.tavolo.command.v1.ClaimConsensus\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fRecordAgreement\x12\".tavolo.command.v1.RecordAgreement\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12a\n" +
 	"\x13RecordMemberRequest\x12&.tavolo.command.v1.RecordMemberRequest\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12W\n" +
-	"\x0eRecordFollowUp\x12!.tavolo.command.v1.RecordFollowUp\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12e\n" +
+	"\x0eRecordFollowUp\x12!.tavolo.command.v1.RecordFollowUp\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
+	"\fTakeBackStep\x12\x1f.tavolo.command.v1.TakeBackStep\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12S\n" +
+	"\fDoubtOutcome\x12\x1f.tavolo.command.v1.DoubtOutcome\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12e\n" +
 	"\x15RecordOutsideDecision\x12(.tavolo.command.v1.RecordOutsideDecision\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fTakeBackOutcome\x12\".tavolo.command.v1.TakeBackOutcome\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fAnswerAgreement\x12\".tavolo.command.v1.AnswerAgreement\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12q\n" +
@@ -555,66 +557,68 @@ var file_tavolo_api_v1_services_proto_goTypes = []any{
 	(*v1.RecordAgreement)(nil),        // 130: tavolo.command.v1.RecordAgreement
 	(*v1.RecordMemberRequest)(nil),    // 131: tavolo.command.v1.RecordMemberRequest
 	(*v1.RecordFollowUp)(nil),         // 132: tavolo.command.v1.RecordFollowUp
-	(*v1.RecordOutsideDecision)(nil),  // 133: tavolo.command.v1.RecordOutsideDecision
-	(*v1.TakeBackOutcome)(nil),        // 134: tavolo.command.v1.TakeBackOutcome
-	(*v1.AnswerAgreement)(nil),        // 135: tavolo.command.v1.AnswerAgreement
-	(*ListOwnAgreementsRequest)(nil),  // 136: tavolo.api.v1.ListOwnAgreementsRequest
-	(*v1.CloseVoting)(nil),            // 137: tavolo.command.v1.CloseVoting
-	(*v1.CancelVoting)(nil),           // 138: tavolo.command.v1.CancelVoting
-	(*v1.RequestConfirmation)(nil),    // 139: tavolo.command.v1.RequestConfirmation
-	(*v1.AnswerConfirmation)(nil),     // 140: tavolo.command.v1.AnswerConfirmation
-	(*v1.RecordAct)(nil),              // 141: tavolo.command.v1.RecordAct
-	(*v1.MakeInquiry)(nil),            // 142: tavolo.command.v1.MakeInquiry
-	(*v1.AnswerInquiry)(nil),          // 143: tavolo.command.v1.AnswerInquiry
-	(*v1.CorrectDecision)(nil),        // 144: tavolo.command.v1.CorrectDecision
-	(*v1.StrikeDecision)(nil),         // 145: tavolo.command.v1.StrikeDecision
-	(*v1.ContestMinutes)(nil),         // 146: tavolo.command.v1.ContestMinutes
-	(*v1.AnswerBallotClaim)(nil),      // 147: tavolo.command.v1.AnswerBallotClaim
-	(*v1.SettleDispute)(nil),          // 148: tavolo.command.v1.SettleDispute
-	(*v1.AnswerSettlement)(nil),       // 149: tavolo.command.v1.AnswerSettlement
-	(*v1.WithdrawDispute)(nil),        // 150: tavolo.command.v1.WithdrawDispute
-	(*v1.BeginRound)(nil),             // 151: tavolo.command.v1.BeginRound
-	(*v1.AmendProposal)(nil),          // 152: tavolo.command.v1.AmendProposal
-	(*GetOwnBallotsRequest)(nil),      // 153: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetDecisionRequest)(nil),        // 154: tavolo.api.v1.GetDecisionRequest
-	(*ListRolesRequest)(nil),          // 155: tavolo.api.v1.ListRolesRequest
-	(*WhyRequest)(nil),                // 156: tavolo.api.v1.WhyRequest
-	(*PowerRequest)(nil),              // 157: tavolo.api.v1.PowerRequest
-	(*GetPeopleTableRequest)(nil),     // 158: tavolo.api.v1.GetPeopleTableRequest
-	(*ListPersonRolesRequest)(nil),    // 159: tavolo.api.v1.ListPersonRolesRequest
-	(*SummariseRolesRequest)(nil),     // 160: tavolo.api.v1.SummariseRolesRequest
-	(*ImportMinutesRequest)(nil),      // 161: tavolo.api.v1.ImportMinutesRequest
-	(*ReadDocumentRequest)(nil),       // 162: tavolo.api.v1.ReadDocumentRequest
-	(*PreviewMinutesRequest)(nil),     // 163: tavolo.api.v1.PreviewMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 164: tavolo.api.v1.ExportMinutesRequest
-	(*v1.Receipt)(nil),                // 165: tavolo.command.v1.Receipt
-	(*RetentionView)(nil),             // 166: tavolo.api.v1.RetentionView
-	(*ListWorkspacesResponse)(nil),    // 167: tavolo.api.v1.ListWorkspacesResponse
-	(*HomeView)(nil),                  // 168: tavolo.api.v1.HomeView
-	(*HomeChange)(nil),                // 169: tavolo.api.v1.HomeChange
-	(*ListWordingsResponse)(nil),      // 170: tavolo.api.v1.ListWordingsResponse
-	(*OwnYear)(nil),                   // 171: tavolo.api.v1.OwnYear
-	(*GetTutoringResponse)(nil),       // 172: tavolo.api.v1.GetTutoringResponse
-	(*InitiativeView)(nil),            // 173: tavolo.api.v1.InitiativeView
-	(*NotebookView)(nil),              // 174: tavolo.api.v1.NotebookView
-	(*NotesView)(nil),                 // 175: tavolo.api.v1.NotesView
-	(*SessionView)(nil),               // 176: tavolo.api.v1.SessionView
-	(*ProposalsView)(nil),             // 177: tavolo.api.v1.ProposalsView
-	(*ListVoteRulesResponse)(nil),     // 178: tavolo.api.v1.ListVoteRulesResponse
-	(*ListContributionsResponse)(nil), // 179: tavolo.api.v1.ListContributionsResponse
-	(*GetBallotPapersResponse)(nil),   // 180: tavolo.api.v1.GetBallotPapersResponse
-	(*ListOwnAgreementsResponse)(nil), // 181: tavolo.api.v1.ListOwnAgreementsResponse
-	(*GetOwnBallotsResponse)(nil),     // 182: tavolo.api.v1.GetOwnBallotsResponse
-	(*DecisionView)(nil),              // 183: tavolo.api.v1.DecisionView
-	(*ListRolesResponse)(nil),         // 184: tavolo.api.v1.ListRolesResponse
-	(*WhyResponse)(nil),               // 185: tavolo.api.v1.WhyResponse
-	(*PowerResponse)(nil),             // 186: tavolo.api.v1.PowerResponse
-	(*PeopleTable)(nil),               // 187: tavolo.api.v1.PeopleTable
-	(*ListPersonRolesResponse)(nil),   // 188: tavolo.api.v1.ListPersonRolesResponse
-	(*SummariseRolesResponse)(nil),    // 189: tavolo.api.v1.SummariseRolesResponse
-	(*ReadDocumentResponse)(nil),      // 190: tavolo.api.v1.ReadDocumentResponse
-	(*PreviewMinutesResponse)(nil),    // 191: tavolo.api.v1.PreviewMinutesResponse
-	(*ExportMinutesResponse)(nil),     // 192: tavolo.api.v1.ExportMinutesResponse
+	(*v1.TakeBackStep)(nil),           // 133: tavolo.command.v1.TakeBackStep
+	(*v1.DoubtOutcome)(nil),           // 134: tavolo.command.v1.DoubtOutcome
+	(*v1.RecordOutsideDecision)(nil),  // 135: tavolo.command.v1.RecordOutsideDecision
+	(*v1.TakeBackOutcome)(nil),        // 136: tavolo.command.v1.TakeBackOutcome
+	(*v1.AnswerAgreement)(nil),        // 137: tavolo.command.v1.AnswerAgreement
+	(*ListOwnAgreementsRequest)(nil),  // 138: tavolo.api.v1.ListOwnAgreementsRequest
+	(*v1.CloseVoting)(nil),            // 139: tavolo.command.v1.CloseVoting
+	(*v1.CancelVoting)(nil),           // 140: tavolo.command.v1.CancelVoting
+	(*v1.RequestConfirmation)(nil),    // 141: tavolo.command.v1.RequestConfirmation
+	(*v1.AnswerConfirmation)(nil),     // 142: tavolo.command.v1.AnswerConfirmation
+	(*v1.RecordAct)(nil),              // 143: tavolo.command.v1.RecordAct
+	(*v1.MakeInquiry)(nil),            // 144: tavolo.command.v1.MakeInquiry
+	(*v1.AnswerInquiry)(nil),          // 145: tavolo.command.v1.AnswerInquiry
+	(*v1.CorrectDecision)(nil),        // 146: tavolo.command.v1.CorrectDecision
+	(*v1.StrikeDecision)(nil),         // 147: tavolo.command.v1.StrikeDecision
+	(*v1.ContestMinutes)(nil),         // 148: tavolo.command.v1.ContestMinutes
+	(*v1.AnswerBallotClaim)(nil),      // 149: tavolo.command.v1.AnswerBallotClaim
+	(*v1.SettleDispute)(nil),          // 150: tavolo.command.v1.SettleDispute
+	(*v1.AnswerSettlement)(nil),       // 151: tavolo.command.v1.AnswerSettlement
+	(*v1.WithdrawDispute)(nil),        // 152: tavolo.command.v1.WithdrawDispute
+	(*v1.BeginRound)(nil),             // 153: tavolo.command.v1.BeginRound
+	(*v1.AmendProposal)(nil),          // 154: tavolo.command.v1.AmendProposal
+	(*GetOwnBallotsRequest)(nil),      // 155: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetDecisionRequest)(nil),        // 156: tavolo.api.v1.GetDecisionRequest
+	(*ListRolesRequest)(nil),          // 157: tavolo.api.v1.ListRolesRequest
+	(*WhyRequest)(nil),                // 158: tavolo.api.v1.WhyRequest
+	(*PowerRequest)(nil),              // 159: tavolo.api.v1.PowerRequest
+	(*GetPeopleTableRequest)(nil),     // 160: tavolo.api.v1.GetPeopleTableRequest
+	(*ListPersonRolesRequest)(nil),    // 161: tavolo.api.v1.ListPersonRolesRequest
+	(*SummariseRolesRequest)(nil),     // 162: tavolo.api.v1.SummariseRolesRequest
+	(*ImportMinutesRequest)(nil),      // 163: tavolo.api.v1.ImportMinutesRequest
+	(*ReadDocumentRequest)(nil),       // 164: tavolo.api.v1.ReadDocumentRequest
+	(*PreviewMinutesRequest)(nil),     // 165: tavolo.api.v1.PreviewMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 166: tavolo.api.v1.ExportMinutesRequest
+	(*v1.Receipt)(nil),                // 167: tavolo.command.v1.Receipt
+	(*RetentionView)(nil),             // 168: tavolo.api.v1.RetentionView
+	(*ListWorkspacesResponse)(nil),    // 169: tavolo.api.v1.ListWorkspacesResponse
+	(*HomeView)(nil),                  // 170: tavolo.api.v1.HomeView
+	(*HomeChange)(nil),                // 171: tavolo.api.v1.HomeChange
+	(*ListWordingsResponse)(nil),      // 172: tavolo.api.v1.ListWordingsResponse
+	(*OwnYear)(nil),                   // 173: tavolo.api.v1.OwnYear
+	(*GetTutoringResponse)(nil),       // 174: tavolo.api.v1.GetTutoringResponse
+	(*InitiativeView)(nil),            // 175: tavolo.api.v1.InitiativeView
+	(*NotebookView)(nil),              // 176: tavolo.api.v1.NotebookView
+	(*NotesView)(nil),                 // 177: tavolo.api.v1.NotesView
+	(*SessionView)(nil),               // 178: tavolo.api.v1.SessionView
+	(*ProposalsView)(nil),             // 179: tavolo.api.v1.ProposalsView
+	(*ListVoteRulesResponse)(nil),     // 180: tavolo.api.v1.ListVoteRulesResponse
+	(*ListContributionsResponse)(nil), // 181: tavolo.api.v1.ListContributionsResponse
+	(*GetBallotPapersResponse)(nil),   // 182: tavolo.api.v1.GetBallotPapersResponse
+	(*ListOwnAgreementsResponse)(nil), // 183: tavolo.api.v1.ListOwnAgreementsResponse
+	(*GetOwnBallotsResponse)(nil),     // 184: tavolo.api.v1.GetOwnBallotsResponse
+	(*DecisionView)(nil),              // 185: tavolo.api.v1.DecisionView
+	(*ListRolesResponse)(nil),         // 186: tavolo.api.v1.ListRolesResponse
+	(*WhyResponse)(nil),               // 187: tavolo.api.v1.WhyResponse
+	(*PowerResponse)(nil),             // 188: tavolo.api.v1.PowerResponse
+	(*PeopleTable)(nil),               // 189: tavolo.api.v1.PeopleTable
+	(*ListPersonRolesResponse)(nil),   // 190: tavolo.api.v1.ListPersonRolesResponse
+	(*SummariseRolesResponse)(nil),    // 191: tavolo.api.v1.SummariseRolesResponse
+	(*ReadDocumentResponse)(nil),      // 192: tavolo.api.v1.ReadDocumentResponse
+	(*PreviewMinutesResponse)(nil),    // 193: tavolo.api.v1.PreviewMinutesResponse
+	(*ExportMinutesResponse)(nil),     // 194: tavolo.api.v1.ExportMinutesResponse
 }
 var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	2,   // 0: tavolo.api.v1.ListWorkingGroupsResponse.groups:type_name -> tavolo.api.v1.WorkingGroupView
@@ -749,202 +753,206 @@ var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	130, // 129: tavolo.api.v1.DecisionService.RecordAgreement:input_type -> tavolo.command.v1.RecordAgreement
 	131, // 130: tavolo.api.v1.DecisionService.RecordMemberRequest:input_type -> tavolo.command.v1.RecordMemberRequest
 	132, // 131: tavolo.api.v1.DecisionService.RecordFollowUp:input_type -> tavolo.command.v1.RecordFollowUp
-	133, // 132: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
-	134, // 133: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
-	135, // 134: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
-	136, // 135: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
-	137, // 136: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
-	138, // 137: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
-	139, // 138: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
-	140, // 139: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
-	141, // 140: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
-	142, // 141: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
-	143, // 142: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
-	144, // 143: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
-	145, // 144: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
-	146, // 145: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
-	147, // 146: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
-	148, // 147: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
-	149, // 148: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
-	150, // 149: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
-	151, // 150: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
-	152, // 151: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
-	153, // 152: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
-	154, // 153: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
-	155, // 154: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
-	156, // 155: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
-	157, // 156: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
-	158, // 157: tavolo.api.v1.RoleService.GetPeopleTable:input_type -> tavolo.api.v1.GetPeopleTableRequest
-	159, // 158: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
-	160, // 159: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
-	161, // 160: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
-	162, // 161: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
-	163, // 162: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
-	164, // 163: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
-	165, // 164: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
-	165, // 165: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
-	165, // 166: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
-	165, // 167: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
-	165, // 168: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
-	165, // 169: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
-	165, // 170: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
-	166, // 171: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
-	167, // 172: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
-	168, // 173: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
-	169, // 174: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
-	165, // 175: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
-	165, // 176: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
-	165, // 177: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
-	165, // 178: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
-	165, // 179: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
-	165, // 180: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
-	165, // 181: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
-	165, // 182: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
-	165, // 183: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
-	165, // 184: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
-	165, // 185: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
-	165, // 186: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
-	165, // 187: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
-	165, // 188: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
-	165, // 189: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
-	165, // 190: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
-	165, // 191: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
-	165, // 192: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
-	165, // 193: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
-	165, // 194: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
-	165, // 195: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
-	165, // 196: tavolo.api.v1.InitiativeService.ExplainRequest:output_type -> tavolo.command.v1.Receipt
-	165, // 197: tavolo.api.v1.InitiativeService.SendLetter:output_type -> tavolo.command.v1.Receipt
-	165, // 198: tavolo.api.v1.InitiativeService.TakeBackLetter:output_type -> tavolo.command.v1.Receipt
-	165, // 199: tavolo.api.v1.InitiativeService.RevokeLetterLink:output_type -> tavolo.command.v1.Receipt
-	165, // 200: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
-	165, // 201: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
-	170, // 202: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
-	165, // 203: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
-	171, // 204: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
-	172, // 205: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
-	173, // 206: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
-	165, // 207: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
-	165, // 208: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
-	165, // 209: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
-	165, // 210: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
-	165, // 211: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
-	165, // 212: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
-	165, // 213: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
-	165, // 214: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
-	165, // 215: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
-	165, // 216: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
-	174, // 217: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
-	175, // 218: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
-	165, // 219: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
-	165, // 220: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
-	165, // 221: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
-	1,   // 222: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
-	165, // 223: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
-	165, // 224: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
-	165, // 225: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
-	165, // 226: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
-	165, // 227: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
-	165, // 228: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
-	165, // 229: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
-	165, // 230: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
-	165, // 231: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
-	165, // 232: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
-	165, // 233: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
-	165, // 234: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
-	165, // 235: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
-	165, // 236: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
-	165, // 237: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
-	165, // 238: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
-	165, // 239: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
-	165, // 240: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
-	165, // 241: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
-	165, // 242: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
-	165, // 243: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
-	165, // 244: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
-	165, // 245: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
-	165, // 246: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
-	165, // 247: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
-	165, // 248: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
-	165, // 249: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
-	165, // 250: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
-	165, // 251: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
-	165, // 252: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
-	165, // 253: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
-	176, // 254: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
-	177, // 255: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
-	178, // 256: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
-	165, // 257: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
-	165, // 258: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
-	165, // 259: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
-	165, // 260: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
-	165, // 261: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
-	165, // 262: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
-	165, // 263: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
-	165, // 264: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
-	179, // 265: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
-	165, // 266: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
-	165, // 267: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
-	165, // 268: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
-	165, // 269: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
-	165, // 270: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
-	165, // 271: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
-	165, // 272: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
-	165, // 273: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
-	165, // 274: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
-	165, // 275: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
-	165, // 276: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
-	165, // 277: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
-	165, // 278: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
-	165, // 279: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
-	165, // 280: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
-	165, // 281: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
-	165, // 282: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
-	165, // 283: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
-	165, // 284: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
-	180, // 285: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
-	165, // 286: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
-	165, // 287: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
-	165, // 288: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
-	165, // 289: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
-	165, // 290: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
-	165, // 291: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
-	165, // 292: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
-	165, // 293: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
-	165, // 294: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
-	165, // 295: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
-	165, // 296: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
-	181, // 297: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
-	165, // 298: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
-	165, // 299: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
-	165, // 300: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
-	165, // 301: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
-	165, // 302: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
-	165, // 303: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
-	165, // 304: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
-	165, // 305: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
-	165, // 306: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
-	165, // 307: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
-	165, // 308: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
-	165, // 309: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
-	165, // 310: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
-	165, // 311: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
-	165, // 312: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
-	165, // 313: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
-	182, // 314: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
-	183, // 315: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
-	184, // 316: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
-	185, // 317: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
-	186, // 318: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
-	187, // 319: tavolo.api.v1.RoleService.GetPeopleTable:output_type -> tavolo.api.v1.PeopleTable
-	188, // 320: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
-	189, // 321: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
-	165, // 322: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
-	190, // 323: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
-	191, // 324: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
-	192, // 325: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
-	164, // [164:326] is the sub-list for method output_type
-	2,   // [2:164] is the sub-list for method input_type
+	133, // 132: tavolo.api.v1.DecisionService.TakeBackStep:input_type -> tavolo.command.v1.TakeBackStep
+	134, // 133: tavolo.api.v1.DecisionService.DoubtOutcome:input_type -> tavolo.command.v1.DoubtOutcome
+	135, // 134: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
+	136, // 135: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
+	137, // 136: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
+	138, // 137: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
+	139, // 138: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
+	140, // 139: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
+	141, // 140: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
+	142, // 141: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
+	143, // 142: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
+	144, // 143: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
+	145, // 144: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
+	146, // 145: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
+	147, // 146: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
+	148, // 147: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
+	149, // 148: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
+	150, // 149: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
+	151, // 150: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
+	152, // 151: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
+	153, // 152: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
+	154, // 153: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
+	155, // 154: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
+	156, // 155: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
+	157, // 156: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
+	158, // 157: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
+	159, // 158: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
+	160, // 159: tavolo.api.v1.RoleService.GetPeopleTable:input_type -> tavolo.api.v1.GetPeopleTableRequest
+	161, // 160: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
+	162, // 161: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
+	163, // 162: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
+	164, // 163: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
+	165, // 164: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
+	166, // 165: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
+	167, // 166: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
+	167, // 167: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
+	167, // 168: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
+	167, // 169: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
+	167, // 170: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
+	167, // 171: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
+	167, // 172: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
+	168, // 173: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
+	169, // 174: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
+	170, // 175: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
+	171, // 176: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
+	167, // 177: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
+	167, // 178: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
+	167, // 179: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
+	167, // 180: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
+	167, // 181: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
+	167, // 182: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
+	167, // 183: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
+	167, // 184: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
+	167, // 185: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
+	167, // 186: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
+	167, // 187: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
+	167, // 188: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 189: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
+	167, // 190: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
+	167, // 191: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
+	167, // 192: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
+	167, // 193: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
+	167, // 194: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
+	167, // 195: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
+	167, // 196: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
+	167, // 197: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
+	167, // 198: tavolo.api.v1.InitiativeService.ExplainRequest:output_type -> tavolo.command.v1.Receipt
+	167, // 199: tavolo.api.v1.InitiativeService.SendLetter:output_type -> tavolo.command.v1.Receipt
+	167, // 200: tavolo.api.v1.InitiativeService.TakeBackLetter:output_type -> tavolo.command.v1.Receipt
+	167, // 201: tavolo.api.v1.InitiativeService.RevokeLetterLink:output_type -> tavolo.command.v1.Receipt
+	167, // 202: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
+	167, // 203: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
+	172, // 204: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
+	167, // 205: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
+	173, // 206: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
+	174, // 207: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
+	175, // 208: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
+	167, // 209: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
+	167, // 210: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
+	167, // 211: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
+	167, // 212: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
+	167, // 213: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
+	167, // 214: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
+	167, // 215: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
+	167, // 216: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
+	167, // 217: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
+	167, // 218: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
+	176, // 219: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
+	177, // 220: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
+	167, // 221: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
+	167, // 222: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
+	167, // 223: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
+	1,   // 224: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
+	167, // 225: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
+	167, // 226: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
+	167, // 227: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
+	167, // 228: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
+	167, // 229: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
+	167, // 230: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
+	167, // 231: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
+	167, // 232: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
+	167, // 233: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
+	167, // 234: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
+	167, // 235: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
+	167, // 236: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
+	167, // 237: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
+	167, // 238: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
+	167, // 239: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
+	167, // 240: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
+	167, // 241: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
+	167, // 242: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
+	167, // 243: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
+	167, // 244: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
+	167, // 245: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
+	167, // 246: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
+	167, // 247: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
+	167, // 248: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
+	167, // 249: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
+	167, // 250: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
+	167, // 251: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
+	167, // 252: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
+	167, // 253: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
+	167, // 254: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
+	167, // 255: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
+	178, // 256: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
+	179, // 257: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
+	180, // 258: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
+	167, // 259: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
+	167, // 260: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
+	167, // 261: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
+	167, // 262: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
+	167, // 263: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
+	167, // 264: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
+	167, // 265: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
+	167, // 266: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
+	181, // 267: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
+	167, // 268: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
+	167, // 269: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
+	167, // 270: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
+	167, // 271: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
+	167, // 272: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
+	167, // 273: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
+	167, // 274: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
+	167, // 275: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
+	167, // 276: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
+	167, // 277: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
+	167, // 278: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
+	167, // 279: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 280: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
+	167, // 281: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
+	167, // 282: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
+	167, // 283: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
+	167, // 284: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
+	167, // 285: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
+	167, // 286: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
+	182, // 287: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
+	167, // 288: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
+	167, // 289: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
+	167, // 290: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
+	167, // 291: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
+	167, // 292: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
+	167, // 293: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
+	167, // 294: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
+	167, // 295: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
+	167, // 296: tavolo.api.v1.DecisionService.TakeBackStep:output_type -> tavolo.command.v1.Receipt
+	167, // 297: tavolo.api.v1.DecisionService.DoubtOutcome:output_type -> tavolo.command.v1.Receipt
+	167, // 298: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 299: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
+	167, // 300: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
+	183, // 301: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
+	167, // 302: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
+	167, // 303: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
+	167, // 304: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
+	167, // 305: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
+	167, // 306: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
+	167, // 307: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
+	167, // 308: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
+	167, // 309: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 310: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 311: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
+	167, // 312: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
+	167, // 313: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
+	167, // 314: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
+	167, // 315: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
+	167, // 316: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
+	167, // 317: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
+	184, // 318: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
+	185, // 319: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
+	186, // 320: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
+	187, // 321: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
+	188, // 322: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
+	189, // 323: tavolo.api.v1.RoleService.GetPeopleTable:output_type -> tavolo.api.v1.PeopleTable
+	190, // 324: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
+	191, // 325: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
+	167, // 326: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
+	192, // 327: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
+	193, // 328: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
+	194, // 329: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
+	166, // [166:330] is the sub-list for method output_type
+	2,   // [2:166] is the sub-list for method input_type
 	2,   // [2:2] is the sub-list for extension type_name
 	2,   // [2:2] is the sub-list for extension extendee
 	0,   // [0:2] is the sub-list for field type_name
