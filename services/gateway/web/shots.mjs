@@ -332,29 +332,24 @@ async function showPower(notebook) {
   await shoot(notebook, "power", { part: notebook.locator(".power") });
 }
 
-// evaluate shows a year of generated departments, from the country to the proof of one role.
+// evaluate shows a year of generated departments, from the country to single people and decisions.
 async function evaluate(tavolo) {
   const evaluator = await newDevice(laptop);
   await enterAs(evaluator, tavolo.base, tavolo.link.split("#")[1], "Lia");
   const { workspaces } = await tavolo.call("WorkspaceService/ListWorkspaces", {});
   const audit = `/w/${workspaces[0].id}/audit`;
   const screens = {
-    territory: ["/territory", "body"],
-    ledger: [`${audit}/ledger?role=decisive`, "#ledger"],
-    strength: [`${audit}/strength`, "#strength"],
-    trends: [`${audit}/strength`, "#trends"],
-    findings: [`${audit}/findings`, "body"],
-    table3: ["/table3", "p.under[role=status]"],
+    territory: "/territory",
+    departments: "/territory/departments",
+    people: `${audit}/people`,
+    decisions: `${audit}/decisions`,
+    table3: "/table3",
   };
 
-  for (const [name, [path, from]] of Object.entries(screens)) {
+  for (const [name, path] of Object.entries(screens)) {
     const page = await open(evaluator, tavolo.base, path, "en");
     await settled(page);
-    if (name === "ledger") {
-      await page.locator("button.why").first().click();
-      await page.locator(".answer code").first().waitFor();
-    }
-    await shoot(page, name, { from: page.locator(from).first() });
+    await shoot(page, name, { from: page.locator("body") });
     await page.close();
   }
 }

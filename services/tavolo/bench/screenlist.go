@@ -365,7 +365,7 @@ func (d *DepartmentServer) Load(ctx context.Context, resource *Resource) (loaded
 // ReadPage returns the English page at a route as each kind of reader gets it, without those who are refused.
 func (d *DepartmentServer) ReadPage(ctx context.Context, route Resource, query string) (map[UserKind]string, error) {
 	pages := map[UserKind]string{}
-	for _, kind := range []UserKind{Anyone, Participant, Facilitator, Evaluator, Administrator} {
+	for _, kind := range []UserKind{Anyone, Participant, Facilitator, Evaluator, Administrator, operator} {
 		answer, err := d.send(ctx, kind, route.requests[0].path+"?lang=en"+query, nil, gunzipResponse)
 		switch {
 		case err == nil:

@@ -67,7 +67,7 @@ func loadAnswerPage(request *site.Request, _ forms.Viewer) (site.FormPage, error
 				From: s.Filter.Period.From, To: s.Filter.Period.To,
 			}
 			if form.Text != "" {
-				command.Text = &commandv1.Text{Clear: form.Text}
+				command.Text = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: form.Text}}
 			}
 			return command
 		},

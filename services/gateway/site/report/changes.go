@@ -53,7 +53,9 @@ func showChanges(s *tabs.Selection) error {
 	}
 	content := newSheet(r.Section("changes", "page/known-since", r.Note("page/known-all-groups"), changes))
 	content.Pager = pager
-	return s.Show(http.StatusOK, s.WholeDepartmentsPage(tabs.Data, sheetTemplate, content))
+	page := s.WholeDepartmentsPage(tabs.Data, sheetTemplate, content)
+	page.Name = r.Say("page/known-since")
+	return s.Show(http.StatusOK, page)
 }
 
 // asKnown names a request without what came of it, because a revision is about the outcome itself.

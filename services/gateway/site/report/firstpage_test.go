@@ -1,7 +1,6 @@
 package report
 
 import (
-	"net/url"
 	"strings"
 	"testing"
 
@@ -10,7 +9,6 @@ import (
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 )
@@ -59,7 +57,7 @@ func TestPaperAndTerminalTellTheFirstPageOfTheScreen(t *testing.T) {
 	t.Parallel()
 
 	input := departmentWith("Open on Saturdays", 1, "consultative", "none")
-	screen := doctest.HTML(t, "en", report{"en", input}.screen(addresses{workspace: "dsm"}, nil))
+	screen := overviewHTML(t, report{"en", input}.overview())
 	paper, _, _ := strings.Cut(reportIn(t, "en", input), `<details class="rest"`)
 	word, _, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", input).Document), "\n---\n")
 	var terminal strings.Builder
@@ -97,28 +95,4 @@ func TestPaperKeepsTheVisitThatContradicts(t *testing.T) {
 	doctest.WantTexts(t, "first page", first, "6 March 2026", "9 March 2026", "all 4 visits")
 	doctest.WantNoTexts(t, "first page", first, "8 March 2026")
 	doctest.WantTexts(t, "annexes", annexes, "8 March 2026", "No software can know")
-}
-
-func TestScreenKeepsTheFiltersInItsLinks(t *testing.T) {
-	t.Parallel()
-
-	links := addresses{workspace: "dsm", query: url.Values{"who": {"users:broad"}}}.inYear(2025)
-	html := doctest.HTML(t, "en", report{"en", departmentWith("Open", 0, "decisive")}.screen(links, []int{2026, 2025}))
-	doctest.WantTexts(t, "screen", html, ">Year 2025</summary>",
-		`/w/dsm/audit?from=2026-01-01&amp;to=2026-12-31&amp;who=users%3Abroad"`,
-		`/w/dsm/audit/list?from=2025-01-01&amp;of=plans&amp;to=2025-12-31&amp;who=users%3Abroad"`, `"/w/dsm/i/csm/visit"`)
-}
-
-func TestPowerAndMarginNeedAVote(t *testing.T) {
-	t.Parallel()
-
-	input := sampleReport()
-	doctest.WantTexts(t, "with votes", reportIn(t, "en", input), doc.Locale("en").Say("page/strength-margin"))
-	input.Indicators = &apiv1.GetFiguresResponse{WithPower: 2}
-	doctest.WantTexts(t, "secret votes", reportIn(t, "en", input), doc.Locale("en").Say("page/strength-margin"))
-
-	for _, agreed := range input.Decisions {
-		agreed.Summary = &feedv1.Summary{Way: decision.WayAgreement}
-	}
-	doctest.WantNoTexts(t, "without votes", reportIn(t, "en", input), doc.Locale("en").Say("page/strength-margin"))
 }

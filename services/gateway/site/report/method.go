@@ -15,6 +15,10 @@ func (r report) method(more ...doc.Line) doc.Block {
 	return r.Section("method", "page/report-method", doc.Bullets(lines), doc.Facts(
 		r.Fact("page/report-region", in.Workspace.GetRegion()), r.Fact("page/report-whose", r.Users(in.Who)),
 		r.Fact("page/report-as-of", r.Moment(in.AsOf)), r.Fact("page/report-known-at", r.Moment(in.KnownAt)),
-		r.FactLines("page/report-rules", doc.OptionalLine(doc.Line{{Text: in.Rules, Code: true}})),
+		r.rulesFact(),
 	))
+}
+
+func (r report) rulesFact() doc.Fact {
+	return r.FactLines("page/report-rules", doc.OptionalLine(doc.Line{{Text: r.input.Rules, Code: true}}))
 }

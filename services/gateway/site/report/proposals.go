@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -49,7 +50,9 @@ func showProposals(s *tabs.Selection) error {
 	}
 	content := newSheet(r.Section("proposals", "page/first-proposals", append(allMattersNote(s), list)...))
 	content.Pager = pager
-	return s.ShowTab(tabs.Overview, sheetTemplate, content)
+	page := s.Page(tabs.Overview, sheetTemplate, content)
+	page.Name = r.Say("page/first-proposals")
+	return s.Show(http.StatusOK, page)
 }
 
 func loadItemTitles(r *site.Request, items []string) (map[string]string, error) {

@@ -108,7 +108,7 @@ func (r territoryReport) table3(table *apiv1.GetTable3Response) []doc.Block {
 	notes = append(notes, r.Lines("page/table3-note-misprint", "page/table3-note-declared", "page/table3-note-limits")...)
 
 	return append(append(blocks, r.remoteDepartmentsSection()...),
-		r.Section("notes", "page/table3-notes", doc.Bullets(notes), doc.Facts(r.Fact("page/report-rules", table.Rules))),
+		r.Section("notes", "page/table3-notes", doc.Bullets(notes), doc.Facts(r.rulesFact())),
 		r.Section("files", "page/downloads", doc.Paragraph(r.formats("table3"))))
 }
 
