@@ -60,7 +60,7 @@ func (w Writer) Attendance(person *apiv1.MarkRow) string {
 	if person.Meetings == 0 {
 		return ""
 	}
-	return w.say("page/marks-attended", "n", person.Attended, "meetings", w.say("page/basis-meetings", "n", person.Meetings))
+	return w.say("page/marks-attended", "n", person.Attended, "all", person.Meetings)
 }
 
 // CameTo is Attendance as a sentence.

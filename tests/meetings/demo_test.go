@@ -67,12 +67,13 @@ func TestDemoYear_FillsTheTabPeopleOnAnyDay(t *testing.T) {
 	t.Parallel()
 
 	for _, dayOfYear := range []int{20, 99} { // the meetings lie in the year before, and as close together as they get
-		server := StartServer(t, node.Options{})
+		now := time.Date(2026, time.January, dayOfYear, 9, 0, 0, 0, time.UTC)
+		server := StartServer(t, node.Options{Clock: func() time.Time { return now }})
 		nc, err := server.Node.Dial(bus.Operator)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := demo.Record(t.Context(), nc, time.Date(time.Now().Year()-1, time.January, dayOfYear, 9, 0, 0, 0, time.UTC)); err != nil {
+		if err := demo.Record(t.Context(), nc, now); err != nil {
 			t.Fatal(err)
 		}
 

@@ -38,9 +38,9 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 	before := expectRows("an evaluator", evaluator, 15)
 	first := before.Groups[0].Table.People[0]
 	year, proof := fmt.Sprint(tab, "/", Orari, "/"), "/w/"+DSM+"/d/"+agreementID(0)+"/why?person="
-	for _, page := range []string{year, proof} {
+	for page, forMember := range map[string]int{year: http.StatusForbidden, proof: http.StatusNotFound} {
 		evaluator.ExpectPage(fmt.Sprint(page, first.Number), nil, http.StatusOK, "Was there when the group agreed")
-		e.devices["Ada"].ExpectPage(fmt.Sprint(page, first.Number), nil, http.StatusNotFound)
+		e.devices["Ada"].ExpectPage(fmt.Sprint(page, first.Number), nil, forMember)
 	}
 
 	evaluator.ExpectPage("/w/"+DSM+"/d/"+agreementID(0), nil, http.StatusOK, fmt.Sprint(proof, first.Number))
