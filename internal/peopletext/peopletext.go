@@ -214,6 +214,7 @@ func (w Writer) Notes(table *apiv1.PeopleTable) (notes []Note) {
 	add(hasRows && table.Incomplete, "page/marks-incomplete", "page/marks-incomplete-why")
 	add(hasRows && !table.Incomplete, "page/marks-complete", "page/marks-complete-why")
 	add(isAnyUnasked, "page/marks-unasked", "page/marks-unasked-why")
+	add(len(table.Groups) > 1, "page/marks-numbers", "page/marks-numbers-why")
 	return notes
 }
 

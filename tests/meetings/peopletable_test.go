@@ -71,3 +71,19 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 	why := &apiv1.WhyRequest{Workspace: DSM, Decision: agreementID(3), Who: first.Participant}
 	ExpectCode(t, "the role of a person who refuses", evaluator.Call(why, &apiv1.WhyResponse{}), "role/not-judged")
 }
+
+func TestPeopleTable_MarksNoDenialAmongFew(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	consent := refuseResearch(e.ids["Ada"])
+	consent.Consents[0].Given = true
+	e.send(e.devices["Ada"], consent)
+	e.agree(0)
+	e.agree(1)
+	e.answer(1, false, "Piero")
+	e.openNextMeeting(2)
+
+	e.operator.Evaluator("Eva").ExpectPage("/w/"+DSM+"/audit/people?initiative="+Orari, nil, http.StatusOK,
+		`aria-label="Decisive in 1"`, "1 more decision has no mark.")
+}

@@ -1,3 +1,10 @@
+package initiative_test
+
+import (
+	"testing"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
 
 func TestSpans_KeepTheMembershipBeforeAReturn(t *testing.T) {
 	t.Parallel()

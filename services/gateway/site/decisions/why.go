@@ -1,17 +1,13 @@
 package decisions
 
 import (
-	"cmp"
 	"math"
 	"math/big"
-	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/typed"
@@ -72,13 +68,6 @@ func showRoleExplanations(r *site.Request) error {
 	}
 
 	return showAsOf(r, roleExplanationsPage(r.Locale(), input, explanations), filter.Period)
-}
-
-func showAsOf(r *site.Request, page doc.Document, period *apiv1.EvidencePeriod) error {
-	if then := cmp.Or(period.AsOf, period.KnownAt); then != nil {
-		page.Blocks = slices.Insert(page.Blocks, 0, r.Locale().Notice("page/why-as-of", "when", r.Locale().Moment(then)))
-	}
-	return r.Show(http.StatusOK, page)
 }
 
 // roleHolderID returns the id of the person or stakeholder group whose role the judgement states, for use in URLs. For
@@ -219,38 +208,6 @@ func roundedPercent(share *big.Rat) float64 {
 
 	percent, _ := strconv.ParseFloat(strconv.FormatFloat(100*fraction, 'g', 1, 64), 64) // cannot fail
 	return max(percent, 0.01)
-}
-
-// evidenceLines describes the event log commits that determined someone's role in a decision. Each line has the time
-// and the events of one commit. Consecutive identical lines are listed once.
-func (b Builder) evidenceLines(commits []*apiv1.Proof) (lines []doc.Line) {
-	var previousText string
-	for _, commit := range commits {
-		var descriptions []string
-		for _, eventName := range commit.Events {
-			if catalogue.Pages.Has("event/" + eventName) {
-				descriptions = append(descriptions, b.Say("event/"+eventName))
-			}
-		}
-		for _, ballotOrigin := range commit.Ballots {
-			descriptions = append(descriptions, b.Label(ballotOrigin))
-		}
-
-		if summary := b.evidenceWithoutVote(commit); summary != nil {
-			descriptions = summary
-		}
-
-		text := b.Moment(commit.OccurredAt) + ": " + strings.Join(descriptions, "; ")
-		if commit.RecordedAt.AsTime().Sub(commit.OccurredAt.AsTime()) > time.Hour { // imported minutes or a correction
-			text += " (" + b.Say("page/why-recorded", "when", b.Moment(commit.RecordedAt)) + ")"
-		}
-		if text != previousText {
-			lines = append(lines, doc.Plain(text))
-			previousText = text
-		}
-	}
-
-	return lines
 }
 
 func (b Builder) evidenceTable(subjectName string, response *apiv1.WhyResponse) doc.Block {

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"unicode"
 
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -172,4 +174,15 @@ func (s pageState) peopleLinks() (links []link) {
 		links = append(links, s.pageLink("page/leave", "/membership/"+s.Me))
 	}
 	return links
+}
+
+// People from minutes files have no entry about research. Evaluators miss none of them, so they cause no reminder.
+func countUnaskedForResearch(people []*apiv1.ParticipantView) (n int) {
+	isUnasked := func(c *eventv1.ConsentStated) bool { return c.Consent == initiative.Research && c.Unasked }
+	for _, member := range people {
+		if member.OrganisationKind() == "" && slices.ContainsFunc(member.Consents, isUnasked) {
+			n++
+		}
+	}
+	return n
 }

@@ -3,20 +3,14 @@
 package people
 
 import (
-	"embed"
 	"net/http"
 
-	"tavolo/internal/peopletext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
-	"tavolo/services/gateway/web"
 )
-
-//go:embed *.html
-var templates embed.FS
 
 // Routes lists the pages of this package. Package membership serves a member's own year.
 var Routes = []site.Route{
@@ -62,16 +56,3 @@ func showPerson(s *tabs.Selection) error {
 	page.Period, page.Notices, page.crumbs = new(s.PeriodForm()), s.Page(tabs.People, nil, nil).Notices, s.CrumbsTo(tabs.People)
 	return s.Show(status, page)
 }
-
-// styled gives a page the style sheet of this package, which would slow down every other page.
-type styled struct{}
-
-func (styled) Style() string { return web.PeopleStyle() }
-
-// writer builds this package's pages in one language.
-type writer struct {
-	doc.Locale
-	words peopletext.Writer
-}
-
-func newWriter(loc doc.Locale) writer { return writer{loc, peopletext.Writer{Language: string(loc)}} }

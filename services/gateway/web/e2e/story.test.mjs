@@ -115,7 +115,8 @@ test("The group agrees, votes, asks and is told, in three meetings", async () =>
   await press(marta, "Nessuno è contrario");
   await press(activeItem(marta), "Ha deciso qualcun altro");
   await marta.getByLabel("Che cosa è stato deciso?").fill("Il centro nord chiude.");
-  for (const name of [/^La direzione/, "No, ci ha solo informati", "I piani del dipartimento"]) await choose(marta, name);
+  for (const name of [/^La direzione/, "No, ci ha solo informati", "I piani del dipartimento"])
+    await choose(marta, name);
   await press(marta, "Scrivi la decisione");
   await endMeeting(marta);
 });

@@ -1,9 +1,14 @@
 package decisions
 
 import (
+	"cmp"
+	"net/http"
 	"slices"
+	"strings"
+	"time"
 
 	"tavolo/internal/peopletable"
+	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -72,4 +77,43 @@ func personProofPage(loc doc.Locale, input Input, part people.Part, proof []*api
 	)
 	doc.SetLevels(page.Blocks, 2)
 	return page
+}
+
+func showAsOf(r *site.Request, page doc.Document, period *apiv1.EvidencePeriod) error {
+	if then := cmp.Or(period.AsOf, period.KnownAt); then != nil {
+		page.Blocks = slices.Insert(page.Blocks, 0, r.Locale().Notice("page/why-as-of", "when", r.Locale().Moment(then)))
+	}
+	return r.Show(http.StatusOK, page)
+}
+
+// evidenceLines describes the event log commits that determined someone's role in a decision. Each line has the time
+// and the events of one commit. Consecutive identical lines are listed once.
+func (b Builder) evidenceLines(commits []*apiv1.Proof) (lines []doc.Line) {
+	var previousText string
+	for _, commit := range commits {
+		var descriptions []string
+		for _, eventName := range commit.Events {
+			if catalogue.Pages.Has("event/" + eventName) {
+				descriptions = append(descriptions, b.Say("event/"+eventName))
+			}
+		}
+		for _, ballotOrigin := range commit.Ballots {
+			descriptions = append(descriptions, b.Label(ballotOrigin))
+		}
+
+		if summary := b.evidenceWithoutVote(commit); summary != nil {
+			descriptions = summary
+		}
+
+		text := b.Moment(commit.OccurredAt) + ": " + strings.Join(descriptions, "; ")
+		if commit.RecordedAt.AsTime().Sub(commit.OccurredAt.AsTime()) > time.Hour { // imported minutes or a correction
+			text += " (" + b.Say("page/why-recorded", "when", b.Moment(commit.RecordedAt)) + ")"
+		}
+		if text != previousText {
+			lines = append(lines, doc.Plain(text))
+			previousText = text
+		}
+	}
+
+	return lines
 }
