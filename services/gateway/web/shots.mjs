@@ -336,16 +336,14 @@ async function showPower(notebook) {
 async function evaluate(tavolo) {
   const evaluator = await newDevice(laptop);
   await enterAs(evaluator, tavolo.base, tavolo.link.split("#")[1], "Lia");
-  const { workspaces } = await tavolo.call("WorkspaceService/ListWorkspaces", {});
-  const audit = `/w/${workspaces[0].id}/audit`;
-  const screens = {
+  await shootScreens(evaluator, tavolo, {
     territory: "/territory",
     departments: "/territory/departments",
-    people: `${audit}/people`,
-    decisions: `${audit}/decisions`,
     table3: "/table3",
-  };
+  });
+}
 
+async function shootScreens(evaluator, tavolo, screens) {
   for (const [name, path] of Object.entries(screens)) {
     const page = await open(evaluator, tavolo.base, path, "en");
     await settled(page);
@@ -365,6 +363,8 @@ async function paper(tavolo) {
 
   const reader = await newDevice(laptop);
   await enterAs(reader, tavolo.base, tavolo.link.split("#")[1], "Giulia");
+  await shootScreens(reader, tavolo, { people: "/w/dsm-valle/audit/people", decisions: "/w/dsm-valle/audit/decisions" });
+
   const sheets = {
     minutes: "/w/dsm-valle/s/casa:s6/minutes",
     year: "/w/dsm-valle/i/casa/answers",

@@ -1,8 +1,6 @@
 package report
 
 import (
-	"strings"
-
 	"google.golang.org/protobuf/proto"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -20,10 +18,6 @@ var answerAct = forms.DeclareAct("answer-caution", forms.TextKeys{
 	Title: "page/caution-do-answer", Button: "page/request-answer-yes",
 	TextLabel: "page/caution-answer-label", TextHint: "page/caution-answer-hint",
 })
-
-func cautionKey(caution *apiv1.Caution) string {
-	return strings.TrimSuffix(caution.Code+"-"+caution.Subject, "-")
-}
 
 func loadAnswerPage(request *site.Request, _ forms.Viewer) (site.FormPage, error) {
 	if !request.Administers() {

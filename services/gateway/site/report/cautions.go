@@ -163,7 +163,7 @@ func (r report) caseLinks(behind cases, links cautionLinks) (line doc.Line) {
 	if more := behind.total - len(named); more > 0 {
 		line = line.Add(" ", doc.Piece{Text: r.Say("page/cautions-more", "n", more), Href: links.allCases})
 	}
-	if len(line) > 0 {
+	if len(named) < behind.total {
 		line = line.Add(".")
 	}
 	return line
@@ -210,4 +210,8 @@ func (r report) replacements() (blocks []doc.Block) {
 		}
 	}
 	return blocks
+}
+
+func cautionKey(caution *apiv1.Caution) string {
+	return strings.TrimSuffix(caution.Code+"-"+caution.Subject, "-")
 }

@@ -2,11 +2,16 @@ package report
 
 import (
 	"net/http"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/apipath"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
+	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -137,4 +142,32 @@ func (r report) readerLinks(s *tabs.Selection) []doc.Line {
 	return []doc.Line{
 		{r.Link("page/invite-evaluator", invite)}, {r.Link("page/readers-opened", doc.WorkspaceAddress(s.Workspace(), "/readers"))},
 	}
+}
+
+// inviteEvaluator does not redirect, because only its response can have the link.
+func inviteEvaluator(s *tabs.Selection) error {
+	values, err := s.ReadForm(site.SmallForm)
+	if err != nil {
+		return err
+	}
+	form := newInvitation(s)
+	if form == nil {
+		return access.NotPermitted(apipath.AccountServiceInvite)
+	}
+
+	form.LastDay = values.Get("when")
+	link, err := form.send(s)
+	if err != nil {
+		return s.ShowFormError(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
+			form.Problem = problem
+			if reason, isPasskey := strings.CutPrefix(decider.CodeOf(err), "account/passkey-"); isPasskey {
+				form.Passkey = reason
+			}
+			return renderTerritoryData(s, status, form)
+		})
+	}
+
+	form.Link = []doc.Block{s.Locale().Paragraph("page/right-link"), s.Locale().Copyable("link", link)}
+	s.Writer.Header().Set("Cache-Control", "no-store")
+	return renderTerritoryData(s, http.StatusOK, form)
 }

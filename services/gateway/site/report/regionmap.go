@@ -66,3 +66,28 @@ func (r report) tileCells(region string, departments []firstpagetext.Department,
 	}
 	return bar
 }
+
+// wordCount is the number of departments that have the same word in a matter.
+type wordCount struct {
+	// kind is the name of the word's sign.
+	kind, word  string
+	departments int
+}
+
+func (c wordCount) String() string { return c.word + ": " + doc.Itoa(c.departments) }
+
+// countByWord counts as the first page of a territory does on plans: any word that names no role is "cannot tell".
+func (r report) countByWord(departments []firstpagetext.Department, matter eventv1.Matter) (counts []wordCount) {
+	rest := wordCount{kind: "untold", word: r.Say("page/region-cannot-tell"), departments: len(departments)}
+	for _, kind := range []string{"decisive", "consultative", "none"} {
+		count := wordCount{kind: kind}
+		count.word, _ = r.firstPageWriter().Word(kind)
+		for _, d := range departments {
+			if rowOn(matter, d.Page).Word == kind {
+				count.departments++
+			}
+		}
+		counts, rest.departments = append(counts, count), rest.departments-count.departments
+	}
+	return append(counts, rest)
+}

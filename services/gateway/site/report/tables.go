@@ -8,7 +8,6 @@ import (
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -32,7 +31,7 @@ type decisionRow struct {
 func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	d := evaluated.Decision
 	row := decisionRow{
-		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(feedv1.Wording(d)), Href: r.rowAddress(d),
+		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(d.Summary.GetWording()), Href: r.rowAddress(d),
 		Status: r.StatusOf(d), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
 		Reason: r.Say("reason/" + d.Roles[0].Reason),
 	}

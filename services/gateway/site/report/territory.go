@@ -145,11 +145,3 @@ func (r territoryReport) method() doc.Block { return r.report.method(r.Plain("pa
 func (r territoryReport) departmentName(id string) string {
 	return export.DepartmentName(cmp.Or(r.view(id), &apiv1.WorkspaceView{Id: id}))
 }
-
-// departmentAddress leads to the report of a department on another server, because it has no tabs here.
-func (r territoryReport) departmentAddress(id string) string {
-	if r.isRemote(id) {
-		return reportAddress(r.input.links.InTerritory("").With("ws", id))
-	}
-	return r.input.links.InDepartment(id).Page(tabs.Overview)
-}

@@ -198,7 +198,7 @@ const disguised = () => {
     return bordered || seen(style.backgroundColor) || style.boxShadow.includes("inset");
   };
   return [...document.querySelectorAll("main :is(a[href]:not(.btn-primary, [download]), button)")]
-    .filter((e) => e.checkVisibility() && boxed(e) !== (e.localName === "button") && !e.matches(":is(.console, .item-head, .text-buttons, .sections, .invite) button, .as-text, .item [aria-pressed]"))
+    .filter((e) => e.checkVisibility() && boxed(e) !== (e.localName === "button") && !e.matches(":is(.console, .item-head, .text-buttons, .sections, .invite) button, .as-text, .item [aria-pressed], .group-tabs a, .region-map a"))
     .map((e) => `${e.localName}: ${e.textContent.trim()}`);
 };
 
