@@ -284,7 +284,7 @@ func (rc *reconstruction) read(department string) map[string]string {
 
 	for _, path := range []string{
 		"/w/%s/i/gruppo", "/w/%s/i/gruppo/decisions", "/w/%s/report", "/report?departments=%s", "/w/%s/coding", "/w/%s/readers",
-		"/w/%s/data", "/w/%s/s/" + reconstructedSession + "/minutes",
+		"/w/%s/data", "/w/%s/s/" + reconstructedSession + "/minutes", "/w/%s/audit/decisions?cautions=all",
 	} {
 		sources[path] = rc.page(fmt.Sprintf(path, department))
 	}
