@@ -77,7 +77,7 @@ func TestPeopleTable_MarksNoDenialAmongFew(t *testing.T) {
 
 	e := openNotedMeeting(t)
 	consent := refuseResearch(e.ids["Ada"])
-	consent.Consents[0].Given = true
+	consent.Consents[0].Participant, consent.Consents[0].Given = e.ids["Ada"], true
 	e.send(e.devices["Ada"], consent)
 	e.agree(0)
 	e.agree(1)
