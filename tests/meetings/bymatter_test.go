@@ -84,16 +84,16 @@ func rolesWithoutMatter(page string) (found []string) {
 	heading := ""
 	for node := range root.Descendants() {
 		if isElement(node, "h1", "h2", "h3", "h4") {
-			heading = textOf(node)
+			heading = nodeText(node)
 		}
 		if node.Type != html.TextNode || !roleWord.MatchString(node.Data) {
 			continue
 		}
 
 		statement := closest(node, "p", "li", "td", "th", "dd", "h2", "summary", "label", "button", "body")
-		labels := append(tableLabels(statement), textOf(statement), heading)
+		labels := append(tableLabels(statement), nodeText(statement), heading)
 		if !slices.ContainsFunc(labels, matterWord.MatchString) && !isAboutOneDecision(statement) && !explains(statement) {
-			found = append(found, heading+": "+textOf(statement))
+			found = append(found, heading+": "+nodeText(statement))
 		}
 	}
 	return found
@@ -101,7 +101,7 @@ func rolesWithoutMatter(page string) (found []string) {
 
 func explains(statement *html.Node) bool {
 	isAnswer := isElement(statement, "label", "button")
-	return isAnswer || strings.Contains(attribute(statement, "class"), "key") || definition.MatchString(textOf(statement))
+	return isAnswer || strings.Contains(attribute(statement, "class"), "key") || definition.MatchString(nodeText(statement))
 }
 
 // isAboutOneDecision reports whether the smallest row or block around a statement that leads to any decision leads to one.
@@ -137,7 +137,7 @@ func tableLabels(statement *html.Node) (labels []string) {
 	}
 	for node := range closest(cell, "table").Descendants() {
 		if isElement(node, "caption") || attribute(node, "scope") == "col" && column(node) == column(cell) {
-			labels = append(labels, textOf(node))
+			labels = append(labels, nodeText(node))
 		}
 	}
 	return labels
@@ -161,7 +161,7 @@ func attribute(node *html.Node, name string) string {
 	return ""
 }
 
-func textOf(node *html.Node) string {
+func nodeText(node *html.Node) string {
 	var words []string
 	for inner := range node.Descendants() {
 		if inner.Type == html.TextNode {
