@@ -19,9 +19,9 @@ func HasUnknownArea(quarter *apiv1.SignedQuarter) bool {
 	}
 
 	tookPartWithoutArea := func(t *apiv1.SignedTally) bool {
-		return t.Area == 0 && (t.Role == string(role.Decisive) || t.Role == string(role.Consultative))
+		return evidence.IsAreaUnknown(t.Scope, t.Area) && (t.Role == string(role.Decisive) || t.Role == string(role.Consultative))
 	}
-	return quarter.Engages && (len(quarter.Areas) == 0 || slices.ContainsFunc(quarter.Tallies, tookPartWithoutArea))
+	return quarter.Engages && slices.ContainsFunc(quarter.Tallies, tookPartWithoutArea)
 }
 
 // CompleteVisits says for each visit whether the record has a decision without service users. The file names no group,

@@ -157,9 +157,8 @@ func (r *Record) addMeetingTo(department *Department, meeting *aggregate.Aggrega
 	if group := r.byKey[initiativeKey]; group != nil && usersAttended == "yes" {
 		department.Engages = true
 		groupAtMeeting := group.Initiative.Classifications.At(meeting.Session.OpenedSeq)
-		if groupAtMeeting.Area == eventv1.Area_AREA_UNSPECIFIED {
-			department.AreaUnknown = true
-		} else {
+		department.AreaUnknown = department.AreaUnknown || IsAreaUnknown(groupAtMeeting.Scope, groupAtMeeting.Area)
+		if groupAtMeeting.Area != eventv1.Area_AREA_UNSPECIFIED {
 			department.Areas = appendNew(department.Areas, groupAtMeeting.Area)
 		}
 	}

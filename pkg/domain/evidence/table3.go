@@ -39,7 +39,7 @@ type Department struct {
 	Engages bool
 	// Areas lists the subject areas of the groups in whose sessions service users took part.
 	Areas []eventv1.Area
-	// AreaUnknown is true if one of these groups states no area, so that it may work in any.
+	// AreaUnknown is true if IsAreaUnknown holds for one of these groups.
 	AreaUnknown bool
 	// Answers holds the department's answers to the national survey if another server has already computed them. If it
 	// is nil, the answers are derived from the fields above.
@@ -313,6 +313,11 @@ func (r *Row) countUnknownAreas(departments []Department) (count int) {
 		}
 	}
 	return count
+}
+
+// IsAreaUnknown reports whether a group states neither an area nor that it plans for the whole department.
+func IsAreaUnknown(scope eventv1.Scope, area eventv1.Area) bool {
+	return area == eventv1.Area_AREA_UNSPECIFIED && scope != eventv1.Scope_SCOPE_STRATEGIC_PLANNING
 }
 
 func (d Department) engagesInUnknownArea() bool {

@@ -72,7 +72,7 @@ test("Preparing saves by itself, and its next step is the invitation", async () 
     await page.locator("form:has(#propose-title) [aria-disabled=true]").waitFor({ state: "detached" });
   }
   await page.getByText("Proposto da Ada").waitFor();
-  assert.equal((await meeting()).items[1].proposedBy, undefined, "the facilitator only typed the second item");
+  assert.equal((await meeting()).items[1].proposedBy, "", "the facilitator only typed the second item");
   await becomes(async () => (await meeting()).session.place, "Giardino");
   await page.getByText("Senza telefono: Ada, Bruno").waitFor();
   await tidy(page, "founding-prepare");

@@ -116,20 +116,21 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 
 	// The table "facet" has one row per meeting.
 	meetingKindsQuery := sqlq.On(ctx, d.DB).Query(`SELECT DISTINCT f.kind, `+s.usersAttendedSQL()+`,
-			coalesce(g.area, 0) FROM facet f`+
+			coalesce(g.scope, 0), coalesce(g.area, 0) FROM facet f`+
 		tables.JoinClassification("f.initiative", "f.aggregate", s.usesLatestClassification())+`
 		WHERE f.opened_at > 0 AND f.opened_at BETWEEN ? AND ?`, firstMilli, lastMilli)
 	var kind eventv1.SessionKind
+	var scope eventv1.Scope
 	var area eventv1.Area
 	var usersAttended string
-	err = meetingKindsQuery.EachInto([]any{&kind, &usersAttended, &area}, func() error {
+	err = meetingKindsQuery.EachInto([]any{&kind, &usersAttended, &scope, &area}, func() error {
 		answers.Met = true
 		if kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
 			answers.Tools = true
 		}
 		switch usersAttended {
 		case "yes":
-			answers.Engages, answers.AreaUnknown = true, answers.AreaUnknown || area == 0
+			answers.Engages, answers.AreaUnknown = true, answers.AreaUnknown || evidence.IsAreaUnknown(scope, area)
 		case "":
 			answers.Unsaid = true
 		}
