@@ -69,15 +69,19 @@ func TestNoPageAddsMattersIntoOneRole(t *testing.T) {
 // furtherViews has the parameters under which a page shows more roles.
 var furtherViews = map[string][]string{
 	"/w/{workspace}/i/{initiative}/roles": {"&year=all"}, "/territory": {"&matter=group"},
-	"/report": {"&departments=" + sample.HistoryWorkspace},
+	"/w/{workspace}/audit/changes": {"&asOf=" + time.Now().AddDate(0, 0, -1).Format(time.DateOnly)},
+	"/report":                      {"&departments=" + sample.HistoryWorkspace},
 }
 
 var (
 	roleWord   = regexp.MustCompile(`(?i)\b(decisive|consultative|no role|decided too|median role)\b`)
 	matterWord = regexp.MustCompile(`(?i)\b(plans|planning|(on |^)(the )?services|activities|no matter|other decisions)\b`)
 	// definition matches the keys and the sentences that say what a role means.
-	definition = regexp.MustCompile(`^(Decisive|Consultative) ?: \D|” means `)
+	definition = regexp.MustCompile(`^(Decisive|Consultative) ?: \D|” means |"Decisive" needs confirming`)
 )
+
+// rolesInOneVote is a heading that the annex of the minutes repeats under each vote.
+const rolesInOneVote = "The role of each side"
 
 func rolesWithoutMatter(page string) (found []string) {
 	root, _ := html.Parse(strings.NewReader(page)) // reading a string cannot fail
@@ -86,7 +90,7 @@ func rolesWithoutMatter(page string) (found []string) {
 		if isElement(node, "h1", "h2", "h3", "h4") {
 			heading = nodeText(node)
 		}
-		if node.Type != html.TextNode || !roleWord.MatchString(node.Data) {
+		if node.Type != html.TextNode || !roleWord.MatchString(node.Data) || heading == rolesInOneVote {
 			continue
 		}
 
