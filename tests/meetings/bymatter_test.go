@@ -69,7 +69,7 @@ func TestNoPageAddsMattersIntoOneRole(t *testing.T) {
 // furtherViews has the parameters under which a page shows more roles.
 var furtherViews = map[string][]string{
 	"/w/{workspace}/i/{initiative}/roles": {"&year=all"}, "/territory": {"&matter=group"},
-	"/w/{workspace}/audit/changes": {"&asOf=" + time.Now().AddDate(0, 0, -1).Format(time.DateOnly)},
+	"/w/{workspace}/audit/changes": {"&knownAt=" + time.Now().UTC().Format(time.RFC3339)},
 	"/report":                      {"&departments=" + sample.HistoryWorkspace},
 }
 

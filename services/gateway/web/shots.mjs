@@ -363,7 +363,10 @@ async function paper(tavolo) {
 
   const reader = await newDevice(laptop);
   await enterAs(reader, tavolo.base, tavolo.link.split("#")[1], "Giulia");
-  await shootScreens(reader, tavolo, { people: "/w/dsm-valle/audit/people", decisions: "/w/dsm-valle/audit/decisions" });
+  await shootScreens(reader, tavolo, {
+    people: "/w/dsm-valle/audit/people",
+    decisions: "/w/dsm-valle/audit/decisions",
+  });
 
   const sheets = {
     minutes: "/w/dsm-valle/s/casa:s6/minutes",
