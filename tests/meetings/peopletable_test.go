@@ -38,9 +38,9 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 	before := expectRows("an evaluator", evaluator, 15)
 	first := before.Groups[0].Table.People[0]
 	year, proof := fmt.Sprint(tab, "/", Orari, "/"), "/w/"+DSM+"/d/"+agreementID(0)+"/why?person="
-	for _, page := range []string{year, proof} {
+	for page, forMember := range map[string]int{year: http.StatusForbidden, proof: http.StatusNotFound} {
 		evaluator.ExpectPage(fmt.Sprint(page, first.Number), nil, http.StatusOK, "Was there when the group agreed")
-		e.devices["Ada"].ExpectPage(fmt.Sprint(page, first.Number), nil, http.StatusNotFound)
+		e.devices["Ada"].ExpectPage(fmt.Sprint(page, first.Number), nil, forMember)
 	}
 
 	evaluator.ExpectPage("/w/"+DSM+"/d/"+agreementID(0), nil, http.StatusOK, fmt.Sprint(proof, first.Number))
@@ -70,4 +70,20 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 	}
 	why := &apiv1.WhyRequest{Workspace: DSM, Decision: agreementID(3), Who: first.Participant}
 	ExpectCode(t, "the role of a person who refuses", evaluator.Call(why, &apiv1.WhyResponse{}), "role/not-judged")
+}
+
+func TestPeopleTable_MarksNoDenialAmongFew(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	consent := refuseResearch(e.ids["Ada"])
+	consent.Consents[0].Participant, consent.Consents[0].Given = e.ids["Ada"], true
+	e.send(e.devices["Ada"], consent)
+	e.agree(0)
+	e.agree(1)
+	e.answer(1, false, "Piero")
+	e.openNextMeeting(2)
+
+	e.operator.Evaluator("Eva").ExpectPage("/w/"+DSM+"/audit/people?initiative="+Orari, nil, http.StatusOK,
+		`aria-label="Decisive in 1"`, "1 more decision has no mark.")
 }
