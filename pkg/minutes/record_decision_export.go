@@ -117,7 +117,7 @@ func exportAct(recorded decision.Act, shortIDs map[string]string, decrypt Open, 
 	if recorded.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
 		exported.SameAsOutcome = new(recorded.SameAsOutcome)
 	}
-	if recorded.Due != "" {
+	if recorded.Due != "" && recorded.Kind != eventv1.ActKind_ACT_KIND_SENT { // files hold no letters
 		exported.Due, _ = parseDeadline(recorded.Due) // it was validated before it was recorded
 	}
 

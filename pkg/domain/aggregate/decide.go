@@ -199,7 +199,7 @@ func decideVoteCommand(
 	if voteContext, err = withLateChange(voteContext, vote, meeting, cmd, load, now); err != nil {
 		return nil, err
 	}
-	if voteContext, err = withLetterLink(voteContext, vote, group, cmd.GetAnswerConfirmation().GetLink(), load); err != nil {
+	if voteContext, err = withLetterLink(voteContext, vote, group, cmd, load); err != nil {
 		return nil, err
 	}
 	events, err := decision.DecideIn(vote.Decision, cmd, voteContext, now)

@@ -172,7 +172,10 @@ func keysOfLetter(groupKey Key, cmd *commandv1.Command, load Load) ([]Key, error
 }
 
 // withLetterLink lets the link of a letter answer for the management, if that letter has the request.
-func withLetterLink(room decision.Room, vote, group *Aggregate, secret string, load Load) (decision.Room, error) {
+func withLetterLink(
+	room decision.Room, vote, group *Aggregate, cmd *commandv1.Command, load Load,
+) (decision.Room, error) {
+	secret := cmd.GetAnswerConfirmation().GetLink() + cmd.GetTakeBackStep().GetLink()
 	if secret == "" {
 		return room, nil
 	}

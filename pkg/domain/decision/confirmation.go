@@ -83,6 +83,9 @@ func IsLinkSecret(secret string, hash []byte) bool {
 	return secret != "" && bytes.Equal(sum[:], hash)
 }
 
+// RevokedLinkHash returns the hash of no known secret, with which RequestConfirmation ends a request's own link.
+func RevokedLinkHash() []byte { return make([]byte, sha256.Size) }
+
 func checkConfirmer(c *eventv1.Charter, roster Roll) error {
 	days := c.GetConfirmWithinDays()
 	hasConfirmationSettings := c.GetConfirmer() != "" || days > 0
@@ -112,6 +115,10 @@ func (s *State) awaitedConfirmation() (*Confirmation, error) {
 // confirm a decision. It can set who answers, the link for answering, and the deadline. An existing deadline cannot be
 // changed, because that could hide a late answer.
 func requestConfirmation(s *State, c *commandv1.RequestConfirmation, room Room, at time.Time) (proto.Message, error) {
+	if bytes.Equal(c.LinkHash, RevokedLinkHash()) && s.confirmationEdits.Links > 0 { // a link can also correct its answer
+		return &eventv1.ConfirmationRequested{LinkHash: c.LinkHash}, nil
+	}
+
 	request, err := s.awaitedConfirmation()
 	if err != nil {
 		return nil, err

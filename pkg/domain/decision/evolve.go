@@ -29,7 +29,8 @@ func Evolve(s *State, f decider.Fact) {
 // changesMinutes takes the state before the event. A sending of an earlier version has ended approvals, and still does.
 func changesMinutes(s *State, event *eventv1.Event) bool {
 	isUnprinted := func(act *eventv1.ActRecorded) bool {
-		return act.Kind == eventv1.ActKind_ACT_KIND_DOUBTED || act.Kind == eventv1.ActKind_ACT_KIND_SENT && act.WrittenAt != nil
+		return act.FromTasks || act.Kind == eventv1.ActKind_ACT_KIND_DOUBTED ||
+			act.Kind == eventv1.ActKind_ACT_KIND_SENT && act.WrittenAt != nil
 	}
 
 	switch e := event.Fact.(type) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -23,7 +24,7 @@ func AnswerDueIfSent(s *State, at time.Time) string {
 // SendByLetter returns the step that sends an unsent request. If its terms fix no day for the answer, the step has
 // one, which so ends with the letter.
 func SendByLetter(s *State, at time.Time) proto.Message {
-	sending := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_SENT}
+	sending := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_SENT, WrittenAt: timestamppb.New(at)}
 	if s.Charter.ConfirmWithinDays == 0 {
 		sending.Due = AnswerDueIfSent(s, at)
 	}

@@ -82,6 +82,8 @@ func (s *State) Request() *Confirmation {
 	}
 	if days := int(s.Charter.ConfirmWithinDays); days > 0 && !start.IsZero() {
 		request.Due = start.UTC().AddDate(0, 0, days).Format(time.DateOnly)
+	} else if request.Sending != nil {
+		request.Due = cmp.Or(request.Due, request.Sending.Due)
 	}
 
 	if h.StoppedWaiting != nil {

@@ -38,10 +38,10 @@ type answerPage struct {
 // requestFields is a request with its part of the form.
 type requestFields struct {
 	entry
-	Key, Wording, About, Href, Problem string
-	Status                             *doc.Status
-	Choices                            []forms.Option
-	TakesDay                           bool
+	Key, Wording, Explanation, About, Href, Problem string
+	Status                                          *doc.Status
+	Choices                                         []forms.Option
+	TakesDay                                        bool
 	// AsksArrival is true if the group wrote down that it handed the request over. ArrivedOnlyNow contradicts that.
 	AsksArrival, ArrivedOnlyNow bool
 	// Mistake is the label of the tick that takes the answer back, or "". WasMistake is that tick.
@@ -118,7 +118,7 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 
 	summary, words := request.Summary, box.words(loc, request)
 	fields := requestFields{
-		entry: answer, Key: fieldKey(request.Id), Wording: wording(loc, summary),
+		entry: answer, Key: fieldKey(request.Id), Wording: wording(loc, summary), Explanation: request.Explanation,
 		Problem: cmp.Or(answer.problem, arrival.problem, mistake.problem),
 		Choices: answerChoices(loc, summary, answer.Choice), TakesDay: !isLegalityCheck(summary),
 		AsksArrival: requeststage.HasWrittenSending(summary) && !arrival.recorded, ArrivedOnlyNow: arrival.Choice != "",

@@ -114,7 +114,7 @@ func Decision(loc doc.Locale, input Input) Page {
 }
 
 func newBuilder(loc doc.Locale, input Input) Builder {
-	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
+	people := doc.NewGroupPeople(loc, doc.MembersAndGuests(input.Initiative))
 	people.Anonymous = input.Public
 
 	builder := Builder{People: people, Decision: input.Decision, Roles: input.Roles}
@@ -319,7 +319,7 @@ func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	case input.IsAddressee && awaitsAnswer(view):
 		p.MainAction = doc.Link{Text: loc.Say("page/to-confirm"), Href: basePath + "/confirm"}
 	case label == decision.LabelUnsent && input.Leads:
-		p.MainAction = doc.Link{Text: loc.Say("page/to-request"), Href: basePath + "/request"}
+		p.MainAction = doc.Link{Text: loc.Say("page/letter-open"), Href: basePath + "/request"}
 	case view.Contested && input.Leads:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-settle"), Href: basePath + "/change"}
 	case label == decision.LabelRefused && input.MayTakePart:
@@ -350,7 +350,7 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 	isClosed := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 	label := outcometext.LabelOf(view.Summary)
 
-	addIf(input.Facilitates && label == decision.LabelWaiting, "page/step-to-letter", "/request")
+	addIf(input.Facilitates && label == decision.LabelWaiting, "page/letter-open", "/request")
 	addIf(input.IsAddressee && !awaitsAnswer(view), "page/confirm-correct", "/confirm")
 	if leadsMeeting && label.IsAdopted() && !input.GroupHasEnded {
 		groupID, _, _ := decision.Split(view.Id)

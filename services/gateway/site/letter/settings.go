@@ -3,10 +3,10 @@ package letter
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
@@ -31,9 +31,6 @@ var (
 	actionRevokeGroup   = forms.DeclareAct("revoke-group-link", revokeTexts)
 	actionRevokeRequest = forms.DeclareAct("revoke-request-link", revokeTexts)
 )
-
-// hashOfNoSecret ends the link of one request, which RequestConfirmation can only replace.
-var hashOfNoSecret = make([]byte, sha256.Size)
 
 type settings struct {
 	r        *site.Request
@@ -89,7 +86,7 @@ func (s settings) page(reader forms.Viewer) forms.Page {
 		addLink(actionRevokeGroup, "", loc.Say("page/management-group-link"), "")
 	}
 	for _, request := range s.requests.GetOutcomes() {
-		if hash := request.Request.GetLinkHash(); len(hash) > 0 && !bytes.Equal(hash, hashOfNoSecret) {
+		if hash := request.Request.GetLinkHash(); len(hash) > 0 && !bytes.Equal(hash, decision.RevokedLinkHash()) {
 			addLink(actionRevokeRequest, request.Id, loc.Say("page/management-request-link", "what", request.Summary.GetWording()), "")
 		}
 	}
@@ -106,7 +103,7 @@ func (s settings) command(form forms.Submission) proto.Message {
 	case actionRevokeGroup:
 		return &commandv1.NameManagement{Workspace: workspace, Initiative: group, LinkHash: []byte{}}
 	case actionRevokeRequest:
-		return &commandv1.RequestConfirmation{Workspace: workspace, Decision: form.Subject, LinkHash: hashOfNoSecret}
+		return &commandv1.RequestConfirmation{Workspace: workspace, Decision: form.Subject, LinkHash: decision.RevokedLinkHash()}
 	}
 	return nil
 }

@@ -8,6 +8,8 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/site/decisions"
+	"tavolo/services/gateway/site/doc"
 )
 
 // Minutes say what the meeting agreed. This file keeps out the sending of requests, and what follows from tasks later.
@@ -26,6 +28,25 @@ func (b builder) laterState(summary *feedv1.Summary) string {
 		return ""
 	}
 	return b.LaterState(&apiv1.DecisionView{Summary: summary})
+}
+
+// stateInAnnex is that of today, but a decision follows its tasks, and so keeps the state of the close.
+func (b builder) stateInAnnex(view *apiv1.DecisionView) string {
+	hasTask := slices.ContainsFunc(b.input.Session.GetTasks(), func(t *apiv1.TaskView) bool { return t.Decision == view.Id })
+	switch atClose, _ := b.atClose(view); {
+	case b.isOnlyAsked(view.Summary):
+		return ""
+	case b.saysOnlyAgreed() && hasTask && view.Summary.GetKind() == string(decision.KindDecision):
+		return b.laterState(atClose)
+	}
+	return b.LaterState(view)
+}
+
+func (b builder) answerInAnnex(renderer decisions.Builder) []doc.Block {
+	if b.isOnlyAsked(renderer.Decision.Summary) {
+		return nil
+	}
+	return renderer.ConfirmationStatus()
 }
 
 func isSendingOrOfTasks(act *apiv1.ActView) bool {

@@ -22,7 +22,7 @@ const answers = {
 const members = Object.keys(answers).slice(1);
 const laptop = { width: 1280, height: 800 };
 
-let tavolo, browser, marta, paola, ids;
+let tavolo, browser, marta, paola, director, ids;
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo({ demo: false }), startBrowser()]);
 });
@@ -35,6 +35,7 @@ const press = (where, name) => where.getByRole("button", { name, exact: true }).
 const follow = (where, name) => where.getByRole("link", { name }).first().click();
 const choose = (page, name) => page.getByRole("radio", { name }).check();
 const text = (page) => page.locator("main").innerText();
+const label = (page) => page.locator("main .status").first().innerText();
 const onNewLaptop = async (address) => open(await browser.newContext({ viewport: laptop }), address, "", "it");
 
 async function toGroup(page) {
@@ -54,6 +55,25 @@ async function startMeeting(title) {
   await marta.getByLabel("Titolo", { exact: true }).fill(title);
   await press(marta, "Prepara l'incontro");
   await press(marta, "Apri l'incontro");
+}
+
+async function request(wording) {
+  await press(activeItem(marta), "Siamo d'accordo");
+  await marta.getByLabel("Su che cosa?").fill(wording);
+  await choose(marta, "Lo chiediamo");
+  await choose(marta, "Un servizio");
+  await press(marta, "Nessuno è contrario");
+}
+
+async function openOutcome(wording) {
+  await follow(marta, /^Decisioni$/);
+  await follow(marta, wording);
+}
+
+async function tellWhatHappened(...choices) {
+  await follow(marta, "Scrivi che cosa è successo");
+  for (const name of choices) await choose(marta, name);
+  await press(marta, "Salva");
 }
 
 // signInByCard prints a member's card, with which she signs in on the centre's laptop.
@@ -108,11 +128,7 @@ test("The group agrees, votes, asks and is told, in three meetings", async () =>
   await startMeeting("Terzo incontro");
   for (const name of members.filter((name) => name !== "Bruno")) await markPresent(marta, name);
   await beginItem("Orari estivi");
-  await press(activeItem(marta), "Siamo d'accordo");
-  await marta.getByLabel("Su che cosa?").fill("Aprire anche ad agosto.");
-  await choose(marta, "Lo chiediamo");
-  await choose(marta, "Un servizio");
-  await press(marta, "Nessuno è contrario");
+  await request("Aprire anche ad agosto.");
   await press(activeItem(marta), "Ha deciso qualcun altro");
   await marta.getByLabel("Che cosa è stato deciso?").fill("Il centro nord chiude.");
   for (const name of [/^La direzione/, "No, ci ha solo informati", "I piani del dipartimento"])
@@ -158,6 +174,56 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   await follow(paola, /Prova.*calcetto/);
   await becomes(() => text(paola), /Ha votato.*La regola di questa decisione.*Che cosa dice il registro/s);
   await look(t, paola, "proof");
+});
+
+test("Two requests reach the director within three taps from the minutes", async (t) => {
+  await toGroup(marta);
+  await startMeeting("Quarto incontro");
+  await press(marta, "Ci sono tutti");
+  await beginItem("Gli spogliatoi");
+  await request("Riparare la doccia.");
+  await endMeeting(marta);
+
+  await follow(marta, "Apri la lettera");
+  await becomes(() => text(marta), /2 nuove richieste.*ad agosto.*la doccia/s);
+  await look(t, marta, "story-letter");
+  await press(marta, "Stampa");
+  director = await onNewLaptop(await marta.locator("#link").textContent());
+  await follow(marta, "Torna al verbale");
+  await becomes(() => text(director), /2 richieste aspettano la tua risposta/);
+});
+
+test("The director answers one wrongly, and corrects it", async () => {
+  const august = director.getByRole("group", { name: "ad agosto" });
+  await choose(august, /^No$/);
+  await august.getByRole("textbox", { name: "Perché no?" }).fill("Manca l'idraulico.");
+  await press(director, "Invia le risposte");
+  await becomes(() => text(director), /Rifiutata/);
+
+  await follow(director, "Correggi una risposta");
+  await august.getByText("Correggi la risposta").click();
+  await august.getByLabel("Ritira: ho sbagliato").check();
+  await choose(august, /^Sì$/);
+  await august.getByLabel("Non c'è ancora un giorno").check();
+  await press(director, "Invia la risposta");
+  await becomes(() => text(director), /Accolta/);
+
+  await openOutcome("ad agosto");
+  await becomes(() => label(marta), "Accolta");
+  assert.match(await text(marta), /dice no/);
+});
+
+test("The other is answered on paper, called done, and opened again", async (t) => {
+  await openOutcome("la doccia");
+  await tellWhatHappened("La direzione ha risposto", /^Sì$/);
+  await becomes(() => label(marta), "Accolta");
+  assert.match(await text(marta), /Riferito da/);
+
+  await tellWhatHappened(/^È fatta/);
+  await becomes(() => label(marta), "Fatta");
+  await tellWhatHappened("Non è ancora fatta");
+  await becomes(() => label(marta), "Accolta");
+  await look(t, marta, "story-history");
 });
 
 test("A member reads her own year in the same form, takes over and ends the group", async () => {

@@ -241,6 +241,11 @@ func (r *sessionRecord) minutesSequence() uint64 {
 	}
 	for _, vote := range r.decisions {
 		lastSeq = max(lastSeq, vote.Decision.MinutesSeq)
+		for _, act := range vote.Decision.Acts {
+			if act.FromTasks && r.meeting.Session.Adoption.IsOfEarlierVersion { // their annex printed it
+				lastSeq = max(lastSeq, act.Seq)
+			}
+		}
 	}
 
 	return lastSeq
