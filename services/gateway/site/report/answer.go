@@ -1,8 +1,6 @@
 package report
 
 import (
-	"strings"
-
 	"google.golang.org/protobuf/proto"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -20,10 +18,6 @@ var answerAct = forms.DeclareAct("answer-caution", forms.TextKeys{
 	Title: "page/caution-do-answer", Button: "page/request-answer-yes",
 	TextLabel: "page/caution-answer-label", TextHint: "page/caution-answer-hint",
 })
-
-func cautionKey(caution *apiv1.Caution) string {
-	return strings.TrimSuffix(caution.Code+"-"+caution.Subject, "-")
-}
 
 func loadAnswerPage(request *site.Request, _ forms.Viewer) (site.FormPage, error) {
 	if !request.Administers() {
@@ -67,7 +61,7 @@ func loadAnswerPage(request *site.Request, _ forms.Viewer) (site.FormPage, error
 				From: s.Filter.Period.From, To: s.Filter.Period.To,
 			}
 			if form.Text != "" {
-				command.Text = &commandv1.Text{Clear: form.Text}
+				command.Text = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: form.Text}}
 			}
 			return command
 		},
