@@ -30,9 +30,9 @@ func addressLine(loc doc.Locale, to addressee) string {
 
 func title(loc doc.Locale, to addressee, newRequests, reminders int) string {
 	if newRequests == 0 && reminders > 0 {
-		return loc.Say("page/letter-title-reminders", "to", addressLine(loc, to), "n", reminders)
+		return loc.Say("page/letter-title-reminders", "n", reminders, "to", addressLine(loc, to))
 	}
-	return loc.Say("page/letter-title", "to", addressLine(loc, to), "n", newRequests)
+	return loc.Say("page/letter-title", "n", newRequests, "to", addressLine(loc, to))
 }
 
 func splitReminders(requests []*apiv1.RequestInLetter) (newRequests, reminders []*apiv1.RequestInLetter) {

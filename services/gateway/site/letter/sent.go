@@ -48,6 +48,9 @@ func showSentWith(r *site.Request, status int, problem string) error {
 	}
 
 	isWhole := letter.Strip != nil || sent.ToOtherBody
+	if r.URL.Query().Has("as-text") && isWhole { // for the clipboard
+		return r.Download("letter", "txt", "text/plain; charset=utf-8", []byte(letter.Message()))
+	}
 	if r.URL.Query().Has("sent") && isWhole && problem == "" {
 		p.Receipt = newReceipt(r, rec, letter)
 		if p.Receipt.WordFile != "" { // the browser saves the file, and stays on the page

@@ -17,9 +17,10 @@ copies?.addEventListener("click", async (event) => {
   try {
     const body = new URLSearchParams([...new FormData(copies.form), [copies.name, copies.value]]);
     const sent = fetch(copies.form.action, { method: "POST", body });
-    const text = sent.then(async (response) => {
-      const next = new DOMParser().parseFromString(await response.text(), "text/html");
-      return new Blob([next.getElementById(copies.dataset.copies).textContent], { type: "text/plain" });
+    const text = sent.then(async (receipt) => {
+      const message = await fetch(`${receipt.url}&as-text`);
+      if (!message.ok || !message.headers.get("Content-Type").startsWith("text/plain")) throw new Error("not sent");
+      return new Blob([await message.text()], { type: "text/plain" });
     });
     await Promise.all([text, navigator.clipboard.write([new ClipboardItem({ "text/plain": text })])]);
     location.assign(`${(await sent).url}#copied`);
