@@ -54,6 +54,9 @@ func Sort(acts []Act) {
 // precedes trusts the log within a day, except for a meeting's step, which may have waited for a connection. The times
 // of one meeting's steps are too rough to order them.
 func precedes(act, loggedEarlier Act) bool {
+	if act.InSession == "" && !act.At.Before(loggedEarlier.At) {
+		return false
+	}
 	if day, other := italy.Day(act.At), italy.Day(loggedEarlier.At); day != other {
 		return day < other
 	}

@@ -153,8 +153,10 @@ func TestEveryPlainCorrectionKeepsItsMarks(t *testing.T) {
 	ExpectTexts(t, "the next meeting", jsonOf(next), "Prossima sul fiume Ada con Lola e don Piero")
 
 	tested := map[protoreflect.FullName]bool{
-		"tavolo.command.v1.CorrectSession.title":      true, // TestAMinutesFileKeepsMarks
-		"tavolo.command.v1.AnswerConfirmation.reason": true, // the addressee writes it once, and reads no earlier text
+		"tavolo.command.v1.CorrectSession.title":          true, // TestAMinutesFileKeepsMarks
+		"tavolo.command.v1.AnswerConfirmation.reason":     true, // the addressee writes it once, and reads no earlier text
+		"tavolo.command.v1.AnswerConfirmation.other_body": true,
+		"tavolo.command.v1.RecordFollowUp.other_body":     true, // no form shows it for editing
 	}
 	for _, command := range corrections {
 		for field := range command.ProtoReflect().Range {

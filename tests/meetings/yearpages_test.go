@@ -89,6 +89,17 @@ func answerPhrases(o *modelOutcome, isOutsider bool) (phrases []string) {
 	return phrases
 }
 
+// historyPhrases are answerPhrases as a decision's own page has them.
+func historyPhrases(o *modelOutcome, isOutsider bool) []string {
+	phrases := answerPhrases(o, isOutsider)
+	if len(phrases) > 0 {
+		phrases[0] = map[eventv1.FollowUpStep]string{
+			stepYes: "says yes.", stepInPart: "says yes, in part.", stepNo: "says no.", stepAnswered: "answers.",
+		}[o.answer().step]
+	}
+	return phrases
+}
+
 // passages has the rows or items of a page, by the mark of the outcome or task that each is about.
 type passages map[string][]string
 
@@ -291,9 +302,9 @@ func (r *yearReading) ownYearPage() {
 func (r *yearReading) outcomePages() {
 	for _, o := range matching(r.recorded(), func(o *modelOutcome) bool { return o.hasChanged }) {
 		address, label := "/w/"+DSM+"/d/"+o.id, wordsOfLabel(o, r.label(o))
-		phrases := append(answerPhrases(o, false), o.mark, label)
+		phrases := append(historyPhrases(o, false), o.mark, label)
 		if answer := o.answer(); answer != nil && !answer.own {
-			phrases = append(phrases, r.people[0].name()+" wrote down the answer")
+			phrases = append(phrases, "Reported by "+r.people[0].name())
 		}
 		for _, task := range matching(o.tasks, func(t *modelTask) bool { return !t.dropped }) {
 			phrases = append(phrases, task.mark)
@@ -301,7 +312,7 @@ func (r *yearReading) outcomePages() {
 		r.expect(o, textOf(parsePage(r.fetch(r.devices[r.reader], address))), phrases...)
 
 		if o.isPublic() {
-			r.expect(o, textOf(parsePage(r.fetch(r.visitor, address+"/page"))), append(answerPhrases(o, true), o.mark, label)...)
+			r.expect(o, textOf(parsePage(r.fetch(r.visitor, address+"/page"))), append(historyPhrases(o, true), o.mark, label)...)
 		} else if page, _, status := r.visitor.Page(address+"/page", nil); status == http.StatusOK {
 			r.checkSecrets(r.visitor, address, page)
 		}
@@ -353,15 +364,14 @@ func (r *yearReading) yearPage() {
 func (r *yearReading) managementPage() {
 	forms := passages{}.addElements(r.fetch(r.linkHolder, managementAddress), "fieldset")
 	asked := matching(r.outcomes, func(o *modelOutcome) bool {
-		answer := o.answer()
-		return o.isOnTheLink() && (answer == nil || !answer.own) && (!r.mayHaveLeftThePage(o) || forms[o.mark] != nil)
+		return o.isOnTheLink() && (!r.mayHaveLeftThePage(o) || forms[o.mark] != nil)
 	})
 
 	r.each(forms, asked, func(o *modelOutcome, form string) {
 		if len(forms[o.mark]) > 1 {
 			r.errorf("%s: got %q, want it once", o.mark, forms[o.mark])
 		} else if o.answer() != nil {
-			r.expect(o, form, "wrote down the answer")
+			r.expect(o, form, answerPhrases(o, true)[0])
 		} else {
 			r.expect(o, form)
 		}

@@ -234,6 +234,7 @@ func (r *namingRecord) decide() {
 		},
 		&commandv1.RecordAgreement{Decision: agreement + "-town", Item: item, Present: people},
 		&commandv1.RecordMemberRequest{Decision: agreement + "-member", Item: item, By: ada},
+		&commandv1.RecordFollowUp{Decision: agreement + "-member", Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_PASSED_ON},
 		&commandv1.RecordFollowUp{
 			Decision: agreement + "-town", InSession: exchangeSession, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART,
 		},

@@ -114,13 +114,16 @@ func stepActs(s *State, step history.Step, c stepDetails, dueFrom, now time.Time
 	case act == nil:
 		return nil, decider.Refuse("decision/step-missing")
 	case IsAnswer(step) && (step == history.StepAnswered) != s.Charter.GetOpenQuestion(),
-		due != "" && !history.Grants(step) && step != history.StepPromised,
-		hasText(c.GetOtherBody()) && !history.NamesOthers(step):
+		due != "" && !history.Grants(step) && step != history.StepPromised:
 		return nil, decider.Refuse("decision/answer-does-not-fit")
 	}
 
 	act.Reason, act.ReasonMayLeave = c.GetReason().GetSealed(), hasText(c.GetReason())
-	act.Ratifier, act.WrittenAt = c.GetOtherBody().GetSealed(), timestamppb.New(now)
+	act.WrittenAt = timestamppb.New(now)
+	if history.NamesOthers(step) {
+		act.Ratifier = c.GetOtherBody().GetSealed()
+	}
+
 	acts := []*eventv1.ActRecorded{act}
 	if due == "" {
 		return acts, nil

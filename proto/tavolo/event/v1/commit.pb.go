@@ -486,6 +486,11 @@ type Event struct {
 	//	*Event_ActCarriedOver
 	//	*Event_ManagementNamed
 	//	*Event_LetterheadWritten
+	//	*Event_RequestExplained
+	//	*Event_LetterSent
+	//	*Event_LetterLinked
+	//	*Event_LetterLinkRevoked
+	//	*Event_LetterTakenBack
 	//	*Event_TaskReviewed
 	//	*Event_VisitRecorded
 	//	*Event_VisitWithdrawn
@@ -2083,6 +2088,51 @@ func (x *Event) GetLetterheadWritten() *LetterheadWritten {
 	return nil
 }
 
+func (x *Event) GetRequestExplained() *RequestExplained {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_RequestExplained); ok {
+			return x.RequestExplained
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetLetterSent() *LetterSent {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_LetterSent); ok {
+			return x.LetterSent
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetLetterLinked() *LetterLinked {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_LetterLinked); ok {
+			return x.LetterLinked
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetLetterLinkRevoked() *LetterLinkRevoked {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_LetterLinkRevoked); ok {
+			return x.LetterLinkRevoked
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetLetterTakenBack() *LetterTakenBack {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_LetterTakenBack); ok {
+			return x.LetterTakenBack
+		}
+	}
+	return nil
+}
+
 func (x *Event) GetTaskReviewed() *TaskReviewed {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_TaskReviewed); ok {
@@ -3037,6 +3087,31 @@ type Event_LetterheadWritten struct {
 	LetterheadWritten *LetterheadWritten `protobuf:"bytes,910,opt,name=letterhead_written,json=letterheadWritten,proto3,oneof"`
 }
 
+type Event_RequestExplained struct {
+	// See RequestExplained.
+	RequestExplained *RequestExplained `protobuf:"bytes,1100,opt,name=request_explained,json=requestExplained,proto3,oneof"`
+}
+
+type Event_LetterSent struct {
+	// See LetterSent.
+	LetterSent *LetterSent `protobuf:"bytes,1101,opt,name=letter_sent,json=letterSent,proto3,oneof"`
+}
+
+type Event_LetterLinked struct {
+	// See LetterLinked.
+	LetterLinked *LetterLinked `protobuf:"bytes,1102,opt,name=letter_linked,json=letterLinked,proto3,oneof"`
+}
+
+type Event_LetterLinkRevoked struct {
+	// See LetterLinkRevoked.
+	LetterLinkRevoked *LetterLinkRevoked `protobuf:"bytes,1103,opt,name=letter_link_revoked,json=letterLinkRevoked,proto3,oneof"`
+}
+
+type Event_LetterTakenBack struct {
+	// See LetterTakenBack.
+	LetterTakenBack *LetterTakenBack `protobuf:"bytes,1104,opt,name=letter_taken_back,json=letterTakenBack,proto3,oneof"`
+}
+
 type Event_TaskReviewed struct {
 	// See TaskReviewed.
 	TaskReviewed *TaskReviewed `protobuf:"bytes,804,opt,name=task_reviewed,json=taskReviewed,proto3,oneof"`
@@ -3432,6 +3507,16 @@ func (*Event_ManagementNamed) isEvent_Fact() {}
 
 func (*Event_LetterheadWritten) isEvent_Fact() {}
 
+func (*Event_RequestExplained) isEvent_Fact() {}
+
+func (*Event_LetterSent) isEvent_Fact() {}
+
+func (*Event_LetterLinked) isEvent_Fact() {}
+
+func (*Event_LetterLinkRevoked) isEvent_Fact() {}
+
+func (*Event_LetterTakenBack) isEvent_Fact() {}
+
 func (*Event_TaskReviewed) isEvent_Fact() {}
 
 func (*Event_VisitRecorded) isEvent_Fact() {}
@@ -3540,7 +3625,7 @@ var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfe\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1ctavolo/event/v1/letter.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfe\x02\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -3559,7 +3644,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xeeo\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\xf1r\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
@@ -3755,7 +3840,13 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x0eact_taken_back\x18\xa1\x06 \x01(\v2\x1d.tavolo.event.v1.ActTakenBackH\x00R\factTakenBack\x12L\n" +
 	"\x10act_carried_over\x18\xe9\a \x01(\v2\x1f.tavolo.event.v1.ActCarriedOverH\x00R\x0eactCarriedOver\x12N\n" +
 	"\x10management_named\x18\xa3\x06 \x01(\v2 .tavolo.event.v1.ManagementNamedH\x00R\x0fmanagementNamed\x12T\n" +
-	"\x12letterhead_written\x18\x8e\a \x01(\v2\".tavolo.event.v1.LetterheadWrittenH\x00R\x11letterheadWritten\x12E\n" +
+	"\x12letterhead_written\x18\x8e\a \x01(\v2\".tavolo.event.v1.LetterheadWrittenH\x00R\x11letterheadWritten\x12Q\n" +
+	"\x11request_explained\x18\xcc\b \x01(\v2!.tavolo.event.v1.RequestExplainedH\x00R\x10requestExplained\x12?\n" +
+	"\vletter_sent\x18\xcd\b \x01(\v2\x1b.tavolo.event.v1.LetterSentH\x00R\n" +
+	"letterSent\x12E\n" +
+	"\rletter_linked\x18\xce\b \x01(\v2\x1d.tavolo.event.v1.LetterLinkedH\x00R\fletterLinked\x12U\n" +
+	"\x13letter_link_revoked\x18\xcf\b \x01(\v2\".tavolo.event.v1.LetterLinkRevokedH\x00R\x11letterLinkRevoked\x12O\n" +
+	"\x11letter_taken_back\x18\xd0\b \x01(\v2 .tavolo.event.v1.LetterTakenBackH\x00R\x0fletterTakenBack\x12E\n" +
 	"\rtask_reviewed\x18\xa4\x06 \x01(\v2\x1d.tavolo.event.v1.TaskReviewedH\x00R\ftaskReviewed\x12H\n" +
 	"\x0evisit_recorded\x18\xd2\x06 \x01(\v2\x1e.tavolo.event.v1.VisitRecordedH\x00R\rvisitRecorded\x12K\n" +
 	"\x0fvisit_withdrawn\x18\xd3\x06 \x01(\v2\x1f.tavolo.event.v1.VisitWithdrawnH\x00R\x0evisitWithdrawn\x12K\n" +
@@ -3974,17 +4065,22 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*ActTakenBack)(nil),             // 173: tavolo.event.v1.ActTakenBack
 	(*ManagementNamed)(nil),          // 174: tavolo.event.v1.ManagementNamed
 	(*LetterheadWritten)(nil),        // 175: tavolo.event.v1.LetterheadWritten
-	(*TaskReviewed)(nil),             // 176: tavolo.event.v1.TaskReviewed
-	(*VisitRecorded)(nil),            // 177: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil),           // 178: tavolo.event.v1.VisitWithdrawn
-	(*MinutesAdopted)(nil),           // 179: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 180: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 181: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 182: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 183: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 184: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 185: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 186: tavolo.event.v1.WorkingGroupsAssigned
+	(*RequestExplained)(nil),         // 176: tavolo.event.v1.RequestExplained
+	(*LetterSent)(nil),               // 177: tavolo.event.v1.LetterSent
+	(*LetterLinked)(nil),             // 178: tavolo.event.v1.LetterLinked
+	(*LetterLinkRevoked)(nil),        // 179: tavolo.event.v1.LetterLinkRevoked
+	(*LetterTakenBack)(nil),          // 180: tavolo.event.v1.LetterTakenBack
+	(*TaskReviewed)(nil),             // 181: tavolo.event.v1.TaskReviewed
+	(*VisitRecorded)(nil),            // 182: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 183: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 184: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 185: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 186: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 187: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 188: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 189: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 190: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 191: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -4163,24 +4259,29 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	4,   // 173: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
 	174, // 174: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
 	175, // 175: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
-	176, // 176: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	177, // 177: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	178, // 178: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	179, // 179: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	180, // 180: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	181, // 181: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	182, // 182: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	183, // 183: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	184, // 184: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	185, // 185: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	186, // 186: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	89,  // 187: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
-	2,   // 188: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
-	189, // [189:189] is the sub-list for method output_type
-	189, // [189:189] is the sub-list for method input_type
-	189, // [189:189] is the sub-list for extension type_name
-	189, // [189:189] is the sub-list for extension extendee
-	0,   // [0:189] is the sub-list for field type_name
+	176, // 176: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
+	177, // 177: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
+	178, // 178: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
+	179, // 179: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
+	180, // 180: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
+	181, // 181: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	182, // 182: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	183, // 183: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	184, // 184: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	185, // 185: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	186, // 186: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	187, // 187: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	188, // 188: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	189, // 189: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	190, // 190: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	191, // 191: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	89,  // 192: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
+	2,   // 193: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
+	194, // [194:194] is the sub-list for method output_type
+	194, // [194:194] is the sub-list for method input_type
+	194, // [194:194] is the sub-list for extension type_name
+	194, // [194:194] is the sub-list for extension extendee
+	0,   // [0:194] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -4199,6 +4300,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 	file_tavolo_event_v1_initiative_proto_init()
 	file_tavolo_event_v1_item_proto_init()
 	file_tavolo_event_v1_jointdocument_proto_init()
+	file_tavolo_event_v1_letter_proto_init()
 	file_tavolo_event_v1_letterhead_proto_init()
 	file_tavolo_event_v1_notes_proto_init()
 	file_tavolo_event_v1_notice_proto_init()
@@ -4380,6 +4482,11 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_ActCarriedOver)(nil),
 		(*Event_ManagementNamed)(nil),
 		(*Event_LetterheadWritten)(nil),
+		(*Event_RequestExplained)(nil),
+		(*Event_LetterSent)(nil),
+		(*Event_LetterLinked)(nil),
+		(*Event_LetterLinkRevoked)(nil),
+		(*Event_LetterTakenBack)(nil),
 		(*Event_TaskReviewed)(nil),
 		(*Event_VisitRecorded)(nil),
 		(*Event_VisitWithdrawn)(nil),

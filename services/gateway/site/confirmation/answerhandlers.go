@@ -27,7 +27,7 @@ func (load inboxLoader) show(r *site.Request) error {
 	}
 
 	if box.facilitates && !box.isAddressee { // she writes an answer down beside the request's other steps
-		return r.Redirect(decisionPath(box.workspace, box.decision.Id) + "/happened?at=" + doc.Itoa(r.MinSequence()))
+		return r.Redirect("/w/" + box.workspace + "/d/" + box.decision.Id + "/happened?at=" + doc.Itoa(r.MinSequence()))
 	}
 	if page, ok := buildReceiptPage(r.Locale(), box, r.URL.Query()["sent"], r.URL.Path); ok {
 		return r.Show(http.StatusOK, page)

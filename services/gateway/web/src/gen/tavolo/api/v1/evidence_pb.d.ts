@@ -1253,7 +1253,8 @@ export declare type FindingViewJson = {
    * unlogged_decision (a participant reported a decision that is not in the record), closed_early (the vote was closed
    * before its announced time), reply_missing (the group has not replied to the respondents of a questionnaire for more
    * than 30 days), answer_late (the management did not answer by its last day), people_removed (another person ended
-   * a membership in the seven days before the vote), request_unsent (the request to the management was not sent within
+   * a membership in the seven days before the vote), answer_changed (an answer was changed or taken back),
+   * request_unsent (the request to the management was not sent within
    * 30 days), side_changed (a voter's stated constituency was replaced in the 48 hours before the vote),
    * attendance_corrected (after the session was closed).
    *
