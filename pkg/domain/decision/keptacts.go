@@ -30,8 +30,8 @@ func isFixedAmong(acts []Act, a Act) bool {
 
 	isOfAddressee := a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT || a.Kind == eventv1.ActKind_ACT_KIND_SENT ||
 		a.Kind == eventv1.ActKind_ACT_KIND_NOT_YET
-	isStep := a.WrittenAt != nil || a.InSession != "" || a.ReasonMayLeave || history.IsDoubt(a)
-	return a.IsLive() && (isStep || a.FromTasks || isOfAddressee && !a.IsWrittenDown())
+	isBeyondFiles := a.Body.Sealed != nil || a.InSession != "" || a.ReasonMayLeave || history.IsDoubt(a)
+	return a.IsLive() && (isBeyondFiles || a.FromTasks || isOfAddressee && !a.IsWrittenDown())
 }
 
 // earlierActs are the live acts of a decision that the steps of a correction have not repeated yet.
@@ -63,7 +63,8 @@ func (e *earlierActs) decideStep(
 	if err != nil {
 		return nil, err
 	}
-	events[0].GetActRecorded().FirstRecorded = act.Seq
+	repeated := events[0].GetActRecorded()
+	repeated.FirstRecorded, repeated.WrittenAt = act.Seq, act.WrittenAt
 	return events, nil
 }
 

@@ -223,7 +223,7 @@ test("An ended group is read-only and asks nothing, until it is reopened", async
     `${decision}/live`,
     ...["/meetings/new", "/past", "/people/new", "/questions/new", "/tasks/new"].map((page) => ids.group + page),
     ...["/approval", "/influence"].map((page) => ids.path + page),
-    ...["", "/change", "/request"].map((page) => decision + page),
+    ...["", "/change", "/request", "/happened"].map((page) => decision + page),
   ];
   for (const path of pages) {
     await visit(path, lia);
