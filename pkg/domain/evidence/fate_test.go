@@ -182,7 +182,7 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 				i.send()
 				i.on("2026-03-17", &commandv1.RecordFollowUp{Workspace: "dsm", Decision: i.decision, Step: yes, Day: "2026-01-12"})
 			},
-			"2026-04-01", followUpFigures{Path: inForce},
+			"2026-04-01", followUpFigures{Path: inForce, Cautions: "no_due_date"},
 		},
 		"the management is persuaded later": {
 			func(i liveItem) {
@@ -190,7 +190,7 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 				i.report("2026-01-12", no, "")
 				i.on("2026-03-17", &commandv1.RecordFollowUp{Workspace: "dsm", Decision: i.decision, Step: yes, Day: "2026-03-17"})
 			},
-			"2026-04-01", followUpFigures{Path: inForce, Findings: "answer_changed"},
+			"2026-04-01", followUpFigures{Path: inForce, Cautions: "no_due_date", Findings: "answer_changed"},
 		},
 		"passing on is a reply, and the wait goes on": {
 			func(i liveItem) {
@@ -203,7 +203,7 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 		},
 		"the group calls it off": {
 			func(i liveItem) { i.decide(); i.report("2026-01-12", history.StepCalledOff, "") },
-			"2026-02-01", followUpFigures{Path: "6 6 6 6 0-6 0", Cautions: "not_in_time", CarriedOut: evidence.Share{Whole: 6}},
+			"2026-02-01", followUpFigures{Path: "6 6 6 6 0-6 0", Cautions: "not_carried_out", CarriedOut: evidence.Share{Whole: 6}},
 		},
 		"the group stops waiting": {
 			func(i liveItem) { i.send(); i.report("2026-02-10", stopped, "") },
