@@ -15,11 +15,6 @@ import (
 
 func (e evening) history(id string) history.History { return decision.HistoryOf(e.decision(id)) }
 
-func (e evening) takeBackLast() *commandv1.TakeBackStep {
-	acts := e.decision(d1).Acts
-	return &commandv1.TakeBackStep{Workspace: "dsm", Decision: d1, Sequence: acts[len(acts)-1].Seq}
-}
-
 func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
 	t.Parallel()
 	e := eveningWith(t, agreement(groupDecides))
@@ -35,8 +30,8 @@ func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
 		t.Errorf("version of the rules = %s, want %s", got, role.LatestVersion)
 	}
 
-	e.try(t, byMember("u1", e.takeBackLast())).Refused("decision/step-of-another")
-	e.must(e.takeBackLast())
+	e.try(t, byMember("u1", takeBackLast)).Refused("decision/step-of-another")
+	e.must(takeBackLast)
 	e.wantLabel(decision.LabelNotDone)
 }
 

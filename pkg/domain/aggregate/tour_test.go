@@ -283,6 +283,10 @@ var tour = []proto.Message{
 	&commandv1.RequestConfirmation{Workspace: "dsm", Decision: d1, Confirmer: "p1"},
 	&commandv1.AnswerConfirmation{Workspace: "dsm", Decision: d1, Confirmed: true},
 	inYear(2031, &commandv1.NoteMissedDeadline{Workspace: "dsm", Decision: d1}),
+	decidertest.Asked(noteTaker, report("", eventv1.FollowUpStep_FOLLOW_UP_STEP_BEGUN)),
+	decidertest.Asked(noteTaker, takeBackLast),
+	report("", carriedOut),
+	&commandv1.DoubtOutcome{Workspace: "dsm", Decision: d1, Participant: "u1"},
 	&commandv1.RecordOutsideDecision{
 		Workspace: "dsm", Decision: d2, Item: "csm:i1", Wording: reason, Hearing: commandv1.Hearing_HEARING_ONLY_TOLD,
 	},

@@ -49,8 +49,8 @@ var lifeCycle = map[string]string{
 	"decision unknown":      "decision_posed",
 	"decision posed":        "member_asked proxy_given paper_code_given paper_code_taken_back decision_posed charter_written standing_rule_applied round_begun proposal_amended voting_opened act_recorded decision_corrected decision_struck " + disputes,
 	"decision open":         "standing_rule_applied ballot_paper_taken box_unlocked sources_consulted proxy_given paper_code_given paper_code_taken_back round_begun proposal_amended presence_noted elector_joined elector_merged elector_split capacity_noted proxy_taken_back ballot_cast advice_given tally_reported consensus_claimed voting_closed voting_stopped voting_resumed voting_cancelled act_recorded decision_corrected decision_struck " + disputes,
-	"decision closed":       "vote_released sides_added agreement_answered agreement_answers_counted sources_consulted lot_drawn voting_closed act_recorded act_taken_back confirmation_requested deadline_missed standing_rule_applied minutes_contested ballot_claim_answered ballot_corrected decision_corrected decision_struck inquiry_made inquiry_answered " + disputes,
-	"decision asked":        "act_recorded act_taken_back confirmation_requested decision_corrected decision_struck",
+	"decision closed":       "vote_released sides_added agreement_answered agreement_answers_counted sources_consulted lot_drawn voting_closed act_recorded act_carried_over act_taken_back confirmation_requested deadline_missed standing_rule_applied minutes_contested ballot_claim_answered ballot_corrected decision_corrected decision_struck inquiry_made inquiry_answered " + disputes,
+	"decision asked":        "act_recorded act_carried_over act_taken_back confirmation_requested decision_corrected decision_struck",
 	"decision struck":       "decision_posed decision_corrected",
 	"decision cancelled":    "decision_corrected decision_struck " + disputes,
 
@@ -113,7 +113,6 @@ var sampleValues = map[protoreflect.Name][]string{
 var people = []string{"u1", "u2", "p1", "u1", "u2", "p1", "u1", "u2", "p1", "x9", ""}
 
 // rapid draws evenly from a list, but not from a range.
-var numbers = []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15}
 
 func fill(t *rapid.T, m protoreflect.Message, depth int) {
 	if at, ok := m.Interface().(*timestamppb.Timestamp); ok {
@@ -181,7 +180,7 @@ func randomValue(t *rapid.T, f protoreflect.FieldDescriptor) protoreflect.Value 
 		if rapid.SampledFrom([]int{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}).Draw(t, "odd") == 1 {
 			return protoreflect.ValueOfEnum(protoreflect.EnumNumber(rapid.SampledFrom([]int{0, n, -1}).Draw(t, "code")))
 		}
-		return protoreflect.ValueOfEnum(f.Enum().Values().Get(rapid.SampledFrom(numbers[1:n]).Draw(t, "code")).Number())
+		return protoreflect.ValueOfEnum(f.Enum().Values().Get(rapid.IntRange(1, n-1).Draw(t, "code")).Number())
 	case protoreflect.Uint32Kind:
 		return protoreflect.ValueOfUint32(rapid.SampledFrom([]uint32{0, 0, 0, 0, 1, 1, 2, 3, 1 << 31}).Draw(t, "n"))
 	case protoreflect.Uint64Kind:
