@@ -105,7 +105,10 @@ test("A director without a seat confirms by one request's link, until it is revo
   await vote.cast("CHOICE_FOR");
   await vote.send("CloseVoting");
 
-  await vote.send("RequestConfirmation", { linkHash: createHash("sha256").update("secret").digest("base64"), sent: true });
+  await vote.send("RequestConfirmation", {
+    linkHash: createHash("sha256").update("secret").digest("base64"),
+    sent: true,
+  });
   const link = `/confirm/${workspace}/${vote.decision}/secret`;
   const request = await visit(undefined, link);
   assert.match(request, /Fare un orto\?.*Risposta attesa entro (il |l')/s);

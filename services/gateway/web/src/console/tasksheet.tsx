@@ -23,7 +23,9 @@ export function ItemTaskSheet(props: ItemSheetProps) {
   const [changed] = useState(() => book.view.tasks?.find((task) => taskKey(task) === tool.changes));
   const its = { workspace, initiative, ...taskRef(changed) };
   const nextMeeting = nextMeetingDay(book);
-  const outcomes = changed ? [] : decisionsOf(item).filter((d) => isAdopted(d.summary) && d.summary?.label !== "replaced");
+  const outcomes = changed
+    ? []
+    : decisionsOf(item).filter((d) => isAdopted(d.summary) && d.summary?.label !== "replaced");
   const [decision, setDecision] = useState(tool.belongsTo ?? (outcomes.length === 1 ? (outcomes[0]?.id ?? "") : ""));
 
   const add = (task: Task) => {
