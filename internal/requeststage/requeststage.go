@@ -38,9 +38,6 @@ func NeedsSending(s *feedv1.Summary) bool { return Of(s) == history.Unsent && !s
 // IsWaiting reports whether a request was sent, and the group waits for those whom it asked.
 func IsWaiting(s *feedv1.Summary) bool { return s.GetRequest() != nil && Of(s) == history.Waiting }
 
-// IsToBeDone reports whether a decision or a granted request remains to be carried out.
-func IsToBeDone(s *feedv1.Summary) bool { return Of(s).IsToBeDone() }
-
 // HasWrittenAnswer reports whether the group wrote down an answer that those who were asked can still correct.
 func HasWrittenAnswer(s *feedv1.Summary) bool {
 	return s.GetRequest().GetAnswer() != "" && s.Request.WrittenDown && !Of(s).HasEnded()

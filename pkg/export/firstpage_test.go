@@ -37,7 +37,7 @@ func TestFirstPageTablesHaveCountsAndNoTexts(t *testing.T) {
 
 	for name, want := range map[string][]string{
 		"matters":  {"dsm,plans,not_confirmed,decisive,6,5,0,0,0,1,2,0,no,4,3,1", "dsm,service,too_few,,1,0,1,0,0,0,0,*,no,,,"},
-		"requests": {"dsm,21,6,5,4,3,2,1,7,8"},
+		"requests": {"dsm,21,6,5,4,3,2,1,7,8,0"},
 		"visits":   {"dsm,csm,2026-04-01,*,yes,no,,no,,,,yes", "dsm,csm,2026-05-01,*,,,,,no,yes,no,yes"},
 	} {
 		var file strings.Builder

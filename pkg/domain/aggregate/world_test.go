@@ -113,6 +113,7 @@ var sampleValues = map[protoreflect.Name][]string{
 var people = []string{"u1", "u2", "p1", "u1", "u2", "p1", "u1", "u2", "p1", "x9", ""}
 
 // rapid draws evenly from a list, but not from a range.
+var numbers = []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19}
 
 func fill(t *rapid.T, m protoreflect.Message, depth int) {
 	if at, ok := m.Interface().(*timestamppb.Timestamp); ok {
@@ -180,7 +181,7 @@ func randomValue(t *rapid.T, f protoreflect.FieldDescriptor) protoreflect.Value 
 		if rapid.SampledFrom([]int{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}).Draw(t, "odd") == 1 {
 			return protoreflect.ValueOfEnum(protoreflect.EnumNumber(rapid.SampledFrom([]int{0, n, -1}).Draw(t, "code")))
 		}
-		return protoreflect.ValueOfEnum(f.Enum().Values().Get(rapid.IntRange(1, n-1).Draw(t, "code")).Number())
+		return protoreflect.ValueOfEnum(f.Enum().Values().Get(rapid.SampledFrom(numbers[1:n]).Draw(t, "code")).Number())
 	case protoreflect.Uint32Kind:
 		return protoreflect.ValueOfUint32(rapid.SampledFrom([]uint32{0, 0, 0, 0, 1, 1, 2, 3, 1 << 31}).Draw(t, "n"))
 	case protoreflect.Uint64Kind:

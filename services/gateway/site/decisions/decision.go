@@ -99,7 +99,7 @@ func Decision(loc doc.Locale, input Input) Page {
 	b := newBuilder(loc, input)
 	page := Page{
 		Status: loc.StatusOf(b.Decision), Title: b.title(),
-		StateSummary: strings.TrimSpace(b.stateSummary() + " " + b.About(input.Matter)),
+		StateSummary: b.stateSummary(),
 		Notices:      b.topNotices(), Steps: b.timeline(input), Roles: b.sidePanelRoles(input.Me),
 		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input), ServiceUsers: input.ServiceUsers,
 	}
@@ -148,6 +148,10 @@ func (b Builder) stateSummary() string {
 	} else if answer != "" {
 		words.Course = ""
 	}
+	if b.Decision.Summary.GetDoubted() { // see topNotices
+		words.Result = ""
+	}
+
 	text := words.Sentences()
 	if key := labelExplanationKeys[b.label()]; key != "" {
 		text += " " + b.Say(key)
@@ -164,6 +168,9 @@ func (b Builder) topNotices() (blocks []doc.Block) {
 		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: b.Labelled("page/chosen", b.Result()...), Class: "lead"}})
 	}
 
+	if view.Summary.GetDoubted() {
+		blocks = append(blocks, b.Notice("page/outcome-doubted"))
+	}
 	blocks = append(blocks, b.DisputeWarnings()...)
 	if b.Anonymous { // a public page: instead of the rest, say that individuals are left out
 		return append(blocks, b.Note("page/public-what"))
@@ -224,6 +231,9 @@ func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
 			b.Section("outcome", "page/outcome", b.Outcome()...), b.Section("charter", "page/charter", b.Charter()),
 			b.Section("electorate", "page/electorate", b.Electorate()...),
 		}
+	}
+	if about := b.About(input.Matter); about != "" {
+		how = append([]doc.Block{doc.Note(about)}, how...)
 	}
 	if len(b.Roles) > 0 {
 		how = append(how, b.Section("other-roles", "page/details-roles", b.GroupRoles("")...))

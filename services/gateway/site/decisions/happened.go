@@ -186,7 +186,7 @@ func (f happenedForm) memberNamed(name string) string {
 }
 
 type happenedPage struct {
-	Title, Wording, Problem, Command, Back string
+	Title, Wording, Problem, Command string
 	// Answer is the one that stands. A later one counts only if its writer has read it, which AnswerSequence shows.
 	Answer          string
 	AnswerSequence  uint64
@@ -217,8 +217,8 @@ func (f happenedForm) page(formID, problem string) happenedPage {
 	view := f.Decision
 	page := happenedPage{
 		Title: f.Say("page/happened"), Wording: f.title(), Problem: problem, Command: formID,
-		Back: doc.DecisionAddress(f.viewer.Workspace, view.Id), AnswerSequence: view.Request.GetAnswerSequence(),
-		FirstDay: italy.Day(view.ClosedAt.AsTime()), Today: f.today, Names: []string{f.Say("page/step-management")},
+		AnswerSequence: view.Request.GetAnswerSequence(),
+		FirstDay:       italy.Day(view.ClosedAt.AsTime()), Today: f.today, Names: []string{f.Say("page/step-management")},
 		ReasonMayLeave: f.viewer.Facilitates,
 	}
 	if words := f.Words(); page.AnswerSequence != 0 {

@@ -59,6 +59,12 @@ func (b Builder) followUpSteps() (lines []timelineStep) {
 	view, steps := b.Decision, newDatedSteps(b.Decision)
 	history.Sort(steps.acts)
 
+	isSending := func(act *apiv1.ActView) bool { return act.Step == history.StepSent }
+	if sentAt := view.Request.GetSentAt(); sentAt != nil && view.Request.Confirmer+view.Charter.GetConfirmer() != "" &&
+		!slices.ContainsFunc(view.Acts, isSending) { // it reached a member by itself
+		lines = append(lines, datedStep(b.stepTitle(&apiv1.ActView{}, history.StepSent, "", false), doc.Plain(b.Date(sentAt))))
+	}
+
 	asked := b.speaker(view.Charter.GetToOtherBody(), view.Ratifier)
 	speaker, isGranted, hasReply := asked, view.Request == nil, false
 	for _, act := range steps.acts {
@@ -139,6 +145,8 @@ func (b Builder) stepLine(act *apiv1.ActView, step history.Step, title, due stri
 	writer, writtenOn := b.knownName(act.RecordedBy), b.Date(cmp.Or(act.Act.WrittenAt, act.At))
 	isReader := act.RecordedBy == b.reader && (b.reader != "" || b.facilitates)
 	switch {
+	case act.Act.FromTasks:
+		note(true, b.Say("page/step-by-tasks"))
 	case act.Origin == apiv1.AnswerOrigin_ANSWER_ORIGIN_LINK:
 		note(true, b.Say("page/answer-by-link", "who", b.addresseeLabel(act.Act.By)))
 	case act.Origin != 0:

@@ -138,6 +138,7 @@ const visits = {
   "/w/{workspace}/d/{decision}/codes": [{ decision: openVote }],
   "/w/{workspace}/d/{decision}/confirm": [ofMember({ decision: waiting })],
   "/w/{workspace}/d/{decision}/request": [{ decision: waiting, isAlias: true }],
+  "/w/{workspace}/d/{decision}/happened": [{ decision: waiting }],
   "/w/{workspace}/d/{decision}/reason": [{ decision: waiting }],
   "/w/{workspace}/i/{initiative}/letters/{letter}": [{ letter: "prima" }],
   "/w/{workspace}/i/{initiative}/letters/{letter}/word": [{ letter: "prima", isAlias: true }],
