@@ -30,9 +30,9 @@ func addressLine(loc doc.Locale, to addressee) string {
 
 func title(loc doc.Locale, to addressee, newRequests, reminders int) string {
 	if newRequests == 0 && reminders > 0 {
-		return loc.Say("page/letter-title-reminders", "n", reminders, "to", addressLine(loc, to))
+		return addressLine(loc, to) + ": " + loc.Say("page/letter-title-reminders", "n", reminders)
 	}
-	return loc.Say("page/letter-title", "n", newRequests, "to", addressLine(loc, to))
+	return addressLine(loc, to) + ": " + loc.Say("page/letter-title", "n", newRequests)
 }
 
 func splitReminders(requests []*apiv1.RequestInLetter) (newRequests, reminders []*apiv1.RequestInLetter) {
@@ -118,6 +118,8 @@ func (w writer) greeting(to addressee, newRequests int, meetingDay string) doc.L
 	switch {
 	case newRequests == 0:
 		return w.Plain("page/letter-opening-reminders", "dear", dear)
+	case newRequests == 1:
+		return w.Plain("page/letter-opening-one", "dear", dear, "day", meetingDay)
 	case meetingDay == "":
 		return w.Plain("page/letter-opening-meetings", "dear", dear)
 	}
@@ -142,7 +144,7 @@ func (w writer) item(request *apiv1.RequestInLetter) string {
 func (w writer) wait(request *apiv1.RequestInLetter) []string {
 	notes := []string{w.Say("page/letter-meeting", "day", w.meetingDay(request))}
 	if sentAt := request.Summary.GetRequest().GetSentAt(); sentAt != nil {
-		notes[0] = w.Say("page/outcome-sent", "day", w.Date(sentAt))
+		notes[0] = w.Say("page/letter-sent-on", "day", w.Date(sentAt)) + "."
 	}
 
 	if due := w.comingDue(request); due != "" {
