@@ -15,7 +15,14 @@ import (
 func TestOneYearsFactsGiveTheFiguresOfAll(t *testing.T) {
 	t.Parallel()
 
-	record := recordYear(t, sample.History{Years: 3, Groups: 1, Seed: 1, LastYear: 2024}.Make())[0]
+	groups := sample.History{Years: 3, Groups: 1, Seed: 1, LastYear: 2024}.Make()
+	for _, group := range groups {
+		for i := range group.Meetings {
+			group.Meetings[i].Untold.Extras = nil // only a server can encrypt their texts
+		}
+	}
+
+	record := recordYear(t, groups)[0]
 	all := record.Reading(record.timeline)
 	start := time.Date(2023, time.January, 1, 0, 0, 0, 0, italy.Zone)
 	end := start.AddDate(1, 0, 0)

@@ -143,7 +143,7 @@ func TestGroupPagesShowDisputesOrganisationsAndLeaving(t *testing.T) {
 
 	for period, want := range map[string]bool{"2025": false, "2026": true, "all": true} {
 		page := ada.ExpectPage(groupAddress+"/roles?lang=it&year="+period, nil, http.StatusOK)
-		if got := strings.Contains(page, "Non confermato»"); got != want {
+		if got := strings.Contains(page, " 1 volta"); got != want {
 			t.Errorf("roles of %s: got roles: %t, want %t", period, got, want)
 		}
 		if want {

@@ -137,12 +137,6 @@ func (r territoryReport) places(
 	return folds
 }
 
-func within(place *files.Territory, departments []firstpagetext.Department) []firstpagetext.Department {
-	return slices.DeleteFunc(slices.Clone(departments), func(d firstpagetext.Department) bool {
-		return !slices.ContainsFunc(place.Departments, func(view *apiv1.WorkspaceView) bool { return view.Id == d.ID })
-	})
-}
-
 func (r report) addPlace(table *doc.Table, name doc.Line, departments []firstpagetext.Department, matters []eventv1.Matter) {
 	cells := []doc.Line{name}
 	for _, matter := range matters {

@@ -1,8 +1,12 @@
 package report
 
 import (
+	"cmp"
+
+	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
 )
 
 func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
@@ -40,3 +44,15 @@ func (r territoryReport) remoteDepartmentText(department *apiv1.ReceivedDepartme
 }
 
 func (r territoryReport) isRemote(id string) bool { return r.view(id).GetSignedAt() != nil }
+
+func (r territoryReport) departmentName(id string) string {
+	return export.DepartmentName(cmp.Or(r.view(id), &apiv1.WorkspaceView{Id: id}))
+}
+
+// departmentAddress leads to the report of a department on another server, because it has no tabs here.
+func (r territoryReport) departmentAddress(id string) string {
+	if r.isRemote(id) {
+		return reportAddress(r.input.links.InTerritory("").With("ws", id))
+	}
+	return r.input.links.InDepartment(id).Page(tabs.Overview)
+}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tavolo/internal/firstpagetext"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/site/doc"
@@ -90,4 +91,10 @@ func (r report) countByWord(departments []firstpagetext.Department, matter event
 		counts, rest.departments = append(counts, count), rest.departments-count.departments
 	}
 	return append(counts, rest)
+}
+
+func within(place *files.Territory, departments []firstpagetext.Department) []firstpagetext.Department {
+	return slices.DeleteFunc(slices.Clone(departments), func(d firstpagetext.Department) bool {
+		return !slices.ContainsFunc(place.Departments, func(view *apiv1.WorkspaceView) bool { return view.Id == d.ID })
+	})
 }

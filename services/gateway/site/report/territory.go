@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"strings"
@@ -141,7 +140,3 @@ func TerritoryFirstPage(loc doc.Locale, input TerritoryInput) doc.Document {
 }
 
 func (r territoryReport) method() doc.Block { return r.report.method(r.Plain("page/region-method")) }
-
-func (r territoryReport) departmentName(id string) string {
-	return export.DepartmentName(cmp.Or(r.view(id), &apiv1.WorkspaceView{Id: id}))
-}

@@ -7,7 +7,6 @@ import (
 	"tavolo/internal/alphabet"
 	"tavolo/internal/cautiontext"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/internal/tabs"
 )
 
 // cautions has an entry for each kind of caution and finding. It leads to the departments' own lists, which name the
@@ -86,12 +85,4 @@ func (r territoryReport) departmentLinks(ids []string) doc.Line {
 		named = []doc.Piece{{Text: count, Href: cautionsAddress(r.input.links, allCases)}}
 	}
 	return joinLinks(named).Add(".")
-}
-
-// departmentAddress leads to the report of a department on another server, because it has no tabs here.
-func (r territoryReport) departmentAddress(id string) string {
-	if r.isRemote(id) {
-		return reportAddress(r.input.links.InTerritory("").With("ws", id))
-	}
-	return r.input.links.InDepartment(id).Page(tabs.Overview)
 }
