@@ -55,8 +55,14 @@ func TestAGuestHasNoSay(t *testing.T) {
 	}
 	ledger.when(t, &commandv1.HandOverLead{Workspace: "dsm", Session: s1, Participant: "elena"}).
 		Refused("session/not-enrolled")
-	ledger.when(t, &commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Participant: "elena", Text: reason}).
-		Refused("initiative/not-enrolled")
+}
+
+func TestAGuestCanHaveATask(t *testing.T) {
+	t.Parallel()
+	task := &commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Participant: "elena", Text: reason}
+	if err := meetingWithGuest(t).send(task); err != nil {
+		t.Errorf("TakeTask was refused with %v", err)
+	}
 }
 
 func TestAGuestIsTakenOffAndPutBack(t *testing.T) {

@@ -103,8 +103,10 @@ func TestEveryChangeAfterTheCloseIsMarked(t *testing.T) {
 		{late.OutcomeChanged, changedTo(groupDecides)},
 		{late.OutcomeTakenBack, takeBackFirst},
 		{late.TaskAdded, taskOnFirst},
-		{late.TaskChanged, &commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, Due: &today}},
-		{late.TaskDropped, &commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DROPPED}},
+		{late.TaskChanged, &commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: s1, Due: &today}},
+		{late.TaskDropped, &commandv1.EndTask{
+			Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DROPPED, CorrectsMinutes: true,
+		}},
 		{late.Steps, report("csm:s1", notYet)},
 	} {
 		e := closedEvening(t, secondItem, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i3"},

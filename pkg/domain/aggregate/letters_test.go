@@ -2,11 +2,13 @@ package aggregate_test
 
 import (
 	"crypto/sha256"
+	"strconv"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
@@ -37,6 +39,15 @@ func TestLetterSendsAllOrNothing(t *testing.T) {
 	e.must(secondRequest(), letterWith("a", "secret", d2, d1))
 	e.wantLabel(decision.LabelWaiting)
 	e.try(t, letterWith("b", "other", d1)).Refused("initiative/letter-outdated")
+}
+
+func TestLetterHasALimit(t *testing.T) {
+	t.Parallel()
+	letter := letterWith("a", "secret")
+	for i := range aggregate.MaxLetterRequests + 1 {
+		letter.Requests = append(letter.Requests, d1+strconv.Itoa(i))
+	}
+	eveningWith(t, agreement(groupAdvises)).try(t, letter).Refused("command/too-many")
 }
 
 func TestOtherBodiesGetNoLink(t *testing.T) {
@@ -117,7 +128,9 @@ func TestLinkFollowsACorrectedWording(t *testing.T) {
 	corrected, answer := secondRequest(), byLink(yes, "secret")
 	corrected.InPlaceOf, answer.GetAnswerConfirmation().Decision = d1, d2
 
-	e.must(letterWith("a", "secret", d1), byLink(no, "secret"), corrected, answer)
+	e.must(letterWith("a", "secret", d1), byLink(no, "secret"), corrected)
+	answer.GetAnswerConfirmation().AfterAnswer = e.decision(d2).Request().Answer.Seq
+	e.must(answer)
 	if got := e.decision(d2).Progress(); got != decision.LabelAccepted {
 		t.Errorf("label of the corrected request = %s, want accepted", got)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"tavolo/internal/outcometext"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -16,6 +17,23 @@ import (
 // Minutes that an earlier version approved have both, and keep them.
 
 func (b builder) saysOnlyAgreed() bool { return !b.input.Session.GetMinutesFrame().GetTellsSending() }
+
+// atClose returns an outcome as the meeting knew it, and who wrote down its answer or its sending.
+func (b builder) atClose(view *apiv1.DecisionView) (summary *feedv1.Summary, recordedBy string) {
+	for _, outcome := range b.input.Session.GetMinutesFrame().GetOutcomesAtClose() {
+		if outcome.Decision != view.Id {
+			continue
+		}
+		for _, step := range outcome.Steps {
+			if decision.IsAnswer(step.Step) || step.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT && recordedBy == "" {
+				recordedBy = step.RecordedBy
+			}
+		}
+		return outcome.Summary, recordedBy
+	}
+
+	return view.Summary, requeststage.Writer(view.Request)
+}
 
 // isOnlyAsked reports whether the minutes call an outcome a request, because its label would say whether it was sent.
 func (b builder) isOnlyAsked(summary *feedv1.Summary) bool {

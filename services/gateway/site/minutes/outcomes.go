@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"tavolo/internal/outcometext"
-	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -41,23 +40,6 @@ func (b builder) outcomes(item *apiv1.ItemView) (outcomes []doc.Fact) {
 	}
 
 	return outcomes
-}
-
-// atClose returns an outcome as the meeting knew it, and who wrote down its answer or its sending.
-func (b builder) atClose(view *apiv1.DecisionView) (summary *feedv1.Summary, recordedBy string) {
-	for _, outcome := range b.input.Session.GetMinutesFrame().GetOutcomesAtClose() {
-		if outcome.Decision != view.Id {
-			continue
-		}
-		for _, step := range outcome.Steps {
-			if decision.IsAnswer(step.Step) || step.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT && recordedBy == "" {
-				recordedBy = step.RecordedBy
-			}
-		}
-		return outcome.Summary, recordedBy
-	}
-
-	return view.Summary, requeststage.Writer(view.Request)
 }
 
 func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { foundCommittee, laptop, phone } from "./committee.mjs";
 import { activeItem, turnTo } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
-import { becomes, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { becomes, startBrowser, startTavolo } from "./tavolo.mjs";
 
 let tavolo, browser, committee;
 before(async () => {

@@ -130,7 +130,7 @@ test("The minutes have every note and outcome, and print on one page", async () 
     "Chiedere i prezzi del treno. Berto, entro il 19 febbraio 2099.",
     "Ne riparliamo al prossimo incontro.",
     "Richiesta: Chiedere una navetta per il sabato.",
-    "Decisionale 2 volte, Consultivo 1 volta.",
+    "Decisionale 2 volte, Consultivo 1 volta sui servizi.",
   ]) {
     assert.ok(text.includes(wanted), `${wanted} in ${text}`);
   }
