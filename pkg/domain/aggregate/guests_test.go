@@ -59,9 +59,10 @@ func TestAGuestHasNoSay(t *testing.T) {
 
 func TestAGuestCanHaveATask(t *testing.T) {
 	t.Parallel()
-	task := &commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Participant: "elena", Text: reason}
-	if err := meetingWithGuest(t).send(task); err != nil {
-		t.Errorf("TakeTask was refused with %v", err)
+	ledger := meetingWithGuest(t)
+	ledger.when(t, &commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Participant: "elena", Text: reason})
+	if tasks := ledger.groupState().Tasks; len(tasks) != 1 || tasks[0].Participant != "elena" {
+		t.Errorf("tasks = %+v, want one of the guest", tasks)
 	}
 }
 

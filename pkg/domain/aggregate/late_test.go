@@ -291,11 +291,11 @@ func TestOnlyACorrectionChangesTheAgreedTask(t *testing.T) {
 	task := taskOfDecision("2099-01-01")
 	task.Session = s1
 	e := closedEvening(t, agreement(groupDecides), task)
+	e.must(&commandv1.EndMembership{Workspace: "dsm", Initiative: "csm", Participant: "u1", Reason: reason})
 	minutesSeq := e.task(1).ChangedSeq
 
 	toOther := &commandv1.TaskPeople{Participants: []string{"u2"}}
-	e.must(&commandv1.EndMembership{Workspace: "dsm", Initiative: "csm", Participant: "u1", Reason: reason},
-		&commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, People: toOther},
+	e.must(&commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, People: toOther},
 		&commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DROPPED})
 	if now := e.task(1); now.ChangedSeq != minutesSeq || len(now.LateChanges()) > 0 {
 		t.Errorf("task = %+v with the late changes %v, want no change of the minutes", now, now.LateChanges())

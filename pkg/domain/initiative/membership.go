@@ -120,6 +120,7 @@ func (s *State) evolveMembershipEnded(e *eventv1.MembershipEnded, f decider.Fact
 			givenBack := s.givenBack(&task, e.Participant)
 			givenBack.AfterMeeting = true
 			s.evolveTaskEnded(givenBack, f)
+			s.Tasks[task.Number-1].ChangedSeq = f.Seq // released: approvals from before it do not count
 		}
 	}
 }

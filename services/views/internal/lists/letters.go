@@ -27,7 +27,8 @@ func listLetters(ctx context.Context, ws *store.Workspace, req *apiv1.LettersReq
 	}
 
 	reader := letterReader{group: group.Initiative, load: ws.Loader(ctx), now: ws.Now()}
-	resp, letters := &apiv1.LettersResponse{Now: present.Time(reader.now)}, group.Initiative.Letters.Sent
+	resp := &apiv1.LettersResponse{Now: present.Time(reader.now.Truncate(time.Hour))} // only the day matters
+	letters := group.Initiative.Letters.Sent
 	var requests, reminders []*aggregate.Aggregate
 	var errs [2]error
 	switch letter := group.Initiative.Letters.ByID(req.Letter); {
