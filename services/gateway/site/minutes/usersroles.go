@@ -7,7 +7,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// usersRoles counts the meeting's decisions by matter and by the role of service users.
+// usersRoles counts the meeting's decisions by matter and by the role of service users. Minutes that an earlier
+// version approved name no matter, and keep their words.
 func (b builder) usersRoles() []doc.Block {
 	counts, hasOther := map[eventv1.Matter]map[string]int{}, false
 	for _, item := range b.input.Session.GetItems() {
@@ -16,7 +17,10 @@ func (b builder) usersRoles() []doc.Block {
 				if judgement.Who != evidence.Strict || !hasResult(d) || d.Contested {
 					continue
 				}
-				matter := b.judged(d).Matter
+				var matter eventv1.Matter
+				if b.saysOnlyAgreed() {
+					matter = b.judged(d).Matter
+				}
 				if counts[matter] == nil {
 					counts[matter] = map[string]int{}
 				}
@@ -39,7 +43,9 @@ func (b builder) usersRoles() []doc.Block {
 				line, separator = line.Add(separator, b.RoleName(role)...).Add(" "+b.Say("page/times", "n", n)), ", "
 			}
 		}
-		line, separator = line.Add(" "+b.Say(onMatterKeys[matter])), "; "
+		if b.saysOnlyAgreed() {
+			line, separator = line.Add(" "+b.Say(onMatterKeys[matter])), "; "
+		}
 	}
 
 	line = line.Add(".")
