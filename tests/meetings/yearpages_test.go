@@ -210,6 +210,10 @@ func (r *yearReading) minutes() {
 				r.errorf("%s: got %q, want it once", o.mark, facts[o.mark])
 			case o.rejected:
 				r.expect(o, passage, "Voted: no")
+			case label == "unsent", label == "waiting":
+				if said := anyLabel.FindString(passage); said != "" {
+					r.errorf("%s: got %q, want nothing about sending", o.mark, said)
+				}
 			case o.byVote && label == "decided":
 				r.expect(o, passage, "Voted: yes", "The group decided.")
 			default:
@@ -218,7 +222,7 @@ func (r *yearReading) minutes() {
 		})
 
 		for _, o := range r.earlierOutcomes(meeting) {
-			for _, f := range matching(o.steps, func(f followUp) bool { return f.in == meeting }) {
+			for _, f := range matching(o.steps, func(f followUp) bool { return f.in == meeting && f.step != stepSent }) {
 				r.expect(o, strings.Join(lines[o.mark], " "), stepWords[f.step], f.reason, r.people[0].name())
 			}
 		}

@@ -38,6 +38,9 @@ func TestDrawnStepsAgreeWithTheRules(t *testing.T) {
 			accepted: accepted,
 		}
 		d.kind = d.IntN(outcomeKinds)
+		if d.oneIn(2) {
+			d.must(&commandv1.NameManagement{Workspace: "dsm", Initiative: "csm", Participant: new("d1")})
+		}
 		d.play(d.byGroup(d.outcome(d1, "", false)))
 		d.onlyReleased = d.oneIn(8)
 
@@ -155,7 +158,7 @@ func (d *drawing) releasedAct() *commandv1.Command {
 }
 
 func (d *drawing) ofManagement() *commandv1.Command {
-	sender, link := oneOf(d, "", "", "u2"), "secret"
+	sender, link := oneOf(d, "", "u2"), "secret"
 	if d.oneIn(2) {
 		sender, link = "d1", ""
 	}
