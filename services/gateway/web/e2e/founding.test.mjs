@@ -146,17 +146,13 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   await visit("/", lia);
   await lia.getByText("Non è ancora stata mandata").waitFor();
 
-  await page
-    .getByRole("link", { name: /Chi va in cucina\?/ })
-    .and(page.locator("[href$=request]"))
-    .first()
-    .click();
-  await press("Crea il link per rispondere");
+  await page.getByRole("link", { name: "Apri la lettera" }).click();
+  await page.getByRole("heading", { name: /Chi va in cucina\? – / }).waitFor();
   await look("request");
   const summary = async () => (await call("DecisionService/GetDecision", { decision })).summary;
   const { unsent, until: deadline } = await summary();
   assert.ok(unsent && !deadline, `got unsent ${unsent} and the deadline ${deadline}`);
-  await press("Sì, ho mandato la richiesta");
+  await press("Stampa");
   await lia.getByText(/Risposta attesa entro/).waitFor();
 });
 
