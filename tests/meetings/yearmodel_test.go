@@ -110,6 +110,9 @@ type followUp struct {
 }
 
 type modelTask struct {
+	// agreedMark is the text that the minutes keep.
+	agreedMark string
+
 	number        uint32
 	mark, due     string
 	people        []*modelPerson

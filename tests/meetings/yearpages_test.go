@@ -231,8 +231,11 @@ func (r *yearReading) minutes() {
 			if step := task.reviews[meeting]; (line != "") != (step != 0) || !strings.Contains(line, stepWords[step]) {
 				r.errorf("%s in %s: got the line %q, want the step %v", task.mark, meeting.id, line, step)
 			}
-			if task.meeting == meeting && !task.dropped && len(facts[task.mark]) != 1 {
+			if task.meeting == meeting && !task.dropped && task.mark == task.agreedMark && len(facts[task.mark]) != 1 {
 				r.errorf("%s in %s: got %q, want the task once", task.mark, meeting.id, facts[task.mark])
+			}
+			if task.mark != task.agreedMark && task.meeting == meeting && facts[task.mark] != nil {
+				r.errorf("%s in %s: got %q, want the task as it was agreed", task.mark, meeting.id, facts[task.mark])
 			}
 		}
 	}

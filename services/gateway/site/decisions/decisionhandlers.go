@@ -268,3 +268,8 @@ func changeCommand(reader forms.Viewer, decision *apiv1.DecisionView, form forms
 
 	return nil
 }
+
+func seenCommand(viewer forms.Viewer, decisionID string) proto.Message {
+	seen := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN, By: viewer.Me}
+	return &commandv1.RecordAct{Workspace: viewer.Workspace, Decision: decisionID, Act: seen}
+}

@@ -11,7 +11,6 @@ import (
 
 	"tavolo/internal/italy"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
@@ -93,9 +92,4 @@ func (f happenedForm) tappedCommand() proto.Message {
 		return &commandv1.DoubtOutcome{Workspace: workspace, Decision: id, Participant: f.viewer.Me}
 	}
 	return nil
-}
-
-func seenCommand(viewer forms.Viewer, decisionID string) proto.Message {
-	seen := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN, By: viewer.Me}
-	return &commandv1.RecordAct{Workspace: viewer.Workspace, Decision: decisionID, Act: seen}
 }

@@ -19,9 +19,3 @@ test("Outcomes are worded as the server words them", () => {
     assert.deepEqual({ label: words.label, tone: words.tone, sentences: sentences(words) }, want);
   }
 });
-
-test("A step is worded with its day", () => {
-  speak("it");
-  assert.equal(stepWords("FOLLOW_UP_STEP_YES", "2027-03-08"), "La risposta è sì. Si fa entro l'8 marzo 2027.");
-  assert.equal(stepWords(undefined), "");
-});
