@@ -125,7 +125,12 @@ function aboutOutcome(point: OpenPointJson, isDenied: boolean): string {
   if (!summary) return "";
   if (!rows.awaitsAnswer(point)) {
     const { label, course, reason, result } = outcomeWords(summary);
-    return sentences(!late && !isDenied && !summary.doubted && `${label}.`, course, reason && `«${own(reason)}»`, result);
+    return sentences(
+      !late && !isDenied && !summary.doubted && `${label}.`,
+      course,
+      reason && `«${own(reason)}»`,
+      result,
+    );
   }
 
   const { toOtherBody, passedOnAt, body, reason: news } = summary.request ?? {};
