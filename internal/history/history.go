@@ -40,7 +40,7 @@ type History struct {
 	// FirstReply says how soon those who were asked replied, whatever they said later.
 	FirstReply *Act
 
-	Done, Delay *Act
+	Done *Act
 	// Ending has called off, replaced, blocked or reversed the outcome.
 	Ending *Act
 	// Owner and Due are who carries it out and by when. DueAct has set them.
@@ -96,10 +96,8 @@ func (h *History) read(act *Act) {
 		h.StoppedWaiting = cmp.Or(h.StoppedWaiting, act)
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
 		h.Owner, h.Due, h.DueAct = cmp.Or(act.Owner, h.Owner), act.Due, act
-	case eventv1.ActKind_ACT_KIND_BEGUN:
+	case eventv1.ActKind_ACT_KIND_BEGUN, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
 		h.HasBegun = true
-	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
-		h.HasBegun, h.Delay = true, act
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTED:
 		h.Done, h.IsDoubted = cmp.Or(h.Done, act), false
 	case eventv1.ActKind_ACT_KIND_DOUBTED:
