@@ -56,7 +56,14 @@ func (p page) Render(w io.Writer, frame doc.Frame) error {
 	if p.Minutes.Href != "" {
 		frame.Trail.Crumbs = append(frame.Trail.Crumbs, p.Minutes)
 	}
-	return frame.Write(w, pageTemplate, doc.Head{Title: frame.Lang.Say("page/letter"), Script: true, IsMinutes: true}, p)
+
+	heading := frame.Lang.Say("page/letter-none")
+	if p.Receipt != nil {
+		heading = p.Receipt.Title
+	} else if p.Letter != nil {
+		heading = p.Letter.Title
+	}
+	return frame.Write(w, pageTemplate, doc.Head{Title: heading, Script: true, IsMinutes: true}, p)
 }
 
 // QR returns the picture of the letter's link.
