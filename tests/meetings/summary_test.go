@@ -269,8 +269,7 @@ func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 		}
 
 		isForm := route.Post != nil || strings.Contains(path, "/ballot")
-		omitsSending := strings.Contains(path, "/minutes") && (label == "Not sent yet" || label == "Waiting for management")
-		if !isForm && !omitsSending && !strings.Contains(page, label) {
+		if !isForm && !strings.Contains(page, label) {
 			t.Errorf("%s lacks the state, want %q", path, label)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/internal/history"
 	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -27,7 +26,7 @@ const (
 	StatusInProgress         Status = "in_progress"
 	StatusOverdue            Status = "overdue" // the deadline for the implementation has passed
 	StatusDone               Status = "done"
-	StatusNotDone            Status = "not_done" // the implementation was refused, or the group called it off
+	StatusNotDone            Status = "not_done" // the implementation was refused
 	StatusStruck             Status = "struck"
 )
 
@@ -131,24 +130,45 @@ func (s *State) status() Status {
 	case s.Final() == eventv1.Outcome_OUTCOME_REJECTED:
 		return StatusRejected
 	case s.Final() == eventv1.Outcome_OUTCOME_ADOPTED:
-		return adoptedStatus(s)
+		return s.adoptedStatus()
 	}
 
 	return StatusNoDecision
 }
 
-// adoptedStatus translates a stage. Status has no word for advice that waits, nor for who stopped an outcome.
-func adoptedStatus(s *State) Status {
-	switch h := HistoryOf(s); {
-	case h.Stage == history.CalledOff:
+// A reversal or refusal takes precedence over a pending confirmation, which takes precedence over progress in the
+// implementation.
+func (s *State) adoptedStatus() Status {
+	var reversedByVoters, everConfirmed, lastAnswerOverrules bool
+	hasActionOfKind := map[eventv1.ActKind]bool{}
+	for _, act := range s.Acts {
+		hasActionOfKind[act.Kind] = true
+		switch act.Kind {
+		case eventv1.ActKind_ACT_KIND_REVERSED:
+			reversedByVoters = reversedByVoters || act.ByElectorate
+		case eventv1.ActKind_ACT_KIND_FINAL_ACT:
+			everConfirmed = everConfirmed || act.SameAsOutcome
+			lastAnswerOverrules = !act.SameAsOutcome // a later confirmation cancels an overruling
+		}
+	}
+
+	switch {
+	case reversedByVoters:
+		return StatusReplaced
+	case lastAnswerOverrules && !everConfirmed && ExpectsAnswer(s.Charter): // it never took effect
+		return StatusRefused
+	case lastAnswerOverrules, hasActionOfKind[eventv1.ActKind_ACT_KIND_REVERSED]: // it was undone afterwards
+		return StatusReversed
+	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED]:
 		return StatusNotDone
-	case h.Stage.HasEnded(), h.Stage == history.Refused, h.Stage == history.Done:
-		return Status(h.Stage)
-	case h.Stage.LacksAnswer() && NeedsConfirmation(s.Charter):
+	case NeedsConfirmation(s.Charter) && !everConfirmed:
 		return StatusAwaitingManagement
-	case h.HasBegun:
+	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTED]:
+		return StatusDone
+	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED]:
 		return StatusInProgress
 	}
+
 	return StatusAdopted
 }
 

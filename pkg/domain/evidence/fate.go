@@ -3,7 +3,6 @@ package evidence
 import (
 	"time"
 
-	"tavolo/internal/history"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -37,14 +36,16 @@ func fateOf(vote *decision.State) fate {
 		return fateFailed
 	}
 
-	switch h, request := decision.HistoryOf(vote), vote.Request(); {
-	case isUndone(decision.Label(h.Stage)):
+	request, progress := vote.Request(), vote.Progress()
+	switch {
+	case isUndone(progress):
 		return fateFailed
-	case h.Stage == history.Refused, h.Stage == history.Unanswered, h.Stage.HasEnded() && request != nil && h.Answer == nil:
+	case progress == decision.LabelRefused, progress == decision.LabelUnanswered,
+		progress == decision.LabelNotDone && request != nil && request.Answer == nil:
 		return fateNotGranted
-	case h.Stage == history.Unsent && request.Dormant:
+	case progress == decision.LabelUnsent && request.Dormant:
 		return fateDormant
-	case h.Stage.LacksAnswer():
+	case progress == decision.LabelUnsent, progress == decision.LabelWaiting:
 		return fateAwaited
 	case vote.Charter.GetOpenQuestion():
 		return fateAnswered

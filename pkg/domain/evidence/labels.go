@@ -76,7 +76,6 @@ func (facts *Reading) applyMatters(initiativeID string, labels initiative.Classi
 
 	for definition := range userDefinitions {
 		collectAnswerSets(ofGroup, definition)
-		scheduleAnswers(ofGroup, definition)
 	}
 
 	for i := range facts.items {

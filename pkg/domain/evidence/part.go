@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
@@ -52,7 +51,6 @@ type decisionFacts struct {
 	matterClaim      decision.MatterClaim
 	request          requestState
 	denial           denialFacts
-	peers            peerFacts
 
 	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
 
@@ -109,8 +107,6 @@ type userInfluence struct {
 	// answerSet is nil while the answer counts in no total. Reading.ApplyLabels sets it.
 	answerSet        *answerSet
 	hasTwoOwnBallots bool
-	// answersDue is nil unless members could answer. Reading.ApplyLabels sets it.
-	answersDue *AnswersDue
 }
 
 // sessionExtract holds what the evaluation needs to know about a session.
@@ -128,7 +124,6 @@ type sessionExtract struct {
 	// attendance lists the service users who were present, once narrowly and once widely defined.
 	attendance        perUserDefinition[Attendance]
 	attendees         []string
-	unnamedAttendees  int
 	minutesApprovedAt time.Time
 	findings          []Finding
 }
@@ -251,9 +246,6 @@ func OfSession(a *aggregate.Aggregate) Part {
 			extract.attendees = append(extract.attendees, seat.Participant)
 		}
 	}
-	for _, headCount := range a.Session.Unnamed {
-		extract.unnamedAttendees += int(headCount)
-	}
 
 	return Part{session: extract}
 }
@@ -367,13 +359,10 @@ func OfDecision(
 		matterClaim:      vote.MatterClaim(),
 		request:          requestStateOf(vote),
 		denial:           denialOf(vote),
-		peers:            peersIn(roleInput, judgements),
 	}
 
 	for _, act := range vote.Acts {
-		if !history.IsDoubt(act) {
-			facts.actSeqs = append(facts.actSeqs, act.Seq)
-		}
+		facts.actSeqs = append(facts.actSeqs, act.Seq)
 	}
 
 	_, sessionID, _ := decision.Split(d.ID)
@@ -394,7 +383,7 @@ func OfDecision(
 	facts.findings = slices.Concat(roleFindings(d, roleInput, judgements), lastMinuteChangeFindings(d, changes),
 		staffEntryFindings(d, roleInput), arrivalFindings(d), earlyCloseFindings(d), removedVoteFindings(d),
 		removedMemberFindings(d), correctionFindings(d, agendaItem, meeting, roleInput, judgements))
-	facts.findings = slices.Concat(facts.findings, sideChangeFindings(d, changes), changedAnswerFindings(d))
+	facts.findings = append(facts.findings, sideChangeFindings(d, changes)...)
 	if vote.Repeats != "" && !vote.OnSecondCall() { // repeating a vote that missed its quorum is regular
 		repeatFinding := newFinding(VoteRepeated, d, vote.PosedSeq)
 		repeatFinding.Decisions = []string{vote.Repeats, d.ID}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/internal/history"
 	"tavolo/pkg/domain/decision"
 )
 
@@ -16,13 +15,11 @@ type RequestCounts struct {
 	// Done counts the granted ones that are done.
 	Done   int
 	Unsent int
-	// PassedOn counts those that went on to another body, whatever it answered.
-	PassedOn int
 }
 
 // Sent returns the number of requests that reached the management.
 func (c RequestCounts) Sent() int {
-	return c.Yes + c.InPart + c.No + c.QuestionsAnswered + c.Waiting + c.Unanswered + c.PassedOn
+	return c.Yes + c.InPart + c.No + c.QuestionsAnswered + c.Waiting + c.Unanswered
 }
 
 // requestState is how far a request to the management has come.
@@ -37,11 +34,7 @@ const (
 	requestGrantedInPart
 	requestRefused
 	questionAnswered
-	requestWaitingElsewhere
-	requestEndedElsewhere
 )
-
-func (s requestState) waits() bool { return s == requestWaiting || s == requestWaitingElsewhere }
 
 func requestStateOf(vote *decision.State) requestState {
 	request := managementRequest(vote)
@@ -49,12 +42,8 @@ func requestStateOf(vote *decision.State) requestState {
 		return noRequest
 	}
 
-	h := decision.HistoryOf(vote)
-	switch answer := h.Answer; {
-	case h.Stage == history.PassedOn:
-		return requestWaitingElsewhere
-	case h.PassedOn != nil:
-		return requestEndedElsewhere
+	answer, progress := request.Answer, vote.Progress()
+	switch {
 	case answer != nil && vote.Charter.OpenQuestion:
 		return questionAnswered
 	case answer != nil && answer.InPart:
@@ -63,11 +52,11 @@ func requestStateOf(vote *decision.State) requestState {
 		return requestGranted
 	case answer != nil:
 		return requestRefused
-	case h.Stage == history.Replaced:
+	case progress == decision.LabelReplaced:
 		return noRequest
 	case request.Unsent:
 		return requestUnsent
-	case h.Stage == history.Waiting:
+	case progress == decision.LabelWaiting:
 		return requestWaiting
 	}
 	return requestUnanswered
@@ -89,8 +78,6 @@ func (c *RequestCounts) add(d *decisionFacts) {
 		c.No++
 	case questionAnswered:
 		c.QuestionsAnswered++
-	case requestWaitingElsewhere, requestEndedElsewhere:
-		c.PassedOn++
 	}
 
 	if isGranted := d.request == requestGranted || d.request == requestGrantedInPart; isGranted && d.implementation.done {
@@ -106,7 +93,7 @@ func (facts *Reading) requests(from, to time.Time) (counts RequestCounts, waits 
 		if inPeriod(d.closedAt, from, to) {
 			counts.add(d)
 		}
-		if d.request.waits() && inPeriod(d.closedAt, time.Time{}, to) {
+		if d.request == requestWaiting && inPeriod(d.closedAt, time.Time{}, to) {
 			waits = append(waits, Quote{Decision: d.id, At: d.fateSince})
 		}
 	}

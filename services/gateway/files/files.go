@@ -52,8 +52,6 @@ type Files struct {
 	filteredCache    publicCache
 	checkpointQRs    sync.Map // maps a workspace id to the *doc.Checkpoint that MinutesCheckpoint last built
 	exportProgress   exportProgress
-
-	oneDepartmentQueue, multiDepartmentQueue *exportQueue
 }
 
 // New returns a Files, which serves the gateway's downloads and feeds. It subscribes to the announcements of new feed
@@ -62,8 +60,6 @@ func New(config Config) (*Files, error) {
 	state, err := newFeedState(config.Conn, config.Edge.Limits.Addresses)
 	return &Files{
 		Config: config, feedState: state,
-		oneDepartmentQueue:   newExportQueue(maxRunningExports, maxQueuedExports),
-		multiDepartmentQueue: newExportQueue(maxMultiDepartmentExports, maxQueuedExports),
-		publicCache:          publicCache{maxBytes: maxPublicCacheBytes}, filteredCache: publicCache{maxBytes: maxFilteredCacheBytes},
+		publicCache: publicCache{maxBytes: maxPublicCacheBytes}, filteredCache: publicCache{maxBytes: maxFilteredCacheBytes},
 	}, err
 }

@@ -88,10 +88,8 @@ func (m *Matters) asText() []Block {
 	if m.Headline.Warning != "" {
 		headline = Strong(m.Headline.Warning).Add(" ", headline...)
 	}
-	for _, sentence := range []string{m.Headline.AnswersDue, m.Answers} {
-		if sentence != "" {
-			headline = headline.Add(" " + sentence)
-		}
+	if m.Answers != "" {
+		headline = headline.Add(" " + m.Answers)
 	}
 	blocks := []Block{{Para: &Para{Line: headline, Class: "notice"}}}
 
@@ -119,11 +117,8 @@ func (r MatterRow) asText() Line {
 		line = line.Add("\n– " + count.Text.String())
 		separator := ": "
 		for _, quote := range count.Quotes {
-			line, separator = line.Add(separator+quote.WithOutcome()), ", "
+			line, separator = line.Add(separator+quote.Text), ", "
 		}
-	}
-	if remarks := r.Remarks(); remarks != "" {
-		line = line.Add("\n– " + remarks)
 	}
 	return line
 }

@@ -53,6 +53,7 @@ func (f *odt) PageNumber() string {
 		`<text:page-count>1</text:page-count>`)
 }
 
+// Charts are omitted.
 func (f *odt) blocks(blocks []Block) {
 	for _, block := range blocks {
 		switch {

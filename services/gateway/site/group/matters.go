@@ -2,7 +2,6 @@ package group
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -52,14 +51,7 @@ func (req groupRequest) loadMatterRows(period *apiv1.EvidencePeriod) ([]firstpag
 func (req groupRequest) mattersInWords(rows []firstpagetext.Row) []doc.Block {
 	var lines []doc.Line
 	for _, row := range rows {
-		line := doc.Plain(row.Title+": ").Add("", doc.Strong(row.Word)...).Add(".")
-		for _, count := range row.Counts {
-			line = line.Add(" " + count.Text.String() + ".")
-		}
-		if more := strings.TrimSpace(row.Peers + " " + row.AnswersDue); more != "" {
-			line = line.Add(" " + more)
-		}
-		lines = append(lines, line)
+		lines = append(lines, doc.Plain(row.Title+": ").Add("", doc.Strong(row.Word)...))
 	}
 	if len(lines) == 0 {
 		return nil

@@ -37,9 +37,5 @@ func newBuilder(loc doc.Locale, input Input) builder {
 	people.Unnamed, people.WithoutAliases = input.Initiative.GetMinutesWithoutNames(), true
 
 	input.Session, input.Current = withSomebody(loc, input.Session), withSomebody(loc, input.Current)
-	b := builder{People: people, input: input}
-	if b.saysOnlyAgreed() {
-		b.keepOnlyAgreed()
-	}
-	return b
+	return builder{People: people, input: input}
 }

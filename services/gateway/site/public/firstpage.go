@@ -92,8 +92,7 @@ func newFirstPage(loc doc.Locale, result *result) *firstPage {
 
 		worded := matterRow{Row: writer.Row(row)}
 		if quote := latestQuote(row); quote != nil {
-			address := doc.DecisionAddress(result.Workspace, quote.Decision)
-			worded.Latest = doc.Line{{Text: writer.Quote(quote).WithOutcome(), Href: address}}
+			worded.Latest = doc.Line{{Text: writer.Quote(quote).Text, Href: doc.DecisionAddress(result.Workspace, quote.Decision)}}
 		}
 		page.Rows = append(page.Rows, worded)
 	}

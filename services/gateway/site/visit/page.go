@@ -6,7 +6,6 @@ import (
 	"io"
 	"slices"
 
-	"tavolo/internal/firstpagetext"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
@@ -113,15 +112,14 @@ func ownVisits(loc doc.Locale, visits []*apiv1.VisitView, newFormID func() strin
 				matterName(loc, matter)+". "+loc.Say("page/visit-was-so")+" "+loc.Say(answerTexts[answer])+".")
 		}
 
-		if visit.Missing != nil {
-			lines = append(lines, firstpagetext.Writer{Language: string(loc)}.Missing(visit.Missing))
-		}
+		withoutKey := "page/visit-own-not-without"
 		if visit.DecidedWithoutThem {
-			lines = append(lines, loc.Say("page/visit-own-without"))
-		} else if visit.Missing == nil {
-			lines = append(lines, loc.Say("page/visit-own-not-without"))
+			withoutKey = "page/visit-own-without"
 		}
-		listed = append(listed, ownVisit{Number: visit.Number, Day: loc.FormatDay(visit.Day), Command: newFormID(), Lines: lines})
+		listed = append(listed, ownVisit{
+			Number: visit.Number, Day: loc.FormatDay(visit.Day), Command: newFormID(),
+			Lines: append(lines, loc.Say(withoutKey)),
+		})
 	}
 
 	return listed

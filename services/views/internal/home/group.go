@@ -25,8 +25,6 @@ type groupPage struct {
 
 	// awaitsMyAnswer is true if a recent request to the management waits for the person.
 	awaitsMyAnswer bool
-	// addressees says whom each entry of a request to be sent goes to.
-	addressees map[*apiv1.HomeEntry]string
 
 	todos, news []*apiv1.HomeEntry
 	meetings    []*apiv1.HomeMeeting
@@ -42,7 +40,7 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 		return err
 	}
 
-	p := &groupPage{membership: member, now: member.ws.Now(), addressees: map[*apiv1.HomeEntry]string{}}
+	p := &groupPage{membership: member, now: member.ws.Now()}
 	if err := p.load(ctx); err != nil {
 		return err
 	}
@@ -84,7 +82,7 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 		}
 	})
 
-	view.Waiting = append(view.Waiting, p.withOneEntryPerLetter()...)
+	view.Waiting = append(view.Waiting, p.todos...)
 	view.News = append(view.News, p.news...)
 	view.Meetings = append(view.Meetings, p.meetings...)
 

@@ -8,7 +8,7 @@ import { TaskSheet } from "../sheets/task";
 import { taskKey, taskRef } from "../since/rows";
 import { own } from "../typed";
 import { t } from "../words";
-import { assignable } from "./attendance";
+import { listed } from "./attendance";
 import { nextMeetingDay } from "./book";
 import { write } from "./entries";
 import { dropTaskEntries } from "./outcomedraft";
@@ -23,10 +23,8 @@ export function ItemTaskSheet(props: ItemSheetProps) {
   const [changed] = useState(() => book.view.tasks?.find((task) => taskKey(task) === tool.changes));
   const its = { workspace, initiative, ...taskRef(changed) };
   const nextMeeting = nextMeetingDay(book);
-  const outcomes = changed
-    ? []
-    : decisionsOf(item).filter((d) => isAdopted(d.summary) && d.summary?.label !== "replaced");
-  const [decision, setDecision] = useState(tool.belongsTo ?? (outcomes.length === 1 ? (outcomes[0]?.id ?? "") : ""));
+  const [decision, setDecision] = useState(tool.belongsTo ?? "");
+  const outcomes = changed ? [] : decisionsOf(item).filter((d) => isAdopted(d.summary));
 
   const add = (task: Task) => {
     const origin = { session, item: item.id ?? "", decision };
@@ -60,7 +58,7 @@ export function ItemTaskSheet(props: ItemSheetProps) {
     <TaskSheet
       id={fieldsId(props)}
       first={changed ? taskOf(changed) : { text: tool.wording ?? "", people: [], due: nextMeeting }}
-      people={assignable(book)}
+      people={listed(book)}
       nextMeeting={nextMeeting}
       more={belongsTo}
       save={changed ? change : add}

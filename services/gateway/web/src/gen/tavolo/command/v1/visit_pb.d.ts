@@ -6,7 +6,6 @@
 
 import type { MatterJson } from "../../event/v1/decision_pb";
 import type { TextJson } from "./text_pb";
-import type { MissingDecisionsJson } from "../../event/v1/visit_pb";
 
 /**
  * RecordVisit records what service users told an evaluator. She can record one visit to a group for each day.
@@ -57,7 +56,7 @@ export declare type RecordVisitJson = {
   denied?: MatterJson[];
 
   /**
-   * They said that something important was decided without them. Required without `missing`, which replaces it.
+   * They said that something important was decided without them. Required.
    *
    * @generated from field: optional bool decided_without_them = 7;
    */
@@ -71,7 +70,7 @@ export declare type RecordVisitJson = {
   organisation?: TextJson;
 
   /**
-   * Pseudonym of the evaluator's account. The gateway sets it, and the next four fields.
+   * Pseudonym of the evaluator's account. The gateway sets it, and the fields below.
    *
    * @generated from field: string by = 9;
    */
@@ -104,13 +103,6 @@ export declare type RecordVisitJson = {
    * @generated from field: bool right_given_by_operator = 13;
    */
   rightGivenByOperator?: boolean;
-
-  /**
-   * What they said is missing from the list of decisions. Absent: they were not asked.
-   *
-   * @generated from field: tavolo.event.v1.MissingDecisions missing = 14;
-   */
-  missing?: MissingDecisionsJson;
 };
 
 /**
