@@ -19,7 +19,7 @@ import sys
 
 RANKS = ["none", "consultative", "decisive"]
 MATTERS = ["plans", "service", "group"]
-ANSWERS = ["granted", "granted_in_part", "refused", "questions_answered", "waiting", "unanswered"]
+ANSWERS = ["granted", "granted_in_part", "refused", "questions_answered", "waiting", "unanswered", "passed_on"]
 ALL_DEPARTMENTS = 135  # in Italy, for the interval of a finite population
 LEAST = 3  # decisions for a median
 LEAST_CASES = 5  # for a share in a caution
@@ -196,7 +196,7 @@ def compare_first_pages(decisions, compare):
     compare("rows of the first page, with their words and roles", words(own), words(exported))
     compare("decisions in each row", counts(own), counts(exported))
     requests = read("requests.csv")
-    compare("requests", [sum(int(r[answer]) for answer in ANSWERS) for r in requests], [int(r["sent"]) for r in requests])
+    compare("requests", [sum(int(r.get(answer, 0)) for answer in ANSWERS) for r in requests], [int(r["sent"]) for r in requests])
     return plans
 
 

@@ -1,6 +1,5 @@
 // Package firstpagetext words the first page about a department or a territory (docs/rules/figures.md) for screens,
-// reports, public pages and the terminal. It says nothing about a count of zero, and nothing that
-// the reader's response withholds.
+// reports, public pages and the terminal. It says nothing that the reader's response withholds.
 package firstpagetext
 
 import (
@@ -13,7 +12,9 @@ import (
 	"unicode/utf8"
 
 	"tavolo/internal/italy"
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -59,11 +60,16 @@ type Quote struct {
 	Text string
 	// Day is short, such as "3 Dec". It has a year unless that is the year of Writer.Now.
 	Day string
+	// Outcome is short, such as "Rejected; 2 for, 8 against". Without it, a rejected wording reads as if it had passed.
+	Outcome string
 }
+
+// WithOutcome returns the wording, followed by its outcome.
+func (q Quote) WithOutcome() string { return q.Text + " (" + q.Outcome + ")" }
 
 // Quote words a decision.
 func (w Writer) Quote(quote *apiv1.Quote) Quote {
-	worded := Quote{Decision: quote.GetDecision(), Text: w.quoted(quote.GetWording())}
+	worded := Quote{Decision: quote.GetDecision(), Text: w.quoted(quote.GetWording()), Outcome: w.outcome(quote)}
 	if quote.GetAt() == nil {
 		return worded
 	}
@@ -74,6 +80,19 @@ func (w Writer) Quote(quote *apiv1.Quote) Quote {
 		worded.Day += fmt.Sprint(" ", year)
 	}
 	return worded
+}
+
+func (w Writer) outcome(quote *apiv1.Quote) string {
+	if quote.GetLabel() == "" {
+		return w.say("page/first-outcome-unknown")
+	}
+
+	label, tally := outcometext.Label(w.Language, decision.Label(quote.Label)), quote.Tally
+	if tally == nil {
+		return label
+	}
+	return label + "; " + join(", ", w.say("page/first-tally", "for", tally.For, "against", tally.Against),
+		w.count("page/first-tally-abstained", uint32(tally.Abstain)))
 }
 
 func (w Writer) quoted(wording string) string {

@@ -106,7 +106,7 @@ func TestQuotesAreShortenedAndDated(t *testing.T) {
 	w := english
 	w.MaxQuote = 10
 	got := w.Quote(&apiv1.Quote{Wording: "Open *the*\nkitchen", At: timestamppb.New(now.AddDate(-1, 0, 0))})
-	if want := (Quote{Text: "«Open *the…»", Day: "27 Dec 2025"}); got != want {
+	if want := (Quote{Text: "«Open *the…»", Day: "27 Dec 2025", Outcome: "outcome not known"}); got != want {
 		t.Errorf("Quote = %+v, want %+v", got, want)
 	}
 }
@@ -123,7 +123,7 @@ func TestAnswersSayNothingAboutZero(t *testing.T) {
 		Sentence: "The management answered 3 of 4 opinions and requests.",
 		Stages:   []Stage{{4, "opinions and requests", ""}, {3, "answers", "2 yes, 1 no"}, {1, "thing done", "1 still to do"}},
 		Waiting:  "1 is still waiting for an answer",
-		Waits:    []Wait{{Quote{Text: "«A night line»", Day: "27 Mar"}, "For 9 months"}},
+		Waits:    []Wait{{Quote{Text: "«A night line»", Day: "27 Mar", Outcome: "outcome not known"}, "For 9 months"}},
 	}
 	if d := cmp.Diff(want, english.Answers(page)); d != "" {
 		t.Errorf("Answers (-want +got):\n%s", d)
@@ -172,5 +172,21 @@ func TestEveryStepNamesItsDecisionOrGroup(t *testing.T) {
 				t.Errorf("step %s = %q, want it to name the decision or the group", code, got)
 			}
 		}
+	}
+}
+
+func TestWaitingAnswersAreNoRefusalToConfirm(t *testing.T) {
+	page := pageWith("not_confirmed", "not_confirmed", "decisive")
+	for _, row := range page.Rows {
+		row.AnswersDue = &apiv1.AnswersDue{Day: "2027-01-01"}
+	}
+
+	headline := english.Headline(page)
+	want := "Any answers from members' own phones on the department's plans and on the services will count from 1 January 2027."
+	if headline.AnswersDue != want || strings.Contains(headline.String(), "have not confirmed") {
+		t.Errorf("headline = %s %s; want it to end in %q, and deny no confirmation", headline, headline.AnswersDue, want)
+	}
+	if notes := english.Notes(page); !strings.Contains(notes, "on the group's activities will count") {
+		t.Errorf("notes = %q, want the day for the confirmed row", notes)
 	}
 }

@@ -14,6 +14,8 @@ type Headline struct {
 	Warning string
 	// Text emphasizes what it says about plans.
 	Text Text
+	// AnswersDue says when members' answers about the rows that are not confirmed will count. It may be empty.
+	AnswersDue string
 }
 
 // String returns the headline as plain text.
@@ -52,7 +54,7 @@ func (c clause) isPredicate() bool { return predicateKeys[c.word] != "" }
 
 func clausesOf(rows []*apiv1.MatterRow) (clauses []clause) {
 	for _, row := range rows {
-		if unknownKeys[row.Word] != "" && row.Matter != eventv1.Matter_MATTER_PLANS {
+		if unknownKeys[row.Word] != "" && row.Matter != eventv1.Matter_MATTER_PLANS && len(rows) > 1 {
 			continue
 		}
 		i := slices.IndexFunc(clauses, func(c clause) bool { return c.word == row.Word })
@@ -73,12 +75,10 @@ func (w Writer) Headline(page *apiv1.FirstPage) (headline Headline) {
 		return Headline{Text: emphasized(w.say("page/first-says-no-decisions"))}
 	}
 
-	subject := w.say("page/first-users")
-	if w.Broad {
-		subject = w.say("page/first-users-broad")
-	}
+	notConfirmed, _ := byConfirmation(page)
+	headline.AnswersDue = w.AnswersDue(notConfirmed...)
 
-	clauses := clausesOf(page.Rows)
+	subject, clauses := w.subject(), clausesOf(page.Rows)
 	firstPredicate := slices.IndexFunc(clauses, clause.isPredicate)
 	var sentences []string
 	for i, c := range clauses {
@@ -91,6 +91,9 @@ func (w Writer) Headline(page *apiv1.FirstPage) (headline Headline) {
 		case c.word == "not_confirmed" && c.isOnPlans():
 			headline.Warning = w.say("page/first-only-note-taker")
 			sentence = w.say("page/first-note-taker-says", "who", subject, "on", on)
+			if headline.AnswersDue == "" {
+				sentence += " " + w.say("page/first-they-did-not-confirm")
+			}
 		case unknownKeys[c.word] != "":
 			sentence = "*" + w.say(unknownKeys[c.word], "who", subject, "on", on) + "*"
 		case c.isOnPlans():
@@ -105,7 +108,7 @@ func (w Writer) Headline(page *apiv1.FirstPage) (headline Headline) {
 		sentences = append(sentences, capitalized(sentence))
 	}
 
-	headline.Text = emphasized(strings.Join(sentences, " "))
+	headline.Text = emphasized(join(" ", append(sentences, w.peersSentence(page.Rows))...))
 	return headline
 }
 

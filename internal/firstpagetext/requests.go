@@ -42,7 +42,8 @@ func (w Writer) Answers(page *apiv1.FirstPage) Answers {
 	counts := cmp.Or(page.GetRequests(), &apiv1.RequestCounts{})
 	answers := Answers{
 		Sentence: w.AnswersSentence(counts), Stages: w.stages(counts),
-		Rest: join(" ", w.count("page/first-unanswered", counts.Unanswered), w.count("page/first-unsent", counts.Unsent)),
+		Rest: join(" ", w.count("page/first-passed-on", counts.PassedOn), w.count("page/first-unanswered", counts.Unanswered),
+			w.count("page/first-unsent", counts.Unsent)),
 	}
 
 	for _, quote := range page.GetLongestWaits() {
@@ -110,7 +111,7 @@ func (w Writer) waited(request *apiv1.Quote) string {
 	return w.say("page/first-since-today")
 }
 
-// Proposals says what came of the service users' own proposals. It is empty if there are none, or they are withheld.
+// Proposals says what came of the service users' own proposals. It is empty without items, or if it is withheld.
 type Proposals struct {
 	// Counts names no proposal, so it can be printed.
 	Counts string
@@ -137,18 +138,25 @@ var itemStateKeys = map[string]string{
 // Proposals words the proposals of a page.
 func (w Writer) Proposals(page *apiv1.FirstPage) (proposals Proposals) {
 	all := page.GetProposals()
-	if all.GetRaised() == 0 {
-		return proposals
-	}
-
-	rest := all.Raised - min(all.Raised, all.Passed+all.Failed)
-	proposals.Counts = w.count("page/first-proposals-raised", all.Raised) + ": " + join(", ",
-		w.count("page/first-proposals-passed", all.Passed), w.count("page/first-proposals-failed", all.Failed),
-		w.count("page/first-proposals-open", rest)) + "."
-	for _, proposal := range all.Listed {
+	proposals.Counts = join(" ", w.proposalCounts(all), w.count("page/first-proposals-unattributed", all.GetUnattributed()))
+	for _, proposal := range all.GetListed() {
 		proposals.Listed = append(proposals.Listed, w.Proposal(proposal))
 	}
 	return proposals
+}
+
+func (w Writer) proposalCounts(all *apiv1.UsersProposals) string {
+	if all.GetRaised() == 0 {
+		return w.count("page/first-proposals-none", all.GetAllItems())
+	}
+
+	raised := w.say("page/first-proposals-theirs", "n", all.Raised, "all", all.AllItems)
+	if all.AllItems == 0 { // an earlier signed file
+		raised = w.count("page/first-proposals-raised", all.Raised)
+	}
+	rest := all.Raised - min(all.Raised, all.Passed+all.Failed)
+	return raised + ": " + join(", ", w.count("page/first-proposals-passed", all.Passed),
+		w.count("page/first-proposals-failed", all.Failed), w.count("page/first-proposals-open", rest)) + "."
 }
 
 // Proposal words one proposal.

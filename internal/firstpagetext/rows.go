@@ -22,7 +22,16 @@ type Row struct {
 	Counts    []Count
 	// Runs are the row's bar.
 	Runs []Run
+	// Done says how many decisions were carried out. It is "" if none is in force.
+	Done string
+	// Peers counts the decisions that peer support workers took and service users did not. It is "" for none.
+	Peers string
+	// AnswersDue is for a page without a headline. It may be empty.
+	AnswersDue string
 }
+
+// Remarks returns Peers and Done as one paragraph.
+func (r Row) Remarks() string { return join(" ", r.Peers, r.Done) }
 
 // Sign says how a cell is drawn. The zero value has no picture.
 type Sign struct {
@@ -86,13 +95,15 @@ func (w Writer) Rows(page *apiv1.FirstPage) (rows []Row) {
 	return rows
 }
 
-// Row words one row. A withheld row has only its word and its number of decisions.
+// Row words one row. A withheld row has nothing that tells a role.
 func (w Writer) Row(row *apiv1.MatterRow) Row {
 	worded := Row{Matter: row.Matter, Title: w.Title(row.Matter), Decisions: w.count("page/basis-decisions", row.Decisions)}
 	worded.Word, worded.Sign = w.Word(row.Word)
+	worded.Done = w.progress(row.Progress)
 	if row.Word == "withheld" {
 		return worded
 	}
+	worded.Peers, worded.AnswersDue = w.count("page/first-peers", row.PeersDecided), w.AnswersDue(row)
 
 	var confirmed, unconfirmed uint32
 	for _, part := range row.Parts {
@@ -109,6 +120,18 @@ func (w Writer) Row(row *apiv1.MatterRow) Row {
 		worded.Confirmed = w.say("page/first-unconfirmed")
 	}
 	return worded
+}
+
+func (w Writer) progress(progress *apiv1.RowProgress) string {
+	if progress.GetInForce() == 0 {
+		return ""
+	}
+
+	done := w.say("page/first-done", "done", progress.Done, "all", progress.InForce)
+	if progress.Distant == 0 {
+		return done
+	}
+	return done + " " + w.say("page/first-done-distant", "n", progress.Distant, "year", progress.LastDueYear)
 }
 
 func unconfirmedIn(part *apiv1.RowPart) uint32 {
@@ -180,7 +203,8 @@ func (w Writer) Notes(page *apiv1.FirstPage) string {
 	if page.GetAnswersWithheld() {
 		withheld = w.say("page/first-answers-withheld")
 	}
+	_, notInHeadline := byConfirmation(page)
 	return join(" ", w.count("page/first-assumed", page.GetMatterAssumed()),
 		w.count("page/first-unknown", page.GetMatterUnknown()),
-		w.count("page/first-other-bodies", page.GetToOtherBodies()), withheld)
+		w.count("page/first-other-bodies", page.GetToOtherBodies()), withheld, w.AnswersDue(notInHeadline...))
 }

@@ -31,7 +31,7 @@ func (w Writer) Steps(page *apiv1.FirstPage) (steps []Step) {
 		group := w.groupTitle(step.Initiative)
 		reason := w.say(keys.withoutQuote, "group", group)
 		if quote := step.Decision; quote.GetWording() != "" {
-			reason = w.say(keys.withQuote, "quote", w.quoted(quote.Wording), "wait", w.waited(quote))
+			reason = w.say(keys.withQuote, "quote", w.quoted(quote.Wording), "wait", w.waited(quote), "outcome", w.outcome(quote))
 		}
 		steps = append(steps, Step{
 			Code: step.Code, Initiative: step.Initiative, Decision: step.Decision.GetDecision(),

@@ -69,6 +69,15 @@ func countByWord(departments []Department, words ...string) (n uint32) {
 	return n
 }
 
+func countPeersOnPlans(departments []Department) (n uint32) {
+	for _, d := range departments {
+		if rows := d.Page.GetRows(); len(rows) > 0 && onlyPeersDecided(rows[0]) {
+			n++
+		}
+	}
+	return n
+}
+
 // Territory counts each department once, by its word on plans.
 type Territory struct {
 	Headline Text
@@ -95,10 +104,7 @@ type RoleCount struct {
 func (w Writer) Territory(departments []Department) Territory {
 	all := uint32(len(departments))
 	territory := Territory{Here: w.say("page/region-here", "n", all), SurveyNote: w.say("page/region-survey-note")}
-	subject, on := w.say("page/first-users"), w.say("page/region-on-plans")
-	if w.Broad {
-		subject = w.say("page/first-users-broad")
-	}
+	subject, on := w.subject(), w.say("page/region-on-plans")
 
 	unstated := all
 	var rest []string
@@ -127,6 +133,7 @@ func (w Writer) Territory(departments []Department) Territory {
 		rest = append(rest, w.count("page/region-also-cannot-tell", unstated))
 	}
 
+	rest = append(rest, w.count("page/region-also-peers", countPeersOnPlans(departments)))
 	territory.Rest, territory.Unstated = join(" ", rest...), w.unstated(departments)
 	return territory
 }

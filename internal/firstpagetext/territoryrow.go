@@ -110,6 +110,9 @@ func (w Writer) evidence(page *apiv1.FirstPage) (lines []Text) {
 	} else if sum.unconfirmed > 0 {
 		add(strings.TrimSuffix(w.say("page/first-only-note-taker"), "."), true)
 	}
+	if due := w.answersDueInShort(page); due != "" {
+		add(due, false)
+	}
 	if sum.questioned > 0 {
 		add(emphasized(w.say("page/first-count-questioned", "n", sum.questioned)).String(), true)
 	}

@@ -4,7 +4,9 @@ import (
 	"cmp"
 
 	"tavolo/internal/daywords"
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // Visit says when an evaluator asked service users, what they said, and who gave her the right. It emphasizes the day
@@ -31,8 +33,14 @@ func (w Writer) Visit(visit *apiv1.VisitView) Text {
 	if len(visit.Denied) > 0 {
 		add(w.say("page/first-visit-denied", "on", w.onMatters(visit.Denied)), true)
 	}
+	if visit.Missing != nil {
+		add(w.Missing(visit.Missing), len(visit.Missing.Matters) > 0)
+	}
 	if visit.DecidedWithoutThem {
-		add(w.say("page/first-visit-without-them"), true)
+		add(w.say("page/first-visit-without-them"), !visit.GetWithoutThemRecorded())
+	}
+	if visit.GetWithoutThemRecorded() {
+		add(w.say("page/first-visit-without-them-recorded"), false)
 	}
 	switch {
 	case visit.RightGivenBy != "":
@@ -45,7 +53,19 @@ func (w Writer) Visit(visit *apiv1.VisitView) Text {
 	return text
 }
 
+// Missing says what service users miss in the list of their group's decisions.
+func (w Writer) Missing(missing *eventv1.MissingDecisions) string {
+	if len(missing.Matters) == 0 {
+		return w.say("page/first-visit-missing-nothing")
+	}
+	return w.say("page/first-visit-missing", "on", w.onMatters(missing.Matters))
+}
+
 // Contradicts reports whether service users said at the visit that the record is wrong or incomplete.
 func Contradicts(visit *apiv1.VisitView) bool {
-	return len(visit.Denied) > 0 || visit.DecidedWithoutThem
+	answers := evidence.Visit{
+		Denied: visit.Denied, Missing: visit.Missing.GetMatters(),
+		DecidedWithoutThem: visit.DecidedWithoutThem, WithoutThemRecorded: visit.GetWithoutThemRecorded(),
+	}
+	return answers.Contradicts()
 }

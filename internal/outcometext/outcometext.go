@@ -61,7 +61,8 @@ func Of(lang string, summary *feedv1.Summary, names Names) Words {
 	o := outcome{Summary: summary, lang: lang, names: names, label: label}
 	words := Words{Label: o.labelText(), Tone: tones[label]}
 	if label.IsAdopted() {
-		words.Whose, words.Course, words.Reason, words.Result = o.whose(), o.course(), o.Request.GetReason(), o.result()
+		words.Whose, words.Course = o.whose(), join(o.passingOn(), o.course())
+		words.Reason, words.Result = o.Request.GetReason(), o.result()
 	}
 	if o.Request != nil {
 		words.To = o.addressee()
@@ -106,11 +107,20 @@ var stepKeys = map[eventv1.FollowUpStep]string{
 	eventv1.FollowUpStep_FOLLOW_UP_STEP_STOPPED_WAITING: "page/outcome-step-stopped",
 	eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE:            "page/outcome-step-done",
 	eventv1.FollowUpStep_FOLLOW_UP_STEP_ASKED_AGAIN:     "page/outcome-step-asked-again",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_PASSED_ON:       "page/outcome-step-passed-on",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_BEGUN:           "page/outcome-step-begun",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_DELAYED:         "page/outcome-step-delayed",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_PROMISED:        "page/outcome-step-promised",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_CALLED_OFF:      "page/outcome-step-called-off",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_BLOCKED:         "page/outcome-step-blocked",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_REVERSED:        "page/outcome-step-reversed",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_REPLACED:        "page/outcome-step-replaced",
+	eventv1.FollowUpStep_FOLLOW_UP_STEP_FOLLOWED:        "page/outcome-step-followed",
 }
 
 var tones = map[decision.Label]string{
 	decision.LabelVoting: "wait", decision.LabelQuestioned: "wait", decision.LabelUnsent: "wait",
-	decision.LabelWaiting: "wait",
+	decision.LabelWaiting: "wait", decision.LabelPassedOn: "wait",
 	decision.LabelRefused: "stop", decision.LabelReversed: "stop", decision.LabelNotDone: "stop",
 	decision.LabelOverdue: "stop", decision.LabelUnanswered: "stop",
 	decision.LabelDecided: "go", decision.LabelAccepted: "go", decision.LabelAcceptedInPart: "go",
@@ -132,6 +142,8 @@ func (o outcome) day(at *timestamppb.Timestamp) string { return daywords.Day(o.l
 
 func (o outcome) labelText() string {
 	switch {
+	case o.label == decision.LabelPassedOn && o.Request.GetBody() != "":
+		return o.say("page/outcome-waits-for", "body", o.Request.Body)
 	case o.label != decision.LabelWaiting:
 	case !o.Request.GetToOtherBody():
 		return o.say("outcome/awaiting_management")
@@ -142,6 +154,9 @@ func (o outcome) labelText() string {
 }
 
 func (o outcome) addressee() string {
+	if o.Request.GetToOtherBody() && o.Request.PassedOnAt != nil { // Body names the second one
+		return o.say("page/outcome-other-body")
+	}
 	if o.Request.GetToOtherBody() {
 		return cmp.Or(o.Request.Body, o.say("page/outcome-other-body"))
 	}
@@ -186,9 +201,20 @@ func (o outcome) outside() string {
 	return who
 }
 
+func (o outcome) passingOn() string {
+	if o.Request.GetPassedOnAt() == nil {
+		return ""
+	}
+	body := cmp.Or(o.Request.Body, o.say("page/outcome-other-body"))
+	return o.say("page/outcome-passed-on", "body", body, "day", o.day(o.Request.PassedOnAt))
+}
+
 func (o outcome) course() string {
 	request, writer := o.Request, cmp.Or(o.names.RecordedBy, o.say("page/outcome-the-group"))
 	switch {
+	case request.GetAnswerWrittenAt() != nil:
+		return o.say("page/outcome-answer-reported", "name", writer, "day", o.day(request.AnsweredAt),
+			"written", o.day(request.AnswerWrittenAt))
 	case request.GetAnswer() != "" && request.WrittenDown:
 		return o.say("page/outcome-answer-written", "name", writer, "day", o.day(request.AnsweredAt))
 	case request.GetAnswer() != "":
@@ -215,6 +241,8 @@ func (o outcome) course() string {
 
 func (o outcome) result() string {
 	switch {
+	case o.Doubted:
+		return join(o.say("page/outcome-done", "day", o.day(o.DoneAt)), o.say("page/outcome-doubted"))
 	case o.label == decision.LabelDone && o.DoneAt != nil:
 		return o.say("page/outcome-done", "day", o.day(o.DoneAt))
 	case o.label == decision.LabelOverdue && o.Due != "":

@@ -34,7 +34,7 @@ func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
 // day of the sending is unknown.
 func Waited(lang string, summary *feedv1.Summary, now time.Time) string {
 	sentAt := summary.GetRequest().GetSentAt()
-	if sentAt == nil || decision.Label(summary.Label) != decision.LabelWaiting {
+	if sentAt == nil || !decision.Label(summary.Label).Waits() {
 		return ""
 	}
 

@@ -1,9 +1,9 @@
 package publiclist
 
 import (
-	"slices"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/decision"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -29,19 +29,18 @@ func (p Part) Title(lang string) string { return catalogue.Feeds.Say(lang, "feed
 
 // PartOf returns the part that lists an outcome, or "", and the day by which it is sorted there.
 func PartOf(summary *feedv1.Summary) (Part, time.Time) {
-	label, request := decision.Label(summary.GetLabel()), summary.GetRequest()
-	inForce := []decision.Label{
-		decision.LabelDecided, decision.LabelInProgress, decision.LabelOverdue, decision.LabelDone,
-	}
+	// The label is read as the stage, so that no list says of a questioned outcome that it waits or is decided.
+	stage, request := history.Stage(summary.GetLabel()), summary.GetRequest()
+	isInForce := stage.IsToBeDone() || stage == history.Done || decision.Label(stage) == decision.LabelOverdue
 
 	switch isOwn := decision.Kind(summary.GetKind()) == decision.KindDecision; {
-	case label == decision.LabelWaiting && request.GetSentAt() != nil:
+	case stage.Waits() && request.GetSentAt() != nil:
 		return Waiting, request.SentAt.AsTime()
-	case label == decision.LabelWaiting:
+	case stage.Waits():
 		return Waiting, summary.DecidedAt.AsTime()
-	case isOwn && slices.Contains(inForce, label):
+	case isOwn && isInForce:
 		return Decided, summary.DecidedAt.AsTime()
-	case request.GetAnswer() != "":
+	case request.GetAnswer() != "" && stage != history.Replaced:
 		return Answered, request.AnsweredAt.AsTime()
 	}
 	return "", time.Time{}

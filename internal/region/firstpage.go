@@ -27,6 +27,10 @@ func LimitFirstPage(headline *apiv1.Headline, threshold int) {
 		}
 	}
 
+	if basis := headline.Basis; basis != nil && int(min(basis.GetUsers(), basis.GetPeople()-basis.GetUsers())) < threshold {
+		basis.People = nil
+	}
+
 	isFew := page.Proposals.GetRaised() > 0 && int(page.Proposals.GetRaised()) < threshold
 	if isFew || paths.HasSmallSide(headline.Path, threshold) {
 		page.Proposals = nil

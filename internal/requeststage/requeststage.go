@@ -1,26 +1,28 @@
 // Package requeststage reads from a summary how far a request has come, and who can answer it (docs/rules/requests.md).
-// The label cannot tell, because "questioned" hides the stage.
 package requeststage
 
 import (
-	"slices"
+	"cmp"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// hasEnded reads the label too, because the state of a member's request never changes.
-func hasEnded(s *feedv1.Summary) bool {
-	ends := []string{string(decision.StatusReplaced), string(decision.StatusReversed), string(decision.StatusNotDone)}
-	return slices.Contains(ends, s.GetState()) || slices.Contains(ends, s.GetLabel())
+// Of returns the stage of an adopted outcome, which two labels hide. What is overdue counts as in progress.
+func Of(s *feedv1.Summary) history.Stage {
+	if decision.Label(s.GetLabel()) == decision.LabelOverdue {
+		return history.InProgress
+	}
+	return history.Stage(cmp.Or(s.GetStage(), s.GetLabel()))
 }
 
+// TakesAnswer reports whether those who were asked can give an answer, or another one.
+func TakesAnswer(s *feedv1.Summary) bool { return s.GetRequest() != nil && !Of(s).IsGivenUp() }
+
 // IsOpen reports whether a request lacks its answer, also before it is sent and after the group has stopped waiting.
-func IsOpen(s *feedv1.Summary) bool {
-	isDone := s.GetDoneAt() != nil && s.WaitsFor != decision.NextStepConfirmation
-	return s.GetRequest() != nil && s.Request.Answer == "" && !hasEnded(s) && !isDone
-}
+func IsOpen(s *feedv1.Summary) bool { return s.GetRequest() != nil && Of(s).LacksAnswer() }
 
 // IsUnsent reports whether a request has not left the group. Older confirmations count as sent without a time.
 func IsUnsent(s *feedv1.Summary) bool {
@@ -31,25 +33,14 @@ func IsUnsent(s *feedv1.Summary) bool {
 }
 
 // NeedsSending reports whether the group is to be reminded of an unsent request.
-func NeedsSending(s *feedv1.Summary) bool {
-	return IsOpen(s) && IsUnsent(s) && !s.Request.Dormant && s.Request.StoppedAt == nil
-}
+func NeedsSending(s *feedv1.Summary) bool { return Of(s) == history.Unsent && !s.Request.GetDormant() }
 
-// IsWaiting reports whether a request was sent, and the group waits for its answer.
-func IsWaiting(s *feedv1.Summary) bool {
-	return IsOpen(s) && !IsUnsent(s) && s.Request.StoppedAt == nil
-}
-
-// IsToBeDone reports whether a decision or a granted request remains to be carried out.
-func IsToBeDone(s *feedv1.Summary) bool {
-	answer := s.GetRequest().GetAnswer()
-	isGranted := s.GetRequest() == nil || answer == "yes" || answer == "in_part"
-	return decision.Label(s.GetLabel()).IsAdopted() && isGranted && s.DoneAt == nil && !hasEnded(s)
-}
+// IsWaiting reports whether a request was sent, and the group waits for those whom it asked.
+func IsWaiting(s *feedv1.Summary) bool { return s.GetRequest() != nil && Of(s) == history.Waiting }
 
 // HasWrittenAnswer reports whether the group wrote down an answer that those who were asked can still correct.
 func HasWrittenAnswer(s *feedv1.Summary) bool {
-	return s.GetRequest().GetAnswer() != "" && s.Request.WrittenDown && !hasEnded(s)
+	return s.GetRequest().GetAnswer() != "" && s.Request.WrittenDown && !Of(s).HasEnded()
 }
 
 // HasWrittenSending reports whether a request waits since the group wrote down that it was handed over.

@@ -110,6 +110,15 @@ func TestSentence_InsertsArgumentsUnchanged(t *testing.T) {
 	}
 }
 
+func TestSentence_SaysAdBeforeANameWithA(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]string{"Anna": " ad Anna", "Ada": " a Ada", "Enzo": " a Enzo"} {
+		if got := catalogue.Pages.Say("it", "page/private-title", "name", name); got != "Chiedi in privato"+want {
+			t.Errorf("title = %q, want it to end in %q", got, want)
+		}
+	}
+}
+
 func TestSentence_ElidesItalianArticleBeforeEightAndEleven(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct{ code, day, want string }{

@@ -44,7 +44,7 @@ func (t text) fill(args map[string]string) string {
 	for _, match := range placeholderPattern.FindAllStringSubmatchIndex(template, -1) {
 		start, end, name := match[0], match[1], template[match[2]:match[3]]
 		argument := cmp.Or(typed.Isolate(args[name]), missingArgument)
-		filled.WriteString(elideArticle(template[consumed:start], argument))
+		filled.WriteString(lengthenPreposition(elideArticle(template[consumed:start], argument), argument))
 		filled.WriteString(argument)
 		consumed = end
 	}
@@ -73,6 +73,15 @@ func elideArticle(prefix, argument string) string {
 		}
 		return strings.TrimSpace(article) + "l'" // for example, "dal " becomes "dall'"
 	})
+}
+
+// lengthenPreposition turns the Italian "a Anna" into "ad Anna", but keeps "a Ada". No English text has "a" before a
+// name.
+func lengthenPreposition(prefix, argument string) string {
+	if strings.HasSuffix(prefix, " a ") && strings.HasPrefix(argument, "A") && !strings.HasPrefix(argument, "Ad") {
+		return strings.TrimSuffix(prefix, " ") + "d "
+	}
+	return prefix
 }
 
 // UnmarshalJSON decodes either a string or an object {one, other}. It rejects other plural forms, because Italian and

@@ -53,6 +53,7 @@ func (e *Evaluation) mattersTable() Table {
 		codeColumns(roleValues(), "role"),
 		columns(Integer, "included", "n_decisive", "n_consultative", "n_none", "n_other", "n_questioned"),
 		columns(Integer, "confirmed_decisive", "confirmed_consultative"), codeColumns(yesNoValues(), "answers_withheld"),
+		columns(Integer, "n_in_force", "n_done", "n_peers_decided"),
 	))
 
 	for _, department := range e.DepartmentSummaries {
@@ -62,12 +63,21 @@ func (e *Evaluation) mattersTable() Table {
 			for _, kind := range evidence.PartKinds() {
 				cells = append(cells, int(partOf(row, kind).GetDecisions()))
 			}
-			table.Rows = append(table.Rows, append(cells,
+			cells = append(cells,
 				confirmedCell(partOf(row, evidence.WordDecisive)), confirmedCell(partOf(row, evidence.WordConsultative)),
-				yesOrNo(page.AnswersWithheld)))
+				yesOrNo(page.AnswersWithheld))
+			table.Rows = append(table.Rows, append(cells, resultCells(row)...))
 		}
 	}
 	return table
+}
+
+// resultCells are empty for a signed file from before rows had these counts.
+func resultCells(row *apiv1.MatterRow) []any {
+	if row.Progress == nil {
+		return []any{nil, nil, nil}
+	}
+	return []any{int(row.Progress.InForce), int(row.Progress.Done), int(row.PeersDecided)}
 }
 
 // partOf returns nil if the row has no decision of that kind.
@@ -101,6 +111,7 @@ func matterBasisCells(page *apiv1.FirstPage) []any {
 func (e *Evaluation) requestsTable() Table {
 	table := *NewTable("requests", slices.Concat(columns(Text, "workspace"), columns(Integer,
 		"sent", "granted", "granted_in_part", "refused", "questions_answered", "waiting", "unanswered", "done", "unsent",
+		"passed_on",
 	)))
 
 	for _, department := range e.DepartmentSummaries {
@@ -112,6 +123,7 @@ func (e *Evaluation) requestsTable() Table {
 		table.Rows = append(table.Rows, []any{
 			department.Workspace, int(c.GetSent()), int(c.GetYes()), int(c.GetInPart()), int(c.GetNo()),
 			int(c.GetQuestionsAnswered()), int(c.GetWaiting()), int(c.GetUnanswered()), int(c.GetDone()), int(c.GetUnsent()),
+			int(c.GetPassedOn()),
 		})
 	}
 	return table
@@ -121,6 +133,7 @@ func (e *Evaluation) visitsTable() Table {
 	table := *NewTable("visits", slices.Concat(
 		columns(Text, "workspace", "initiative"), columns(Day, "visited_on"), columns(Integer, "asked"),
 		codeColumns(yesNoValues(), "plans_as_recorded", "service_as_recorded", "group_as_recorded", "decided_without_them"),
+		codeColumns(yesNoValues(), "plans_missing", "service_missing", "group_missing", "contradicts_record"),
 	))
 
 	for _, department := range e.DepartmentSummaries {
@@ -137,10 +150,25 @@ func (e *Evaluation) visitsTable() Table {
 			for _, matter := range decision.Matters() {
 				cells = append(cells, visitAnswerCell(visit, matter))
 			}
-			table.Rows = append(table.Rows, append(cells, yesOrNo(visit.DecidedWithoutThem)))
+			cells = append(cells, omissionCells(visit)...)
+			table.Rows = append(table.Rows, append(cells, yesOrNo(firstpagetext.Contradicts(visit))))
 		}
 	}
 	return table
+}
+
+// omissionCells leaves a question empty if the visit did not ask it.
+func omissionCells(visit *apiv1.VisitView) []any {
+	cells := make([]any, 1+len(decision.Matters()))
+	if visit.Missing == nil || visit.DecidedWithoutThem {
+		cells[0] = yesOrNo(visit.DecidedWithoutThem)
+	}
+	if visit.Missing != nil {
+		for i, matter := range decision.Matters() {
+			cells[1+i] = yesOrNo(slices.Contains(visit.Missing.Matters, matter))
+		}
+	}
+	return cells
 }
 
 func visitAnswerCell(visit *apiv1.VisitView, matter eventv1.Matter) any {

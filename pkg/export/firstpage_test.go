@@ -21,7 +21,7 @@ func TestFirstPageTablesHaveCountsAndNoTexts(t *testing.T) {
 		Rows: []*apiv1.MatterRow{
 			{Matter: plans, Word: "not_confirmed", Role: "decisive", Decisions: 6, Parts: []*apiv1.RowPart{
 				{Kind: "decisive", Decisions: 5, Confirmed: proto.Uint32(2), Latest: quotes}, {Kind: "questioned", Decisions: 1},
-			}},
+			}, Progress: &apiv1.RowProgress{InForce: 4, Done: 3}, PeersDecided: 1},
 			{Matter: service, Word: "too_few", Decisions: 1, Parts: []*apiv1.RowPart{{Kind: "consultative", Decisions: 1}}},
 		},
 		Requests: &apiv1.RequestCounts{
@@ -30,13 +30,15 @@ func TestFirstPageTablesHaveCountsAndNoTexts(t *testing.T) {
 		Visits: []*apiv1.VisitView{{
 			Initiative: "csm", Day: "2026-04-01", Asked: proto.Uint32(3), Evaluator: "Ada",
 			Confirmed: []eventv1.Matter{plans}, Denied: []eventv1.Matter{service},
+		}, {
+			Initiative: "csm", Day: "2026-05-01", Missing: &eventv1.MissingDecisions{Matters: []eventv1.Matter{service}},
 		}},
 	}}}
 
 	for name, want := range map[string][]string{
-		"matters":  {"dsm,plans,not_confirmed,decisive,6,5,0,0,0,1,2,0,no", "dsm,service,too_few,,1,0,1,0,0,0,0,*,no"},
-		"requests": {"dsm,21,6,5,4,3,2,1,7,8"},
-		"visits":   {"dsm,csm,2026-04-01,*,yes,no,,no"},
+		"matters":  {"dsm,plans,not_confirmed,decisive,6,5,0,0,0,1,2,0,no,4,3,1", "dsm,service,too_few,,1,0,1,0,0,0,0,*,no,,,"},
+		"requests": {"dsm,21,6,5,4,3,2,1,7,8,0"},
+		"visits":   {"dsm,csm,2026-04-01,*,yes,no,,no,,,,yes", "dsm,csm,2026-05-01,*,,,,,no,yes,no,yes"},
 	} {
 		var file strings.Builder
 		if err := (export.CSV{}).Write(&file, &e.DocumentOf(name).Tables[0]); err != nil {

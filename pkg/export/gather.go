@@ -43,7 +43,8 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	evaluation := &Evaluation{
 		KnownAt: period.KnownAt, From: timeOrZero(period.From), To: timeOrZero(period.To),
 		daysInUTC: period.DaysInUtc, beforeMatters: citation.BeforeMatters(period),
-		Regional: len(period.Regions) > 0, Chosen: describeFilter(filter),
+		beforeFifthVersion: citation.BeforeFifthVersion(period),
+		Regional:           len(period.Regions) > 0, Chosen: describeFilter(filter),
 	}
 	if table == "decisions" { // this table is derived from the table "roles"
 		table = "roles"
@@ -63,7 +64,7 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	loader.planDepartmentRequests(ctx)
 	steps := []func(context.Context) error{
 		loader.gatherFindings, loader.gatherEvents, loader.gatherStatistics,
-		loader.gatherSummaries, loader.gatherWorkspaces, loader.gatherRoles, loader.gatherPersonRoles,
+		loader.gatherSummaries, loader.gatherWorkspaces, loader.gatherRoles, loader.gatherPersonRoles, loader.gatherMarks,
 	}
 	for _, load := range steps {
 		if err := load(ctx); err != nil {
@@ -158,7 +159,7 @@ func (g *exportLoader) planDepartmentRequests(ctx context.Context) {
 	if slices.ContainsFunc(summaryTables, g.includesTable) {
 		requestCount += len(g.workspaceIDs)
 	}
-	if g.includesPersonRoles() {
+	if g.includesPersonRoles() || g.includesMarks() {
 		requestCount += len(g.workspaceIDs)
 	}
 	g.progress = startProgress(ctx, requestCount)

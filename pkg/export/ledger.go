@@ -59,12 +59,13 @@ type Evaluation struct {
 	KnownAt *timestamppb.Timestamp
 	// Regional is true if the export is limited to some regions. Only HideSmall reads it.
 	Regional bool
-	// daysInUTC and beforeMatters reproduce the files of an earlier citation.
-	daysInUTC, beforeMatters bool
+	// These reproduce the files of an earlier citation.
+	daysInUTC, beforeMatters, beforeFifthVersion bool
 	// influenceStats has each department's statistics on the influence of service users, such as their voting power.
 	influenceStats []departmentFigures
 	trendSeries    []*apiv1.ListTrendsResponse
 	personRoles    []*apiv1.ListPersonRolesResponse
+	peopleTables   []*apiv1.PeopleTable
 	// workspacesByID is an index of Workspaces, built on first use.
 	workspacesByID map[string]*apiv1.WorkspaceView
 	// releasedPeople has the number of people affected by each finding, keyed by the finding's index. It has only the
@@ -103,6 +104,9 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 		}
 	}
 
+	if tableName == marksName {
+		document.Tables = append(document.Tables, *MarksTable(e.peopleTables))
+	}
 	if tableName == "" && len(e.received()) > 0 {
 		document.Tables = append(document.Tables, e.receivedTable())
 	}
@@ -217,7 +221,7 @@ func newRolesTable() Table {
 	))
 	table.column("flags").Words = flagValues()
 
-	table.column("rule").About = LabelsFor("about/rule-number", "version", role.Version)
+	table.column("rule").About = LabelsFor("about/rule-number", "version", role.LatestVersion)
 
 	return table
 }
@@ -528,8 +532,12 @@ func (e *Evaluation) methodParagraphs() []Labels {
 	}
 	paragraphs := []Labels{
 		provenance, LabelsFor("codebook/role"), LabelsFor("codebook/matters"), LabelsFor("codebook/confirmed"),
-		LabelsFor("codebook/excluded"), LabelsFor("codebook/views"), LabelsFor("codebook/percentages"), suppression,
+		LabelsFor("codebook/excluded"), LabelsFor("codebook/views"), LabelsFor("codebook/percentages"),
 	}
+	if !e.beforeFifthVersion {
+		paragraphs = append(paragraphs, LabelsFor("codebook/areas"))
+	}
+	paragraphs = append(paragraphs, suppression)
 	if e.beforeMatters {
 		paragraphs = append(paragraphs, LabelsFor("codebook/before-matters"))
 	}

@@ -101,6 +101,9 @@ func tags(e *feedv1.Entry) []string {
 	if e.Area != eventv1.Area_AREA_UNSPECIFIED {
 		codes = append(codes, "area:"+enumCode(e.Area.String(), "AREA_"))
 	}
+	if label := Summary(e).Label; label != "" && e.Decision != "" {
+		codes = append(codes, "label:"+label)
+	}
 
 	return codes
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tavolo/internal/daywords"
+	"tavolo/internal/history"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -126,8 +127,7 @@ func (l translator) progress(entry *feedv1.Entry) string {
 
 	// The summary has no day for these.
 	label := decision.Label(summary.Label)
-	hasEnded := label == decision.LabelReplaced || label == decision.LabelReversed || label == decision.LabelNotDone
-	if !hasEnded || len(entry.Became) == 0 {
+	if !history.Stage(label).HasEnded() || len(entry.Became) == 0 {
 		return progress
 	}
 

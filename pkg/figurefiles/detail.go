@@ -144,6 +144,15 @@ func isConsistent(message proto.Message) bool {
 		return isRole(m.Role) && m.Reason != "" && (m.Matter == 0 || slices.Contains(decision.Matters(), m.Matter))
 	case *apiv1.FirstPage:
 		return isValidFirstPage(m)
+	case *apiv1.Headline:
+		return !slices.ContainsFunc(m.PublicPlans, hasInvalidOutcome)
+	case *apiv1.Basis:
+		return m.People == nil || m.GetUsers() <= *m.People
+	case *apiv1.RowProgress:
+		return m.Done+m.Distant <= m.InForce
+	case *apiv1.AnswersDue:
+		_, err := time.Parse(time.DateOnly, m.Day)
+		return err == nil || m.Day == ""
 	case *apiv1.VisitView:
 		return isValidVisit(m)
 	case *apiv1.Spread:

@@ -37,7 +37,7 @@ func PublicPlans(quotes []*apiv1.Quote) (carried []*apiv1.Quote) {
 			wording = string(runes[:maxWordingLength-1]) + "…"
 		}
 		if wording != "" && quote.At != nil && len(carried) < MaxPublicPlans {
-			carried = append(carried, &apiv1.Quote{Wording: wording, At: quote.At})
+			carried = append(carried, &apiv1.Quote{Wording: wording, At: quote.At, Label: quote.Label, Tally: quote.Tally})
 		}
 	}
 	return carried
@@ -77,7 +77,8 @@ func isValidFirstPage(page *apiv1.FirstPage) bool {
 	proposals := page.Proposals
 	return slices.EqualFunc(page.Rows, decision.Matters(), isRowOf) && isValidRequests(page.Requests) &&
 		!slices.ContainsFunc(page.NextSteps, isUnknownStep) && !hasWaitWithoutDay &&
-		proposals.GetPassed()+proposals.GetFailed() <= proposals.GetRaised()
+		proposals.GetPassed()+proposals.GetFailed() <= proposals.GetRaised() &&
+		(proposals.GetAllItems() == 0 || proposals.Raised+proposals.Unattributed <= proposals.AllItems)
 }
 
 func isValidRow(row *apiv1.MatterRow) bool {
@@ -93,18 +94,25 @@ func isValidRow(row *apiv1.MatterRow) bool {
 
 	word := evidence.RowWord(row.Word)
 	return decisions == row.Decisions && slices.Contains(rowWords, word) && (word == evidence.WordNothing) == (decisions == 0) &&
-		(row.Role == "" || isRole(row.Role))
+		(row.Role == "" || isRole(row.Role)) && max(row.PeersDecided, row.Progress.GetInForce()) <= decisions
+}
+
+func hasInvalidOutcome(quote *apiv1.Quote) bool {
+	tally := quote.Tally
+	return quote.Label != "" && !slices.Contains(decision.Labels(), decision.Label(quote.Label)) ||
+		max(tally.GetFor(), tally.GetAgainst(), tally.GetAbstain()) > maxCount
 }
 
 func isValidRequests(r *apiv1.RequestCounts) bool {
 	granted := r.GetYes() + r.GetInPart()
-	return r.GetSent() == granted+r.GetNo()+r.GetQuestionsAnswered()+r.GetWaiting()+r.GetUnanswered() && r.GetDone() <= granted
+	others := r.GetNo() + r.GetQuestionsAnswered() + r.GetWaiting() + r.GetUnanswered() + r.GetPassedOn()
+	return r.GetSent() == granted+others && r.GetDone() <= granted
 }
 
 func isValidVisit(visit *apiv1.VisitView) bool {
 	isUnknown := func(matter eventv1.Matter) bool { return !slices.Contains(decision.Matters(), matter) }
 	_, err := time.Parse(time.DateOnly, visit.Day)
-	return err == nil && !slices.ContainsFunc(slices.Concat(visit.Confirmed, visit.Denied), isUnknown)
+	return err == nil && !slices.ContainsFunc(slices.Concat(visit.Confirmed, visit.Denied, visit.Missing.GetMatters()), isUnknown)
 }
 
 func isValidSpread(spread *apiv1.Spread) bool {

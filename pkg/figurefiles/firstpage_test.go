@@ -105,6 +105,10 @@ func TestOpen_RefusesImpossibleFirstPages(t *testing.T) {
 		"a visit without a day":  func(p *apiv1.FirstPage) { p.Visits[0].Day = "2025-02-30" },
 		"an unknown matter":      func(p *apiv1.FirstPage) { p.Visits[0].Denied[0] = 9 },
 		"an unknown step":        func(p *apiv1.FirstPage) { p.NextSteps[0].Code = "new" },
+		"more done than passed":  func(p *apiv1.FirstPage) { p.Rows[0].Progress = &apiv1.RowProgress{Done: 1} },
+		"too many by peers":      func(p *apiv1.FirstPage) { p.Rows[0].PeersDecided = 6 },
+		"answers due on no day":  func(p *apiv1.FirstPage) { p.Rows[0].AnswersDue = &apiv1.AnswersDue{Day: "soon"} },
+		"too few items":          func(p *apiv1.FirstPage) { p.Proposals.AllItems = 5 },
 	} {
 		_, err := sendYear(t, func(year *apiv1.SignedYear) { spoil(year.Headline.FirstPage) })
 		if decider.CodeOf(err) != "figures/unreadable" {

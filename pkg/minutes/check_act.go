@@ -24,10 +24,13 @@ var allowedKeysByActKind = map[ActKind]struct{ required, optional []string }{
 	ActSent:                    {},
 	ActNotYet:                  {},
 	ActStoppedWaiting:          {},
+	ActPassedOn:                {required: []string{"written_at"}},
+	ActBegun:                   {required: []string{"written_at"}},
+	ActCalledOff:               {required: []string{"written_at"}},
 }
 
 // commonActKeys are the keys that every kind of act may have.
-var commonActKeys = []string{"kind", "by", "at", "reason"}
+var commonActKeys = []string{"kind", "by", "at", "reason", "written_at"}
 
 func (c *checker) checkActs(acts []Act, n *node) {
 	for i := range acts {
@@ -53,7 +56,8 @@ func (c *checker) checkActKeys(act *Act, n *node) {
 	allowed = slices.Compact(allowed)
 
 	for _, key := range yamlKeysForKind.required {
-		if n.get(key) == nil {
+		isByOtherBody := act.Kind == ActReversed && !act.WrittenAt.IsZero()
+		if n.get(key) == nil && !isByOtherBody {
 			c.reportMissingKey(n, key, "minutes/act-needs", "kind", string(act.Kind), "key", key)
 		}
 	}

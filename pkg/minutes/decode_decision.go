@@ -316,5 +316,6 @@ var actCodec = objectCodec[Act]{
 		dayOrTimeField("at", func(a *Act) (*time.Time, *bool) { return &a.At, &a.WholeDay }),
 		textField("reason", func(a *Act) *string { return &a.Reason }),
 		boolField("from_tasks", false, func(a *Act) *bool { return &a.FromTasks }),
+		dateTimeField("written_at", func(a *Act) *time.Time { return &a.WrittenAt }),
 	},
 }

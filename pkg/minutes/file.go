@@ -496,4 +496,6 @@ type Act struct {
 	Reason   string    `json:"reason,omitempty"`
 	// FromTasks marks in an export what follows from the decision's tasks. It is ignored where the tasks are recorded.
 	FromTasks bool `json:"from_tasks,omitempty"`
+	// WrittenAt is when a step was written. Of such a step and the acts before it, the latest stands.
+	WrittenAt time.Time `json:"written_at,omitzero"`
 }

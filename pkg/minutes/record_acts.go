@@ -86,7 +86,12 @@ func mergeActs(inFile, recorded []Act, origins ActOrigins) *mergedActs {
 	}
 
 	merged.changed = !slices.EqualFunc(slices.DeleteFunc(slices.Clone(merged.stated), origins.isFixed), changeable,
-		func(a, b Act) bool { return equalJSON(a, b) })
+		func(a, b Act) bool {
+			if origins.isLive(b) { // the record knows when it was written
+				a.WrittenAt = b.WrittenAt
+			}
+			return equalJSON(a, b)
+		})
 	return merged
 }
 

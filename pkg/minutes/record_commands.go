@@ -196,7 +196,7 @@ func normalizeActs(acts []Act, voteClosesAt time.Time) []Act {
 		if act.At.IsZero() || hasOnlyClosingDate {
 			act.At = voteClosesAt
 		}
-		act.At = act.At.UTC()
+		act.At, act.WrittenAt = act.At.UTC(), act.WrittenAt.UTC()
 		if !act.Due.WholeDay {
 			act.Due.At = act.Due.At.UTC()
 		}

@@ -237,6 +237,9 @@ func (p *importPlan) actMessage(act Act) *eventv1.ActRecorded {
 		SameAsOutcome: act.SameAsOutcome != nil && *act.SameAsOutcome, InPart: act.InPart,
 	}
 
+	if !act.WrittenAt.IsZero() {
+		event.WrittenAt = timestamppb.New(act.WrittenAt)
+	}
 	if act.By == Electorate {
 		event.ByElectorate = true
 	} else {

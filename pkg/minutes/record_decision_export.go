@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -49,7 +50,7 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, 
 	}
 
 	for _, act := range d.Acts {
-		if !d.Superseded(act) { // a later ballot of the same person can make an objection step obsolete
+		if !d.Superseded(act) && !history.IsDoubt(act) { // a later ballot can make an objection obsolete
 			exported.Acts = append(exported.Acts, exportAct(act, shortIDs, decrypt, sessionEnd))
 		}
 	}
@@ -107,13 +108,16 @@ func exportAct(recorded decision.Act, shortIDs map[string]string, decrypt Open, 
 		FromTasks: recorded.FromTasks,
 	}
 
+	if recorded.WrittenAt != nil {
+		exported.WrittenAt = recorded.Written().Truncate(time.Second)
+	}
 	if recorded.ByElectorate {
 		exported.By = Electorate
 	}
 	if recorded.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
 		exported.SameAsOutcome = new(recorded.SameAsOutcome)
 	}
-	if recorded.Due != "" {
+	if recorded.Due != "" && recorded.Kind != eventv1.ActKind_ACT_KIND_SENT { // files hold no letters
 		exported.Due, _ = parseDeadline(recorded.Due) // it was validated before it was recorded
 	}
 

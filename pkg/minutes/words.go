@@ -332,9 +332,13 @@ const (
 	ActSent                    ActKind = "sent"
 	ActNotYet                  ActKind = "not_yet"
 	ActStoppedWaiting          ActKind = "stopped_waiting"
+	ActPassedOn                ActKind = "passed_on"
+	ActBegun                   ActKind = "begun"
+	ActCalledOff               ActKind = "called_off"
 )
 
 // actKinds lists the types of event in a decision's history. ActFinalAct is an authority's ruling on the vote.
 var actKinds = []ActKind{ActFinalAct, ActDeferred, ActObjectionRaised, ActObjectionIntegrated, ActObjectionWithdrawn,
 	ActObjectionDismissed, ActReversed, ActImplementationDue, ActImplemented,
-	ActImplementationRefused, ActImplementationExplained, ActImplementationSeen, ActSent, ActNotYet, ActStoppedWaiting}
+	ActImplementationRefused, ActImplementationExplained, ActImplementationSeen, ActSent, ActNotYet, ActStoppedWaiting,
+	ActPassedOn, ActBegun, ActCalledOff}

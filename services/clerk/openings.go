@@ -1,6 +1,7 @@
 package clerk
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -162,10 +163,11 @@ func timerForCommit(ws string, seq uint64, commit *eventv1.Commit) (t timer, dea
 			}
 		case *eventv1.Event_LotDrawn:
 			needed = false
-		case *eventv1.Event_ActRecorded:
-			dueAt, err := decision.DueEnd(fact.ActRecorded.GetDue())
+		case *eventv1.Event_ActRecorded, *eventv1.Event_ActCarriedOver:
+			carried := event.GetActCarriedOver()
+			dueAt, err := decision.DueEnd(cmp.Or(event.GetActRecorded(), carried.GetAct()).GetDue())
 			if err == nil && dueAt.After(commit.GetRecordedAt().AsTime()) {
-				t.OpenedSeq, t.TiedSeq, t.DueDateSeq = 0, 0, seq
+				t.OpenedSeq, t.TiedSeq, t.DueDateSeq = 0, 0, cmp.Or(carried.GetSequence(), seq)
 				deadline, needed = dueAt, true
 			}
 		}

@@ -15,7 +15,8 @@ func maySendRequest(commit *eventv1.Commit) bool {
 	return slices.ContainsFunc(commit.GetEvents(), func(e *eventv1.Event) bool {
 		closes := e.GetVotingClosed() != nil || e.GetLotDrawn() != nil || e.GetMemberAsked() != nil
 		return closes && !isImported || e.GetConfirmationRequested() != nil || e.GetActTakenBack() != nil ||
-			e.GetActRecorded().GetKind() == eventv1.ActKind_ACT_KIND_SENT
+			e.GetActRecorded().GetKind() == eventv1.ActKind_ACT_KIND_SENT ||
+			e.GetActRecorded().GetKind() == eventv1.ActKind_ACT_KIND_PASSED_ON
 	})
 }
 

@@ -133,10 +133,11 @@ var (
 		apipath.InitiativeServiceGetTutoring, apipath.InitiativeServiceChooseTutor,
 		apipath.EvidenceServiceGetSignals, apipath.DecisionServiceGetOwnBallots,
 		apipath.HeadlineServiceGetOwnMark, apipath.InitiativeServiceGetOwnYear,
-		apipath.DecisionServiceListOwnAgreements, apipath.DecisionServiceAnswerAgreement,
+		apipath.DecisionServiceListOwnAgreements, apipath.DecisionServiceAnswerAgreement, apipath.DecisionServiceDoubtOutcome,
 		apipath.DecisionServiceAnswerSettlement, apipath.DecisionServiceWithdrawDispute,
 	}
 	withoutSpeaker = []string{
+		apipath.DecisionServiceTakeBackStep,
 		apipath.QuestionnaireServiceGetMeetingInfluence, apipath.JointDocumentServiceListJointDocuments,
 		apipath.SessionServiceListWorkingGroups, apipath.SessionServicePauseSession,
 		apipath.SessionServiceAskClarity, apipath.SessionServiceWriteNote,

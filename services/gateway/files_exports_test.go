@@ -310,7 +310,7 @@ func TestReport_IsOnlyForReadersOfTheWorkspace(t *testing.T) {
 
 	server := StartForReports(t)
 	const path = "/w/dsm/report?from=2026-01-01&to=2026-12-31"
-	server.Get(path, Evaluator...).WantOK().WantBody("DSM di prova", "<svg", "/w/dsm/d/orari:s:d/page")
+	server.Get(path, Evaluator...).WantOK().WantBody("DSM di prova", "/w/dsm/d/orari:s:d/page")
 	server.Get(path+"&lang=en", Evaluator...).WantBody(`<html lang="en">`, "Department report")
 	server.Get(path, OtherEvaluator...).WantStatus(http.StatusForbidden).WantBodyWithout("DSM di prova")
 	server.Get(path, Anonymous...).WantStatus(http.StatusUnauthorized)
@@ -335,6 +335,7 @@ func TestExportsAndReport_ApplyTheFilter(t *testing.T) {
 	wantFiltered(t, Requests(server, query.ListFindings))
 	wantFiltered(t, Requests(server, query.GetFigures))
 	wantFiltered(t, Requests(server, query.ListRoles))
+	wantFiltered(t, Requests(server, query.ListEvaluatedDecisions))
 }
 
 type filteredRequest interface {

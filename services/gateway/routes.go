@@ -14,9 +14,11 @@ import (
 	"tavolo/services/gateway/site/group"
 	"tavolo/services/gateway/site/influence"
 	"tavolo/services/gateway/site/jointdocument"
+	"tavolo/services/gateway/site/letter"
 	"tavolo/services/gateway/site/meeting"
 	"tavolo/services/gateway/site/membership"
 	"tavolo/services/gateway/site/minutes"
+	"tavolo/services/gateway/site/people"
 	"tavolo/services/gateway/site/public"
 	"tavolo/services/gateway/site/questionnaires"
 	"tavolo/services/gateway/site/report"
@@ -26,10 +28,10 @@ import (
 // PageRoutes returns the routes of all pages. storesDocuments reports whether the server has a store for documents.
 func PageRoutes(storesDocuments bool) []site.Route {
 	routes := slices.Concat(
-		confirmation.Routes, membership.Routes,
+		confirmation.Routes, letter.Routes, membership.Routes,
 		admin.Routes, coding.Routes, decisions.Routes, influence.Routes, jointdocument.Routes, meeting.Routes,
 		minutes.Routes, public.Routes, questionnaires.Routes, report.Routes,
-		about.Routes, group.Routes, visit.Routes,
+		about.Routes, group.Routes, visit.Routes, people.Routes,
 	)
 	if storesDocuments {
 		routes = append(routes, meeting.DocumentRoutes...)

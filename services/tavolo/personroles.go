@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/printer"
@@ -25,7 +26,9 @@ func (c *rolesCmd) summarisePerson(ctx context.Context, t *terminal.Terminal) er
 		}
 
 		for _, workspace := range workspaces {
-			list, err := client.ListPersonRoles(ctx, c.personRolesRequest(workspace, ""))
+			list, err := client.ListPersonRoles(ctx, &apiv1.ListPersonRolesRequest{
+				Workspace: workspace, Initiative: c.Initiative, Period: c.period(""),
+			})
 			if err != nil {
 				return err
 			}
@@ -50,6 +53,35 @@ func (c *rolesCmd) summarisePerson(ctx context.Context, t *terminal.Terminal) er
 	return printer.PersonRoles(t.Out, c.Format, found)
 }
 
+func (c *rolesCmd) printPeople(ctx context.Context, t *terminal.Terminal) error {
+	if c.Summary || c.Session != "" || c.Decision != "" || c.Who != "" && !evidence.IsUserGroup(c.Who) {
+		return terminal.Refuse("cli/roles-people-by-period")
+	}
+
+	var tables []*apiv1.PeopleTable
+	err := c.withClient(ctx, t, func(client apiclient.Client) error {
+		workspaces, err := c.workspaceIDs(ctx, client)
+		if err != nil {
+			return err
+		}
+
+		for _, workspace := range workspaces {
+			table, err := client.GetPeopleTable(ctx, &apiv1.GetPeopleTableRequest{
+				Workspace: workspace, Initiative: c.Initiative, Period: c.period(c.Who),
+			})
+			if err != nil {
+				return err
+			}
+			tables = append(tables, table)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return printer.People(t.Out, c.Format, tables)
+}
+
 func (c *rolesCmd) workspaceIDs(ctx context.Context, client apiclient.Client) (ids []string, err error) {
 	if c.Workspace != "" {
 		return []string{c.Workspace}, nil
@@ -64,12 +96,9 @@ func (c *rolesCmd) workspaceIDs(ctx context.Context, client apiclient.Client) (i
 	return ids, err
 }
 
-func (c *rolesCmd) personRolesRequest(workspace, users string) *apiv1.ListPersonRolesRequest {
+func (c *rolesCmd) period(users string) *apiv1.EvidencePeriod {
 	filter := c.request()
-	return &apiv1.ListPersonRolesRequest{
-		Workspace: workspace, Initiative: c.Initiative,
-		Period: &apiv1.EvidencePeriod{
-			Who: users, From: filter.From, To: filter.To, AsOf: filter.AsOf, KnownAt: filter.KnownAt, CaughtUp: true,
-		},
+	return &apiv1.EvidencePeriod{
+		Who: users, From: filter.From, To: filter.To, AsOf: filter.AsOf, KnownAt: filter.KnownAt, CaughtUp: true,
 	}
 }

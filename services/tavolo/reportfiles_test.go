@@ -87,26 +87,14 @@ func BenchmarkPagesOf61Files(b *testing.B) {
 	token := strings.TrimSpace(string(must(os.ReadFile(filepath.Join(dir, datadir.OperatorTokenFile)))))
 
 	type request struct{ method, path, body string }
-	query := func(procedure, more string) request {
-		return request{http.MethodPost, procedure, `{"period":{"otherMachines":true}` + more + `}`}
-	}
-	roles := func(level string) request {
-		return query(apipath.EvidenceServiceListRoleLedger, `,"level":"LEDGER_LEVEL_`+level+`"`)
-	}
 	list := request{http.MethodPost, apipath.WorkspaceServiceListWorkspaces, `{"otherMachines":true}`}
 
 	for name, requests := range map[string][]request{
 		"floor: the list": {list},
-		"roles": {
-			list, roles("NATION"), roles("WORKSPACE"), roles("REGION"), roles("MACRO_AREA"), roles("NATION"),
-			query(apipath.HeadlineServiceListHeadlines, ""),
-		},
-		"strength": {
-			list, query(apipath.EvidenceServiceGetFigures, ""),
-			query(apipath.EvidenceServiceListTrends, `,"step":"TREND_STEP_QUARTER","level":"LEDGER_LEVEL_NATION"`),
-		},
-		"table3": {list, query(apipath.EvidenceServiceGetTable3, "")},
-		"report": {{http.MethodGet, "/report", ""}},
+		"overview":        {{http.MethodGet, "/territory", ""}},
+		"departments":     {{http.MethodGet, "/territory/departments", ""}},
+		"table3":          {{http.MethodGet, "/table3", ""}},
+		"report":          {{http.MethodGet, "/report", ""}},
 	} {
 		load := func(b *testing.B) {
 			for _, r := range requests {

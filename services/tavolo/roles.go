@@ -37,6 +37,7 @@ type rolesCmd struct {
 	AsOf    *dateOrTime `help:"help/shared/as-of"`
 	KnownAt *dateOrTime `help:"help/shared/known-at"`
 	Summary bool
+	People  bool
 	Format  string `help:"help/shared/roles-format" enum:"table,json,csv" default:"table"`
 }
 
@@ -51,6 +52,9 @@ func (c *rolesCmd) request() *apiv1.ListRolesRequest {
 }
 
 func (c *rolesCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	if c.People {
+		return c.printPeople(ctx, t)
+	}
 	if c.Summary && c.Who != "" && !role.IsGroup(c.Who) {
 		return c.summarisePerson(ctx, t)
 	}
@@ -77,7 +81,7 @@ func (c *rolesCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 }
 
 // summarise prints the median role (none, consultative or decisive) that service users had in the selected decisions.
-// In table format it also prints each department's result, with warnings about its reliability. It omits these results
+// In table format it also prints each department's three rows by matter, with its cautions. It omits these results
 // if a single session or decision is selected.
 func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 	request := c.request()
@@ -112,6 +116,9 @@ func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 		summary.Summaries = slices.DeleteFunc(summary.Summaries, isOtherGroup)
 	}
 	if err := printer.RoleSummary(t.Out, c.Format, summary); err != nil {
+		return err
+	}
+	if err := printer.MatterRows(t.Out, userGroup, departmentResults.GetHeadlines()); err != nil {
 		return err
 	}
 	if len(departmentResults.GetHeadlines()) > 0 {

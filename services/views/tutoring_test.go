@@ -74,6 +74,7 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		query.ListRoleLedger.Subject: &apiv1.ListRoleLedgerRequest{
 			Period: period, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
 		},
+		query.GetPeopleTable.Subject:  &apiv1.GetPeopleTableRequest{Workspace: "dsm", Period: period},
 		query.ListPersonRoles.Subject: &apiv1.ListPersonRolesRequest{Workspace: "dsm", Period: period},
 		query.ListEvents.Subject:      &apiv1.ListEventsRequest{Workspace: "dsm"},
 		query.CompareShares.Subject:   &apiv1.CompareSharesRequest{Pairs: []*apiv1.SharePair{{}}},
@@ -87,6 +88,7 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		query.ListOutcomes.Subject: &apiv1.ListOutcomesRequest{
 			Workspace: "dsm", Initiative: "csm", Year: uint32(server.Now.Year()),
 		},
+		query.Letters.Subject:       &apiv1.LettersRequest{Workspace: "dsm", Initiative: "csm"},
 		query.ListProposals.Subject: &apiv1.ListProposalsRequest{Workspace: "dsm", Session: "csm:g1"},
 		query.SearchGroup.Subject:   &apiv1.SearchGroupRequest{Workspace: "dsm", Initiative: "csm", Words: "quando"},
 	}

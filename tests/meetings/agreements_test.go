@@ -265,7 +265,7 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari, nil, http.StatusOK, "The group and its activities", "Not confirmed")
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/people/"+e.ids["Piero"]+"/year", nil, http.StatusOK,
-		"In 3 you decided too.", "For 1, someone says that it was not so.")
+		"Decisive in 3", "Questioned in 1")
 
 	archive := e.operator.ExpectPage("/v1/workspaces/"+DSM+"/export/tavolo-data.zip", nil, http.StatusOK)
 	RecomputeArchive(t, []byte(archive))

@@ -238,7 +238,7 @@ func TestLaterChangesStandBesideApprovedMinutes(t *testing.T) {
 		Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: true}})
 	sheet, beside, _ := strings.Cut(marta.ExpectPage(notedMinutes, nil, http.StatusOK), "</article>")
 	ExpectTexts(t, "the minutes", sheet, "Chiedere il pulmino", "!Vedere se serve")
-	ExpectTexts(t, "the rest of the page", beside, "Approved on", "After the approval", "Vedere se serve un mezzo",
+	ExpectTexts(t, "the rest of the page", beside, "Approved on", "After the approval", "!Vedere se serve un mezzo",
 		"The answer is yes")
 
 	// An export of the approved minutes lacks the final act. Importing it neither removes that nor ends the approval.

@@ -1,6 +1,7 @@
 package meetings
 
 import (
+	"net/http"
 	"testing"
 	"time"
 
@@ -59,5 +60,24 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"consultative", "consultative", "decisive"}, words); diff != "" || page.MatterAssumed > 0 {
 		t.Errorf("first page %v, want no assumed matter; words of its rows (-want +got):\n%s", page, diff)
+	}
+}
+
+func TestDemoYear_FillsTheTabPeopleOnAnyDay(t *testing.T) {
+	t.Parallel()
+
+	for _, dayOfYear := range []int{20, 99} { // the meetings lie in the year before, and as close together as they get
+		now := time.Date(2026, time.January, dayOfYear, 9, 0, 0, 0, time.UTC)
+		server := StartServer(t, node.Options{Clock: func() time.Time { return now }})
+		nc, err := server.Node.Dial(bus.Operator)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := demo.Record(t.Context(), nc, now); err != nil {
+			t.Fatal(err)
+		}
+
+		server.Operator().ExpectPage("/w/"+demo.Workspace+"/audit/people", nil, http.StatusOK,
+			"11 of 11 meetings", "Decisive in 6", "Questioned in 1", "Everyone is shown")
 	}
 }

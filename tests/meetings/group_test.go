@@ -143,8 +143,8 @@ func TestGroupPagesShowDisputesOrganisationsAndLeaving(t *testing.T) {
 
 	for period, want := range map[string]bool{"2025": false, "2026": true, "all": true} {
 		page := ada.ExpectPage(groupAddress+"/roles?lang=it&year="+period, nil, http.StatusOK)
-		if got := strings.Contains(page, `class="chart"`); got != want {
-			t.Errorf("roles of %s: got a chart: %t, want %t", period, got, want)
+		if got := strings.Contains(page, " 1 volta"); got != want {
+			t.Errorf("roles of %s: got roles: %t, want %t", period, got, want)
 		}
 		if want {
 			ExpectTexts(t, "roles of "+period, page, "Non confermato»: lo dice solo")

@@ -104,6 +104,10 @@ func TestEveryPlainCorrectionKeepsItsMarks(t *testing.T) {
 			By: e.ids["Mino"],
 		}
 	}
+	const unsent = notedSession + ":da-mandare"
+	explain := func(reason *commandv1.Text) proto.Message {
+		return &commandv1.ExplainRequest{Workspace: DSM, Initiative: Orari, Decision: unsent, Reason: reason}
+	}
 	answer := func(reason *commandv1.Text) proto.Message {
 		return &commandv1.RecordFollowUp{
 			Workspace: DSM, Decision: request, InSession: notedSession, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO, Reason: reason,
@@ -143,6 +147,8 @@ func TestEveryPlainCorrectionKeepsItsMarks(t *testing.T) {
 		},
 		&commandv1.ProposeItem{Workspace: DSM, Item: Orari + ":copia", Title: plain("Punto")},
 		&commandv1.PrepareSession{Workspace: DSM, Session: Orari + ":dopo", Title: ClearText(inRoom("Prossima"))},
+		&commandv1.RecordMemberRequest{Workspace: DSM, Decision: unsent, Item: tripItem, Wording: ClearText("Sedie")},
+		explain(marked("Ragione")), explain(ClearText(inRoom("Ragioni"))),
 	}
 	e.send(marta, corrections...)
 	e.send(marta, &commandv1.SetAgenda{Workspace: DSM, Session: notedSession, Items: []string{Orari + ":copia"}, Append: true})
@@ -151,10 +157,13 @@ func TestEveryPlainCorrectionKeepsItsMarks(t *testing.T) {
 	e.expectMarks(firsts...)
 	next := MustCallAs[apiv1.SessionView](marta, &apiv1.GetSessionRequest{Workspace: DSM, Session: Orari + ":dopo"})
 	ExpectTexts(t, "the next meeting", jsonOf(next), "Prossima sul fiume Ada con Lola e don Piero")
+	marta.ExpectPage("/w/"+DSM+"/d/"+unsent+"/reason", nil, http.StatusOK, "Ragioni sul fiume Ada con Lola e don Piero")
 
 	tested := map[protoreflect.FullName]bool{
-		"tavolo.command.v1.CorrectSession.title":      true, // TestAMinutesFileKeepsMarks
-		"tavolo.command.v1.AnswerConfirmation.reason": true, // the addressee writes it once, and reads no earlier text
+		"tavolo.command.v1.CorrectSession.title":          true, // TestAMinutesFileKeepsMarks
+		"tavolo.command.v1.AnswerConfirmation.reason":     true, // the addressee writes it once, and reads no earlier text
+		"tavolo.command.v1.AnswerConfirmation.other_body": true,
+		"tavolo.command.v1.RecordFollowUp.other_body":     true, // no form shows it for editing
 	}
 	for _, command := range corrections {
 		for field := range command.ProtoReflect().Range {

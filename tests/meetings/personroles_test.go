@@ -98,9 +98,7 @@ func TestEvaluatorsReadEachPersonsRolesAndTheSpread(t *testing.T) {
 		t.Errorf("service users by their roles (-want +got):\n%s", d)
 	}
 
-	const report = "/w/" + DSM + "/report?lang=en"
-	evaluator.ExpectPage(report, nil, http.StatusOK,
-		"Of 15 service users, 5 had a decisive role in most decisions; 5 never did.")
+	evaluator.ExpectPage("/v1/workspaces/"+DSM+"/export/spread.csv", nil, http.StatusOK, DSM+",0,15,5,5,5,5")
 
 	if list := MustCallAs[apiv1.ListPersonRolesResponse](e.devices["Ada"], request); list.People != nil || list.Users != nil || list.Spread != nil {
 		t.Errorf("a member reads %v, want no people and no spread", list)
@@ -112,9 +110,6 @@ func TestEvaluatorsReadEachPersonsRolesAndTheSpread(t *testing.T) {
 	ExpectCode(t, "Ada's proposal", year.Proposals[0].State, "elsewhere")
 
 	e.send(e.operator, refuseResearch(people[15]))
-	evaluator.ExpectPage(report, nil, http.StatusOK,
-		"Of 14 service users, 5 had a decisive role in most decisions; at most 4 never did.")
-
 	archive, _, _ := evaluator.Page("/v1/workspaces/"+DSM+"/export/tavolo-data.zip", nil)
 	files, recompute := RecomputeArchive(t, []byte(archive))
 	ExpectTexts(t, "spread.csv", string(ReadFile(t, filepath.Join(files, "data", "spread.csv"))), DSM+",0,14,5,5,0,4")

@@ -269,7 +269,8 @@ func (l *decisionLife) checkPages(t *testing.T) (mentions int) {
 		}
 
 		isForm := route.Post != nil || strings.Contains(path, "/ballot")
-		if !isForm && !strings.Contains(page, label) {
+		omitsSending := strings.Contains(path, "/minutes") && (label == "Not sent yet" || label == "Waiting for management")
+		if !isForm && !omitsSending && !strings.Contains(page, label) {
 			t.Errorf("%s lacks the state, want %q", path, label)
 		}
 	}

@@ -132,7 +132,7 @@ func TestVisitIsSignedFromTheAccounts(t *testing.T) {
 func filledVisitForm(formID string) url.Values {
 	return url.Values{
 		"command": {formID}, "day": {italy.Day(time.Now())}, "asked": {"4"}, "organisation": {"Ateneo <b>"},
-		"plans": {"not-asked"}, "service": {"no"}, "group": {"yes"}, "without": {"yes"},
+		"plans": {"not-asked"}, "service": {"no"}, "group": {"yes"}, "missing": {"plans", "service"},
 	}
 }
 
@@ -157,6 +157,7 @@ func TestVisitFormKeepsAnswersAndRecordsOnce(t *testing.T) {
 	for field, c := range map[string]struct{ value, problem string }{
 		"asked": {"2", "3 to 200 service users"}, "day": {"2999-01-01", "not in the past twelve months"},
 		"plans": {"", "An answer is missing"}, "organisation": {strings.Repeat("x", 121), "at most 120 characters"},
+		"missing": {"", "Say what is missing"},
 	} {
 		form := filledVisitForm(formID)
 		form.Set(field, c.value)
@@ -169,7 +170,7 @@ func TestVisitFormKeepsAnswersAndRecordsOnce(t *testing.T) {
 
 	for range 2 {
 		eva.ExpectPage(visitPage, filledVisitForm(formID), http.StatusOK, "The visit is recorded.", "Ateneo &lt;b&gt;",
-			"The services. Was it so? No.", "Something important was decided without them.")
+			"The services. Was it so? No.", "plans and on the services is missing from the list.")
 	}
 	if visits := ownVisits(eva, ""); len(visits) != 1 {
 		t.Errorf("visits after the same form twice = %v, want one", visits)

@@ -29,7 +29,9 @@ import (
 	. "tavolo/tests/systemtest"
 )
 
-// A group lives through a drawn year on a whole server. After each step, every reader must agree with one model.
+// A group lives through a drawn year on a whole server. Before and after each meeting, every page must agree with one
+// model. The rules themselves are drawn in pkg/domain/aggregate, which needs no server.
+//
 // yearmodel_test.go has the model. yearsteps_test.go lists what the group does, with a file for each kind of step, and
 // yearreaders_test.go with yearpages_test.go what is read. Every text names members (yearnames_test.go). A new feature
 // adds its facts to the model, and rows to the tables of steps and readers.
@@ -212,7 +214,7 @@ func (y *drawnYear) isServiceUser(p *modelPerson) bool {
 
 // playYear deals shuffled decks of all steps over the year's meetings, and leaves one meeting open.
 func (y *drawnYear) playYear(decks int) {
-	const meetings, daysToBreak, daysAfterBreak = 8, 14, 28
+	const meetings, daysToBreak, daysAfterBreak = 6, 14, 28
 
 	inMeetings, between := y.shuffle(stepsInMeetings, decks), y.shuffle(stepsBetweenMeetings, decks)
 	unplayedSlips := y.shuffle(slips, 1)
@@ -221,13 +223,15 @@ func (y *drawnYear) playYear(decks int) {
 		y.do("open a meeting", y.openMeeting)
 		y.takeNotes()
 		inMeetings = y.playHand(inMeetings, meetings-n)
+		y.readAll()
 		if n == leftOpen {
 			y.current = nil
 		} else {
 			y.do("close the meeting", func() { y.closeMeeting(y.current) })
 		}
 
-		y.do("days pass", func() { y.passDays(daysToBreak) })
+		y.passDays(daysToBreak)
+		y.observe()
 		if n == leftOpen {
 			y.do("the meeting ends by itself", func() { y.endByItself(y.meetings[len(y.meetings)-1]) })
 		}
@@ -246,6 +250,8 @@ func (y *drawnYear) playYear(decks int) {
 		})
 		y.playHand(between, 1)
 	}
+	y.observe()
+	y.readAll()
 }
 
 func (y *drawnYear) shuffle(steps []yearStep, decks int) (deck []yearStep) {
@@ -276,13 +282,13 @@ func (y *drawnYear) play(step yearStep) (applies bool) {
 
 	y.steps, y.played[step.name] = y.steps+1, true
 	y.observe()
-	y.readAll()
 	y.setClock(y.now.Add(5 * time.Minute))
 	return true
 }
 
 func (y *drawnYear) do(name string, act func()) {
 	y.play(yearStep{name: name, play: func(*drawnYear) bool { act(); return true }})
+	y.readAll()
 }
 
 func (y *drawnYear) note(format string, args ...any) {

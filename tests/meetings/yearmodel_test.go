@@ -110,6 +110,9 @@ type followUp struct {
 }
 
 type modelTask struct {
+	// agreedMark is the text that the minutes keep.
+	agreedMark string
+
 	number        uint32
 	mark, due     string
 	people        []*modelPerson
@@ -313,7 +316,7 @@ func (m *yearModel) observe() {
 		}
 
 		description := fmt.Sprint(o.mark, m.label(o), due, o.steps, len(o.tasks), o.meeting.isClosed())
-		o.hasChanged, o.description = description != o.description, description
+		o.hasChanged, o.description = o.hasChanged || description != o.description, description
 
 		if !o.meeting.isClosed() {
 			continue

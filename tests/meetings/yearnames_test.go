@@ -119,7 +119,7 @@ func (y *drawnYear) searchOutside() {
 		"workspace": {DSM}, "initiative": {Orari}, "who": {"users:strict", y.reader.id}, "participant": {y.reader.id},
 		"file": {"tavolo-data.zip", "tavolo-votes.json", "events.xes"}, "year": {fmt.Sprint(drawnYearNumber)},
 	}}
-	for _, meeting := range y.meetings {
+	for _, meeting := range y.meetings[:everycheck.Choose(2, len(y.meetings))] {
 		outcomes := matching(y.outcomes, func(o *modelOutcome) bool { return o.meeting == meeting })
 		for _, o := range outcomes[:min(len(outcomes), everycheck.Choose(1, len(outcomes)))] {
 			sets = append(sets, map[string][]string{

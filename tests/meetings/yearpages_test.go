@@ -89,6 +89,17 @@ func answerPhrases(o *modelOutcome, isOutsider bool) (phrases []string) {
 	return phrases
 }
 
+// historyPhrases are answerPhrases as a decision's own page has them.
+func historyPhrases(o *modelOutcome, isOutsider bool) []string {
+	phrases := answerPhrases(o, isOutsider)
+	if len(phrases) > 0 {
+		phrases[0] = map[eventv1.FollowUpStep]string{
+			stepYes: "says yes.", stepInPart: "says yes, in part.", stepNo: "says no.", stepAnswered: "answers.",
+		}[o.answer().step]
+	}
+	return phrases
+}
+
 // passages has the rows or items of a page, by the mark of the outcome or task that each is about.
 type passages map[string][]string
 
@@ -199,6 +210,10 @@ func (r *yearReading) minutes() {
 				r.errorf("%s: got %q, want it once", o.mark, facts[o.mark])
 			case o.rejected:
 				r.expect(o, passage, "Voted: no")
+			case label == "unsent", label == "waiting":
+				if said := anyLabel.FindString(passage); said != "" {
+					r.errorf("%s: got %q, want nothing about sending", o.mark, said)
+				}
 			case o.byVote && label == "decided":
 				r.expect(o, passage, "Voted: yes", "The group decided.")
 			default:
@@ -207,7 +222,7 @@ func (r *yearReading) minutes() {
 		})
 
 		for _, o := range r.earlierOutcomes(meeting) {
-			for _, f := range matching(o.steps, func(f followUp) bool { return f.in == meeting }) {
+			for _, f := range matching(o.steps, func(f followUp) bool { return f.in == meeting && f.step != stepSent }) {
 				r.expect(o, strings.Join(lines[o.mark], " "), stepWords[f.step], f.reason, r.people[0].name())
 			}
 		}
@@ -216,8 +231,11 @@ func (r *yearReading) minutes() {
 			if step := task.reviews[meeting]; (line != "") != (step != 0) || !strings.Contains(line, stepWords[step]) {
 				r.errorf("%s in %s: got the line %q, want the step %v", task.mark, meeting.id, line, step)
 			}
-			if task.meeting == meeting && !task.dropped && len(facts[task.mark]) != 1 {
+			if task.meeting == meeting && !task.dropped && task.mark == task.agreedMark && len(facts[task.mark]) != 1 {
 				r.errorf("%s in %s: got %q, want the task once", task.mark, meeting.id, facts[task.mark])
+			}
+			if task.mark != task.agreedMark && task.meeting == meeting && facts[task.mark] != nil {
+				r.errorf("%s in %s: got %q, want the task as it was agreed", task.mark, meeting.id, facts[task.mark])
 			}
 		}
 	}
@@ -284,16 +302,16 @@ func (r *yearReading) register() {
 func (r *yearReading) ownYearPage() {
 	page := r.fetch(r.devices[r.reader], fmt.Sprint(groupAddress, "/people/", r.reader.id, "/year?year=", drawnYearNumber))
 	withRole := matching(r.recorded(), func(o *modelOutcome) bool { return o.usersRole() != "" })
-	r.each(passages{}.addElements(page, "li"), withRole, func(o *modelOutcome, row string) { r.expectLabel(o, row, r.label(o)) })
+	r.each(passages{}.addElements(page, "tr", "li"), withRole, func(o *modelOutcome, row string) { r.expectLabel(o, row, r.label(o)) })
 }
 
 // outcomePages reads the members' page and the public page of each outcome that has changed.
 func (r *yearReading) outcomePages() {
 	for _, o := range matching(r.recorded(), func(o *modelOutcome) bool { return o.hasChanged }) {
 		address, label := "/w/"+DSM+"/d/"+o.id, wordsOfLabel(o, r.label(o))
-		phrases := append(answerPhrases(o, false), o.mark, label)
+		phrases := append(historyPhrases(o, false), o.mark, label)
 		if answer := o.answer(); answer != nil && !answer.own {
-			phrases = append(phrases, r.people[0].name()+" wrote down the answer")
+			phrases = append(phrases, "Reported by "+r.people[0].name())
 		}
 		for _, task := range matching(o.tasks, func(t *modelTask) bool { return !t.dropped }) {
 			phrases = append(phrases, task.mark)
@@ -301,7 +319,7 @@ func (r *yearReading) outcomePages() {
 		r.expect(o, textOf(parsePage(r.fetch(r.devices[r.reader], address))), phrases...)
 
 		if o.isPublic() {
-			r.expect(o, textOf(parsePage(r.fetch(r.visitor, address+"/page"))), append(answerPhrases(o, true), o.mark, label)...)
+			r.expect(o, textOf(parsePage(r.fetch(r.visitor, address+"/page"))), append(historyPhrases(o, true), o.mark, label)...)
 		} else if page, _, status := r.visitor.Page(address+"/page", nil); status == http.StatusOK {
 			r.checkSecrets(r.visitor, address, page)
 		}
@@ -353,15 +371,14 @@ func (r *yearReading) yearPage() {
 func (r *yearReading) managementPage() {
 	forms := passages{}.addElements(r.fetch(r.linkHolder, managementAddress), "fieldset")
 	asked := matching(r.outcomes, func(o *modelOutcome) bool {
-		answer := o.answer()
-		return o.isOnTheLink() && (answer == nil || !answer.own) && (!r.mayHaveLeftThePage(o) || forms[o.mark] != nil)
+		return o.isOnTheLink() && (!r.mayHaveLeftThePage(o) || forms[o.mark] != nil)
 	})
 
 	r.each(forms, asked, func(o *modelOutcome, form string) {
 		if len(forms[o.mark]) > 1 {
 			r.errorf("%s: got %q, want it once", o.mark, forms[o.mark])
 		} else if o.answer() != nil {
-			r.expect(o, form, "wrote down the answer")
+			r.expect(o, form, answerPhrases(o, true)[0])
 		} else {
 			r.expect(o, form)
 		}

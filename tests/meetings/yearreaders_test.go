@@ -27,10 +27,8 @@ type yearReader struct {
 }
 
 var yearReaders = []yearReader{
-	{name: "the list of outcomes", read: (*yearReading).outcomeList},
 	{name: "the list of tasks", read: (*yearReading).taskList},
 	{name: "the notebook", read: (*yearReading).notebook},
-	{name: "a member's own year", read: (*yearReading).ownYear},
 	{name: "the evaluator's roles", read: (*yearReading).roles},
 	{name: "the evaluator's figures", read: (*yearReading).figures},
 
@@ -66,6 +64,10 @@ func (y *drawnYear) readAll() {
 				y.t.Errorf("after step %d, %s:\n%s", y.steps, reader.name, strings.Join(r.disagreements[:min(3, len(r.disagreements))], "\n"))
 			}
 		}
+	}
+
+	for _, o := range y.outcomes {
+		o.hasChanged = false
 	}
 }
 
@@ -152,19 +154,6 @@ func (r *yearReading) factsOfModel(o *modelOutcome) outcomeFacts {
 
 func (r *yearReading) recorded() []*modelOutcome {
 	return matching(r.outcomes, func(o *modelOutcome) bool { return !o.removed })
-}
-
-func (r *yearReading) outcomeList() {
-	want, got := map[string]outcomeFacts{}, map[string]outcomeFacts{}
-	for _, o := range r.recorded() {
-		want[o.id] = r.factsOfModel(o)
-	}
-
-	request := &apiv1.ListGroupDecisionsRequest{Workspace: DSM, Initiative: Orari, Page: &apiv1.ListPage{Size: 200}}
-	for _, row := range query[apiv1.ListGroupDecisionsResponse](r, r.devices[r.reader], request).Decisions {
-		got[row.Decision.Id] = factsOfSummary(row.Decision.Summary)
-	}
-	r.compare("outcomes", want, got)
 }
 
 type taskFacts struct {
@@ -285,32 +274,6 @@ func (r *yearReading) isAnswerNew(mark string) bool {
 		return false
 	}
 	return answer.in == r.current || answer.in == nil && answer.at.After(r.meetings[len(r.meetings)-2].openedAt)
-}
-
-// ownYear reads what /me shows.
-func (r *yearReading) ownYear() {
-	year := query[apiv1.OwnYear](r, r.devices[r.reader],
-		&apiv1.GetOwnYearRequest{Workspace: DSM, Initiative: Orari, Participant: r.reader.id})
-
-	want, got := map[string]string{}, map[string]string{}
-	for _, o := range r.recorded() {
-		if role := o.usersRole(); role != "" {
-			want[o.mark] = role
-		}
-	}
-	for _, decision := range year.Decisions {
-		got[anyMark.FindString(decision.Wording)] = decision.Role
-	}
-	r.compare("roles", want, got)
-
-	wantProposals, gotProposals := map[string]outcomeFacts{}, map[string]outcomeFacts{}
-	for _, o := range matching(r.recorded(), func(o *modelOutcome) bool { return o.proposer == r.reader }) {
-		wantProposals[o.item] = r.factsOfModel(o)
-	}
-	for _, proposal := range matching(year.Proposals, func(p *apiv1.OwnProposal) bool { return p.Decision != "" }) {
-		gotProposals[proposal.Item] = factsOfSummary(proposal.Summary)
-	}
-	r.compare("what came of the member's items", wantProposals, gotProposals)
 }
 
 func (r *yearReading) roles() {

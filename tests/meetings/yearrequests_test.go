@@ -85,6 +85,15 @@ func (y *drawnYear) writeDone() bool {
 	return found && y.writeDown(o, stepDone)
 }
 
+func (y *drawnYear) recordDoneAct() bool {
+	o, found := y.drawWithProgress("accepted", "accepted_in_part")
+	if found {
+		y.send(y.noteTaker, &commandv1.RecordAct{Decision: o.id, Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED}})
+		y.follow(o, followUp{step: stepDone, at: y.now})
+	}
+	return found
+}
+
 func (y *drawnYear) isWrittenToday(f followUp) bool { return f.in == y.current }
 
 func (y *drawnYear) tapAnotherAnswer() bool {

@@ -54,6 +54,7 @@ var stepsBetweenMeetings = []yearStep{
 	{"the management corrects an answer", 2, func(y *drawnYear) bool { return y.answerAsManagement(true) }},
 	{"the management says not yet", 1, (*drawnYear).sayNotYetAsManagement},
 	{"write down an answer between meetings", 1, (*drawnYear).writeAnswer},
+	{"a program reports it done", 1, (*drawnYear).recordDoneAct},
 	{"correct an answer", 1, (*drawnYear).correctAnswer},
 	{"a member joins for the management", 1, (*drawnYear).nameManager},
 	{"finish a task", 2, func(y *drawnYear) bool { return y.endTask(eventv1.TaskEnd_TASK_END_DONE) }},

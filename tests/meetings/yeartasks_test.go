@@ -33,7 +33,8 @@ func (y *drawnYear) takeTask(o *modelOutcome, due string) *modelTask {
 	mark, text := y.write("Impegno")
 	people, ids := y.drawPeople()
 	task := &modelTask{
-		number: uint32(len(y.tasks) + 1), mark: mark, due: due, people: people, meeting: y.current, outcome: o,
+		number: uint32(len(y.tasks) + 1), mark: mark, agreedMark: mark, due: due, people: people,
+		meeting: y.current, outcome: o,
 		reviews: map[*modelMeeting]eventv1.FollowUpStep{}, owner: people[0], wasShared: len(people) > 1,
 	}
 	y.tasks = append(y.tasks, task)

@@ -234,11 +234,13 @@ func (r *namingRecord) decide() {
 		},
 		&commandv1.RecordAgreement{Decision: agreement + "-town", Item: item, Present: people},
 		&commandv1.RecordMemberRequest{Decision: agreement + "-member", Item: item, By: ada},
+		&commandv1.RecordFollowUp{Decision: agreement + "-member", Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_PASSED_ON},
 		&commandv1.RecordFollowUp{
 			Decision: agreement + "-town", InSession: exchangeSession, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART,
 		},
 		&commandv1.RequestConfirmation{Decision: agreement, LinkHash: linkHash[:]},
 		&commandv1.RecordFollowUp{Decision: agreement, Step: eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT},
+		&commandv1.ExplainRequest{Initiative: exchangeGroup, Decision: agreement},
 		&commandv1.NameManagement{Initiative: exchangeGroup, LinkHash: linkHash[:]},
 		&commandv1.RecordOutsideDecision{
 			Decision: outside, Item: item, Present: people, Hearing: commandv1.Hearing_HEARING_ONLY_TOLD,

@@ -231,6 +231,7 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 		add(&apiv1.ListFindingsRequest{Workspace: department, Period: p})
 		add(&apiv1.GetFiguresRequest{Workspace: department, Period: p})
 		add(&apiv1.ListHeadlinesRequest{Workspace: department, Period: p, WithRows: true})
+		add(&apiv1.GetPeopleTableRequest{Workspace: department, Period: p})
 		add(&apiv1.ListPersonRolesRequest{Workspace: department, Period: p})
 		add(&apiv1.GetFiguresRequest{Workspace: department, Period: p, Initiative: "gruppo"})
 		add(&apiv1.GetFiguresRequest{Period: &apiv1.EvidencePeriod{
@@ -283,7 +284,7 @@ func (rc *reconstruction) read(department string) map[string]string {
 
 	for _, path := range []string{
 		"/w/%s/i/gruppo", "/w/%s/i/gruppo/decisions", "/w/%s/report", "/report?departments=%s", "/w/%s/coding", "/w/%s/readers",
-		"/w/%s/data", "/w/%s/s/" + reconstructedSession + "/minutes",
+		"/w/%s/data", "/w/%s/s/" + reconstructedSession + "/minutes", "/w/%s/audit/decisions?cautions=all",
 	} {
 		sources[path] = rc.page(fmt.Sprintf(path, department))
 	}

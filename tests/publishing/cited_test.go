@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -13,8 +14,8 @@ import (
 )
 
 // citedFolder has a data folder of b7d9d42e and the citations that this version made of it, without their server. A
-// party committee was relabelled "strategic planning" before them. citations3.json has later ones of the
-// same folder, under version 3. Never regenerate it.
+// party committee was relabelled "strategic planning" before them. citations3.json and citations4.json have later ones
+// of the same folder, under versions 3 and 4. Never regenerate it.
 const citedFolder = "testdata/cited"
 
 func TestReleasedCitationsKeepTheirChecksums(t *testing.T) {
@@ -43,14 +44,15 @@ func TestReleasedCitationsKeepTheirChecksums(t *testing.T) {
 		return released
 	}
 
-	for _, old := range read("citations3.json") {
+	for _, old := range append(read("citations3.json"), read("citations4.json")...) {
 		if body, got := download(base + old.File); got != old.SHA256 {
 			t.Errorf("checksum of %s = %s, want %s:\n%s", old.File, got, old.SHA256, body)
 		}
 
 		_, parameters, _ := strings.Cut(old.File, "?")
-		if body, _ := download(base + old.Request + "?" + parameters); !strings.Contains(string(body), "figures=3") {
-			t.Errorf("citing %s again = %s, want an address of version 3", old.File, body)
+		version := regexp.MustCompile(`figures=\d`).FindString(parameters)
+		if body, _ := download(base + old.Request + "?" + parameters); !strings.Contains(string(body), version) {
+			t.Errorf("citing %s again = %s, want an address with %s", old.File, body, version)
 		}
 	}
 

@@ -190,7 +190,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	compareResponses(t, one, capital, quarters, requestsOfCounts(0))
 	compareResponses(t, one, capital, quarters, requestsOfCounts(eventv1.Scope_SCOPE_STRATEGIC_PLANNING)[:6])
 	capital.evaluator.ExpectPage("/report?from=2025-01-01&to=2025-03-31", nil, http.StatusOK,
-		"4 departments on other machines count only in the roles", "are not known here", "!no cautions")
+		"4 without figures for this period", "are not known here", "!no cautions")
 	capital.evaluator.ExpectPage("/report?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
 		"4 departments on other machines are not counted here", "!no cautions")
 	capital.evaluator.ExpectPage("/territory?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
@@ -226,7 +226,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	version1 := string(ReadFile(t, "../../pkg/figurefiles/testdata/format1.txt"))
 	uploadFigures(t, capital.evaluator, version1, figurefiles.Words(strings.Split(version1, "\n")[1], "it"), http.StatusOK)
 	capital.evaluator.ExpectPage("/report", nil, http.StatusOK,
-		"Includes 5 departments", "Dipartimento Nord", "2 departments on other machines count only in the roles", "are not known here")
+		"Includes 5 departments", "Dipartimento Nord", "are not known here")
 	capital.evaluator.ExpectPage("/territory", nil, http.StatusOK, "Dipartimento Nord", "2 with a file without matters")
 	RecomputeArchive(t, []byte(capital.evaluator.ExpectPage("/v1/export/tavolo-data.zip?place=nation", nil, http.StatusOK)))
 }
@@ -312,8 +312,7 @@ func compareResponses(t *testing.T, one, three regionServer, period *apiv1.Evide
 var (
 	tagPattern = regexp.MustCompile(`<[^>]*>`)
 	// unreleasedText matches, in a report, what notReleased leaves out of the responses.
-	unreleasedText = regexp.MustCompile(`(?s)<details[^>]*>\s*<summary>Includes.*?</details>|<p[^>]*>Includes \d+ dep.*?</p>|` +
-		` <span class="small signed">[^<]*|<section[^>]*"(strength|path)".*?</section>|Service users who attended[^.]*|Without (the group “[^”]*”|one of the groups)`)
+	unreleasedText = regexp.MustCompile(`(?s) <span class="small signed">[^<]*|<section[^>]*"received".*?</section>`)
 )
 
 func compareReports(t *testing.T, one, three regionServer, address string) {

@@ -125,6 +125,8 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	if late != 2 || corrected != 1 || len(changes.Revisions) != 3 {
 		t.Errorf("revisions = %+v, want 2 late decisions and 1 correction", changes.Revisions)
 	}
+	page := fetchOK(http.MethodGet, strings.Replace(snapshot.Address, "/audit?", "/audit/changes?lang=en&", 1), "")
+	ExpectTexts(t, "page of changes", string(page), "3 decisions have changed", "Recorded later", "Rejected", "!event/")
 }
 
 // A department may import its old minutes in any order: the figures and the findings are the same.

@@ -118,10 +118,12 @@ const (
 
 // The methods of HeadlineService.
 const (
-	HeadlineServiceListHeadlines = "/tavolo.api.v1.HeadlineService/ListHeadlines"
-	HeadlineServiceAnswerCaution = "/tavolo.api.v1.HeadlineService/AnswerCaution"
-	HeadlineServiceMarkItem      = "/tavolo.api.v1.HeadlineService/MarkItem"
-	HeadlineServiceGetOwnMark    = "/tavolo.api.v1.HeadlineService/GetOwnMark"
+	HeadlineServiceListHeadlines          = "/tavolo.api.v1.HeadlineService/ListHeadlines"
+	HeadlineServiceListEvaluatedDecisions = "/tavolo.api.v1.HeadlineService/ListEvaluatedDecisions"
+	HeadlineServiceListYears              = "/tavolo.api.v1.HeadlineService/ListYears"
+	HeadlineServiceAnswerCaution          = "/tavolo.api.v1.HeadlineService/AnswerCaution"
+	HeadlineServiceMarkItem               = "/tavolo.api.v1.HeadlineService/MarkItem"
+	HeadlineServiceGetOwnMark             = "/tavolo.api.v1.HeadlineService/GetOwnMark"
 )
 
 // The methods of JointDocumentService.
@@ -174,6 +176,10 @@ const (
 	InitiativeServiceChangeTask             = "/tavolo.api.v1.InitiativeService/ChangeTask"
 	InitiativeServiceReviewTask             = "/tavolo.api.v1.InitiativeService/ReviewTask"
 	InitiativeServiceWriteLetterhead        = "/tavolo.api.v1.InitiativeService/WriteLetterhead"
+	InitiativeServiceExplainRequest         = "/tavolo.api.v1.InitiativeService/ExplainRequest"
+	InitiativeServiceSendLetter             = "/tavolo.api.v1.InitiativeService/SendLetter"
+	InitiativeServiceTakeBackLetter         = "/tavolo.api.v1.InitiativeService/TakeBackLetter"
+	InitiativeServiceRevokeLetterLink       = "/tavolo.api.v1.InitiativeService/RevokeLetterLink"
 	InitiativeServiceNameManagement         = "/tavolo.api.v1.InitiativeService/NameManagement"
 	InitiativeServiceEndTask                = "/tavolo.api.v1.InitiativeService/EndTask"
 	InitiativeServiceListWordings           = "/tavolo.api.v1.InitiativeService/ListWordings"
@@ -280,6 +286,8 @@ const (
 	DecisionServiceRecordAgreement       = "/tavolo.api.v1.DecisionService/RecordAgreement"
 	DecisionServiceRecordMemberRequest   = "/tavolo.api.v1.DecisionService/RecordMemberRequest"
 	DecisionServiceRecordFollowUp        = "/tavolo.api.v1.DecisionService/RecordFollowUp"
+	DecisionServiceTakeBackStep          = "/tavolo.api.v1.DecisionService/TakeBackStep"
+	DecisionServiceDoubtOutcome          = "/tavolo.api.v1.DecisionService/DoubtOutcome"
 	DecisionServiceRecordOutsideDecision = "/tavolo.api.v1.DecisionService/RecordOutsideDecision"
 	DecisionServiceTakeBackOutcome       = "/tavolo.api.v1.DecisionService/TakeBackOutcome"
 	DecisionServiceAnswerAgreement       = "/tavolo.api.v1.DecisionService/AnswerAgreement"
@@ -309,6 +317,7 @@ const (
 	RoleServiceListRoles       = "/tavolo.api.v1.RoleService/ListRoles"
 	RoleServiceWhy             = "/tavolo.api.v1.RoleService/Why"
 	RoleServicePower           = "/tavolo.api.v1.RoleService/Power"
+	RoleServiceGetPeopleTable  = "/tavolo.api.v1.RoleService/GetPeopleTable"
 	RoleServiceListPersonRoles = "/tavolo.api.v1.RoleService/ListPersonRoles"
 	RoleServiceSummariseRoles  = "/tavolo.api.v1.RoleService/SummariseRoles"
 )

@@ -37,6 +37,8 @@ var (
 	IdleSessions = declare[*apiv1.IdleSessionsRequest, *apiv1.IdleSessionsResponse]("idle_sessions")
 	// ListOutcomes returns what a group decided, asked or was told in a year, or the requests that wait now.
 	ListOutcomes = declare[*apiv1.ListOutcomesRequest, *apiv1.ListOutcomesResponse]("list_outcomes")
+	// Letters returns the letters that a group has sent, and the requests for its next ones.
+	Letters = declare[*apiv1.LettersRequest, *apiv1.LettersResponse]("letters")
 
 	PublicDecisions = declare[*apiv1.PublicDecisionsRequest, *apiv1.ListGroupDecisionsResponse]("public_decisions")
 	PublicMeetings  = declare[*apiv1.PublicMeetingsRequest, *apiv1.PublicMeetingsResponse]("public_meetings")

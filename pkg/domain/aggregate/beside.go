@@ -18,11 +18,12 @@ import (
 //
 //	OpenVoting         adds the vote to the session, and lists absent people who wrote on its item in advance
 //	RecordAgreement    does the same, and so does RecordOutsideDecision
-//	in_place_of        marks the outcome whose place a new one takes as replaced
+//	in_place_of        marks the outcome whose place a new one takes as replaced, and moves its tasks
 //	TakeBackOutcome    drops the outcome's open tasks, destroys their texts, and undoes in_place_of
 //	TakeTask           gives the task's decision its due date and its result, like the other commands of tasks
 //	ForgetParticipant  does the same for the tasks that it drops
 //	RecordFollowUp     ends the members' approvals if its meeting has closed, and so does ReviewTask
+//	SendLetter         sends the letter's new requests, and TakeBackLetter undoes that
 //	AnswerCircle       notes in the item of a round that the participant spoke on it
 //	CorrectAttendance  takes people who were not there out of the session's agreements and outside decisions
 //	CloseSession       suspends the session's open votes that have no deadline of their own
@@ -95,18 +96,23 @@ func sideEffectsByCommand(
 		return profileSideEffects(target.Key, c.DeclareCapacity, load, at)
 	case *commandv1.Command_OpenQuestionnaire:
 		return linkToItem(Key{Item, c.OpenQuestionnaire.Item}, target.ID, load, at)
+	case *commandv1.Command_SendLetter:
+		return sendRequests(ownEvents[0], load)
+	case *commandv1.Command_TakeBackLetter:
+		return unsendRequests(target.Initiative.Letters, c.TakeBackLetter.Letter, load, at)
 	case *commandv1.Command_AnswerCircle:
 		return noteTurnInRound(target, c.AnswerCircle, ownEvents[0].OccurredAt, load)
 	case *commandv1.Command_OpenVoting, *commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision,
 		*commandv1.Command_RecordMemberRequest:
 		begun, begunErr := beginInSession(target, cmd, ownEvents[0].OccurredAt, load)
-		replaced, replacedErr := updateReplacedOutcome(target, cmd, load, cmp.Or(cmd.OccurredAt, at))
+		replaced, replacedErr := giveWay(target, cmd, ownEvents, load, cmp.Or(cmd.OccurredAt, at))
 		dropped, tasksErr := dropTasksIfRejected(target, cmd, ownEvents, load)
 		return append(append(replaced, begun), dropped...), cmp.Or(begunErr, replacedErr, tasksErr)
 	case *commandv1.Command_TakeBackOutcome:
-		ofTasks, tasksErr := takeBackTasks(target, load, ownEvents[0].OccurredAt)
-		restored, restoredErr := updateReplacedOutcome(target, cmd, load, ownEvents[0].OccurredAt)
-		return append(ofTasks, restored...), cmp.Or(tasksErr, restoredErr)
+		if target.Decision.InPlaceOf != "" {
+			return standAgain(target, ownEvents[0], load)
+		}
+		return takeBackTasks(target, load, ownEvents[0].OccurredAt)
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
 		*commandv1.Command_ReviewTask, *commandv1.Command_ForgetParticipant:
 		ofDecision, decisionErr := updateDecisionsOfTasks(target, cmd, ownEvents, load)
@@ -239,7 +245,7 @@ func involvesOthers(cmd *commandv1.Command) bool {
 		return true
 	case *commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision, *commandv1.Command_TakeBackOutcome:
 		return true
-	case *commandv1.Command_CountAgreementAnswers:
+	case *commandv1.Command_CountAgreementAnswers, *commandv1.Command_SendLetter, *commandv1.Command_TakeBackLetter:
 		return true
 	case *commandv1.Command_RecordMemberRequest:
 		return !isImport(cmd)
@@ -315,6 +321,8 @@ func keysOfOthers(target Key, cmd *commandv1.Command, load Load) ([]Key, error) 
 			return nil, err
 		}
 		return keysWithin(target, Item, []string{meeting.Session.RoundItem()}), nil
+	case *commandv1.Command_SendLetter, *commandv1.Command_TakeBackLetter:
+		return keysOfLetter(target, cmd, load)
 	case *commandv1.Command_OpenQuestionnaire:
 		itemKey := Key{Item, c.OpenQuestionnaire.Item}
 		return []Key{itemKey}, itemKey.check()

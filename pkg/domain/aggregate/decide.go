@@ -57,13 +57,18 @@ func decideInInitiative(
 		if err := cmp.Or(checkNotEnded(a, cmd), checkNothingRuns(a, cmd.GetEndInitiative(), load, now)); err != nil {
 			return nil, err
 		}
-		if err := checkTaskReferences(a, cmd, load); err != nil {
+		if err := cmp.Or(checkTaskReferences(a, cmd, load), checkLetterReferences(a, cmd, load)); err != nil {
 			return nil, err
 		}
 		if cmd.GetAskRoom().GetTold() && workspaceState.MinutesNeedConsent() {
 			return askRoomForConsent(a.Initiative, cmd, now)
 		}
-		return initiative.Decide(a.Initiative, cmd, now)
+
+		events, err := initiative.Decide(a.Initiative, cmd, now)
+		if err != nil {
+			return nil, err
+		}
+		return events, markLaterTaskEvents(a, cmd, events, load)
 	}
 
 	initiativeKey, _ := a.InitiativeKey()
@@ -194,13 +199,20 @@ func decideVoteCommand(
 	if voteContext, err = withLateChange(voteContext, vote, meeting, cmd, load, now); err != nil {
 		return nil, err
 	}
+	if voteContext, err = withLetterLink(voteContext, vote, group, cmd, load); err != nil {
+		return nil, err
+	}
 	events, err := decision.DecideIn(vote.Decision, cmd, voteContext, now)
 	if err != nil || len(events) == 0 {
 		return events, err
 	}
 	events = append(events, releaseProgramsVote(vote, meeting, cmd, events)...)
 
-	if cmd.GetRecordAgreement().GetReplace() || cmd.GetCorrectDecision() != nil {
+	if id := decision.InPlaceOf(cmd); id != "" {
+		if events, err = takeOver(vote, group, id, events, load); err != nil {
+			return nil, err
+		}
+	} else if cmd.GetRecordAgreement().GetReplace() || cmd.GetCorrectDecision() != nil {
 		events = append(events, keepTasks(vote, group.Initiative, events)...)
 	}
 

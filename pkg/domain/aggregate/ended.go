@@ -26,7 +26,7 @@ func checkNotEnded(group *Aggregate, cmd *commandv1.Command) error {
 func outlastsGroup(cmd *commandv1.Command) bool {
 	switch cmd.Of.(type) {
 	case *commandv1.Command_EndInitiative, *commandv1.Command_ReopenInitiative,
-		*commandv1.Command_SetPublication, *commandv1.Command_PublishPlaces:
+		*commandv1.Command_SetPublication, *commandv1.Command_PublishPlaces, *commandv1.Command_RevokeLetterLink:
 		return true
 	case *commandv1.Command_RecordVisit, *commandv1.Command_WithdrawVisit:
 		return true

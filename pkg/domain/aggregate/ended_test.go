@@ -56,7 +56,7 @@ func TestEndedGroupAcceptsOnlyPersonalRights(t *testing.T) {
 	t.Parallel()
 
 	mayChange := []string{
-		"ReopenInitiative", "SetPublication", "PublishPlaces",
+		"ReopenInitiative", "SetPublication", "PublishPlaces", "RevokeLetterLink",
 		"StateConsents", "NameParticipant", "ChooseTutor", "WithdrawContribution", "HideContribution", "WithdrawDocument",
 		"HideDocument", "DeleteAnswerText", "ForgetParticipant", "ForgetContribution", "ForgetDocument", "ForgetAnswers",
 		"ForgetNotes", "EndMembership", "ResumeMembership", "ConfirmPerson", "MergeSeats", "SplitSeats",

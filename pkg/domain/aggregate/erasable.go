@@ -28,6 +28,7 @@ var erasableTexts = map[protoreflect.FullName]erasableText{
 	"ProposalAmended.text":    {"amendment", false},
 	"Option.title":            {"option", true},
 	"CharterWritten.ratifier": {"addressee", true},
+	"ActRecorded.ratifier":    {"addressee", true},
 	"TaskTaken.text":          {"task", true},
 
 	"ItemProposed.title":        {"item", true},
@@ -66,6 +67,7 @@ var erasableTexts = map[protoreflect.FullName]erasableText{
 	"ItemRefused.reason":            {"reason", false},
 	"SessionCalledOff.reason":       {"reason", false},
 	"AttendanceCorrected.reason":    {"reason", false},
+	"RequestExplained.reason":       {"reason", true},
 	"InitiativeEnded.reason":        {"reason", false},
 	"QuestionnaireCancelled.reason": {"reason", false},
 
@@ -142,6 +144,8 @@ func slotWithinKind(message protoreflect.Message) string {
 		return parent.Id
 	case *eventv1.LetterheadWritten:
 		return parent.Part.String()
+	case *eventv1.RequestExplained:
+		return parent.Decision
 	case *eventv1.TaskTaken:
 		return strconv.Itoa(int(parent.Number))
 	}

@@ -55,8 +55,15 @@ func TestAGuestHasNoSay(t *testing.T) {
 	}
 	ledger.when(t, &commandv1.HandOverLead{Workspace: "dsm", Session: s1, Participant: "elena"}).
 		Refused("session/not-enrolled")
-	ledger.when(t, &commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Participant: "elena", Text: reason}).
-		Refused("initiative/not-enrolled")
+}
+
+func TestAGuestCanHaveATask(t *testing.T) {
+	t.Parallel()
+	ledger := meetingWithGuest(t)
+	ledger.when(t, &commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Participant: "elena", Text: reason})
+	if tasks := ledger.groupState().Tasks; len(tasks) != 1 || tasks[0].Participant != "elena" {
+		t.Errorf("tasks = %+v, want one of the guest", tasks)
+	}
 }
 
 func TestAGuestIsTakenOffAndPutBack(t *testing.T) {

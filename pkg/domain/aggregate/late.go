@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
@@ -28,11 +27,15 @@ func notebookOf(target *Aggregate, cmd *commandv1.Command) string {
 	case *commandv1.Command_DescribeItem:
 		return c.DescribeItem.InSession
 	case *commandv1.Command_TakeTask:
-		return cmp.Or(c.TakeTask.Session, sessionOfTask(target, c.TakeTask.Number))
+		if c.TakeTask.Session != sessionOfTask(target, c.TakeTask.Number) { // the meeting gains a task
+			return c.TakeTask.Session
+		}
 	case *commandv1.Command_ChangeTask:
-		return sessionOfTask(target, c.ChangeTask.Number)
+		if c.ChangeTask.InSession == sessionOfTask(target, c.ChangeTask.Number) {
+			return c.ChangeTask.InSession
+		}
 	case *commandv1.Command_EndTask:
-		if c.EndTask.End == eventv1.TaskEnd_TASK_END_DROPPED {
+		if c.EndTask.End == eventv1.TaskEnd_TASK_END_DROPPED && c.EndTask.CorrectsMinutes {
 			return sessionOfTask(target, c.EndTask.Number)
 		}
 	}
@@ -44,6 +47,36 @@ func sessionOfTask(group *Aggregate, number uint32) string {
 		return tasks[number-1].Session
 	}
 	return ""
+}
+
+// markLaterTaskEvents marks what happens to a task after its meeting, unless a facilitator corrects the draft minutes.
+func markLaterTaskEvents(group *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load Load) error {
+	for _, event := range events {
+		taken, ended := event.GetTaskTaken(), event.GetTaskEnded()
+		sessionID := sessionOfTask(group, max(taken.GetNumber(), ended.GetNumber()))
+		keys := keysWithin(group.Key, Session, []string{sessionID})
+		if len(keys) == 0 || taken != nil && taken.Session != sessionID {
+			continue
+		}
+		meeting, err := load(keys[0])
+		if err != nil {
+			return err
+		}
+
+		isCorrection := isByFacilitator(cmd) && notebookOf(group, cmd) == sessionID
+		isLater := meeting.Session.Phase == session.Closed && !isCorrection && !wasWrittenIn(meeting, cmd)
+		if taken != nil {
+			taken.AfterMeeting = isLater
+		} else {
+			ended.AfterMeeting = isLater
+		}
+	}
+	return nil
+}
+
+// wasWrittenIn reports whether a command was written before the close of a meeting, and in no other.
+func wasWrittenIn(meeting *Aggregate, cmd *commandv1.Command) bool {
+	return (cmd.WrittenIn == "" || cmd.WrittenIn == meeting.ID) && happenedBeforeClose(meeting.Session, cmd)
 }
 
 // afterClose returns the mark for the events of a command, or nil if it is no late change. What members do about their
@@ -61,8 +94,7 @@ func afterClose(target *Aggregate, cmd *commandv1.Command, load Load, now time.T
 	if err != nil || meeting.Session.Phase != session.Closed || meeting.Session.MinutesApproved() {
 		return nil, err
 	}
-	if isOfItsMeeting := cmd.WrittenIn == "" || cmd.WrittenIn == meeting.ID; isOfItsMeeting &&
-		happenedBeforeClose(meeting.Session, cmd) {
+	if wasWrittenIn(meeting, cmd) {
 		return nil, nil
 	}
 
@@ -107,44 +139,4 @@ func withLateChange(
 		room.AnswersUntil = now.AddDate(0, 0, decision.DaysToAnswerLate)
 	}
 	return room, nil
-}
-
-// replacedOutcome returns the outcome that a command marks as replaced, or lets stand again. It has at most one key.
-func replacedOutcome(vote *Aggregate, cmd *commandv1.Command) []Key {
-	id := decision.InPlaceOf(cmd)
-	if cmd.GetTakeBackOutcome() != nil {
-		id = vote.Decision.InPlaceOf
-	}
-	return keysWithin(vote.Key, Decision, []string{id})
-}
-
-func updateReplacedOutcome(
-	vote *Aggregate, cmd *commandv1.Command, load Load, at *timestamppb.Timestamp,
-) ([]SideEffect, error) {
-	keys, sessionID := replacedOutcome(vote, cmd), vote.sessionKey().ID
-	if len(keys) == 0 || keys[0] == vote.Key || keys[0].sessionKey().ID != sessionID {
-		if decision.InPlaceOf(cmd) != "" {
-			return nil, decider.Refuse("decision/nothing-to-replace")
-		}
-		return nil, nil
-	}
-
-	old, err := load(keys[0])
-	if err != nil {
-		return nil, err
-	}
-
-	facts := old.Decision.StandAgain(sessionID)
-	if cmd.GetTakeBackOutcome() == nil {
-		replaced, err := old.Decision.GiveWay(sessionID)
-		if err != nil {
-			return nil, err
-		}
-		facts = []proto.Message{replaced}
-	}
-
-	if len(facts) == 0 {
-		return nil, nil
-	}
-	return []SideEffect{{Key: old.Key, Events: decider.Events(at, facts...)}}, nil
 }

@@ -103,8 +103,10 @@ func TestEveryChangeAfterTheCloseIsMarked(t *testing.T) {
 		{late.OutcomeChanged, changedTo(groupDecides)},
 		{late.OutcomeTakenBack, takeBackFirst},
 		{late.TaskAdded, taskOnFirst},
-		{late.TaskChanged, &commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, Due: &today}},
-		{late.TaskDropped, &commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DROPPED}},
+		{late.TaskChanged, &commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: s1, Due: &today}},
+		{late.TaskDropped, &commandv1.EndTask{
+			Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DROPPED, CorrectsMinutes: true,
+		}},
 		{late.Steps, report("csm:s1", notYet)},
 	} {
 		e := closedEvening(t, secondItem, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i3"},
@@ -281,5 +283,26 @@ func TestMovedNotesFollowThoseOfTheirNewItem(t *testing.T) {
 	fromAnotherDevice.Edits[0].Base = want.Version
 	if e.must(fromAnotherDevice); e.meeting("csm:s1").HasNotes("csm:i1") {
 		t.Error("a correction under the old item went there, want it to follow its paragraph")
+	}
+}
+
+func TestOnlyACorrectionChangesTheAgreedTask(t *testing.T) {
+	t.Parallel()
+	task := taskOfDecision("2099-01-01")
+	task.Session = s1
+	e := closedEvening(t, agreement(groupDecides), task)
+	e.must(&commandv1.EndMembership{Workspace: "dsm", Initiative: "csm", Participant: "u1", Reason: reason})
+	minutesSeq := e.task(1).ChangedSeq
+
+	toOther := &commandv1.TaskPeople{Participants: []string{"u2"}}
+	e.must(&commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, People: toOther},
+		&commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 1, End: eventv1.TaskEnd_TASK_END_DROPPED})
+	if now := e.task(1); now.ChangedSeq != minutesSeq || len(now.LateChanges()) > 0 {
+		t.Errorf("task = %+v with the late changes %v, want no change of the minutes", now, now.LateChanges())
+	}
+
+	e.must(&commandv1.ChangeTask{Workspace: "dsm", Initiative: "csm", Number: 1, InSession: s1, Due: new("2099-02-02")})
+	if agreed := e.task(1).AsAgreed(); agreed.Participant != "u1" || !agreed.Open() || agreed.Due != "2099-02-02" {
+		t.Errorf("agreed task = %+v, want an open one of u1 with the corrected day", agreed)
 	}
 }

@@ -51,12 +51,19 @@ func (ledger *testLedger) clone() *testLedger {
 	return c
 }
 
+// takeBackLast gets the sequence of the decision's last commit when it is sent.
+var takeBackLast = &commandv1.TakeBackStep{Workspace: "dsm", Decision: d1}
+
 func (ledger *testLedger) decide(cmd *commandv1.Command) (aggregate.Key, []*eventv1.Event, error) {
 	_, key, err := aggregate.TargetOf(cmd)
 	if err != nil {
 		return key, nil, err
 	}
 	a, _ := ledger.load(key)
+	if proto.Equal(cmd.GetTakeBackStep(), takeBackLast) {
+		cmd = proto.CloneOf(cmd)
+		cmd.GetTakeBackStep().Sequence = a.Seq
+	}
 	events, err := aggregate.Decide(a, cmd, ledger.load, decidertest.Now)
 	return key, events, err
 }

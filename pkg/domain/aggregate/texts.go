@@ -35,6 +35,7 @@ var sealedTexts = map[protoreflect.FullName]textRule{
 
 	// Reasons, disputes, reports and inquiries.
 	"UnloggedDecisionReported.text": {ownerInFieldBy, expiresWithWords},
+	"RequestExplained.reason":       {ownedByActor, expiresWithWords},
 	"InitiativeEnded.reason":        {ownedByActor, expiresWithWords},
 	"MembershipEnded.reason":        {ownerInFieldParticipant, expiresWithWords},
 	"AttendanceCorrected.reason":    {ownedByActor, expiresWithWords},
@@ -98,6 +99,7 @@ var sealedTexts = map[protoreflect.FullName]textRule{
 	"SessionCorrected.place":       {ownedByGroup, staysAsRecord},
 	"DecisionPosed.question":       {ownedByGroup, staysAsRecord},
 	"CharterWritten.ratifier":      {ownedByGroup, staysAsRecord},
+	"ActRecorded.ratifier":         {ownedByGroup, staysAsRecord},
 	"Option.title":                 {ownedByGroup, staysAsRecord},
 	"ProposalAmended.text":         {ownedByGroup, staysAsRecord},
 	"QuestionnaireCreated.title":   {ownedByGroup, staysAsRecord},

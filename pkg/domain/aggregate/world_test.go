@@ -35,7 +35,7 @@ var lifeCycle = map[string]string{
 	"workspace not founded": "workspace_founded",
 	"workspace founded":     "caution_answered workspace_described restore_reported retention_stated retention_reported small_cells_set contact_published notice_entry_written influence_switched influence_period_opened influence_period_closed",
 	"initiative not open":   "initiative_opened",
-	"initiative open":       "delegation_set initiative_ended initiative_reopened initiative_described participant_enrolled capacity_declared participant_named consent_stated room_asked publication_set places_published letterhead_written unlogged_decision_reported tutor_chosen person_confirmed standing_rule_set task_taken task_ended task_reviewed visit_recorded visit_withdrawn management_named participant_forgotten wording_forgotten seats_merged seats_split membership_ended membership_resumed",
+	"initiative open":       "delegation_set initiative_ended initiative_reopened initiative_described participant_enrolled capacity_declared participant_named consent_stated room_asked publication_set places_published letterhead_written request_explained letter_sent letter_linked letter_link_revoked letter_taken_back unlogged_decision_reported tutor_chosen person_confirmed standing_rule_set task_taken task_ended task_reviewed visit_recorded visit_withdrawn management_named participant_forgotten wording_forgotten seats_merged seats_split membership_ended membership_resumed",
 	"session unknown":       "session_prepared",
 	"session prepared":      "notes_forgotten working_groups_assigned dates_asked dates_answered dates_answer_taken_back dates_answer_merged date_chosen dates_ended session_opened session_described participant_seated participant_left agenda_set vote_begun session_called_off lead_asked lead_agreed lead_given session_corrected " + documents,
 	"session open":          "attendance_corrected notes_moved paragraph_written paragraph_removed notes_forgotten item_postponed working_groups_assigned session_closed session_described participant_seated participant_left agenda_set current_item_set session_paused session_resumed vote_begun opening_taken_back lead_asked lead_agreed lead_given session_corrected clarity_asked clarity_given circle_begun circle_answered temperature_taken capacity_noted writing_begun note_written writing_ended tutor_called " + documents,
@@ -49,8 +49,8 @@ var lifeCycle = map[string]string{
 	"decision unknown":      "decision_posed",
 	"decision posed":        "member_asked proxy_given paper_code_given paper_code_taken_back decision_posed charter_written standing_rule_applied round_begun proposal_amended voting_opened act_recorded decision_corrected decision_struck " + disputes,
 	"decision open":         "standing_rule_applied ballot_paper_taken box_unlocked sources_consulted proxy_given paper_code_given paper_code_taken_back round_begun proposal_amended presence_noted elector_joined elector_merged elector_split capacity_noted proxy_taken_back ballot_cast advice_given tally_reported consensus_claimed voting_closed voting_stopped voting_resumed voting_cancelled act_recorded decision_corrected decision_struck " + disputes,
-	"decision closed":       "vote_released sides_added agreement_answered agreement_answers_counted sources_consulted lot_drawn voting_closed act_recorded act_taken_back confirmation_requested deadline_missed standing_rule_applied minutes_contested ballot_claim_answered ballot_corrected decision_corrected decision_struck inquiry_made inquiry_answered " + disputes,
-	"decision asked":        "act_recorded act_taken_back confirmation_requested decision_corrected decision_struck",
+	"decision closed":       "vote_released sides_added agreement_answered agreement_answers_counted sources_consulted lot_drawn voting_closed act_recorded act_carried_over act_taken_back confirmation_requested deadline_missed standing_rule_applied minutes_contested ballot_claim_answered ballot_corrected decision_corrected decision_struck inquiry_made inquiry_answered " + disputes,
+	"decision asked":        "act_recorded act_carried_over act_taken_back confirmation_requested decision_corrected decision_struck",
 	"decision struck":       "decision_posed decision_corrected",
 	"decision cancelled":    "decision_corrected decision_struck " + disputes,
 
@@ -113,7 +113,7 @@ var sampleValues = map[protoreflect.Name][]string{
 var people = []string{"u1", "u2", "p1", "u1", "u2", "p1", "u1", "u2", "p1", "x9", ""}
 
 // rapid draws evenly from a list, but not from a range.
-var numbers = []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15}
+var numbers = []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19}
 
 func fill(t *rapid.T, m protoreflect.Message, depth int) {
 	if at, ok := m.Interface().(*timestamppb.Timestamp); ok {

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -24,43 +25,32 @@ const (
 	objectionDismissed  = eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED
 )
 
-// Act is an action that someone took on a decision, such as raising an objection or carrying the decision out.
-type Act struct {
-	*eventv1.ActRecorded
-	// At is when the action, such as an objection, took place.
-	At time.Time
-	// Words is the reason given for the action (for example, why someone objects), as encrypted text.
-	Words decider.Words
-	// Seq is the log sequence of the commit that recorded the act.
-	Seq uint64
-	// Number is the act's index in State.Acts.
-	Number int
-	// Round is how many times the voters had been asked for their consent when this action was recorded.
-	Round int
-	// Late is true if this action, such as an objection, was recorded after voting closed.
-	Late bool
-	// Actor is the person or program that recorded the act.
-	Actor *eventv1.Actor
-}
-
 func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
 	act := &eventv1.ActRecorded{}
 	proto.Merge(act, c.Act)
 	act.Reason = c.Reason.GetSealed()
 	act.InSession, act.FromTasks, act.Corrected, act.FirstRecorded = "", false, false, 0
+	act.Ratifier, act.WithLink = nil, false
+	if isLive(actor) {
+		act.WrittenAt = nil
+	}
 	if err := checkEnrolled(roster, act.By, act.Owner, act.Objector); err != nil {
 		return nil, err
 	}
 
 	switch act.Kind {
-	case eventv1.ActKind_ACT_KIND_UNSPECIFIED:
+	case eventv1.ActKind_ACT_KIND_UNSPECIFIED, eventv1.ActKind_ACT_KIND_DOUBTED:
 		return nil, decider.Refuse("decision/act-without-kind")
+	case eventv1.ActKind_ACT_KIND_PASSED_ON, eventv1.ActKind_ACT_KIND_BEGUN, eventv1.ActKind_ACT_KIND_CALLED_OFF:
+		if act.WrittenAt == nil { // only a minutes file states these without RecordFollowUp
+			return nil, decider.Refuse("decision/step-does-not-fit")
+		}
 	case objectionRaised, objectionIntegrated, objectionWithdrawn, objectionDismissed:
 		if act.Objector == "" {
 			return nil, decider.Refuse("decision/act-without-objector")
 		}
 	case eventv1.ActKind_ACT_KIND_REVERSED:
-		if act.By == "" && !act.ByElectorate {
+		if act.By == "" && !act.ByElectorate && act.WrittenAt == nil {
 			return nil, decider.Refuse("decision/act-without-author")
 		}
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN:
@@ -102,9 +92,9 @@ func (s *State) checkWitness(witness string, actor *eventv1.Actor) error {
 		return decider.Refuse("decision/seen-without-witness")
 	case !isLive(actor):
 		return nil
-	case !s.IsAdopted() || s.adoptedStatus() != StatusDone:
+	case !s.IsAdopted() || HistoryOf(s).Stage != history.Done:
 		return decider.Refuse("decision/seen-before-done")
-	case slices.ContainsFunc(s.Acts, hasSeenIt):
+	case slices.ContainsFunc(StandingActs(s), hasSeenIt):
 		return decider.Refuse("decision/seen-already")
 	}
 	return nil
@@ -115,6 +105,9 @@ func (s *State) foldAct(e *eventv1.ActRecorded, at time.Time, f decider.Fact) {
 	act := Act{
 		ActRecorded: e, At: at, Words: encryptedReason, Seq: f.Seq, Actor: f.Actor,
 		Number: len(s.Acts), Round: s.ConsentRound, Late: s.hasOutcome(),
+	}
+	if e.Ratifier != nil {
+		act.Body = f.SealedText("ratifier", e.Ratifier)
 	}
 	if e.FirstRecorded != 0 {
 		s.restoreOrigin(&act)
@@ -186,25 +179,16 @@ func (s *State) checkMayRecordAct(act *eventv1.ActRecorded, actorID string) erro
 // Implementation returns who must carry out the decision, and the due date (see DueEnd). They come from the charter
 // (the terms of the vote), unless a later act changed them.
 func (s *State) Implementation() (owner, due string) {
-	owner, due = s.Charter.GetImplementer(), s.Charter.GetDue()
-	for _, act := range s.Acts {
-		if act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
-			due = act.Due
-			owner = cmp.Or(act.Owner, owner)
-		}
-	}
-
-	return owner, due
+	h := HistoryOf(s)
+	return h.Owner, h.Due
 }
 
 // DueSeq returns the log sequence of the last act that set the due date of the implementation, or 0 if there is none.
-func (s *State) DueSeq() (seq uint64) {
-	for _, a := range s.Acts {
-		if a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
-			seq = a.Seq
-		}
+func (s *State) DueSeq() uint64 {
+	if act := HistoryOf(s).DueAct; act != nil {
+		return act.Seq
 	}
-	return seq
+	return 0
 }
 
 // IsObjection reports whether an act of this kind raises or ends an objection.

@@ -72,8 +72,14 @@ func TestRecordAct_RequiresTheRightPhase(t *testing.T) {
 		dismissed: {Kind: dismissed, Objector: "u1"}, implemented: {Kind: implemented}, implementationRefused: {Kind: implementationRefused}, explained: {Kind: explained},
 		seen: {Kind: seen, By: "u1"}, sent: {Kind: sent}, notYet: {Kind: notYet}, stoppedWaiting: {Kind: stoppedWaiting},
 	}
-	if len(actByKind) != len(eventv1.ActKind_name)-1 {
-		t.Fatalf("the test has %d kinds of act, want all %d", len(actByKind), len(eventv1.ActKind_name)-1)
+	for number := range eventv1.ActKind_name {
+		switch kind := eventv1.ActKind(number); {
+		case actByKind[kind] != nil:
+		case kind == 0, kind == eventv1.ActKind_ACT_KIND_DOUBTED:
+			given(t, open(), closed).When(record(&eventv1.ActRecorded{Kind: kind})).Refused("decision/act-without-kind")
+		default:
+			given(t, open(), closed).When(record(&eventv1.ActRecorded{Kind: kind})).Refused("decision/step-does-not-fit")
+		}
 	}
 
 	for kind, a := range actByKind {

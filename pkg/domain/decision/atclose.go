@@ -11,8 +11,8 @@ import (
 // AtClose returns the state without what became of the outcome after a session closed. What imported minutes state
 // stays, whatever its day.
 func (s *State) AtClose(sessionID string, closedAt time.Time) *State {
-	isLater := func(a Act) bool { return a.InSession != sessionID && !isImport(a.Actor) && a.At.After(closedAt) }
-	isAnswer := func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !a.Corrected }
+	isLater := func(a Act) bool { return a.InSession != sessionID && !isImport(a.Actor) && a.Written().After(closedAt) }
+	isAnswer := func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !a.Corrected && !a.Mistaken }
 
 	then := *s
 	then.Acts = slices.DeleteFunc(slices.Clone(s.Acts), isLater)

@@ -106,7 +106,8 @@ func (s *State) checkOutcomeMayChange(recount Recount) error {
 func reliesOnOutcome(a Act) bool {
 	switch a.Kind {
 	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT, eventv1.ActKind_ACT_KIND_REVERSED,
-		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED:
+		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
+		eventv1.ActKind_ACT_KIND_PASSED_ON, eventv1.ActKind_ACT_KIND_CALLED_OFF:
 		return a.Late // an earlier action cannot rely on the outcome
 	}
 	return false

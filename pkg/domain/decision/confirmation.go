@@ -14,8 +14,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file handles what those who are asked do themselves, by their account or a link, and how they are reached
-// (docs/rules/requests.md).
+// This file handles how those who are asked are reached, by their account or a link (docs/rules/requests.md).
 
 const (
 	// DefaultConfirmDays is how many days the department's managers have to confirm a decision that the group adopted.
@@ -46,7 +45,7 @@ type Confirmation struct {
 	ConfirmationRequest
 	// Sending is the act that says that the request was handed over, or nil.
 	Sending *Act
-	// Answer is the act that first granted, refused or answered the request, or nil.
+	// Answer is the act that stands as the answer, or nil.
 	Answer *Act
 	// StoppedAt is when the group stopped waiting. It is zero if it has not, or if an answer came after all.
 	StoppedAt time.Time
@@ -54,10 +53,6 @@ type Confirmation struct {
 	Unsent bool
 	// Dormant is true for an unsent opinion from an earlier version or from imported minutes. Nothing reminds of it.
 	Dormant bool
-}
-
-func (c *Confirmation) hasOwnAnswer() bool {
-	return c != nil && c.Answer != nil && !c.Answer.IsWrittenDown()
 }
 
 // Confirmation is like Request, but returns nil for advice, which needs no confirmation.
@@ -88,6 +83,9 @@ func IsLinkSecret(secret string, hash []byte) bool {
 	return secret != "" && bytes.Equal(sum[:], hash)
 }
 
+// RevokedLinkHash returns the hash of no known secret, with which RequestConfirmation ends a request's own link.
+func RevokedLinkHash() []byte { return make([]byte, sha256.Size) }
+
 func checkConfirmer(c *eventv1.Charter, roster Roll) error {
 	days := c.GetConfirmWithinDays()
 	hasConfirmationSettings := c.GetConfirmer() != "" || days > 0
@@ -106,7 +104,7 @@ func (s *State) awaitedConfirmation() (*Confirmation, error) {
 	switch {
 	case confirmation != nil && confirmation.Answer != nil:
 		return nil, decider.Refuse("decision/already-answered")
-	case !s.awaitsAnswer():
+	case confirmation == nil || !HistoryOf(s).Stage.LacksAnswer():
 		return nil, decider.Refuse("decision/awaits-no-answer")
 	}
 
@@ -117,6 +115,10 @@ func (s *State) awaitedConfirmation() (*Confirmation, error) {
 // confirm a decision. It can set who answers, the link for answering, and the deadline. An existing deadline cannot be
 // changed, because that could hide a late answer.
 func requestConfirmation(s *State, c *commandv1.RequestConfirmation, room Room, at time.Time) (proto.Message, error) {
+	if bytes.Equal(c.LinkHash, RevokedLinkHash()) && s.confirmationEdits.Links > 0 { // a link can also correct its answer
+		return &eventv1.ConfirmationRequested{LinkHash: c.LinkHash}, nil
+	}
+
 	request, err := s.awaitedConfirmation()
 	if err != nil {
 		return nil, err
@@ -161,62 +163,6 @@ func (s *State) foldConfirmationRequest(e *eventv1.ConfirmationRequested, f deci
 	request.Due = cmp.Or(e.Due, request.Due)
 }
 
-// answerConfirmation records the answer as the decision's final act, even after the deadline.
-func answerConfirmation(
-	s *State, c *commandv1.AnswerConfirmation, actor *eventv1.Actor, room Room, at time.Time,
-) ([]proto.Message, error) {
-	step := c.Step
-	if step == eventv1.FollowUpStep_FOLLOW_UP_STEP_UNSPECIFIED {
-		step = s.Step(Act{ActRecorded: &eventv1.ActRecorded{
-			Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: c.Confirmed,
-		}})
-	}
-
-	// Those who were asked replace what was written down for them.
-	isAddressee := s.isAddressee(c.Link, actor, room)
-	remaining, facts := s.takeBack(func(a Act) bool {
-		isSameQuestion := IsAnswer(s.Step(a)) || step == stepSent && s.Step(a) == stepSent
-		return isAddressee && a.IsWrittenDown() && isSameQuestion && !s.isUndone()
-	}, "")
-
-	// "Done" does not stand in the way of a correction, and remains only if the request is still granted.
-	remaining, doneFacts := remaining.takeBack(func(a Act) bool { return len(facts) > 0 && s.Step(a) == stepDone }, "")
-	if step != stepYes && step != stepInPart {
-		facts = append(facts, doneFacts...)
-	}
-
-	request, err := remaining.awaitedConfirmation()
-	switch {
-	case err != nil:
-		return nil, err
-	case !isAddressee && (c.Link != "" || isOrdinaryParticipant(actor)):
-		return nil, decider.Refuse("decision/not-yours-to-confirm")
-	case step == stepNo && !hasText(c.Reason):
-		return nil, decider.Refuse("decision/refusal-without-reason")
-	case step == stepStopped, step == stepDone, step == stepSent && !request.Unsent:
-		return nil, decider.Refuse("decision/answer-does-not-fit")
-	case step != stepYes && step != stepSent && !hasText(c.Reason) && c.Step != 0:
-		return nil, decider.Refuse("decision/answer-without-reason")
-	}
-
-	acts, err := s.stepActs(step, c.Reason, c.Due, at)
-	if err != nil {
-		return nil, err
-	}
-
-	// A program that states no step was written when reasons stayed in the group.
-	acts[0].ReasonMayLeave = acts[0].ReasonMayLeave && c.Step != 0
-	acts[0].By = request.Confirmer
-	if isAddressee { // the sender is empty if they hold the link and are not signed in
-		acts[0].By = actor.GetParticipant()
-	}
-
-	for _, act := range acts {
-		facts = append(facts, act)
-	}
-	return facts, nil
-}
-
 // isAddressee reports whether the link, or else the actor, speaks for those who were asked. The group's link and member
 // answer only what was sent to the management.
 func (s *State) isAddressee(link string, actor *eventv1.Actor, room Room) bool {
@@ -236,10 +182,3 @@ func (s *State) isAddressee(link string, actor *eventv1.Actor, room Room) bool {
 	sender := actor.GetParticipant()
 	return sender != "" && (room.canonicalID(request.Confirmer) == sender || room.canonicalID(usual.Participant) == sender)
 }
-
-// ByLink reports whether this action, such as a confirmation, was sent through a secret link by someone without an
-// account. The log records such a sender as an ordinary participant with an empty id.
-func (a Act) ByLink() bool { return isOrdinaryParticipant(a.Actor) && a.Actor.Participant == "" }
-
-// InPerson reports whether the person who took this action (By) also entered it, rather than someone on their behalf.
-func (a Act) InPerson() bool { return a.By != "" && a.By == a.Actor.GetParticipant() }

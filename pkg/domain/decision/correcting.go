@@ -96,7 +96,8 @@ func isCorrectionStep(step *commandv1.Command) bool {
 		*commandv1.Command_MakeInquiry, *commandv1.Command_AnswerInquiry, *commandv1.Command_NoteMissedDeadline,
 		*commandv1.Command_RequestConfirmation, *commandv1.Command_AnswerConfirmation,
 		*commandv1.Command_RecordAgreement, *commandv1.Command_RecordOutsideDecision, *commandv1.Command_TakeBackOutcome,
-		*commandv1.Command_RecordFollowUp, *commandv1.Command_ReleaseVote,
+		*commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep, *commandv1.Command_DoubtOutcome,
+		*commandv1.Command_ReleaseVote,
 		*commandv1.Command_AnswerAgreement, *commandv1.Command_CountAgreementAnswers:
 		return false
 	case *commandv1.Command_RecordMemberRequest:

@@ -18,7 +18,7 @@ const LongWait = 90 * 24 * time.Hour
 // the record does not say since when, or if its long wait is recorded already.
 func (s *State) LongWaitEnd() (end time.Time, applies bool) {
 	request := s.Request()
-	if request == nil || request.SentAt.IsZero() || s.Progress() != LabelWaiting || s.waitedLong {
+	if request == nil || request.SentAt.IsZero() || !s.Progress().Waits() || s.waitedLong {
 		return time.Time{}, false
 	}
 	return request.SentAt.Add(LongWait), true

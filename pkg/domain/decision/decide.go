@@ -109,7 +109,8 @@ func decide(
 func concernsMemberRequest(cmd *commandv1.Command) bool {
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_RequestConfirmation, *commandv1.Command_AnswerConfirmation,
-		*commandv1.Command_RecordFollowUp, *commandv1.Command_NoteMissedDeadline:
+		*commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep, *commandv1.Command_DoubtOutcome,
+		*commandv1.Command_NoteMissedDeadline:
 		return true
 	case *commandv1.Command_RecordAct:
 		kind := c.RecordAct.GetAct().GetKind()
@@ -177,7 +178,11 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 		facts, err := answerConfirmation(s, c.AnswerConfirmation, cmd.Actor, room, at.AsTime())
 		return decider.Events(at, facts...), err
 	case *commandv1.Command_RecordFollowUp:
-		facts, err := recordFollowUp(s, c.RecordFollowUp)
+		return recordFollowUp(s, c.RecordFollowUp, cmd.Actor, room, at.AsTime())
+	case *commandv1.Command_DoubtOutcome:
+		return emit(doubtOutcome(s))
+	case *commandv1.Command_TakeBackStep:
+		facts, err := takeBackStep(s, c.TakeBackStep, cmd.Actor, room)
 		return decider.Events(at, facts...), err
 	case *commandv1.Command_NoteMissedDeadline:
 		return emit(noteMissedDeadline(s, c.NoteMissedDeadline, at.AsTime()), nil)

@@ -187,9 +187,9 @@ type State struct {
 	ClosedAt      time.Time
 	// ClosedSeq is the log sequence of the commit that closed the vote.
 	ClosedSeq uint64
-	// Acts lists the actions taken on the decision, oldest first: objections, confirmation, implementation and so on.
+	// Acts lists the objections and the steps in the order of the log. HistoryOf says which of the steps stand.
 	Acts []Act
-	// CorrectedActs lists the steps that were written down and later replaced, oldest first. They count for nothing.
+	// CorrectedActs lists the steps that were corrected or taken back, oldest first. They count for nothing.
 	CorrectedActs []Act
 	// AskedBy is the member whose request this is, or empty.
 	AskedBy string

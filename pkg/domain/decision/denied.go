@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -12,25 +13,21 @@ import (
 
 // This file lets a later meeting replace an agreement that a member denied (docs/rules/agreements.md).
 
-const stepAskedAgain = eventv1.FollowUpStep_FOLLOW_UP_STEP_ASKED_AGAIN
-
 // IsDenied reports whether a member says that the agreement did not happen as recorded, and it still stands.
 func (s *State) IsDenied() bool { return s.label() == LabelQuestioned }
 
 // AskedAgainIn returns the full id of the session that asked the group again about a denied agreement, or "".
 func (s *State) AskedAgainIn() string {
-	if i := slices.IndexFunc(s.Acts, Act.isAskedAgain); i >= 0 {
+	if i := slices.IndexFunc(s.Acts, history.HasSuccessor); i >= 0 {
 		return s.Acts[i].InSession
 	}
 	return ""
 }
 
-func (a Act) isAskedAgain() bool {
-	return a.Kind == eventv1.ActKind_ACT_KIND_REVERSED && a.ByElectorate && a.InSession != ""
-}
-
 func recordAskedAgain(s *State, c *commandv1.RecordFollowUp) ([]proto.Message, error) {
-	remaining, undoing := s.takeBack(func(a Act) bool { return a.isAskedAgain() && a.InSession == c.InSession }, c.InSession)
+	remaining, undoing := s.takeBack(func(a Act) bool {
+		return history.HasSuccessor(a) && a.InSession == c.InSession && !IsTakenOver(s)
+	}, c.InSession)
 	switch {
 	case c.Undo:
 		return undoing, nil

@@ -14,18 +14,35 @@ import (
 // Evolve folds one event into the state. It also advances MinutesSeq, unless the event leaves the approvals of
 // the minutes valid.
 func Evolve(s *State, f decider.Fact) {
+	isInMinutes := changesMinutes(s, f.Event)
 	if canOutdateTexts(f.Event) {
 		s.evolveAndNoteOutdatedTexts(f)
 	} else {
 		evolve(s, f)
 	}
 
-	switch f.Event.Fact.(type) {
-	case *eventv1.Event_ConfirmationRequested, *eventv1.Event_DeadlineMissed, *eventv1.Event_AgreementAnswered,
-		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_SidesAdded, *eventv1.Event_VoteReleased:
-	default:
+	if isInMinutes {
 		s.MinutesSeq = max(s.MinutesSeq, f.Seq)
 	}
+}
+
+// changesMinutes takes the state before the event. A sending of an earlier version has ended approvals, and still does.
+func changesMinutes(s *State, event *eventv1.Event) bool {
+	isUnprinted := func(act *eventv1.ActRecorded) bool {
+		return act.FromTasks || act.Kind == eventv1.ActKind_ACT_KIND_DOUBTED ||
+			act.Kind == eventv1.ActKind_ACT_KIND_SENT && act.WrittenAt != nil
+	}
+
+	switch e := event.Fact.(type) {
+	case *eventv1.Event_ConfirmationRequested, *eventv1.Event_DeadlineMissed, *eventv1.Event_AgreementAnswered,
+		*eventv1.Event_AgreementAnswersCounted, *eventv1.Event_SidesAdded, *eventv1.Event_VoteReleased:
+		return false
+	case *eventv1.Event_ActRecorded:
+		return !isUnprinted(e.ActRecorded)
+	case *eventv1.Event_ActTakenBack:
+		return !slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Seq == e.ActTakenBack.Sequence && isUnprinted(a.ActRecorded) })
+	}
+	return true
 }
 
 func evolve(s *State, f decider.Fact) {
@@ -104,6 +121,8 @@ func evolveFact(s *State, f decider.Fact) {
 		s.foldCancellation(e.VotingCancelled, f)
 	case *eventv1.Event_ActRecorded:
 		s.foldAct(e.ActRecorded, at, f)
+	case *eventv1.Event_ActCarriedOver:
+		foldCarriedOver(s, e.ActCarriedOver, f)
 	case *eventv1.Event_ActTakenBack:
 		s.foldTakenBack(e.ActTakenBack)
 	case *eventv1.Event_MemberAsked:

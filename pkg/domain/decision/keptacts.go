@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -14,9 +15,6 @@ import (
 
 // This file carries a decision's acts through a correction (docs/rules/requests.md). The steps of a correction cannot
 // say who recorded an act, which meeting reported it, or that it follows from tasks.
-
-// IsLive reports whether the act was recorded in Tavolo after the close, and does not come from a minutes file.
-func (a Act) IsLive() bool { return a.Late && (isLive(a.Actor) || a.FromTasks) }
 
 // IsFixed reports whether an act stays as it is through every correction, because others than the corrector rely on it
 // or wrote it. An answer and its due date are fixed together.
@@ -32,7 +30,8 @@ func isFixedAmong(acts []Act, a Act) bool {
 
 	isOfAddressee := a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT || a.Kind == eventv1.ActKind_ACT_KIND_SENT ||
 		a.Kind == eventv1.ActKind_ACT_KIND_NOT_YET
-	return a.IsLive() && (a.InSession != "" || a.FromTasks || a.ReasonMayLeave || isOfAddressee && !a.IsWrittenDown())
+	isBeyondFiles := a.Body.Sealed != nil || a.InSession != "" || a.ReasonMayLeave || history.IsDoubt(a)
+	return a.IsLive() && (isBeyondFiles || a.FromTasks || isOfAddressee && !a.IsWrittenDown())
 }
 
 // earlierActs are the live acts of a decision that the steps of a correction have not repeated yet.
@@ -49,7 +48,7 @@ func (s *State) earlierActs() *earlierActs {
 func (e *earlierActs) decideStep(
 	corrected *State, step *commandv1.Command, room Room, now time.Time,
 ) ([]*eventv1.Event, error) {
-	i := slices.IndexFunc(e.left, func(a Act) bool { return a.isRepeatedBy(step) })
+	i := slices.IndexFunc(e.left, func(a Act) bool { return isRepeatedBy(a, step) })
 	if i < 0 || !corrected.hasOutcome() {
 		return DecideIn(corrected, step, room, now)
 	}
@@ -64,7 +63,8 @@ func (e *earlierActs) decideStep(
 	if err != nil {
 		return nil, err
 	}
-	events[0].GetActRecorded().FirstRecorded = act.Seq
+	repeated := events[0].GetActRecorded()
+	repeated.FirstRecorded, repeated.WrittenAt = act.Seq, act.WrittenAt
 	return events, nil
 }
 
@@ -81,7 +81,7 @@ func (e *earlierActs) keepOmitted(corrected *State) (events []*eventv1.Event) {
 func (s *State) hasOutcome() bool { return s.Phase == Closed || s.Phase == Asked }
 
 // isRepeatedBy ignores the reason, which is encrypted, and fractions of a second, which a file may lack.
-func (a Act) isRepeatedBy(step *commandv1.Command) bool {
+func isRepeatedBy(a Act, step *commandv1.Command) bool {
 	stated := step.GetRecordAct().GetAct()
 	return stated != nil && step.OccurredAt.GetSeconds() == a.At.Unix() &&
 		stated.Kind == a.Kind && stated.By == a.By && stated.ByElectorate == a.ByElectorate &&
@@ -97,7 +97,7 @@ func (s *State) keepAct(act Act) []*eventv1.Event {
 	}
 
 	kept := proto.CloneOf(act.ActRecorded)
-	kept.Reason, kept.FirstRecorded = nil, act.Seq
+	kept.Reason, kept.Ratifier, kept.FirstRecorded = nil, nil, act.Seq
 	return decider.Events(timestamppb.New(act.At), kept)
 }
 
@@ -109,20 +109,20 @@ func (s *State) restoreOrigin(act *Act) {
 
 		act.Seq, act.Actor = earlier.Seq, earlier.Actor
 		if isFixedAmong(s.actsBeforeCorrection, earlier) {
-			act.Words = earlier.Words
+			act.Words, act.Body = earlier.Words, earlier.Body
 		}
 		return
 	}
 }
 
-// checkAnswerUnchanged refuses a correction that puts another answer before a fixed one, because the first one counts.
+// checkAnswerUnchanged refuses a correction that puts another reply before a fixed one, or in its place.
 func (s *State) checkAnswerUnchanged(corrected *State) error {
-	answer := s.firstAct(eventv1.ActKind_ACT_KIND_FINAL_ACT)
-	if answer == nil || !s.IsFixed(*answer) {
-		return nil
+	isLost := func(was, is *Act) bool {
+		return was != nil && s.IsFixed(*was) && (is == nil || is.FirstRecorded != was.Seq)
 	}
 
-	if first := corrected.firstAct(answer.Kind); first == nil || first.FirstRecorded != answer.Seq {
+	before, after := HistoryOf(s), HistoryOf(corrected)
+	if isLost(before.FirstReply, after.FirstReply) || isLost(before.Reply(), after.Reply()) {
 		return decider.Refuse("decision/answer-fixed")
 	}
 	return nil

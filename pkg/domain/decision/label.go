@@ -3,6 +3,8 @@ package decision
 import (
 	"slices"
 	"time"
+
+	"tavolo/internal/history"
 )
 
 // Label is the one word that screens show for an outcome (docs/rules/requests.md). Unlike Status, it tells what the
@@ -11,15 +13,17 @@ type Label string
 
 // The values of Label that are not also a Status.
 const (
-	LabelQuestioned      Label = "questioned"
-	LabelUnsent          Label = "unsent"
-	LabelWaiting         Label = "waiting"
-	LabelUnanswered      Label = "unanswered" // the group stopped waiting
-	LabelAnswered        Label = "answered"   // only an open question
-	LabelAccepted        Label = "accepted"
-	LabelAcceptedInPart  Label = "accepted_in_part"
-	LabelDecidedByOthers Label = "decided_by_others"
-	LabelDecided         Label = "decided"
+	LabelQuestioned      = Label("questioned")
+	LabelUnsent          = Label(history.Unsent)
+	LabelWaiting         = Label(history.Waiting)
+	LabelUnanswered      = Label(history.Unanswered) // the group stopped waiting
+	LabelAnswered        = Label(history.Answered)   // only an open question
+	LabelAccepted        = Label(history.Accepted)
+	LabelAcceptedInPart  = Label(history.AcceptedInPart)
+	LabelDecidedByOthers = Label(history.DecidedByOthers)
+	LabelDecided         = Label(history.Decided)
+	LabelPassedOn        = Label(history.PassedOn)
+	LabelCalledOff       = Label(history.CalledOff)
 )
 
 // The values of Label that are also a Status.
@@ -44,6 +48,7 @@ func Labels() []Label {
 		LabelDecided, LabelUnsent, LabelWaiting, LabelAccepted, LabelAcceptedInPart, LabelAnswered, LabelRefused,
 		LabelUnanswered, LabelDecidedByOthers, LabelInProgress, LabelOverdue, LabelDone, LabelNotDone, LabelQuestioned,
 		LabelReplaced, LabelReversed, LabelRejected, LabelNoDecision, LabelVoting, LabelPreparing, LabelStruck,
+		LabelPassedOn, LabelCalledOff,
 	}
 }
 
@@ -53,11 +58,10 @@ func (l Label) IsAdopted() bool {
 }
 
 // CanBeOverdue reports whether the label becomes LabelOverdue once a due date has passed.
-func (l Label) CanBeOverdue() bool {
-	return slices.Contains([]Label{
-		LabelInProgress, LabelAcceptedInPart, LabelAccepted, LabelDecidedByOthers, LabelDecided,
-	}, l)
-}
+func (l Label) CanBeOverdue() bool { return history.Stage(l).IsToBeDone() }
+
+// Waits reports whether the label is that of a request whose answer the group waits for.
+func (l Label) Waits() bool { return history.Stage(l).Waits() }
 
 // At returns the label at the time now, given the due date of the implementation.
 func (l Label) At(now time.Time, due string) Label {
@@ -72,35 +76,14 @@ func (s *State) label() Label {
 	if !s.IsAdopted() {
 		return Label(s.status())
 	}
-	if s.AnswersCounted.GetAnswers().GetAnyDenied() && s.adoptedStatus() != StatusReplaced {
+	if s.AnswersCounted.GetAnswers().GetAnyDenied() && s.Progress() != LabelReplaced {
 		return LabelQuestioned
 	}
 	return s.Progress()
 }
 
 // Progress returns the label of an adopted decision as if no member had questioned it, and no due date had passed.
-func (s *State) Progress() Label {
-	status, request := s.adoptedStatus(), s.Request()
-	switch {
-	case s.awaitsAnswer() && !request.StoppedAt.IsZero():
-		return LabelUnanswered
-	case s.awaitsAnswer() && request.Unsent:
-		return LabelUnsent
-	case s.awaitsAnswer():
-		return LabelWaiting
-	case status != StatusAdopted:
-		return Label(status)
-	case s.Kind() == KindDecision:
-		return LabelDecided
-	case s.Kind() == KindOutside:
-		return LabelDecidedByOthers
-	case s.Charter.OpenQuestion:
-		return LabelAnswered
-	case request.Answer.InPart:
-		return LabelAcceptedInPart
-	}
-	return LabelAccepted
-}
+func (s *State) Progress() Label { return Label(HistoryOf(s).Stage) }
 
 // Pending is what an outcome still needs, which the group's next meeting asks about.
 type Pending int
@@ -116,30 +99,21 @@ const (
 // Pending returns what an outcome still needs. A decision without a person or a day needs nothing, and nor does a
 // request that was granted in minutes from the past, or the meeting would begin with years of them.
 func (s *State) Pending() Pending {
-	if !s.IsAdopted() || s.Kind() == KindOutside {
-		return NothingPending
-	}
-
-	request := s.Request()
-	owner, due := s.Implementation()
-	isAssigned := owner != "" || due != ""
-	switch s.Progress() {
-	case LabelUnsent:
-		if !request.Dormant {
-			return SendingPending
-		}
-	case LabelWaiting:
-		return AnswerPending
-	case LabelInProgress:
+	switch h := HistoryOf(s); {
+	case !s.IsAdopted():
+	case h.IsDoubted, h.IsReopened:
 		return ImplementationPending
-	case LabelDecided:
-		if isAssigned {
-			return ImplementationPending
-		}
-	case LabelAccepted, LabelAcceptedInPart:
-		if isAssigned || isLive(request.Answer.Actor) && (s.Charter.ConfirmFromSending || !request.SentAt.IsZero()) {
-			return ImplementationPending
-		}
+	case s.Kind() == KindOutside:
+	case h.Stage == history.Unsent && !s.Request().Dormant:
+		return SendingPending
+	case h.Stage.Waits():
+		return AnswerPending
+	case !h.Stage.IsToBeDone():
+	case h.Stage == history.InProgress, h.Owner != "", h.Due != "":
+		return ImplementationPending
+	case h.Stage != history.Decided && isLive(h.Answer.Actor) &&
+		(s.Charter.ConfirmFromSending || !s.Request().SentAt.IsZero()):
+		return ImplementationPending
 	}
 	return NothingPending
 }

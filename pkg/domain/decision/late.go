@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/late"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -52,7 +53,7 @@ func (s *State) IsWordingFixed() bool {
 }
 
 func (s *State) isAnsweredOrImported() bool {
-	return !s.heldInTavolo || s.firstAct(eventv1.ActKind_ACT_KIND_FINAL_ACT) != nil ||
+	return !s.heldInTavolo || slices.ContainsFunc(s.Acts, history.IsReply) ||
 		s.firstAct(eventv1.ActKind_ACT_KIND_REVERSED) != nil
 }
 
@@ -100,7 +101,7 @@ func decideLate(
 ) (events []*eventv1.Event, err error) {
 	switch c := outcomeOf(cmd); {
 	case c == nil:
-		events, err = decider.Emitter(mark.At)(s.takeBackLate())
+		events, err = decider.Emitter(mark.At)(without(s, func(a Act) bool { return IsCarriedOver(s, a) }).takeBackLate())
 	case !s.exists():
 		room.WrittenLater = true
 		events, err = recordAnew(cmd, room, room.ClosedAt, nil, now)
@@ -216,7 +217,7 @@ func (s *State) takeBackLate() (proto.Message, error) {
 
 // GiveWay returns the fact that marks the outcome as replaced by a new one of its session.
 func (s *State) GiveWay(sessionID string) (proto.Message, error) {
-	if !s.IsAdopted() || !s.IsWordingFixed() || s.adoptedStatus() == StatusReplaced {
+	if !s.IsAdopted() || !s.IsWordingFixed() || s.Progress() == LabelReplaced {
 		return nil, decider.Refuse("decision/nothing-to-replace")
 	}
 	return &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true, InSession: sessionID}, nil
@@ -224,7 +225,7 @@ func (s *State) GiveWay(sessionID string) (proto.Message, error) {
 
 // StandAgain returns the facts that undo GiveWay.
 func (s *State) StandAgain(sessionID string) []proto.Message {
-	_, facts := s.takeBack(func(a Act) bool { return a.isAskedAgain() && a.InSession == sessionID }, sessionID)
+	_, facts := s.takeBack(func(a Act) bool { return history.HasSuccessor(a) && a.InSession == sessionID }, sessionID)
 	return facts
 }
 

@@ -62,16 +62,18 @@ func (s *State) Request() *Confirmation {
 		return nil
 	}
 
-	request := Confirmation{
-		ConfirmationRequest: s.confirmationEdits,
-		Sending:             s.firstAct(eventv1.ActKind_ACT_KIND_SENT),
-		Answer:              s.firstAct(eventv1.ActKind_ACT_KIND_FINAL_ACT),
-	}
+	h := HistoryOf(s)
+	request := Confirmation{ConfirmationRequest: s.confirmationEdits, Sending: h.Sending, Answer: h.Answer}
 	request.Confirmer = cmp.Or(request.Confirmer, s.Charter.Confirmer)
-	if s.Charter.Confirmer != "" { // the request reaches a member's start page at the close
+	keepsEarlierSending := request.Sending != nil && IsCarriedOver(s, *request.Sending) ||
+		s.InPlaceOf != "" && !request.SentAt.IsZero() && request.SentAt.Before(s.askedSince())
+	switch {
+	case s.Charter.Confirmer != "" && !keepsEarlierSending: // the request reaches a member's start page at the close
 		request.SentAt = s.askedSince()
-	} else if request.Sending != nil {
+	case request.Sending != nil:
 		request.SentAt = request.Sending.At
+	case request.SentAt.IsZero() && h.PassedOn != nil:
+		request.SentAt = h.FirstReply.At
 	}
 
 	start := s.ClosedAt
@@ -80,17 +82,15 @@ func (s *State) Request() *Confirmation {
 	}
 	if days := int(s.Charter.ConfirmWithinDays); days > 0 && !start.IsZero() {
 		request.Due = start.UTC().AddDate(0, 0, days).Format(time.DateOnly)
+	} else if request.Sending != nil {
+		request.Due = cmp.Or(request.Due, request.Sending.Due)
 	}
 
-	if stop := s.firstAct(eventv1.ActKind_ACT_KIND_STOPPED_WAITING); stop != nil && request.Answer == nil {
-		request.StoppedAt = stop.At
+	if h.StoppedWaiting != nil {
+		request.StoppedAt = h.StoppedWaiting.At
 	}
-
-	// Older records cannot say that a link was sent, and imported minutes not that anyone was asked.
-	isOlder := !s.Charter.ConfirmFromSending
-	isPresumedSent := isOlder && NeedsConfirmation(s.Charter) && (s.isImported || request.Links > 0)
-	request.Unsent = request.SentAt.IsZero() && request.Answer == nil && !isPresumedSent
-	request.Dormant = request.Unsent && isOlder && s.Charter.OnlyAdvises
+	request.Unsent = h.IsUnsent()
+	request.Dormant = request.Unsent && !s.Charter.ConfirmFromSending && s.Charter.OnlyAdvises
 
 	return &request
 }
@@ -98,7 +98,7 @@ func (s *State) Request() *Confirmation {
 // Followed returns whether an outside decision followed the group that was heard. A final act that matches the outcome
 // says yes, because earlier versions had no other way to record it.
 func (s *State) Followed() eventv1.Followed {
-	act := s.firstAct(eventv1.ActKind_ACT_KIND_FINAL_ACT)
+	act := HistoryOf(s).Answer
 	switch {
 	case !s.WasHeard():
 		return eventv1.Followed_FOLLOWED_UNSPECIFIED
@@ -116,7 +116,7 @@ func (s *State) WasHeard() bool {
 
 // DoneAt returns when the decision was carried out, or the zero time.
 func (s *State) DoneAt() time.Time {
-	if act := s.firstAct(eventv1.ActKind_ACT_KIND_IMPLEMENTED); act != nil {
+	if act := HistoryOf(s).Done; act != nil {
 		return act.At
 	}
 	return time.Time{}
@@ -185,16 +185,4 @@ func (s *State) foldMemberRequest(e *eventv1.MemberAsked, f decider.Fact) {
 		s.RecordedBy = cmp.Or(s.RecordedBy, f.Actor.Participant)
 	}
 	s.finishCorrection()
-}
-
-// awaitsAnswer is also true before the request is sent, and after the group has stopped waiting.
-func (s *State) awaitsAnswer() bool {
-	request := s.Request()
-	return request != nil && request.Answer == nil && !s.isUndone() && s.adoptedStatus() != StatusDone
-}
-
-// isUndone reports whether an adopted decision was replaced, reversed, or will not be carried out.
-func (s *State) isUndone() bool {
-	status := s.adoptedStatus()
-	return status == StatusReplaced || status == StatusReversed || status == StatusNotDone
 }

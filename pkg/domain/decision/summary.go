@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -26,7 +27,7 @@ const (
 	StatusInProgress         Status = "in_progress"
 	StatusOverdue            Status = "overdue" // the deadline for the implementation has passed
 	StatusDone               Status = "done"
-	StatusNotDone            Status = "not_done" // the implementation was refused
+	StatusNotDone            Status = "not_done" // the implementation was refused, or the group called it off
 	StatusStruck             Status = "struck"
 )
 
@@ -130,45 +131,24 @@ func (s *State) status() Status {
 	case s.Final() == eventv1.Outcome_OUTCOME_REJECTED:
 		return StatusRejected
 	case s.Final() == eventv1.Outcome_OUTCOME_ADOPTED:
-		return s.adoptedStatus()
+		return adoptedStatus(s)
 	}
 
 	return StatusNoDecision
 }
 
-// A reversal or refusal takes precedence over a pending confirmation, which takes precedence over progress in the
-// implementation.
-func (s *State) adoptedStatus() Status {
-	var reversedByVoters, everConfirmed, lastAnswerOverrules bool
-	hasActionOfKind := map[eventv1.ActKind]bool{}
-	for _, act := range s.Acts {
-		hasActionOfKind[act.Kind] = true
-		switch act.Kind {
-		case eventv1.ActKind_ACT_KIND_REVERSED:
-			reversedByVoters = reversedByVoters || act.ByElectorate
-		case eventv1.ActKind_ACT_KIND_FINAL_ACT:
-			everConfirmed = everConfirmed || act.SameAsOutcome
-			lastAnswerOverrules = !act.SameAsOutcome // a later confirmation cancels an overruling
-		}
-	}
-
-	switch {
-	case reversedByVoters:
-		return StatusReplaced
-	case lastAnswerOverrules && !everConfirmed && ExpectsAnswer(s.Charter): // it never took effect
-		return StatusRefused
-	case lastAnswerOverrules, hasActionOfKind[eventv1.ActKind_ACT_KIND_REVERSED]: // it was undone afterwards
-		return StatusReversed
-	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED]:
+// adoptedStatus translates a stage. Status has no word for advice that waits, nor for who stopped an outcome.
+func adoptedStatus(s *State) Status {
+	switch h := HistoryOf(s); {
+	case h.Stage == history.CalledOff:
 		return StatusNotDone
-	case NeedsConfirmation(s.Charter) && !everConfirmed:
+	case h.Stage.HasEnded(), h.Stage == history.Refused, h.Stage == history.Done:
+		return Status(h.Stage)
+	case h.Stage.LacksAnswer() && NeedsConfirmation(s.Charter):
 		return StatusAwaitingManagement
-	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTED]:
-		return StatusDone
-	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED]:
+	case h.HasBegun:
 		return StatusInProgress
 	}
-
 	return StatusAdopted
 }
 

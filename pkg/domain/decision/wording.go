@@ -71,6 +71,9 @@ func (s *State) slottedTexts() []slottedText {
 			slot := fmt.Sprint(act.Kind, act.SameAsOutcome, act.InPart, act.At.Unix(), act.Words.Of)
 			texts = append(texts, slottedText{act.Words, slot})
 		}
+		if act.Body.Sealed != nil {
+			texts = append(texts, slottedText{act.Body, strconv.FormatUint(act.Seq, 10)})
+		}
 	}
 
 	return slices.DeleteFunc(texts, func(t slottedText) bool { return t.Sealed == nil })
@@ -102,14 +105,14 @@ func (s *State) KeysTakenBack(event *eventv1.Event) (keys [][]byte) {
 			keys = append(keys, text.Sealed.KeyId)
 		}
 		for _, act := range s.CorrectedActs {
-			keys = append(keys, decider.Keys(act.Words.Sealed)...)
+			keys = append(keys, decider.Keys(act.Words.Sealed, act.Body.Sealed)...)
 		}
 	}
 
 	if undone := event.GetActTakenBack(); s.TakesBackSlip(event) {
 		for _, act := range s.Acts {
 			if act.Seq == undone.Sequence && act.Kind == undone.Kind {
-				keys = append(keys, decider.Keys(act.Words.Sealed)...)
+				keys = append(keys, decider.Keys(act.Words.Sealed, act.Body.Sealed)...)
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/role"
@@ -185,7 +186,7 @@ func amendedForUser(
 
 // Implementation holds statistics on how many adopted decisions were carried out, refused or delayed.
 type Implementation struct {
-	// Done is the completion rate: implemented decisions out of all that are implemented, refused or overdue.
+	// Done is the completion rate: implemented decisions out of all that are implemented, refused, called off or overdue.
 	Done Share
 	// Pending counts the decisions whose due date is still in the future.
 	Pending   int
@@ -216,6 +217,8 @@ func (facts *Reading) Implementation(from, to, asOf time.Time) Implementation {
 			if !implementation.due.IsZero() {
 				delays = append(delays, max(inDays(implementation.doneAt.Sub(implementation.due)), 0))
 			}
+		case implementation.calledOff:
+			implementationStats.Done.addCase(false)
 		case implementation.refused:
 			implementationStats.Done.addCase(false)
 			implementationStats.Refused = append(implementationStats.Refused, d.id)
@@ -243,20 +246,23 @@ type implementationFacts struct {
 	firstDue time.Time
 	// witnesses reported the decision as done, or have seen it.
 	witnesses []string
-	// done and refused say how the implementation ended. explained is true if a delay was explained.
-	done, refused, explained bool
+	// done, refused and calledOff say how the implementation ended. explained is true if a delay was explained.
+	done, refused, calledOff, explained bool
 }
 
 func implementationState(d *decision.State) (progress implementationFacts) {
 	var firstDueSetAt time.Time
-	for _, act := range d.Acts {
+	var wasPromised bool
+	h := decision.HistoryOf(d)
+	for _, act := range h.Standing {
 		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
 			if deadline, err := decision.DueEnd(act.Due); err == nil {
 				progress.due, progress.explained = deadline, false // a new due date makes an earlier explanation obsolete
-				if progress.firstDue.IsZero() || setsFirstDue(d, act, firstDueSetAt) {
+				if progress.firstDue.IsZero() || !wasPromised && setsFirstDue(d, act, firstDueSetAt) {
 					progress.firstDue, firstDueSetAt = deadline, cmp.Or(firstDueSetAt, act.At)
 				}
+				wasPromised = wasPromised || history.AnswerOf(d.Acts, act) != nil && h.Answer != nil && h.Answer.WrittenAt != nil
 			}
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTED:
 			progress.done, progress.doneAt = true, act.At
@@ -272,6 +278,9 @@ func implementationState(d *decision.State) (progress implementationFacts) {
 		}
 	}
 
+	if h.Stage == history.CalledOff {
+		progress.calledOff, progress.done, progress.doneAt = true, false, time.Time{}
+	}
 	return progress
 }
 

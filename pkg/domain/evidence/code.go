@@ -70,8 +70,8 @@ func (c *codec) readOrWriteDecision(d *decisionFacts) {
 	readOrWriteNumber(c, &d.closedSeq)
 	readOrWriteNumber(c, &d.outcome)
 	c.flags(&d.adopted, &d.amended,
-		&d.implementation.done, &d.implementation.refused, &d.implementation.explained)
-	c.flags(&d.heldInTavolo, &d.isRequestOverdue, &d.hasOptions)
+		&d.implementation.done, &d.implementation.refused, &d.implementation.explained, &d.implementation.calledOff)
+	c.flags(&d.heldInTavolo, &d.isRequestOverdue, &d.hasOptions, &d.peers.decided, &d.peers.areEnough)
 	c.flags(&d.denial.isDenied, &d.denial.takesAnswers, &d.denial.fewCouldAnswer)
 	c.text(&d.denial.askedAgainIn)
 	readOrWriteNumber(c, &d.matterClaim)
@@ -165,6 +165,7 @@ func (c *codec) readOrWriteSession(s *sessionExtract) {
 	readOrWriteList(c, &s.discussed, (*codec).text)
 	readOrWriteList(c, &s.postponed, (*codec).text)
 	readOrWriteList(c, &s.attendees, (*codec).text)
+	readOrWriteNumber(c, &s.unnamedAttendees)
 	readOrWriteList(c, &s.findings, (*codec).readOrWriteFinding)
 
 	for n := range s.attendance {
@@ -235,7 +236,8 @@ func (c *codec) readOrWriteVisit(visit *Visit) {
 	readOrWriteNumber(c, &visit.Asked)
 	readOrWriteList(c, &visit.Confirmed, readOrWriteNumber[eventv1.Matter])
 	readOrWriteList(c, &visit.Denied, readOrWriteNumber[eventv1.Matter])
-	c.flags(&visit.DecidedWithoutThem)
+	readOrWriteList(c, &visit.Missing, readOrWriteNumber[eventv1.Matter])
+	c.flags(&visit.DecidedWithoutThem, &visit.AskedWhatIsMissing)
 }
 
 func (c *codec) readOrWriteStatedSide(side *statedSide) {

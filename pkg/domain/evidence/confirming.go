@@ -65,56 +65,80 @@ func (s *answerSet) isWithin(found map[*answerSet]int) bool {
 
 // collectAnswerSets takes all decisions of one group, so that no filter can cut a smaller set out of them.
 func collectAnswerSets(decisions []*decisionFacts, definition int) {
-	type total struct {
-		year   int
-		matter eventv1.Matter
-		role   role.Role
-	}
+	usersCouldAnswer := func(d *decisionFacts) bool { return d.userInfluence[definition].answer != noAnswer }
+	for _, agreements := range agreementsByTotal(decisions, definition, usersCouldAnswer) {
+		var previous *answerSet
+		for _, batch := range divideIntoBatches(agreements) {
+			if slices.ContainsFunc(batch.agreements, takesAnswers) || batch.isShort() && previous == nil {
+				break
+			}
 
-	agreements := map[total][]*decisionFacts{}
+			set := &answerSet{size: len(batch.agreements), releasedAt: batch.endsAt}
+			if batch.isShort() { // left out for good, they could cost an honest group its word
+				set.joins = previous
+			}
+			for _, d := range batch.agreements {
+				d.userInfluence[definition].answerSet = set
+				if d.answersCountedAt.After(set.releasedAt) {
+					set.releasedAt = d.answersCountedAt
+				}
+			}
+			previous = set
+		}
+	}
+}
+
+// answerTotal identifies the total in which the answers about an agreement count.
+type answerTotal struct {
+	year   int
+	matter eventv1.Matter
+	role   role.Role
+}
+
+// agreementsByTotal sorts each list by time.
+func agreementsByTotal(
+	decisions []*decisionFacts, definition int, keep func(*decisionFacts) bool,
+) map[answerTotal][]*decisionFacts {
+	agreements := map[answerTotal][]*decisionFacts{}
 	for _, d := range decisions {
 		influence := &d.userInfluence[definition]
-		if influence.answer != noAnswer && !d.isConfirmedAtVisit && !influence.roleReason.Excludes() {
-			key := total{quarterStart(d.closedAt).Year(), d.matter, influence.role}
+		if keep(d) && !d.isConfirmedAtVisit && !influence.roleReason.Excludes() {
+			key := answerTotal{quarterStart(d.closedAt).Year(), d.matter, influence.role}
 			agreements[key] = append(agreements[key], d)
 		}
 	}
 
 	for _, list := range agreements {
 		slices.SortFunc(list, func(a, b *decisionFacts) int { return a.closedAt.Compare(b.closedAt) })
-		divideIntoSets(list, definition)
 	}
+	return agreements
 }
 
-// divideIntoSets takes the agreements of one year, in order.
-func divideIntoSets(agreements []*decisionFacts, definition int) {
-	var previous *answerSet
+// agreementBatch is the agreements of as many whole quarters as it takes to collect three. The last batch of a year can
+// be short, and then ends with the year.
+type agreementBatch struct {
+	agreements []*decisionFacts
+	endsAt     time.Time
+}
+
+func (b agreementBatch) isShort() bool { return len(b.agreements) < role.LeastIncluded }
+
+// divideIntoBatches takes the agreements of one year, in order.
+func divideIntoBatches(agreements []*decisionFacts) (batches []agreementBatch) {
 	first := 0
 	for i, d := range agreements {
-		if d.userInfluence[definition].answer == notCounted {
-			return
-		}
-
-		quarter, collected, isLast := quarterStart(d.closedAt), agreements[first:i+1], i+1 == len(agreements)
-		set := &answerSet{size: len(collected), releasedAt: quarter.AddDate(0, monthsPerQuarter, 0)}
-		switch {
-		case !isLast && agreements[i+1].closedAt.Before(set.releasedAt):
-			continue
-		case len(collected) >= role.LeastIncluded:
-		case isLast && previous != nil: // left out for good, they could cost an honest group its word
-			set.joins, set.releasedAt = previous, time.Date(quarter.Year()+1, time.January, 1, 0, 0, 0, 0, quarter.Location())
-		default:
+		quarter, isLast := quarterStart(d.closedAt), i+1 == len(agreements)
+		batch := agreementBatch{agreements[first : i+1], quarter.AddDate(0, monthsPerQuarter, 0)}
+		if !isLast && (batch.isShort() || agreements[i+1].closedAt.Before(batch.endsAt)) {
 			continue
 		}
 
-		for _, member := range collected {
-			member.userInfluence[definition].answerSet = set
-			if member.answersCountedAt.After(set.releasedAt) {
-				set.releasedAt = member.answersCountedAt
-			}
+		if batch.isShort() {
+			batch.endsAt = time.Date(quarter.Year()+1, time.January, 1, 0, 0, 0, 0, quarter.Location())
 		}
-		previous, first = set, i+1
+		batches, first = append(batches, batch), i+1
 	}
+	return batches
 }
 
 // confirmByAnswers counts the answers of each set that has been released, and that is wholly among votes.

@@ -3,6 +3,7 @@ package evidence
 import (
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/decision"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -36,16 +37,14 @@ func fateOf(vote *decision.State) fate {
 		return fateFailed
 	}
 
-	request, progress := vote.Request(), vote.Progress()
-	switch {
-	case isUndone(progress):
+	switch h, request := decision.HistoryOf(vote), vote.Request(); {
+	case isUndone(decision.Label(h.Stage)):
 		return fateFailed
-	case progress == decision.LabelRefused, progress == decision.LabelUnanswered,
-		progress == decision.LabelNotDone && request != nil && request.Answer == nil:
+	case h.Stage == history.Refused, h.Stage == history.Unanswered, h.Stage.HasEnded() && request != nil && h.Answer == nil:
 		return fateNotGranted
-	case progress == decision.LabelUnsent && request.Dormant:
+	case h.Stage == history.Unsent && request.Dormant:
 		return fateDormant
-	case progress == decision.LabelUnsent, progress == decision.LabelWaiting:
+	case h.Stage.LacksAnswer():
 		return fateAwaited
 	case vote.Charter.GetOpenQuestion():
 		return fateAnswered

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/evidence"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -133,7 +134,8 @@ func (w *testWorkspace) followUpFigures(asOf time.Time) followUpFigures {
 		}
 	}
 	for _, finding := range reading.Findings(time.Time{}, time.Time{}, asOf) {
-		if slices.Contains([]evidence.Code{evidence.AnswerLate, evidence.RequestUnsent, evidence.NotCarriedOut}, finding.Code) {
+		codes := []evidence.Code{evidence.AnswerLate, evidence.AnswerChanged, evidence.RequestUnsent, evidence.NotCarriedOut}
+		if slices.Contains(codes, finding.Code) {
 			findings = append(findings, string(finding.Code))
 		}
 	}
@@ -174,6 +176,34 @@ func TestFiguresFollowWhatCameOfAnOutcome(t *testing.T) {
 				i.agree(&commandv1.RecordAgreement{LastWord: eventv1.LastWord_LAST_WORD_MANAGEMENT, Due: "2026-02-01"})
 			},
 			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted", Findings: "request_unsent"},
+		},
+		"a letter of day 6 is written down on day 70": {
+			func(i liveItem) {
+				i.send()
+				i.on("2026-03-17", &commandv1.RecordFollowUp{Workspace: "dsm", Decision: i.decision, Step: yes, Day: "2026-01-12"})
+			},
+			"2026-04-01", followUpFigures{Path: inForce, Cautions: "no_due_date"},
+		},
+		"the management is persuaded later": {
+			func(i liveItem) {
+				i.send()
+				i.report("2026-01-12", no, "")
+				i.on("2026-03-17", &commandv1.RecordFollowUp{Workspace: "dsm", Decision: i.decision, Step: yes, Day: "2026-03-17"})
+			},
+			"2026-04-01", followUpFigures{Path: inForce, Cautions: "no_due_date", Findings: "answer_changed"},
+		},
+		"passing on is a reply, and the wait goes on": {
+			func(i liveItem) {
+				i.send()
+				i.on("2026-01-12", &commandv1.RecordFollowUp{
+					Workspace: "dsm", Decision: i.decision, Step: history.StepPassedOn, OtherBody: someWords,
+				})
+			},
+			"2026-06-01", followUpFigures{Path: lost, Cautions: "not_adopted"},
+		},
+		"the group calls it off": {
+			func(i liveItem) { i.decide(); i.report("2026-01-12", history.StepCalledOff, "") },
+			"2026-02-01", followUpFigures{Path: "6 6 6 6 0-6 0", Cautions: "not_carried_out", CarriedOut: evidence.Share{Whole: 6}},
 		},
 		"the group stops waiting": {
 			func(i liveItem) { i.send(); i.report("2026-02-10", stopped, "") },

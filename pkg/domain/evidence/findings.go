@@ -75,6 +75,8 @@ const (
 	SideChanged Code = "side_changed"
 	// AttendanceCorrected means that a session's attendance list was changed after its close.
 	AttendanceCorrected Code = "attendance_corrected"
+	// AnswerChanged means that an answer to a request was taken back, or that another followed it.
+	AnswerChanged Code = "answer_changed"
 )
 
 // Codes lists the codes of all kinds of audit findings, in display order.
@@ -83,7 +85,7 @@ var Codes = []Code{
 	NotCarriedOut, RuleChanged, PeopleAdded, EnteredByStaff, ArrivalTipped, Rerun, VoteCancelled, VoteRepeated,
 	OutcomeDiffers, Rewritten, Relabelled, UnloggedDecision, ClosedEarly, ReplyMissing, AnswerLate, PeopleRemoved,
 	RequestUnsent,
-	SideChanged, AttendanceCorrected,
+	SideChanged, AttendanceCorrected, AnswerChanged,
 }
 
 // Finding is a case that an auditor should look at, such as a vote whose rule was changed shortly before it opened.
@@ -114,7 +116,7 @@ func (facts *Reading) Findings(from, to, asOf time.Time) []Finding {
 	var findings []Finding
 	for _, d := range facts.decisions {
 		if inPeriod(d.closedAt, from, to) {
-			findings = append(findings, d.findings...)
+			findings = append(findings, facts.openFindings(&d)...)
 			findings = append(findings, d.lateConfirmationFindings(asOf)...)
 			findings = append(findings, d.unsentRequestFindings(asOf)...)
 		}

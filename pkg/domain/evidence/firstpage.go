@@ -39,8 +39,11 @@ type MatterRow struct {
 	Matter eventv1.Matter
 	Word   RowWord
 	// Roles is what the record says, including the roles in questioned agreements.
-	Roles RoleCount
-	Parts []RowPart
+	Roles      RoleCount
+	Parts      []RowPart
+	Progress   RowProgress
+	Peers      PeersDecided
+	AnswersDue AnswersDue
 }
 
 // RowWord is what pages call a row. Its values are part of the API and must not change.
@@ -115,7 +118,7 @@ func (r PeriodData) FirstPage(asOf time.Time) FirstPage {
 		return cmp.Or(b.ClosedAt.Compare(a.ClosedAt), cmp.Compare(b.Decision, a.Decision))
 	})
 	for _, matter := range decision.Matters() {
-		page.Rows = append(page.Rows, matterRow(matter, inRows))
+		page.Rows = append(page.Rows, matterRow(matter, inRows, asOf))
 	}
 	page.NextSteps = page.nextSteps(inRows, asOf)
 	return page
@@ -140,7 +143,7 @@ func (v *Vote) mayBeQuoted() bool { return !v.Questioned || !v.fewCouldAnswer }
 
 func (v *Vote) quote() Quote { return Quote{Decision: v.Decision, At: v.ClosedAt} }
 
-func matterRow(matter eventv1.Matter, latestFirst []*Vote) MatterRow {
+func matterRow(matter eventv1.Matter, latestFirst []*Vote, asOf time.Time) MatterRow {
 	row, parts, isDeniedAtVisit := MatterRow{Matter: matter}, map[RowWord]RowPart{}, false
 	for _, v := range latestFirst {
 		if v.Matter != matter {
@@ -148,12 +151,17 @@ func matterRow(matter eventv1.Matter, latestFirst []*Vote) MatterRow {
 		}
 
 		row.Roles.add(v.Role)
+		row.Progress.add(v, asOf)
+		row.Peers.add(v)
 		isDeniedAtVisit = isDeniedAtVisit || v.isDeniedAtVisit
 		part := parts[v.partKind()]
 		part.Kind = v.partKind()
 		part.Decisions++
 		if v.isConfirmed && part.CanBeConfirmed() {
 			part.Confirmed++
+		}
+		if part.CanBeConfirmed() {
+			row.AnswersDue.keepSoonest(v, asOf)
 		}
 		if len(part.Latest) < quotesPerPart && v.mayBeQuoted() {
 			part.Latest = append(part.Latest, v.quote())

@@ -78,6 +78,10 @@ func (g *planningTable) visit(day time.Time, visit Visit) *planningTable {
 }
 
 func (g *planningTable) period(from, asOf time.Time) PeriodData {
+	return g.reading().PeriodData(Strict, from, time.Time{}, asOf)
+}
+
+func (g *planningTable) reading() *Reading {
 	parts := []Part{{initiative: &initiativeFacts{id: "g", visits: g.visits}}}
 	for _, d := range g.decisions {
 		stored, err := ReadPart(Part{decision: d}.Append(nil))
@@ -89,7 +93,7 @@ func (g *planningTable) period(from, asOf time.Time) PeriodData {
 
 	facts := Assemble(parts)
 	facts.ApplyLabels("g", initiative.ClassificationHistory{{Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, Advises: g.advises}})
-	return facts.PeriodData(Strict, from, time.Time{}, asOf)
+	return facts
 }
 
 func (g *planningTable) page() FirstPage {
@@ -252,5 +256,96 @@ func TestThreeNextStepsBeginWithTheLongestWait(t *testing.T) {
 	if got := page.NextSteps[0].Quote.At; !got.Equal(lastYear) || page.Requests.Sent() != 1 {
 		t.Errorf("the longest wait began on %v, of %d requests; want last year's, which this year does not count",
 			got, page.Requests.Sent())
+	}
+}
+
+func TestRowCountsWhatIsDone(t *testing.T) {
+	t.Parallel()
+
+	dueOn := func(day string) change {
+		return func(d *decisionFacts) { d.implementation.due, _ = decision.DueEnd(day) }
+	}
+	march := in2026(time.March, 5)
+	group := table().agree(1, march).agree(1, march, dueOn("2026-06-01")).agree(1, march, dueOn("2027-06-01")).
+		agree(3, march, dueOn("2045-12-31")).
+		agree(2, march, dueOn("2050-01-01"), func(d *decisionFacts) { d.implementation.done = true }).
+		agree(1, march, func(d *decisionFacts) { d.fate = fateFailed }).
+		agree(1, march, func(d *decisionFacts) { d.userInfluence[0].traits = WasDecidedElsewhere })
+
+	want := RowProgress{InForce: 8, Done: 2, Distant: 3, LastDueYear: 2045}
+	if got := group.page().Plans().Progress; got != want {
+		t.Errorf("progress = %+v, want %+v", got, want)
+	}
+}
+
+func TestVisitContradictsOnlyWhatTheRecordLacks(t *testing.T) {
+	t.Parallel()
+
+	march, june := in2026(time.March, 5), in2026(time.June, 4)
+	withoutThem, loneAct := Visit{DecidedWithoutThem: true}, withRole(role.None)
+	for name, test := range map[string]struct {
+		group *planningTable
+		want  bool
+	}{
+		"a recorded lone act":          {table().agree(1, march, loneAct).visit(june, withoutThem), false},
+		"an unrecorded one":            {table().agree(1, march).visit(june, withoutThem), true},
+		"one recorded after the visit": {table().visit(june, withoutThem).agree(1, march, loneAct), true},
+		"nothing is missing":           {table().visit(june, Visit{AskedWhatIsMissing: true}), false},
+		"another one is missing":       {table().agree(1, march, loneAct).visit(june, Visit{Missing: []eventv1.Matter{own}}), true},
+	} {
+		if got := test.group.period(june, nextSpring).Visits[0].Contradicts(); got != test.want {
+			t.Errorf("%s: the visit contradicts the record: %t, want %t", name, got, test.want)
+		}
+	}
+}
+
+func TestWhenAnswersCountTellsNoAnswerAndNoSide(t *testing.T) {
+	t.Parallel()
+
+	march, may := in2026(time.March, 5), in2026(time.May, 7)
+	april, july, newYear := quarterStart(may), quarterStart(in2026(time.July, 2)), quarterStart(march.AddDate(1, 0, 0))
+	for _, answer := range []usersAnswer{confirmed, unconfirmed, noAnswer} {
+		three := func() *planningTable { return table().agree(3, march, answered(answer)) }
+		for name, test := range map[string]struct {
+			group *planningTable
+			asOf  time.Time
+			want  AnswersDue
+		}{
+			"the quarter runs":      {three(), in2026(time.March, 20), AnswersDue{From: april}},
+			"it has ended":          {three(), may, AnswersDue{}},
+			"one takes answers":     {three().agree(1, march, answered(notCounted)), may, AnswersDue{AwaitsCount: true}},
+			"one is left over":      {three().agree(1, may, answered(answer)), july, AnswersDue{From: newYear}},
+			"two so far":            {table().agree(2, march, answered(answer)), may, AnswersDue{From: july, AwaitsAgreements: true}},
+			"two in the whole year": {table().agree(2, march, answered(answer)), nextSpring, AnswersDue{}},
+			"from a minutes file":   {table().agree(3, march), march, AnswersDue{}},
+			"confirmed at a visit":  {three().visit(march, Visit{Confirmed: []eventv1.Matter{plans}}), march, AnswersDue{}},
+		} {
+			if got := test.group.period(time.Time{}, test.asOf).FirstPage(test.asOf).Plans().AnswersDue; got != test.want {
+				t.Errorf("%s, with answer %d: due = %+v, want %+v", name, answer, got, test.want)
+			}
+		}
+	}
+}
+
+func TestConfirmedDecisionIsNotFoundUnconfirmed(t *testing.T) {
+	t.Parallel()
+
+	march, yes := in2026(time.March, 5), Visit{Confirmed: []eventv1.Matter{plans}}
+	byStaff := func(d *decisionFacts) { d.findings = []Finding{{Code: EnteredByStaff}} }
+	visited := table().agree(1, march, byStaff).visit(march, yes).reading()
+	for name, test := range map[string]struct {
+		facts *Reading
+		want  int
+	}{
+		"not confirmed":       {table().agree(1, march, byStaff).reading(), 1},
+		"two own ballots":     {table().agree(1, march, byStaff, byTwoBallots).reading(), 0},
+		"a visit":             {visited, 0},
+		"an earlier citation": {visited.BeforeFifthVersion(), 1},
+	} {
+		listed := test.facts.Findings(march, nextSpring, nextSpring)
+		inCautions := test.facts.PeriodData(Strict, march, nextSpring, nextSpring).Votes[0].Findings
+		if len(listed) != test.want || len(inCautions) != test.want {
+			t.Errorf("%s: %d findings, and %d for cautions; want %d", name, len(listed), len(inCautions), test.want)
+		}
 	}
 }

@@ -93,6 +93,8 @@ type Basis struct {
 	// UsersIncomplete is true if attendance is only partly known, so that the count of service users is a lower bound.
 	UsersIncomplete bool
 	Vouching        Vouching
+	// People counts the attendees of all sides, in the same way as Users.
+	People int
 }
 
 // Plus adds up the sample sizes of two departments, field by field.
@@ -101,6 +103,7 @@ func (b Basis) Plus(other Basis) Basis {
 		Decisions: b.Decisions + other.Decisions, HeldLive: b.HeldLive + other.HeldLive, LeftOut: b.LeftOut + other.LeftOut,
 		Meetings: b.Meetings + other.Meetings, Groups: b.Groups + other.Groups, Users: b.Users + other.Users,
 		UsersIncomplete: b.UsersIncomplete || other.UsersIncomplete, Vouching: b.Vouching.Plus(other.Vouching),
+		People: b.People + other.People,
 	}
 }
 
@@ -138,7 +141,20 @@ func (r PeriodData) Basis() (basis Basis) {
 	basis.Meetings, basis.Groups, basis.Vouching = len(sessionIDs), len(groupIDs), r.vouching()
 	// Unnamed users cannot be added up over meetings, because they may be the same people.
 	basis.Users = max(len(userIDs), mostUsersAtOneMeeting)
+	basis.People = max(r.peopleAt(sessionIDs), basis.Users)
 	return basis
+}
+
+func (r PeriodData) peopleAt(sessionIDs map[string]bool) int {
+	named, mostAtOneMeeting := map[string]bool{}, 0
+	for id := range sessionIDs {
+		attendance := r.AttendanceBySession[id]
+		for _, person := range attendance.people {
+			named[person] = true
+		}
+		mostAtOneMeeting = max(mostAtOneMeeting, len(attendance.people)+attendance.unnamedPeople)
+	}
+	return max(len(named), mostAtOneMeeting)
 }
 
 // BasisByGroup returns each group's sample sizes (its decisions, meetings and service users), by group id.

@@ -76,6 +76,7 @@ func (facts *Reading) applyMatters(initiativeID string, labels initiative.Classi
 
 	for definition := range userDefinitions {
 		collectAnswerSets(ofGroup, definition)
+		scheduleAnswers(ofGroup, definition)
 	}
 
 	for i := range facts.items {

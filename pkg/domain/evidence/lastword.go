@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"slices"
 	"time"
 
 	"tavolo/pkg/domain/aggregate"
@@ -23,15 +24,9 @@ func managementRequest(vote *decision.State) *decision.Confirmation {
 	return vote.Request()
 }
 
-// lacksAnswer is also true before a request is sent, and after the group has stopped waiting.
-func lacksAnswer(vote *decision.State) bool {
-	progress := vote.Progress()
-	return progress == decision.LabelUnsent || progress == decision.LabelWaiting || progress == decision.LabelUnanswered
-}
-
 // earliestTime allows for a step that a meeting wrote down, which can have happened at any time since the one before.
 func earliestTime(step *decision.Act) time.Time {
-	if step.InSession != "" {
+	if step.InSession != "" && !step.WholeDay {
 		return step.At.Add(-reportingGrace)
 	}
 	return step.At
@@ -45,12 +40,12 @@ func missingOrLateConfirmation(vote *decision.State) pendingConfirmation {
 	}
 
 	deadline, err := decision.DueEnd(request.Due)
-	switch {
+	switch h := decision.HistoryOf(vote); {
 	case err != nil: // there is no deadline
-	case lacksAnswer(vote):
+	case h.FirstReply == nil && h.Stage.LacksAnswer():
 		return pendingConfirmation{deadline: deadline}
-	case request.Answer != nil && !earliestTime(request.Answer).Before(deadline):
-		return pendingConfirmation{deadline: deadline, lateAnswerSeq: request.Answer.Seq}
+	case h.FirstReply != nil && !earliestTime(h.FirstReply).Before(deadline):
+		return pendingConfirmation{deadline: deadline, lateAnswerSeq: h.FirstReply.Seq}
 	}
 	return pendingConfirmation{}
 }
@@ -79,13 +74,13 @@ func isRequestOverdue(vote *decision.State) bool {
 		return false
 	}
 
-	askedAt := request.SentAt
+	h, askedAt := decision.HistoryOf(vote), request.SentAt
 	if request.Sending != nil && askedAt.Equal(request.Sending.At) {
 		askedAt = earliestTime(request.Sending)
-	} else if askedAt.IsZero() && request.Answer != nil {
-		askedAt = earliestTime(request.Answer)
+	} else if askedAt.IsZero() && h.FirstReply != nil {
+		askedAt = earliestTime(h.FirstReply)
 	}
-	return request.Unsent && lacksAnswer(vote) || askedAt.Sub(vote.ClosedAt) > decision.SendWithin
+	return request.Unsent && h.Stage.LacksAnswer() || askedAt.Sub(vote.ClosedAt) > decision.SendWithin
 }
 
 func (d *decisionFacts) unsentRequestFindings(asOf time.Time) []Finding {
@@ -95,6 +90,33 @@ func (d *decisionFacts) unsentRequestFindings(asOf time.Time) []Finding {
 	return []Finding{{
 		Code: RequestUnsent, Decisions: []string{d.id}, Item: d.item, At: d.closedAt, Evidence: []uint64{d.closedSeq},
 	}}
+}
+
+// changedAnswerFindings leaves out what earlier versions recorded, and an answer of the group that a later one confirms.
+func changedAnswerFindings(d *aggregate.Aggregate) []Finding {
+	vote := d.Decision
+	if vote.Request() == nil {
+		return nil
+	}
+
+	var proof []uint64
+	latest := decision.HistoryOf(vote).Reply()
+	for _, act := range slices.Concat(vote.CorrectedActs, vote.Acts) {
+		switch {
+		case !decision.IsAnswer(vote.Step(act)), act.Corrected:
+		case act.Mistaken:
+			proof = append(proof, act.Seq)
+		case latest == nil, latest.WrittenAt == nil, latest.Seq == act.Seq:
+		case !act.IsWrittenDown(), vote.Step(act) != vote.Step(*latest):
+			proof = append(proof, act.Seq, latest.Seq)
+		}
+	}
+	if len(proof) == 0 {
+		return nil
+	}
+
+	slices.Sort(proof)
+	return []Finding{newFinding(AnswerChanged, d, slices.Compact(proof)...)}
 }
 
 func removedMemberFindings(d *aggregate.Aggregate) []Finding {

@@ -50,7 +50,7 @@ func (p *FirstPage) nextSteps(latestFirst []*Vote, asOf time.Time) (steps []Next
 	addLatest(NextHear, func(v *Vote) bool { return v.Matter == eventv1.Matter_MATTER_PLANS && v.partKind() == WordNone })
 	addLatest(NextTalkAgain, func(v *Vote) bool { return v.Questioned && !v.awaitsAnswers })
 
-	if i := slices.IndexFunc(p.Visits, func(v Visit) bool { return v.isAdverse() }); i >= 0 {
+	if i := slices.IndexFunc(p.Visits, func(v Visit) bool { return v.Contradicts() }); i >= 0 {
 		steps = append(steps, NextStep{Code: NextTalkAfterVisit, Initiative: p.Visits[i].Initiative})
 	}
 	if i := slices.IndexFunc(p.Rows, func(row MatterRow) bool { return row.Word == WordNotConfirmed }); i >= 0 {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
@@ -51,6 +52,7 @@ type decisionFacts struct {
 	matterClaim      decision.MatterClaim
 	request          requestState
 	denial           denialFacts
+	peers            peerFacts
 
 	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
 
@@ -107,6 +109,8 @@ type userInfluence struct {
 	// answerSet is nil while the answer counts in no total. Reading.ApplyLabels sets it.
 	answerSet        *answerSet
 	hasTwoOwnBallots bool
+	// answersDue is nil unless members could answer. Reading.ApplyLabels sets it.
+	answersDue *AnswersDue
 }
 
 // sessionExtract holds what the evaluation needs to know about a session.
@@ -124,6 +128,7 @@ type sessionExtract struct {
 	// attendance lists the service users who were present, once narrowly and once widely defined.
 	attendance        perUserDefinition[Attendance]
 	attendees         []string
+	unnamedAttendees  int
 	minutesApprovedAt time.Time
 	findings          []Finding
 }
@@ -246,6 +251,9 @@ func OfSession(a *aggregate.Aggregate) Part {
 			extract.attendees = append(extract.attendees, seat.Participant)
 		}
 	}
+	for _, headCount := range a.Session.Unnamed {
+		extract.unnamedAttendees += int(headCount)
+	}
 
 	return Part{session: extract}
 }
@@ -359,10 +367,13 @@ func OfDecision(
 		matterClaim:      vote.MatterClaim(),
 		request:          requestStateOf(vote),
 		denial:           denialOf(vote),
+		peers:            peersIn(roleInput, judgements),
 	}
 
 	for _, act := range vote.Acts {
-		facts.actSeqs = append(facts.actSeqs, act.Seq)
+		if !history.IsDoubt(act) {
+			facts.actSeqs = append(facts.actSeqs, act.Seq)
+		}
 	}
 
 	_, sessionID, _ := decision.Split(d.ID)
@@ -383,7 +394,7 @@ func OfDecision(
 	facts.findings = slices.Concat(roleFindings(d, roleInput, judgements), lastMinuteChangeFindings(d, changes),
 		staffEntryFindings(d, roleInput), arrivalFindings(d), earlyCloseFindings(d), removedVoteFindings(d),
 		removedMemberFindings(d), correctionFindings(d, agendaItem, meeting, roleInput, judgements))
-	facts.findings = append(facts.findings, sideChangeFindings(d, changes)...)
+	facts.findings = slices.Concat(facts.findings, sideChangeFindings(d, changes), changedAnswerFindings(d))
 	if vote.Repeats != "" && !vote.OnSecondCall() { // repeating a vote that missed its quorum is regular
 		repeatFinding := newFinding(VoteRepeated, d, vote.PosedSeq)
 		repeatFinding.Decisions = []string{vote.Repeats, d.ID}

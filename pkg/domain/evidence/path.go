@@ -181,7 +181,8 @@ func (h *itemHistory) addDiscussion(meeting *sessionExtract) {
 func (d *decisionFacts) asOutcome(isServiceUser map[scopedID]perUserDefinition[bool]) itemOutcome {
 	outcome := itemOutcome{
 		fate: d.fate, since: d.fateSince, firstDue: d.implementation.firstDue, doneAt: d.implementation.doneAt,
-		isRefused: d.implementation.refused, isElsewhere: d.userInfluence[0].traits.Has(WasDecidedElsewhere),
+		isRefused:   d.implementation.refused || d.implementation.calledOff,
+		isElsewhere: d.userInfluence[0].traits.Has(WasDecidedElsewhere),
 	}
 	for _, witness := range d.implementation.witnesses {
 		outcome.seenByUser = either(outcome.seenByUser, isServiceUser[scopedID{initiativeOf(d.id), witness}])

@@ -27,7 +27,8 @@ type Reading struct {
 	redacted bool
 	// coarseRatings rates the service users' win and abstention rates as low, middle or high. It replaces the redacted
 	// data.
-	coarseRatings perUserDefinition[[]BallotSpan]
+	coarseRatings      perUserDefinition[[]BallotSpan]
+	beforeFifthVersion bool
 }
 
 // perUserDefinition holds a value twice: for service users narrowly defined (index 0) and widely defined (index 1).
@@ -291,6 +292,9 @@ func (facts *Reading) addSpeakingTime(sessions map[string]*sessionExtract, discu
 		totals := sessionFacts{
 			id: id, openedAt: meeting.openedAt, openedSeq: meeting.openedSeq, kind: meeting.kind,
 			listedPeople: len(meeting.attendanceList), attendance: meeting.attendance,
+		}
+		for n := range totals.attendance {
+			totals.attendance[n].people, totals.attendance[n].unnamedPeople = meeting.attendees, meeting.unnamedAttendees
 		}
 		for _, attendee := range meeting.attendanceList {
 			secondsByPerson[scopedID{id, attendee.participant}] = 0 // people who never speak must be counted too

@@ -44,7 +44,7 @@ func NewRecord(workspace string, asOf time.Time, aggregates []*aggregate.Aggrega
 		case aggregate.Item:
 			r.Items = append(r.Items, a)
 		case aggregate.Decision:
-			if a.Decision.Phase == decision.Closed {
+			if decision.Counts(a.Decision) {
 				r.Decisions = append(r.Decisions, a)
 			} else {
 				r.Undecided = append(r.Undecided, a)
@@ -157,6 +157,7 @@ func (r *Record) addMeetingTo(department *Department, meeting *aggregate.Aggrega
 	if group := r.byKey[initiativeKey]; group != nil && usersAttended == "yes" {
 		department.Engages = true
 		groupAtMeeting := group.Initiative.Classifications.At(meeting.Session.OpenedSeq)
+		department.AreaUnknown = department.AreaUnknown || IsAreaUnknown(groupAtMeeting.Scope, groupAtMeeting.Area)
 		if groupAtMeeting.Area != eventv1.Area_AREA_UNSPECIFIED {
 			department.Areas = appendNew(department.Areas, groupAtMeeting.Area)
 		}

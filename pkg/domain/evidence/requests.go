@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/decision"
 )
 
@@ -15,11 +16,13 @@ type RequestCounts struct {
 	// Done counts the granted ones that are done.
 	Done   int
 	Unsent int
+	// PassedOn counts those that went on to another body, whatever it answered.
+	PassedOn int
 }
 
 // Sent returns the number of requests that reached the management.
 func (c RequestCounts) Sent() int {
-	return c.Yes + c.InPart + c.No + c.QuestionsAnswered + c.Waiting + c.Unanswered
+	return c.Yes + c.InPart + c.No + c.QuestionsAnswered + c.Waiting + c.Unanswered + c.PassedOn
 }
 
 // requestState is how far a request to the management has come.
@@ -34,7 +37,11 @@ const (
 	requestGrantedInPart
 	requestRefused
 	questionAnswered
+	requestWaitingElsewhere
+	requestEndedElsewhere
 )
+
+func (s requestState) waits() bool { return s == requestWaiting || s == requestWaitingElsewhere }
 
 func requestStateOf(vote *decision.State) requestState {
 	request := managementRequest(vote)
@@ -42,8 +49,12 @@ func requestStateOf(vote *decision.State) requestState {
 		return noRequest
 	}
 
-	answer, progress := request.Answer, vote.Progress()
-	switch {
+	h := decision.HistoryOf(vote)
+	switch answer := h.Answer; {
+	case h.Stage == history.PassedOn:
+		return requestWaitingElsewhere
+	case h.PassedOn != nil:
+		return requestEndedElsewhere
 	case answer != nil && vote.Charter.OpenQuestion:
 		return questionAnswered
 	case answer != nil && answer.InPart:
@@ -52,11 +63,11 @@ func requestStateOf(vote *decision.State) requestState {
 		return requestGranted
 	case answer != nil:
 		return requestRefused
-	case progress == decision.LabelReplaced:
+	case h.Stage == history.Replaced:
 		return noRequest
 	case request.Unsent:
 		return requestUnsent
-	case progress == decision.LabelWaiting:
+	case h.Stage == history.Waiting:
 		return requestWaiting
 	}
 	return requestUnanswered
@@ -78,6 +89,8 @@ func (c *RequestCounts) add(d *decisionFacts) {
 		c.No++
 	case questionAnswered:
 		c.QuestionsAnswered++
+	case requestWaitingElsewhere, requestEndedElsewhere:
+		c.PassedOn++
 	}
 
 	if isGranted := d.request == requestGranted || d.request == requestGrantedInPart; isGranted && d.implementation.done {
@@ -93,7 +106,7 @@ func (facts *Reading) requests(from, to time.Time) (counts RequestCounts, waits 
 		if inPeriod(d.closedAt, from, to) {
 			counts.add(d)
 		}
-		if d.request == requestWaiting && inPeriod(d.closedAt, time.Time{}, to) {
+		if d.request.waits() && inPeriod(d.closedAt, time.Time{}, to) {
 			waits = append(waits, Quote{Decision: d.id, At: d.fateSince})
 		}
 	}

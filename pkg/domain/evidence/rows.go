@@ -58,6 +58,9 @@ type Vote struct {
 	// The next fields are those of the decision's denialFacts and visits.
 	isReplaced, fewCouldAnswer, awaitsAnswers, isDeniedAtVisit bool
 	isForOtherBody                                             bool
+	due                                                        time.Time
+	peers                                                      peerFacts
+	answersDue                                                 *AnswersDue
 	// lacksUsersBallots is true for a yes-or-no vote in which the record has no service user's ballot.
 	lacksUsersBallots bool
 	// important is true if a service user had marked the agenda item as "important to me". It is unexported because the
@@ -118,6 +121,9 @@ type Attendance struct {
 	Incomplete bool
 	// InPeriod is true if the meeting began in the period of its PeriodData.
 	InPeriod bool
+	// people and unnamedPeople are the attendees of all sides.
+	people        []string
+	unnamedPeople int
 }
 
 // proceduralFlaws lists the irregularities in how a vote was held, which do not affect anyone's role in it.
@@ -144,7 +150,7 @@ func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Tim
 	for i := range facts.decisions {
 		d := &facts.decisions[i]
 		if d.userInfluence.get(whoCountsAsUser).role != "" && inPeriod(d.closedAt, from, to) {
-			data.Votes = append(data.Votes, d.asVote(whoCountsAsUser, asOf))
+			data.Votes = append(data.Votes, d.asVote(whoCountsAsUser, facts.openFindings(d), asOf))
 		}
 	}
 	confirmByAnswers(data.Votes, asOf)
@@ -217,12 +223,12 @@ func (facts *Reading) allNewcomersShare(whoCountsAsUser string, from, to time.Ti
 	return share
 }
 
-func (d *decisionFacts) asVote(whoCountsAsUser string, asOf time.Time) Vote {
+func (d *decisionFacts) asVote(whoCountsAsUser string, findings []Finding, asOf time.Time) Vote {
 	influence := d.userInfluence.get(whoCountsAsUser)
 	vote := Vote{
 		Decision: d.id, Item: d.item, Session: d.sessionID(), Initiative: initiativeOf(d.id), ClosedAt: d.closedAt,
 		Role: influence.role, Reason: influence.roleReason, Power: influence.power, HeldLive: d.heldInTavolo,
-		Effect: d.implementationStatus(asOf),
+		Effect: d.implementationStatus(asOf), due: d.implementation.due, peers: d.peers,
 		Traits: influence.traits, important: influence.markedImportant,
 		Matter: d.matter, isForOtherBody: d.matterClaim == decision.ForOtherBody,
 		MatterAssumed: !d.matterClaim.IsStated() && d.matter != eventv1.Matter_MATTER_UNSPECIFIED,
@@ -236,11 +242,11 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, asOf time.Time) Vote {
 	vote.Traits.setIf(groupChangedScope, ScopeChangedLater)
 	vote.addVouching(d, &influence, asOf)
 
-	for i := range d.findings {
-		if d.findings[i].Code == SideChanged {
+	for i := range findings {
+		if findings[i].Code == SideChanged {
 			vote.Traits.setIf(true, HadSideChange)
 		}
-		if code := d.findings[i].Code; slices.Contains(proceduralFlaws, code) {
+		if code := findings[i].Code; slices.Contains(proceduralFlaws, code) {
 			vote.Findings = appendNew(vote.Findings, code)
 		}
 	}
@@ -248,7 +254,7 @@ func (d *decisionFacts) asVote(whoCountsAsUser string, asOf time.Time) Vote {
 	return vote
 }
 
-// implementationStatus counts both refused and overdue as not done.
+// implementationStatus counts refused, called off and overdue as not done.
 func (d *decisionFacts) implementationStatus(asOf time.Time) Effect {
 	implementation := d.implementation
 	switch {
@@ -256,7 +262,7 @@ func (d *decisionFacts) implementationStatus(asOf time.Time) Effect {
 		return EffectNotAdopted
 	case implementation.done:
 		return EffectDone
-	case implementation.refused:
+	case implementation.refused, implementation.calledOff:
 		return EffectNotDone
 	case implementation.due.IsZero():
 		return EffectUndated

@@ -39,6 +39,8 @@ type Department struct {
 	Engages bool
 	// Areas lists the subject areas of the groups in whose sessions service users took part.
 	Areas []eventv1.Area
+	// AreaUnknown is true if IsAreaUnknown holds for one of these groups.
+	AreaUnknown bool
 	// Answers holds the department's answers to the national survey if another server has already computed them. If it
 	// is nil, the answers are derived from the fields above.
 	Answers *Answers
@@ -177,17 +179,14 @@ var areaCodes = map[eventv1.Area]string{
 // given departments' data with the published numbers. population is the number of departments in the whole territory; 0
 // omits the estimates for it. minIncluded is the minimum number of decisions for a median role; 0 selects the default.
 func Table3(departments []Department, population, minIncluded int) (*Table, error) {
-	table, err := buildTable3(departments, population, minIncluded, Department.answers)
-	if err != nil {
-		return nil, err
-	}
+	rules := table3Rules{answer: Department.answers, minToCompare: MinDepartmentsToCompare}
+	return buildTable3(departments, population, minIncluded, rules)
+}
 
-	for i := range table.Rows {
-		if row := &table.Rows[i]; row.FromSurvey != nil && row.Evidenced.Whole < MinDepartmentsToCompare {
-			row.FromSurvey = nil
-		}
-	}
-	return table, nil
+// Table3BeforeFifthVersion is Table3 as citations of figures=3 and figures=4 have it: an unknown area counts as "no".
+func Table3BeforeFifthVersion(departments []Department, population, minIncluded int) (*Table, error) {
+	rules := table3Rules{answer: Department.answers, minToCompare: MinDepartmentsToCompare, unknownAreaIsNo: true}
+	return buildTable3(departments, population, minIncluded, rules)
 }
 
 // MinDepartmentsToCompare is the fewest departments whose answers Table3 compares with the survey.
@@ -196,19 +195,27 @@ const MinDepartmentsToCompare = 3
 // Table3BeforeThirdVersion is Table3 as citations of figures=1 and figures=2 have it: a department without
 // decisions on planning has the role Other, and even a single department is compared with the survey.
 func Table3BeforeThirdVersion(departments []Department, population, minIncluded int) (*Table, error) {
-	return buildTable3(departments, population, minIncluded, Department.answersBeforeThirdVersion)
+	rules := table3Rules{answer: Department.answersBeforeThirdVersion, unknownAreaIsNo: true}
+	return buildTable3(departments, population, minIncluded, rules)
 }
 
 type answerRule func(department Department, planning Aggregate) *Answers
 
-func buildTable3(departments []Department, population, minIncluded int, answer answerRule) (*Table, error) {
+// table3Rules is what differs between the versions of the figures.
+type table3Rules struct {
+	answer          answerRule
+	minToCompare    int
+	unknownAreaIsNo bool
+}
+
+func buildTable3(departments []Department, population, minIncluded int, rules table3Rules) (*Table, error) {
 	publishedRows, err := Published(3)
 	if err != nil {
 		return nil, err
 	}
 
 	table := &Table{}
-	workspacesByAnswer, answeredByQuestion := table.collectAnswers(departments, minIncluded, answer)
+	workspacesByAnswer, answeredByQuestion := table.collectAnswers(departments, minIncluded, rules.answer)
 
 	for _, option := range table3Answers {
 		row := Row{Item: option.questionCode, Option: option.answerCode}
@@ -230,13 +237,17 @@ func buildTable3(departments []Department, population, minIncluded int, answer a
 		case "areas": // asked only of departments that engage service users
 			const unknownPopulation = 0
 			withoutDataCount := len(departments) - answeredByQuestion["engages"]
+			if !rules.unknownAreaIsNo {
+				unknown := row.countUnknownAreas(departments)
+				share.Whole, withoutDataCount = share.Whole-unknown, withoutDataCount+unknown
+			}
 			row.setEvidence(share, unknownPopulation, withoutDataCount)
 		default:
 			withoutDataCount := len(departments) - share.Whole
 			row.setEvidence(share, population, withoutDataCount)
 		}
 
-		if row.Evidenced != nil && row.Published != nil {
+		if row.Evidenced != nil && row.Published != nil && row.Evidenced.Whole >= rules.minToCompare {
 			if difference, ok := row.Evidenced.Minus(row.Published.Share); ok {
 				row.FromSurvey = &difference
 			}
@@ -292,6 +303,33 @@ func (t *Table) collectAnswers(
 
 	slices.SortFunc(t.Roles, func(a, b Aggregate) int { return cmp.Compare(a.Key, b.Key) })
 	return workspacesByAnswer, answeredByQuestion
+}
+
+// countUnknownAreas counts the departments that engage service users, and may or may not do so in the row's area.
+func (r *Row) countUnknownAreas(departments []Department) (count int) {
+	for _, d := range departments {
+		if _, isInRow := slices.BinarySearch(r.Departments, d.Workspace); !isInRow && d.engagesInUnknownArea() {
+			count++
+		}
+	}
+	return count
+}
+
+// IsAreaUnknown reports whether a group states neither an area nor that it plans for the whole department.
+func IsAreaUnknown(scope eventv1.Scope, area eventv1.Area) bool {
+	return area == eventv1.Area_AREA_UNSPECIFIED && scope != eventv1.Scope_SCOPE_STRATEGIC_PLANNING
+}
+
+func (d Department) engagesInUnknownArea() bool {
+	if d.Answers != nil {
+		return d.Answers.Engages == "yes" && len(d.Answers.Areas) == 0
+	}
+	return d.Engages && (d.AreaUnknown || len(d.Areas) == 0)
+}
+
+// Answerable reports whether any department's record answers the row. Only a person can answer "do not know".
+func (r *Row) Answerable() bool {
+	return r.Evidenced != nil && r.Evidenced.Whole > 0 && r.Option != "do_not_know"
 }
 
 func (r *Row) countDoubts(departments []Department) {

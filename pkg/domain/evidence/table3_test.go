@@ -268,3 +268,36 @@ func TestTable3_CountsUnconfirmedAndQuestionedRowsApart(t *testing.T) {
 		}
 	}
 }
+
+func TestUnknownAreaIsMissing(t *testing.T) {
+	t.Parallel()
+
+	rehabilitation := []eventv1.Area{eventv1.Area_AREA_REHABILITATION}
+	departments := []evidence.Department{
+		{Workspace: "stated", Met: true, Engages: true, Areas: rehabilitation},
+		{Workspace: "partly", Met: true, Engages: true, Areas: rehabilitation, AreaUnknown: true},
+		{Workspace: "unstated", Met: true, Engages: true, AreaUnknown: true},
+		{Workspace: "first-file-format", Answers: &evidence.Answers{Engages: "yes"}},
+	}
+	describe := func(table *evidence.Table, err error) (text string) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, row := range table.Rows {
+			if row.Answerable() && slices.Contains([]string{"rehabilitation", "staff_training", "do_not_know"}, row.Option) {
+				text += fmt.Sprintf("%d of %d, %d missing; ", row.Evidenced.Part, row.Evidenced.Whole, row.Missing)
+			}
+		}
+		return text
+	}
+
+	for want, got := range map[string]string{
+		"2 of 2, 2 missing; 0 of 1, 3 missing; ": describe(evidence.Table3(departments, 0, 0)),
+		"2 of 4, 0 missing; 0 of 4, 0 missing; ": describe(evidence.Table3BeforeFifthVersion(departments, 0, 0)),
+		"":                                       describe(evidence.Table3(departments[2:], 0, 0)),
+	} {
+		if got != want {
+			t.Errorf("answerable rows = %q, want %q", got, want)
+		}
+	}
+}

@@ -114,7 +114,8 @@ func voteTraits(vote *decision.State, poll *decision.Poll, users role.Party) (tr
 	soleDeciderIsNonUser := soleDecider != "" && !slices.Contains(users.Members, soleDecider)
 	traits.setIf(onlyVoterIsNonUser || soleDeciderIsNonUser, WasDecidedAlone)
 
-	isRefusedByManagement := managementRequest(vote) != nil && vote.Progress() == decision.LabelRefused
+	isRefusedByManagement := managementRequest(vote) != nil && vote.Progress() == decision.LabelRefused &&
+		decision.HistoryOf(vote).PassedOn == nil
 	traits.setIf(isRefusedByManagement || vetoedByOthers(vote, users), WasVetoed)
 	traits.setIf(vote.IsAdopted() && isUndone(vote.Progress()) && vote.AskedAgainIn() == "", WasReversed)
 	traits.setIf(vote.IsOutside(), WasDecidedElsewhere)

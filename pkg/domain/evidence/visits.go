@@ -6,6 +6,7 @@ import (
 
 	"tavolo/internal/italy"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/role"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -22,6 +23,11 @@ type Visit struct {
 	// Confirmed and Denied are the matters for which they said that it was, or was not, as recorded.
 	Confirmed, Denied  []eventv1.Matter
 	DecidedWithoutThem bool
+	// WithoutThemRecorded is true if the record itself has a decision without them. Reading.ApplyLabels sets it.
+	WithoutThemRecorded bool
+	// Missing has the matters on which they miss a decision in the list.
+	Missing            []eventv1.Matter
+	AskedWhatIsMissing bool
 }
 
 func visitsOf(group *aggregate.Aggregate) (visits []Visit) {
@@ -30,6 +36,7 @@ func visitsOf(group *aggregate.Aggregate) (visits []Visit) {
 			visits = append(visits, Visit{
 				Initiative: group.ID, Number: v.Number, Day: v.Day, Seq: v.Seq, Asked: v.Asked,
 				Confirmed: v.Confirmed, Denied: v.Denied, DecidedWithoutThem: v.DecidedWithoutThem,
+				Missing: v.Missing.GetMatters(), AskedWhatIsMissing: v.Missing != nil,
 			})
 		}
 	}
@@ -47,7 +54,15 @@ func (v *Visit) covers(d *decisionFacts) bool {
 	return d.firstSeq < v.Seq && inPeriod(d.closedAt, from, to) && initiativeOf(d.id) == v.Initiative
 }
 
-func (v *Visit) isAdverse() bool { return len(v.Denied) > 0 || v.DecidedWithoutThem }
+// Contradicts reports whether service users said that the record is wrong or incomplete.
+func (v *Visit) Contradicts() bool {
+	return len(v.Denied) > 0 || len(v.Missing) > 0 || v.DecidedWithoutThem && !v.WithoutThemRecorded
+}
+
+func (d *decisionFacts) wasTakenWithoutUsers() bool {
+	users := &d.userInfluence[0]
+	return users.role == role.None || users.traits.Has(WasDecidedElsewhere|WasDecidedAlone)
+}
 
 func (d *decisionFacts) applyVisits(visits []Visit) {
 	for i := range visits {
@@ -55,6 +70,7 @@ func (d *decisionFacts) applyVisits(visits []Visit) {
 			isUncorrected := d.closedSeq < visit.Seq
 			d.isConfirmedAtVisit = d.isConfirmedAtVisit || isUncorrected && slices.Contains(visit.Confirmed, d.matter)
 			d.isDeniedAtVisit = d.isDeniedAtVisit || slices.Contains(visit.Denied, d.matter)
+			visit.WithoutThemRecorded = visit.WithoutThemRecorded || d.wasTakenWithoutUsers()
 		}
 	}
 }

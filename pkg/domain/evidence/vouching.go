@@ -43,7 +43,28 @@ func (v *Vote) addVouching(d *decisionFacts, influence *userInfluence, asOf time
 	if !v.Questioned {
 		v.Traits &^= WasDenied
 	}
-	v.isConfirmed = !v.Questioned && !v.isReplaced && (influence.hasTwoOwnBallots || d.isConfirmedAtVisit)
+	v.isConfirmed, v.answersDue = !v.Questioned && !v.isReplaced && d.isOpenlyConfirmed(influence), influence.answersDue
+}
+
+// isOpenlyConfirmed has the two ways to confirm a single decision. The third counts only in totals (confirmByAnswers).
+func (d *decisionFacts) isOpenlyConfirmed(influence *userInfluence) bool {
+	return influence.hasTwoOwnBallots || d.isConfirmedAtVisit
+}
+
+// openFindings returns a decision's findings, without the one that its confirmation has settled.
+func (facts *Reading) openFindings(d *decisionFacts) []Finding {
+	if facts.beforeFifthVersion || !d.isOpenlyConfirmed(&d.userInfluence[0]) {
+		return d.findings
+	}
+	return filter(d.findings, func(f *Finding) bool { return f.Code != EnteredByStaff })
+}
+
+// BeforeFifthVersion returns the facts as citations up to figures=4 have them: a confirmed decision keeps the finding
+// EnteredByStaff. Call it after filtering.
+func (facts *Reading) BeforeFifthVersion() *Reading {
+	cited := *facts
+	cited.beforeFifthVersion = true
+	return &cited
 }
 
 func isDecisive(v *Vote) bool { return v.CountsInRoleStats() && v.Role == role.Decisive }

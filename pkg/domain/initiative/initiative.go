@@ -67,6 +67,7 @@ type State struct {
 	// Tasks lists the tasks that members took on. Task number n is at index n-1.
 	Tasks      []Task
 	Management Management
+	Letters    Letters
 	// Visits lists the evaluators' visits, also withdrawn ones. Visit number n is at index n-1.
 	Visits []Visit
 	// tutors maps each member to the tutor (support person) whom they chose. It is kept outside Members, so that a list
@@ -173,6 +174,16 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 	case *commandv1.Command_ReviewTask:
 		facts, err := s.reviewTask(c.ReviewTask, cmd.Actor)
 		return decider.Events(at, facts...), err
+
+	case *commandv1.Command_ExplainRequest:
+		return emit(s.Letters.explain(c.ExplainRequest), nil)
+	case *commandv1.Command_SendLetter:
+		facts, err := s.Letters.send(c.SendLetter)
+		return decider.Events(at, facts...), err
+	case *commandv1.Command_TakeBackLetter:
+		return emit(s.Letters.takeBack(c.TakeBackLetter))
+	case *commandv1.Command_RevokeLetterLink:
+		return emit(s.Letters.revokeLink(c.RevokeLetterLink))
 	case *commandv1.Command_NameManagement:
 		return emit(s.nameManagement(c.NameManagement))
 
@@ -260,6 +271,9 @@ func Evolve(s *State, f decider.Fact) {
 		s.evolveTaskEnded(e.TaskEnded, f)
 	case *eventv1.Event_TaskReviewed:
 		s.evolveTaskReviewed(e.TaskReviewed, f.Actor)
+	case *eventv1.Event_RequestExplained, *eventv1.Event_LetterSent, *eventv1.Event_LetterLinked,
+		*eventv1.Event_LetterLinkRevoked, *eventv1.Event_LetterTakenBack:
+		s.Letters.evolve(f)
 	case *eventv1.Event_ManagementNamed:
 		s.evolveManagementNamed(e.ManagementNamed)
 	case *eventv1.Event_VisitRecorded:

@@ -42,6 +42,8 @@ type Member struct {
 	Since time.Time
 	// Ending says how the membership ended. It is the zero value for a current member. See membership.go.
 	Ending Ending
+	// earlierSpans are the memberships that ended before Since.
+	earlierSpans []Span
 	// Forgotten is true if the member's personal data were erased.
 	Forgotten bool
 	// ForgottenBecause is the encrypted reason why the member's data were erased ("forgotten"). It is set only if

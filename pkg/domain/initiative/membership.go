@@ -26,6 +26,19 @@ type Ending struct {
 // Ended reports whether the membership has ended.
 func (e Ending) Ended() bool { return e.How != eventv1.MembershipEnd_MEMBERSHIP_END_UNSPECIFIED }
 
+// Span is one unbroken membership. To is zero while it lasts.
+type Span struct{ From, To time.Time }
+
+// Includes reports whether the membership lasted at that time.
+func (s Span) Includes(at time.Time) bool {
+	return !at.Before(s.From) && (s.To.IsZero() || at.Before(s.To))
+}
+
+// Spans returns a new list of the member's memberships, the oldest first. It is never empty.
+func (m *Member) Spans() []Span {
+	return append(slices.Clone(m.earlierSpans), Span{m.Since, m.Ending.At})
+}
+
 // IsFormer reports whether the participant's membership has ended. For a merged duplicate, it checks the participant
 // into whom the duplicate was merged.
 func (s *State) IsFormer(participant string) bool {
@@ -104,13 +117,19 @@ func (s *State) evolveMembershipEnded(e *eventv1.MembershipEnded, f decider.Fact
 	s.releaseDuties(e.Participant)
 	for _, task := range s.Tasks {
 		if s.DoesTask(&task, e.Participant) && task.Open() {
-			s.evolveTaskEnded(s.givenBack(&task, e.Participant), f)
+			givenBack := s.givenBack(&task, e.Participant)
+			givenBack.AfterMeeting = true
+			s.evolveTaskEnded(givenBack, f)
+			s.Tasks[task.Number-1].ChangedSeq = f.Seq // released: approvals from before it do not count
 		}
 	}
 }
 
 func (s *State) evolveMembershipResumed(e *eventv1.MembershipResumed, at time.Time) {
 	if i, ok := s.indexByID[e.Participant]; ok {
+		if !s.Members[i].Guest {
+			s.Members[i].earlierSpans = s.Members[i].Spans()
+		}
 		s.Members[i].Since, s.Members[i].Ending, s.Members[i].Guest = at, Ending{}, false
 	}
 }

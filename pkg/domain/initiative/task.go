@@ -20,7 +20,7 @@ import (
 // A participant can take on a new or unassigned task. A facilitator can also assign a task to another person, who can
 // give it back without a reason.
 
-// Task is something that a member of the group has to do.
+// Task is something that a member or a guest of the group has to do.
 type Task struct {
 	Number uint32
 	Text   decider.Words
@@ -38,7 +38,7 @@ type Task struct {
 	// End says whether the task was done or dropped. It is unspecified while the task is open.
 	End     eventv1.TaskEnd
 	EndedAt time.Time
-	// ChangedAt and ChangedSeq mark the last change of what the minutes say about the task. Doing it is no such change.
+	// ChangedAt marks the task's last change, and ChangedSeq the last that changed its minutes. Doing it is neither.
 	ChangedAt  time.Time
 	ChangedSeq uint64
 	// shared is a pointer because Task is released as comparable. Copies of a task share it, so change it only through
@@ -52,6 +52,8 @@ type taskLists struct {
 	lateChanges late.Changes
 	// textKeys has the ids of the keys of the task's text and of its earlier wordings.
 	textKeys [][]byte
+	// agreed is nil until something happens to the task after its meeting.
+	agreed *Task
 }
 
 func (t *Task) lists() taskLists {
@@ -197,7 +199,7 @@ func (s *State) assign(event *eventv1.TaskTaken, people []string) error {
 		if isAssigned[id] {
 			continue
 		}
-		if err := s.checkMember(id); err != nil {
+		if err := s.checkPerson(id); err != nil {
 			return err
 		}
 
@@ -275,6 +277,8 @@ func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
 	}
 
 	task := &s.Tasks[i]
+	defer task.noteChange(*task, e.AfterMeeting)
+
 	lists := task.ownLists()
 	task.Participant, task.Due, task.Session, task.Item = e.Participant, e.Due, e.Session, e.Item
 	task.ChangedAt, task.ChangedSeq = f.Event.OccurredAt.AsTime(), f.Seq
@@ -304,6 +308,8 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, f decider.Fact) {
 	}
 
 	task, at := &s.Tasks[e.Number-1], f.Event.OccurredAt.AsTime()
+	defer task.noteChange(*task, e.AfterMeeting)
+
 	lists := task.ownLists()
 	if e.End != eventv1.TaskEnd_TASK_END_DONE {
 		task.ChangedAt, task.ChangedSeq = at, f.Seq

@@ -20,6 +20,15 @@ type TaskReview struct {
 	By string
 	// endedTask is false if the task had ended before, so that taking the review back does not reopen it.
 	endedTask bool
+	task      *Task
+}
+
+// AsReviewedIn returns the task as it was when a session heard about it, or as it is if the session did not.
+func (t *Task) AsReviewedIn(sessionID string) Task {
+	if then := t.ReviewIn(sessionID).task; then != nil && t.Text.Sealed != nil { // taking a task back destroys its texts
+		return *then
+	}
+	return *t
 }
 
 // Reviews returns what meetings heard about the task.
@@ -68,7 +77,7 @@ func (s *State) evolveTaskReviewed(e *eventv1.TaskReviewed, actor *eventv1.Actor
 	if e.Step != 0 {
 		endsTask := e.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_DONE && task.Open()
 		reviews = append(reviews, TaskReview{
-			Session: e.InSession, Step: e.Step, By: actor.GetParticipant(), endedTask: endsTask,
+			Session: e.InSession, Step: e.Step, By: actor.GetParticipant(), endedTask: endsTask, task: new(*task),
 		})
 	}
 	task.ownLists().reviews = reviews

@@ -30,6 +30,8 @@ type Visit struct {
 	Asked              uint32
 	Confirmed, Denied  []eventv1.Matter
 	DecidedWithoutThem bool
+	// Missing is nil if they were not asked what the list lacks.
+	Missing *eventv1.MissingDecisions
 	// By is the pseudonym of the evaluator's account.
 	By                                    string
 	Evaluator, Organisation, RightGivenBy decider.Words
@@ -49,7 +51,8 @@ func (s *State) recordVisit(c *commandv1.RecordVisit, actor *eventv1.Actor, now 
 	case c.Asked < MinAsked || c.Asked > MaxAsked:
 		return nil, decider.Refuse("visit/asked", "least", strconv.Itoa(MinAsked), "most", strconv.Itoa(MaxAsked),
 			"found", strconv.FormatUint(uint64(c.Asked), 10))
-	case c.DecidedWithoutThem == nil || !areDifferentMatters(slices.Concat(c.Confirmed, c.Denied)):
+	case c.DecidedWithoutThem == nil && c.Missing == nil, !areDifferentMatters(c.Missing.GetMatters()),
+		!areDifferentMatters(slices.Concat(c.Confirmed, c.Denied)):
 		return nil, decider.Refuse("visit/answers")
 	case c.Organisation.GetSealed() == nil:
 		return nil, decider.Refuse("visit/organisation")
@@ -60,8 +63,8 @@ func (s *State) recordVisit(c *commandv1.RecordVisit, actor *eventv1.Actor, now 
 	return &eventv1.VisitRecorded{
 		Number: uint32(len(s.Visits) + 1), Day: c.Day, Asked: c.Asked,
 		Confirmed: slices.Sorted(slices.Values(c.Confirmed)), Denied: slices.Sorted(slices.Values(c.Denied)),
-		DecidedWithoutThem: c.GetDecidedWithoutThem(),
-		By:                 c.By, Evaluator: c.Evaluator.GetSealed(), Organisation: c.Organisation.GetSealed(),
+		DecidedWithoutThem: c.GetDecidedWithoutThem(), Missing: c.Missing,
+		By: c.By, Evaluator: c.Evaluator.GetSealed(), Organisation: c.Organisation.GetSealed(),
 		RightGivenBy: c.RightGivenBy.GetSealed(), RightGivenByOperator: c.RightGivenByOperator,
 	}, nil
 }
@@ -99,7 +102,7 @@ func (s *State) evolveVisitRecorded(e *eventv1.VisitRecorded, f decider.Fact) {
 	day, _ := italy.ParseDay(e.Day) // recordVisit has checked it
 	s.Visits = append(s.Visits, Visit{
 		Number: e.Number, Day: day, Seq: f.Seq, Asked: e.Asked,
-		Confirmed: e.Confirmed, Denied: e.Denied, DecidedWithoutThem: e.DecidedWithoutThem, By: e.By,
+		Confirmed: e.Confirmed, Denied: e.Denied, DecidedWithoutThem: e.DecidedWithoutThem, Missing: e.Missing, By: e.By,
 		Evaluator: f.SealedText("evaluator", e.Evaluator), Organisation: f.SealedText("organisation", e.Organisation),
 		RightGivenBy: f.SealedText("right_given_by", e.RightGivenBy), RightGivenByOperator: e.RightGivenByOperator,
 	})

@@ -61,6 +61,8 @@ func TestIncompleteOrImpossibleVisitIsRefused(t *testing.T) {
 	given.When(with(func(v *visit) { v.Denied = v.Confirmed })).Refused("visit/answers")
 	given.When(with(func(v *visit) { v.Denied = []eventv1.Matter{0} })).Refused("visit/answers")
 	given.When(with(func(v *visit) { v.DecidedWithoutThem = nil })).Refused("visit/answers")
+	given.When(with(func(v *visit) { v.Missing = &eventv1.MissingDecisions{Matters: []eventv1.Matter{0}} })).
+		Refused("visit/answers")
 	given.When(with(func(v *visit) { v.Organisation = nil })).Refused("visit/organisation")
 	given.When(with(func(v *visit) { v.Evaluator = nil })).Refused("visit/not-evaluator")
 }

@@ -237,7 +237,7 @@ func (f *roleFacts) adviceAdopted() bool {
 // It is true if the authority has not decided. As a side effect, it adds the authority's decisions to f.evidenceSeqs.
 func (f *roleFacts) authorityAgrees() bool {
 	matchesOutcome := true
-	for _, a := range f.decision.Acts {
+	for _, a := range decision.StandingActs(f.decision) {
 		if a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
 			f.addEvidence(a.Seq)
 			matchesOutcome = a.SameAsOutcome
@@ -322,7 +322,7 @@ func (f *roleFacts) isPowerless() bool {
 
 func (f *roleFacts) addActsAsEvidence(matches func(a decision.Act) bool) bool {
 	found := false
-	for _, a := range f.decision.Acts {
+	for _, a := range decision.StandingActs(f.decision) {
 		if matches(a) {
 			f.addEvidence(a.Seq)
 			found = true

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
 	"tavolo/pkg/domain/power"
@@ -411,23 +412,23 @@ func (f *roleFacts) ballotWeights() (yes, no uint64) {
 // isOverdue reports whether an adopted decision is past its due date, and nobody has implemented it, refused to, or
 // explained the delay. As a side effect, it adds the commit that set the due date to f.evidenceSeqs.
 func (f *roleFacts) isOverdue() bool {
-	if f.outcome != eventv1.Outcome_OUTCOME_ADOPTED {
+	if f.outcome != eventv1.Outcome_OUTCOME_ADOPTED || len(f.decision.Acts) == 0 {
 		return false
 	}
 
-	dueDate := ""
-	for _, act := range f.decision.Acts {
-		switch act.Kind {
-		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
-			dueDate = act.Due
+	h := decision.HistoryOf(f.decision)
+	for _, act := range h.Standing {
+		if act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
 			f.addEvidence(act.Seq)
-		case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
-			eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
+		} else if history.AccountsForDue(act) {
 			return false
 		}
 	}
+	if h.DueAct == nil {
+		return false
+	}
 
-	deadline, err := decision.DueEnd(dueDate)
+	deadline, err := decision.DueEnd(h.Due)
 	return err == nil && !f.input.AsOf.Before(deadline)
 }
 

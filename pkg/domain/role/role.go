@@ -1,5 +1,5 @@
 // Package role derives the role that each person and each group had in a decision from its record. Its rules are
-// version roles/3.
+// version roles/4.
 //
 // The first matching rule applies. S is a person or a group. B are the members of S with a binding standing (binding
 // vote, consent, veto, delegated) who did not recuse themselves. X are those of B who took part. The rules by id:
@@ -46,8 +46,11 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Version identifies the current edition of Rules, the table that derives each person's role in a decision. Any change
-// to that table requires a new version.
+// LatestVersion identifies the current edition of Rules, the table that derives each person's role in a decision. Any
+// change to that table requires a new version.
+const LatestVersion = "roles/4"
+
+// Version is the third edition, in which a reversal or a refusal lowered a role whatever followed it.
 const Version = "roles/3"
 
 // SecondVersion lacked agreements and outside decisions. It overlooked some ways of being heard, and gave a side that
@@ -65,6 +68,9 @@ func (c *Case) Version() string {
 	}
 
 	switch original := c.UnderOriginalRule(); {
+	case countSetbacks(decision.StandingActs(c.Decision)) < countSetbacks(c.Decision.Acts) &&
+		c.Decision.Kind() != decision.KindRequest:
+		return LatestVersion
 	case c.usedThirdVersion, original != nil && original.usedThirdVersion, c.Decision.Charter.GetOnlyAdvises(),
 		decision.WithoutVote(c.Decision.Charter.GetRule()):
 		return Version
@@ -72,6 +78,15 @@ func (c *Case) Version() string {
 		return SecondVersion
 	}
 	return FirstVersion
+}
+
+func countSetbacks(acts []decision.Act) (count int) {
+	for _, act := range acts {
+		if replacesDecision(act) || act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED {
+			count++
+		}
+	}
+	return count
 }
 
 // sinceThirdVersion returns a condition that earlier editions ignored, unless the case is judged by one of them.

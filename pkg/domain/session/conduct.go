@@ -66,7 +66,7 @@ func (s *State) evolveProgress(f decider.Fact) {
 	case *eventv1.Event_MinutesAdopted:
 		s.Adoption = Adoption{
 			At: e.MinutesAdopted.ApprovedAt.AsTime(), BySession: e.MinutesAdopted.InSession,
-			Seq: f.Seq, RecordedAt: f.RecordedAt,
+			Seq: f.Seq, RecordedAt: f.RecordedAt, IsOfEarlierVersion: !e.MinutesAdopted.OnlyAgreed,
 		}
 		s.UnreadAnswers, s.Lapse = e.MinutesAdopted.UnreadAnswers, nil
 	case *eventv1.Event_ApprovalLapsed:

@@ -24,6 +24,8 @@ type Adoption struct {
 	// Seq and RecordedAt identify the commit of the approval. The minutes show the record up to it.
 	Seq        uint64
 	RecordedAt time.Time
+	// IsOfEarlierVersion is true of minutes that also told what was sent, and must keep these words.
+	IsOfEarlierVersion bool
 }
 
 // MinutesApproved reports whether the group has approved the minutes.
@@ -102,7 +104,7 @@ func (s *State) AdoptMinutes(laterID string, later *State, now time.Time) (proto
 	if later.Phase == Closed { // the approval is being recorded afterwards
 		approvedAt = later.OpenedAt
 	}
-	return &eventv1.MinutesAdopted{InSession: laterID, ApprovedAt: timestamppb.New(approvedAt)}, nil
+	return &eventv1.MinutesAdopted{InSession: laterID, ApprovedAt: timestamppb.New(approvedAt), OnlyAgreed: true}, nil
 }
 
 // TakeBackAdoption returns the event that undoes a later session's approval, or nil if that session recorded none.

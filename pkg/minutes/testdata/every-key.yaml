@@ -203,7 +203,7 @@ items:
         question: Comprarla nuova
         charter: {rule: {method: agreement}, only_advises: true, to_other_body: true, ratifier: Comune, open_question: true}
         electorate: [{participant: u1, standing: consent}]
-        acts: [{kind: sent}, {kind: not_yet}, {kind: stopped_waiting}, {kind: final_act, by: p1, same_as_outcome: true, in_part: true}]
+        acts: [{kind: sent}, {kind: not_yet}, {kind: stopped_waiting}, {kind: passed_on, written_at: 2026-12-01T10:00:00Z}, {kind: final_act, by: p1, same_as_outcome: true, in_part: true}]
       - id: d21
         question: Non si ripara
         charter: {rule: {method: elsewhere, by_management: true}}

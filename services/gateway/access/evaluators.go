@@ -52,7 +52,7 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 		"SessionView":  "current_item approved_by", "FloorView": "speaking hands suggested", "TalkTime": "who",
 		"LeadView": "participant", "LeadAsk": "participant among agreed", "LeadChange": "participant",
 		"OptionView": "id title", "CircleView": "next", "FormView": "kind item",
-		"ConfirmationView": "confirmer due", "MinutesView": "approved_in",
+		"ConfirmationView": "confirmer due", "MinutesView": "approved_in", "ActView": "other_body",
 		"ItemSource": "questionnaire title", // the source's session is omitted, because only the group may read its minutes
 	} {
 		for _, name := range strings.Fields(names) {
@@ -149,6 +149,17 @@ func removeObjections(decision *apiv1.DecisionView) {
 	if repeatedRound := decision.AskedAgain; repeatedRound != nil {
 		repeatedRound.Objections = nil
 	}
+}
+
+// removeObjectionFromProof takes the proof of one person's role, in which an act before the close is their objection.
+func removeObjectionFromProof(explanation *apiv1.WhyResponse) {
+	for _, commit := range explanation.Proof {
+		if slices.Contains(commit.Events, "voting_closed") {
+			break
+		}
+		commit.Events = slices.DeleteFunc(commit.Events, func(event string) bool { return event == "act_recorded" })
+	}
+	explanation.Proof = slices.DeleteFunc(explanation.Proof, func(commit *apiv1.Proof) bool { return len(commit.Events) == 0 })
 }
 
 // removeDisputedBallots removes the contents of disputed or corrected ballots, because they show how a person voted.
@@ -349,4 +360,20 @@ func (g *Guard) ProtectObjector(ctx context.Context, req *Request, whyReq *apiv1
 	}
 
 	return nil
+}
+
+// RequireResearch answers an evaluator about a person who stays out of research as about an unknown one.
+func (g *Guard) RequireResearch(ctx context.Context, req *Request, whyReq *apiv1.WhyRequest) error {
+	if !req.Reader().IsEvaluator || role.IsGroup(whyReq.Who) {
+		return nil
+	}
+
+	list, err := bus.Call(ctx, g.Conn, query.ListRoles, &apiv1.ListRolesRequest{
+		Workspace: whyReq.Workspace, Decision: whyReq.Decision, AsOf: whyReq.AsOf, KnownAt: whyReq.KnownAt,
+		Who: whyReq.Who, ForResearch: true,
+	})
+	if err == nil && len(list.Decisions) == 0 {
+		return decider.Refuse("role/not-judged")
+	}
+	return err
 }

@@ -48,6 +48,13 @@ func (r Reader) RedactHeadlines(list *apiv1.ListHeadlinesResponse) {
 	list.Path = paths.OfHeadlines(list.Headlines)
 }
 
+// RedactEvaluatedDecisions is like RedactRoles.
+func (r Reader) RedactEvaluatedDecisions(list *apiv1.ListEvaluatedDecisionsResponse) {
+	for _, evaluated := range list.Decisions {
+		r.redactDecisionRoles(evaluated.Decision)
+	}
+}
+
 // redactHeadlineForMember redacts one key figure of a report, so that members cannot infer who is a service user.
 func redactHeadlineForMember(keyFigure *apiv1.Headline) {
 	keyFigure.NewUsers, keyFigure.Spread, keyFigure.SidesWithheld = nil, nil, true
@@ -111,7 +118,7 @@ func withholdQuotes(page *apiv1.FirstPage) {
 		}
 	}
 	for _, wait := range page.LongestWaits {
-		wait.Decision, wait.Wording = "", ""
+		wait.Decision, wait.Wording, wait.Label, wait.Tally = "", "", "", nil
 	}
 	for _, step := range page.NextSteps {
 		step.Decision = nil
@@ -130,7 +137,7 @@ func withholdWarningDetails(list *apiv1.ListHeadlinesResponse) {
 	for _, keyFigure := range list.Headlines {
 		withholdQuotes(keyFigure.FirstPage)
 		for _, warning := range keyFigure.Cautions {
-			warning.Decisions, warning.Items, warning.Answer = nil, nil, ""
+			warning.Decisions, warning.Items, warning.Wordings, warning.Answer = nil, nil, nil, ""
 		}
 	}
 }
@@ -140,6 +147,6 @@ func withholdWarningDetails(list *apiv1.ListHeadlinesResponse) {
 // user. The number of roles that service users confirmed goes for the same reason.
 func withholdUserCount(basis *apiv1.Basis) {
 	if basis != nil {
-		basis.Users, basis.UsersIncomplete, basis.Vouching = nil, false, nil
+		basis.Users, basis.People, basis.UsersIncomplete, basis.Vouching = nil, nil, false, nil
 	}
 }

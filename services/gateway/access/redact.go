@@ -277,6 +277,7 @@ func (r Reader) RedactRoleExplanation(explanation *apiv1.WhyResponse) {
 			for _, obstacle := range explanation.Obstacles {
 				obstacle.Reason = disclosedReason(obstacle.Reason)
 			}
+			removeObjectionFromProof(explanation)
 		}
 	}
 

@@ -82,11 +82,13 @@ const (
 	utcMethodVersion = "2"
 	// scopeMethodVersion has Italian days, and the roles of roles/3. Its Table 3 reads the decisions of planning groups.
 	scopeMethodVersion = "3"
-	// CurrentMethodVersion has the matters of decisions. Its Table 3 reads the row of plans.
-	CurrentMethodVersion = "4"
+	// mattersMethodVersion has the matters of decisions. Its Table 3 reads the row of plans, and an unknown area as "no".
+	mattersMethodVersion = "4"
+	// CurrentMethodVersion counts an unknown area as missing.
+	CurrentMethodVersion = "5"
 )
 
-var earlierMethodVersions = []string{legacyMethodVersion, utcMethodVersion, scopeMethodVersion}
+var earlierMethodVersions = []string{legacyMethodVersion, utcMethodVersion, scopeMethodVersion, mattersMethodVersion}
 
 // looksLikePermalink reports whether a URL was probably generated to cite statistics. In such a URL, both asOf and
 // knownAt include a time of day, whereas people type only dates.
@@ -109,8 +111,9 @@ func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error
 
 	period = &apiv1.EvidencePeriod{
 		Who: cmp.Or(parameters.Get("who"), evidence.Strict), CaughtUp: true, LatestLabels: version == legacyMethodVersion,
-		BeforeMatters: isEarlier && parameters.Get("knownAt") != "",
+		BeforeFifthVersion: isEarlier && parameters.Get("knownAt") != "",
 	}
+	period.BeforeMatters = period.BeforeFifthVersion && version != mattersMethodVersion
 	period.DaysInUtc = period.BeforeMatters && version != scopeMethodVersion
 	period.EarlierRoles = period.DaysInUtc
 

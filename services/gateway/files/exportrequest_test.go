@@ -66,7 +66,7 @@ func TestExportRequest_KnowsTheRulesOfACitation(t *testing.T) {
 		}
 	}
 
-	if _, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?"+cited+"&figures=5", nil)); err == nil {
+	if _, err := files.ParseExportRequest(httptest.NewRequest("GET", "/?"+cited+"&figures=6", nil)); err == nil {
 		t.Error("a citation of a later version was accepted, want a refusal")
 	}
 }

@@ -62,7 +62,7 @@ const (
 var exportTables = []string{
 	"roles", "departments", "table3", "findings", "decisions", "events", "strength", "trends",
 	"cautions", "checks", "votes", "proposals", "ballots", "path", "months", "blind_spots", "people", "spread",
-	"matters", "requests", "visits",
+	"matters", "requests", "visits", "marks",
 }
 
 // exportFiles maps the name of each downloadable file to its description.
@@ -117,22 +117,11 @@ const (
 // ExportRoutes registers the routes for exports, open data and snapshots. A snapshot is a citable reference to
 // statistics at a fixed time. "table3" is the table of summary statistics for a territory, such as a region.
 func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)) {
-	oneDepartmentQueue := newExportQueue(maxRunningExports, maxQueuedExports)
-	handle("GET /v1/workspaces/{workspace}/export/{file}",
-		fl.queued(oneDepartmentQueue, ParseExportRequest, fl.serveExport))
-	handle("GET /v1/workspaces/{workspace}/snapshot",
-		fl.queued(oneDepartmentQueue, ParseExportRequest, fl.serveDepartmentSnapshot))
+	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(fl.oneDepartmentQueue, ParseExportRequest, fl.serveExport))
+	handle("GET /v1/workspaces/{workspace}/snapshot", fl.serveSnapshot)
+	handle("GET /v1/table3/snapshot", fl.serveSnapshot)
 
-	multiDepartmentQueue := newExportQueue(maxMultiDepartmentExports, maxQueuedExports)
-	handle("GET /v1/table3/snapshot", func(w http.ResponseWriter, r *http.Request) error {
-		req, territory, err := fl.ParseTerritoryRequest(r)
-		if err != nil {
-			return err
-		}
-		return multiDepartmentQueue.run(w, r, func() error { return fl.serveTerritorySnapshot(w, r, req, territory) })
-	})
-
-	exportDepartments := fl.queued(multiDepartmentQueue, fl.parseMultiDepartmentRequest, fl.serveExport)
+	exportDepartments := fl.queued(fl.multiDepartmentQueue, fl.parseMultiDepartmentRequest, fl.serveExport)
 	handle("GET /v1/export/progress/{id}", fl.exportProgress.show)
 	handle("GET /v1/export/{file}", func(w http.ResponseWriter, r *http.Request) error {
 		r, stopTracking := fl.exportProgress.track(r)

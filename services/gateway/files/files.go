@@ -52,6 +52,8 @@ type Files struct {
 	filteredCache    publicCache
 	checkpointQRs    sync.Map // maps a workspace id to the *doc.Checkpoint that MinutesCheckpoint last built
 	exportProgress   exportProgress
+
+	oneDepartmentQueue, multiDepartmentQueue *exportQueue
 }
 
 // New returns a Files, which serves the gateway's downloads and feeds. It subscribes to the announcements of new feed
@@ -60,6 +62,8 @@ func New(config Config) (*Files, error) {
 	state, err := newFeedState(config.Conn, config.Edge.Limits.Addresses)
 	return &Files{
 		Config: config, feedState: state,
-		publicCache: publicCache{maxBytes: maxPublicCacheBytes}, filteredCache: publicCache{maxBytes: maxFilteredCacheBytes},
+		oneDepartmentQueue:   newExportQueue(maxRunningExports, maxQueuedExports),
+		multiDepartmentQueue: newExportQueue(maxMultiDepartmentExports, maxQueuedExports),
+		publicCache:          publicCache{maxBytes: maxPublicCacheBytes}, filteredCache: publicCache{maxBytes: maxFilteredCacheBytes},
 	}, err
 }

@@ -16,7 +16,7 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// wholeCountry is the value of the URL parameter "place" that selects the whole country. Pages of the web client omit the
+// wholeCountry is the value of the URL parameter "place" that selects the whole country. The tabs omit the
 // parameter instead.
 const wholeCountry = "nation"
 
@@ -37,6 +37,19 @@ type Territory struct {
 
 	// readableIDs lists the ids of all local departments that the caller may read, including those outside this territory.
 	readableIDs []string
+	// Partitions are the ways in which this server divides the country into areas.
+	Partitions []*apiv1.PartitionView
+}
+
+// Part returns a region or an area, with those of the territory's departments that lie there.
+func (p *Territory) Part(code string) *Territory {
+	part, contains, isKnown := newTerritory(code, p.Partitions)
+	for _, department := range p.Departments {
+		if isKnown && contains(department.RegionCode) {
+			part.Departments = append(part.Departments, department)
+		}
+	}
+	return part
 }
 
 func (p *Territory) title(lang string) string {
@@ -171,7 +184,7 @@ func newTerritory(
 	code string, partitions []*apiv1.PartitionView,
 ) (place *Territory, contains func(string) bool, known bool) {
 	country := export.LabelsFor("place/country")
-	place = &Territory{Code: code, It: country.It, En: country.En}
+	place = &Territory{Code: code, It: country.It, En: country.En, Partitions: partitions}
 	if code == "" {
 		return place, func(string) bool { return true }, true
 	}

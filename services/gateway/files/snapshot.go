@@ -21,10 +21,10 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// snapshot describes statistics as of a fixed time, so that they can be cited. Nothing is stored for a snapshot: the
+// Snapshot describes statistics as of a fixed time, so that they can be cited. Nothing is stored for a snapshot: the
 // statistics can always be recomputed from the times asOf and knownAt in its URL. Its checksum covers the exported CSV
 // table. That table has no personal texts, so every reader of the workspace can download and verify it.
-type snapshot struct {
+type Snapshot struct {
 	// Name is short enough to say aloud: the department, the day, and the start of the checksum.
 	Name string `json:"name"`
 	// Address is the URL of the statistics page. File is the URL of the CSV table. SHA256 is the checksum of that
@@ -51,29 +51,55 @@ type snapshotSubject struct {
 	table string
 }
 
-func (fl *Files) serveDepartmentSnapshot(
-	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest,
-) error {
+// Cite returns the snapshot of a department or, if territory is set, of its Table 3. r must have the parameters from
+// which req was parsed. Cite waits in the queue of the exports.
+func (fl *Files) Cite(
+	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, territory *Territory,
+) (result *Snapshot, err error) {
+	if err := fl.API.Permit(r.Context(), req); err != nil {
+		return nil, err
+	}
+
 	escapedID := url.PathEscape(req.Workspace)
-	return fl.serveSnapshot(w, r, req, snapshotSubject{
+	queue, subject := fl.oneDepartmentQueue, snapshotSubject{
 		namePrefix: req.Workspace, title: req.Workspace, table: "decisions",
 		pagePath: "w/" + escapedID + "/audit", filePath: "v1/workspaces/" + escapedID + "/export/decisions.csv",
+	}
+	if territory != nil {
+		queue, subject = fl.multiDepartmentQueue, snapshotSubject{
+			namePrefix: strings.ReplaceAll(cmp.Or(territory.Code, wholeCountry), "/", "-") + "-table3",
+			title:      territory.title(fl.exportLanguage(r)),
+			table:      "table3", pagePath: "table3", filePath: "v1/export/table3.csv",
+		}
+	}
+
+	err = queue.run(w, r, func() error {
+		result, err = fl.takeSnapshot(r, req, subject)
+		return err
 	})
+	return result, err
 }
 
-func (fl *Files) serveTerritorySnapshot(
-	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, territory *Territory,
-) error {
-	return fl.serveSnapshot(w, r, req, snapshotSubject{
-		namePrefix: strings.ReplaceAll(cmp.Or(territory.Code, wholeCountry), "/", "-") + "-table3",
-		title:      territory.title(fl.exportLanguage(r)),
-		table:      "table3", pagePath: "table3", filePath: "v1/export/table3.csv",
-	})
+func (fl *Files) serveSnapshot(w http.ResponseWriter, r *http.Request) (err error) {
+	var req *apiv1.ListRoleLedgerRequest
+	var territory *Territory
+	if r.PathValue("workspace") == "" {
+		req, territory, err = fl.ParseTerritoryRequest(r)
+	} else {
+		req, err = ParseExportRequest(r)
+	}
+	if err != nil {
+		return err
+	}
+
+	result, err := fl.Cite(w, r, req, territory)
+	if err == nil {
+		reply.WriteJSON(w, http.StatusOK, result)
+	}
+	return err
 }
 
-func (fl *Files) serveSnapshot(
-	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, subject snapshotSubject,
-) error {
+func (fl *Files) takeSnapshot(r *http.Request, req *apiv1.ListRoleLedgerRequest, subject snapshotSubject) (*Snapshot, error) {
 	period := req.Period
 	// The flag LatestLabels turns on the legacy way to compute statistics. Keep it on only when reproducing an earlier
 	// snapshot. The URL of such a snapshot always sets KnownAt.
@@ -82,18 +108,18 @@ func (fl *Files) serveSnapshot(
 
 	evaluation, err := export.GatherFor(r.Context(), rpc.Queries{API: fl.API}, req, subject.table)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	table := &evaluation.DocumentOf(subject.table).Tables[0]
 	hash := sha256.New()
 	if err := (export.CSV{}).Write(hash, table); err != nil {
-		return fmt.Errorf("compute the hash of table %s: %w", subject.table, err)
+		return nil, fmt.Errorf("compute the hash of table %s: %w", subject.table, err)
 	}
 
 	checksum := hex.EncodeToString(hash.Sum(nil))
 	day := period.KnownAt.AsTime().In(italy.ZoneOfDays(period.DaysInUtc)).Format(time.DateOnly)
-	result := snapshot{
+	result := &Snapshot{
 		Name: subject.namePrefix + "-" + day + "-" + checksum[:8], SHA256: checksum,
 		AsOf: FormatTime(period.AsOf), KnownAt: FormatTime(period.KnownAt), Rules: evaluation.Departments.Rules,
 	}
@@ -109,8 +135,7 @@ func (fl *Files) serveSnapshot(
 		"department": title, "day": day, "name": result.Name, "rules": result.Rules, "address": result.Address,
 	})
 
-	reply.WriteJSON(w, http.StatusOK, result)
-	return nil
+	return result, nil
 }
 
 // pinTimes makes a period's statistics reproducible by setting its two cut-off times. AsOf is the time that the
@@ -132,15 +157,17 @@ func pinTimes(period *apiv1.EvidencePeriod) {
 
 // setURLs sets s.File to the URL of the CSV file, and s.Address to the URL of the statistics page. Both URLs keep the
 // request's parameters, and add the snapshot's times and the version of the statistical method.
-func (s *snapshot) setURLs(r *http.Request, subject snapshotSubject, period *apiv1.EvidencePeriod) {
+func (s *Snapshot) setURLs(r *http.Request, subject snapshotSubject, period *apiv1.EvidencePeriod) {
 	base, parameters := access.FromContext(r.Context()).Base+"/", r.URL.Query()
 	parameters.Del("lang")
 	parameters.Del("as_of") // the former name of asOf
 	parameters.Set("asOf", s.AsOf)
 	parameters.Set("knownAt", s.KnownAt)
 	switch {
-	case !period.BeforeMatters:
+	case !period.BeforeFifthVersion:
 		parameters.Set("figures", CurrentMethodVersion)
+	case !period.BeforeMatters:
+		parameters.Set("figures", mattersMethodVersion)
 	case !period.DaysInUtc:
 		parameters.Set("figures", scopeMethodVersion)
 	case !period.LatestLabels:

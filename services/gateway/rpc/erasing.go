@@ -41,7 +41,7 @@ func (api *API) awaitListed(ctx context.Context, req *access.Request, receipt *c
 func mayErase(command proto.Message) bool {
 	switch c := command.(type) {
 	case *commandv1.SetPublication, *commandv1.PublishPlaces, *commandv1.EndDates, *commandv1.StrikeDecision,
-		*commandv1.RecordFollowUp: // a follow-up can take back a mistaken one, and erase its reason
+		*commandv1.TakeBackStep, *commandv1.RecordFollowUp: // a follow-up can take back a mistaken one, and erase its reason
 		return true
 	case interface{ GetReplace() bool }: // an outcome that takes the place of a mistaken one
 		return c.GetReplace()

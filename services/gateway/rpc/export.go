@@ -51,6 +51,10 @@ func (q Queries) ListPersonRoles(
 	return ListPersonRoles.Call(ctx, q.API, req)
 }
 
+func (q Queries) GetPeopleTable(ctx context.Context, req *apiv1.GetPeopleTableRequest) (*apiv1.PeopleTable, error) {
+	return GetPeopleTable.Call(ctx, q.API, req)
+}
+
 func (q Queries) ListTrends(ctx context.Context, req *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {
 	return ListTrends.Call(ctx, q.API, req)
 }

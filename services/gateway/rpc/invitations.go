@@ -249,6 +249,15 @@ func DrawQR(text string) (string, error) {
 	return fmt.Sprintf(svg, code.Size+2*margin, path.String()), nil
 }
 
+// DrawQRAsPNG is DrawQR for a file that cannot have SVG.
+func DrawQRAsPNG(text string) ([]byte, error) {
+	code, err := qr.Encode(text, qr.M)
+	if err != nil {
+		return nil, fmt.Errorf("gateway: encode QR code: %w", err)
+	}
+	return code.PNG(), nil
+}
+
 // If the process crashes after creating the account but before recording the enrolment, a retry or the next GetMe
 // completes the enrolment.
 func (api *API) enter(

@@ -95,7 +95,7 @@ func corrects(cmd *commandv1.Command) bool {
 	return cmd.GetDescribeSession() != nil || cmd.GetCorrectSession() != nil || cmd.GetDescribeItem() != nil ||
 		cmd.GetCorrectDecision() != nil || cmd.GetChangeTask() != nil || cmd.GetTakeTask().GetNumber() > 0 ||
 		cmd.GetRecordAgreement().GetReplace() || cmd.GetRecordOutsideDecision().GetReplace() ||
-		cmd.GetRecordMemberRequest().GetReplace() || cmd.GetWriteLetterhead() != nil
+		cmd.GetRecordMemberRequest().GetReplace() || cmd.GetWriteLetterhead() != nil || cmd.GetExplainRequest() != nil
 }
 
 // ownSubject names what a text belongs to, like apiv1.MarkedText.Of.
@@ -105,6 +105,8 @@ func ownSubject(target aggregate.Key, parent protoreflect.Message) string {
 		return "task:" + strconv.Itoa(int(owner.Number))
 	case *commandv1.ChangeTask:
 		return "task:" + strconv.Itoa(int(owner.Number))
+	case *commandv1.ExplainRequest:
+		return "request:" + owner.Decision
 	case *commandv1.LetterheadText:
 		return "letterhead:" + strconv.Itoa(int(owner.Part))
 	}

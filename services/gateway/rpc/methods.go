@@ -53,6 +53,8 @@ var (
 		preparedBy((*API).checkRoleExplanation)
 	// ListPersonRoles counts each person's roles, and how they are spread among service users.
 	ListPersonRoles = apiQuery(query.ListPersonRoles, access.Reader.RedactPersonRoles, asInMinutes)
+	// GetPeopleTable returns each service user's role in each decision.
+	GetPeopleTable = apiQuery(query.GetPeopleTable, access.Reader.RedactPeopleTable, asInMinutes)
 	// SummariseRoles returns the median level of influence (role) over many decisions.
 	SummariseRoles = apiQuery(query.SummariseRoles, noRedaction)
 	// ListRoleLedger returns a table of who had how much influence (which role) in each decision.
@@ -65,6 +67,8 @@ var (
 	// ListHeadlines returns a report's key figures. API tokens for statistics may call it.
 	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, allowStatisticsToken, asInMinutes).
 			restrictedBy(access.RestrictHeadlines)
+	ListEvaluatedDecisions = apiQuery(query.ListEvaluatedDecisions, access.Reader.RedactEvaluatedDecisions, asInMinutes)
+	ListYears              = apiQuery(query.ListYears, noRedaction, asInMinutes)
 	// GetOwnMark reports whether the caller marked an agenda item as important.
 	GetOwnMark = apiQuery(query.GetOwnMark, ownDataOnly, onBehalfOf("participant"), selfOnly)
 
@@ -147,6 +151,8 @@ var (
 	// ListOutcomes returns a group's outcomes. The caller must be allowed to read the group, or hold its link for the
 	// management.
 	ListOutcomes = privateQuery(query.ListOutcomes)
+	// Letters needs a caller who facilitates the group.
+	Letters = privateQuery(query.Letters)
 	// LedSessions returns the meetings that the caller chairs in place of a facilitator.
 	LedSessions = privateQuery(query.LedSessions)
 	// DepartmentFigures returns the content of a department's signed file. The caller must administer the department, or
@@ -273,6 +279,8 @@ var (
 	_ = command[*commandv1.RecordOutsideDecision](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.RecordMemberRequest](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.RecordFollowUp](writtenOffline, outlastsLead).allowTempLeaderIf(isInSession)
+	_ = command[*commandv1.TakeBackStep](allowParticipants) // the ledger checks who wrote the step
+	_ = command[*commandv1.DoubtOutcome](onBehalfOf("participant"), selfOnly, withoutAuthor)
 	_ = command[*commandv1.TakeBackOutcome](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.AnswerAgreement](onBehalfOf("participant"), selfOnly, withoutAuthor).
 		preparedBy((*API).prepareAnswer)

@@ -15,12 +15,15 @@ import (
 // This file contains the pipeline hooks of individual queries, and lookups that several handlers share.
 
 // checkRoleExplanation rejects the query if the answer would reveal the person's stakeholder group, or that the person
-// objected to the decision.
+// objected to the decision, or if the person stays out of research.
 func (api *API) checkRoleExplanation(ctx context.Context, req *access.Request, whyReq *apiv1.WhyRequest) error {
 	if err := api.Guard.ProtectObjector(ctx, req, whyReq); err != nil {
 		return err
 	}
-	return api.Guard.DenyOthersShortID(ctx, req, whyReq)
+	if err := api.Guard.DenyOthersShortID(ctx, req, whyReq); err != nil {
+		return err
+	}
+	return api.Guard.RequireResearch(ctx, req, whyReq)
 }
 
 // restrictToCaller replaces the participant in the request with the caller's own id, so that a caller cannot find out

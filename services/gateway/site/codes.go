@@ -28,13 +28,18 @@ const codeLength = 8
 // A restart changes CodeKey. A form that is resubmitted after a restart yields other codes, so the ballots service
 // rejects it.
 func (s *Site) deriveCode(commandID, person string) string {
+	return s.DeriveSecret(commandID+"\n"+person, codeLength)
+}
+
+// DeriveSecret returns a secret that can be typed from paper. It is the same for a subject until the next restart.
+func (s *Site) DeriveSecret(subject string, length int) string {
 	mac := hmac.New(sha256.New, s.CodeKey)
-	mac.Write([]byte(commandID + "\n" + person))
+	mac.Write([]byte(subject))
 	number := new(big.Int).SetBytes(mac.Sum(nil))
 	base := big.NewInt(int64(len(rpc.CodeAlphabet)))
 	digit := new(big.Int)
 
-	code := make([]byte, codeLength)
+	code := make([]byte, length)
 	for i := range code {
 		number.DivMod(number, base, digit)
 		code[i] = rpc.CodeAlphabet[digit.Int64()]

@@ -52,7 +52,7 @@ func (r *Request) headerUser() doc.User {
 // tabByPathSegment maps the first path segment after a group's address to the tab that is highlighted. Pages that are
 // not listed highlight the start tab.
 var tabByPathSegment = map[string]doc.Tab{
-	"meetings": doc.MeetingsTab, "items": doc.MeetingsTab,
+	"meetings": doc.MeetingsTab, "items": doc.MeetingsTab, "letter": doc.MeetingsTab, "letters": doc.MeetingsTab,
 	"decisions": doc.DecisionsTab, "unlogged": doc.DecisionsTab, "requests": doc.DecisionsTab,
 	"answers": doc.DecisionsTab, "visit": doc.DecisionsTab,
 	"documents": doc.DocumentsTab, "texts": doc.DocumentsTab, "questions": doc.DocumentsTab,

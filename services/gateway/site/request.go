@@ -72,10 +72,11 @@ func (r *Request) Redirect(address string) error {
 	return nil
 }
 
-// RedirectAfter redirects to path after a successful command. It adds the command's sequence number to the URL, so that
-// the next page waits until the read model includes the change.
+// RedirectAfter redirects to path, which may have a query, after a successful command. It adds the command's sequence
+// number, so that the next page waits until the read model includes the change.
 func (r *Request) RedirectAfter(receipt *commandv1.Receipt, path string) error {
-	target := url.URL{Path: path, RawQuery: "at=" + doc.Itoa(receipt.GetSequence())}
+	path, query, _ := strings.Cut(path, "?")
+	target := url.URL{Path: path, RawQuery: strings.TrimPrefix(query+"&at="+doc.Itoa(receipt.GetSequence()), "&")}
 	return r.Redirect(target.String())
 }
 

@@ -12,8 +12,8 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  audit: 62, decision: 63.2, enter: 54.9, following: 54.2, home: 62.3, settings: 62.1, me: 63.9, nowhere: 47.6, past: 81.1, projector: 62.2, session: 59.5,
-  table3: 61, territory: 63.4, "session with preparing": 77.6, "session with charter": 80.3,
+  decision: 63.2, enter: 54.9, following: 54.2, home: 62.3, settings: 62.1, me: 63.9, nowhere: 47.6, past: 81.1, projector: 62.2, session: 59.5,
+  "session with preparing": 77.8, "session with charter": 80.3,
 };
 
 const out = "dist", assets = join(out, "assets");
@@ -123,9 +123,9 @@ const [kit] = await new PurgeCSS().purge({
 const own = readFileSync("src/style.css", "utf8");
 const { code } = await esbuild.transform(fonts + kit.css + own, { loader: "css", minify: true, legalComments: "none" });
 const style = hashed("app.css", code);
-const frameRules = ["icons", "screens", "frame", "pages", "firstpage", "territory"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
+const frameRules = ["icons", "screens", "frame", "pages", "firstpage", "territory", "evaluation"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
 const frameStyle = hashed("frame.css", (await esbuild.transform(frameRules, { loader: "css", minify: true })).code);
-hashed("minutes.css", (await esbuild.transform(readFileSync("src/minutes.css", "utf8"), { loader: "css", minify: true })).code);
+for (const name of ["minutes.css", "people.css"]) hashed(name, (await esbuild.transform(readFileSync(`src/${name}`, "utf8"), { loader: "css", minify: true })).code);
 
 // A screen loads the start, its own file, what these share with others, the style and the words of one language.
 const size = (file) => gzipSync(readFileSync(join(assets, basename(file)))).length;
@@ -138,7 +138,7 @@ const kb = (bytes) => (bytes / 1024).toFixed(1);
 const sum = (files) => [...files].reduce((bytes, file) => bytes + size(file), 0);
 const css = size(style) + size(warm);
 const longest = (part = "") => Math.max(...languages.map((l) => size(wordsFile(l + part))));
-const apart = { audit: ["-auditing"], table3: ["-auditing"], territory: ["-auditing"], following: ["-following"], past: ["-past", "-notebook"], home: ["-entering", "-home"], enter: ["-entering"], me: ["-entering", "-forgetting", "-profile"], settings: ["-entering", "-preparing"] };
+const apart = { following: ["-following"], past: ["-past", "-notebook"], home: ["-entering", "-home"], enter: ["-entering"], me: ["-entering", "-forgetting", "-profile"], settings: ["-entering", "-preparing"] };
 // The page, and one a screen and language which names at once all that it will need, so that nothing is asked for only when something else has come.
 const escape = (text) => text.replace(/&/g, "&amp;").replace(/</g, "&lt;");
 const page = (ahead, framed = true) => readFileSync("src/index.html", "utf8")

@@ -92,6 +92,9 @@ var FrameStyle = sync.OnceValue(func() string { return findAsset("frame-*.css") 
 // MinutesStyle returns the URL of the style sheet for minutes and invitations, or "" if the client was not built.
 var MinutesStyle = sync.OnceValue(func() string { return findAsset("minutes-*.css") })
 
+// PeopleStyle returns the URL of the style sheet for the tab People and a person's year, or "".
+var PeopleStyle = sync.OnceValue(func() string { return findAsset("people-*.css") })
+
 // DraftsScript returns the URL of the script that keeps drafts on the server's pages, or "" if the client was not built.
 var DraftsScript = sync.OnceValue(func() string { return findAsset("pagedrafts-*.js") })
 
@@ -139,9 +142,6 @@ var screens = map[string]string{
 	"/w/{workspace}/s/{id}":                 "session",
 	"/w/{workspace}/s/{id}/projector":       "projector",
 	"/w/{workspace}/d/{id}/live":            "decision",
-	"/w/{workspace}/audit/{page}":           "audit",
-	"/table3":                               "table3",
-	"/territory/{place...}":                 "territory",
 	"/following":                            "following",
 }
 

@@ -69,8 +69,6 @@ func TestHandler_ServesTheClientsPaths(t *testing.T) {
 		{"/enter", "", 200, true, revalidate},
 		{"/me", "", 200, true, revalidate},
 		{"/w/dsm/i/orari/settings", "", 200, true, revalidate},
-		{"/territory/details", "", 200, true, revalidate},
-		{"/territory/macro5/centre/strength", "", 200, true, revalidate},
 		{"/following", "", 200, true, revalidate},
 		{"/w/dsm/s/orari:2026-03-05/projector", "", 200, true, revalidate},
 		{"/w/dsm/d/orari:2026-03-05:apertura/projector", "text/html", 404, true, revalidate},

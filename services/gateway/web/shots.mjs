@@ -332,29 +332,22 @@ async function showPower(notebook) {
   await shoot(notebook, "power", { part: notebook.locator(".power") });
 }
 
-// evaluate shows a year of generated departments, from the country to the proof of one role.
+// evaluate shows a year of generated departments, from the country to single people and decisions.
 async function evaluate(tavolo) {
   const evaluator = await newDevice(laptop);
   await enterAs(evaluator, tavolo.base, tavolo.link.split("#")[1], "Lia");
-  const { workspaces } = await tavolo.call("WorkspaceService/ListWorkspaces", {});
-  const audit = `/w/${workspaces[0].id}/audit`;
-  const screens = {
-    territory: ["/territory", "body"],
-    ledger: [`${audit}/ledger?role=decisive`, "#ledger"],
-    strength: [`${audit}/strength`, "#strength"],
-    trends: [`${audit}/strength`, "#trends"],
-    findings: [`${audit}/findings`, "body"],
-    table3: ["/table3", "p.under[role=status]"],
-  };
+  await shootScreens(evaluator, tavolo, {
+    territory: "/territory",
+    departments: "/territory/departments",
+    table3: "/table3",
+  });
+}
 
-  for (const [name, [path, from]] of Object.entries(screens)) {
+async function shootScreens(evaluator, tavolo, screens) {
+  for (const [name, path] of Object.entries(screens)) {
     const page = await open(evaluator, tavolo.base, path, "en");
     await settled(page);
-    if (name === "ledger") {
-      await page.locator("button.why").first().click();
-      await page.locator(".answer code").first().waitFor();
-    }
-    await shoot(page, name, { from: page.locator(from).first() });
+    await shoot(page, name, { from: page.locator("body") });
     await page.close();
   }
 }
@@ -370,6 +363,11 @@ async function paper(tavolo) {
 
   const reader = await newDevice(laptop);
   await enterAs(reader, tavolo.base, tavolo.link.split("#")[1], "Giulia");
+  await shootScreens(reader, tavolo, {
+    people: "/w/dsm-valle/audit/people",
+    decisions: "/w/dsm-valle/audit/decisions",
+  });
+
   const sheets = {
     minutes: "/w/dsm-valle/s/casa:s6/minutes",
     year: "/w/dsm-valle/i/casa/answers",

@@ -30,7 +30,7 @@ export const bookOf = (book, language, keep = () => true) => Object.assign({}, .
 const codes = cached((language) => Object.entries(bookOf("codes", language)).sort(([a], [b]) => a < b ? -1 : 1));
 const pagesOf = cached((language) => bookOf("page", language));
 // These parts come with the screens that say them, so that the meeting does not wait for them.
-export const partsApart = ["attendance", "auditing", "behind", "charter", "choosing", "comparing", "documents", "entering", "events", "findings", "following", "forgetting", "group", "hands", "headline", "important", "inquiring", "leading", "passkeys", "past", "preparing", "profile", "refusals", "tasks", "blind", "home", "notebook", "vouching", "since", "unsent"];
+export const partsApart = ["attendance", "behind", "charter", "choosing", "comparing", "documents", "entering", "events", "findings", "following", "forgetting", "group", "hands", "important", "inquiring", "leading", "passkeys", "past", "preparing", "profile", "refusals", "tasks", "blind", "home", "notebook", "vouching", "since", "unsent"];
 // own gives the client's texts of the parts that pass keep. "@:<key>" stands for a text of the pages; its easy Italian is that of the pages too.
 function own(language, keep) {
   const texts = bookOf("web", language, keep), pages = pagesOf(language);
@@ -69,7 +69,7 @@ export const wordsApart = (language, part) => overItalian(language, (l) => part 
 export const ownWordsOf = own;
 
 // Keys that the client makes from codes of the contract, or that browsers keep while Tavolo is updated: the build leaves them as they are.
-export const longKeys = /^web\/(blind-|path-|finding-|caution-|recount-|direction-|band-|t3-(no|yes|do-not-know|not-at-all|a-little|moderately|a-lot|very-much)$|(session|item|decision)-phase-|error-|older$)/;
+export const longKeys = /^web\/(blind-|(session|item|decision)-phase-|error-|older$)/;
 
 // shortKeys gives the client's other keys as built files have them: the letter of their part and their position in it. A fifth of the words were keys.
 const parts = [undefined, ...partsApart];

@@ -23,6 +23,7 @@ type Queries interface {
 	export.FigureAsker
 	export.SummaryClient
 	export.PersonRolesClient
+	export.PeopleTableClient
 	ListShares(context.Context, *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error)
 	SummariseRoles(context.Context, *apiv1.SummariseRolesRequest) (*apiv1.SummariseRolesResponse, error)
 	Why(context.Context, *apiv1.WhyRequest) (*apiv1.WhyResponse, error)
@@ -99,6 +100,10 @@ func (q queries) ListPersonRoles(
 	ctx context.Context, req *apiv1.ListPersonRolesRequest,
 ) (*apiv1.ListPersonRolesResponse, error) {
 	return sendQuery(ctx, q, query.ListPersonRoles, apipath.RoleServiceListPersonRoles, req)
+}
+
+func (q queries) GetPeopleTable(ctx context.Context, req *apiv1.GetPeopleTableRequest) (*apiv1.PeopleTable, error) {
+	return sendQuery(ctx, q, query.GetPeopleTable, apipath.RoleServiceGetPeopleTable, req)
 }
 
 func (q queries) ListTrends(ctx context.Context, req *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {

@@ -108,5 +108,8 @@ func (r *Meeting) focusGroupCommands() []proto.Message {
 		&commandv1.CloseVoting{Workspace: r.Workspace, Decision: voteID},
 		&commandv1.RequestConfirmation{Workspace: r.Workspace, Decision: voteID, LinkHash: linkHash[:]},
 		&commandv1.NameManagement{Workspace: r.Workspace, Initiative: groupID, LinkHash: linkHash[:]},
+		&commandv1.SendLetter{Workspace: r.Workspace, Initiative: groupID, Letter: letterID, Reminders: []string{voteID}},
 	)
 }
+
+const letterID = "first"

@@ -43,6 +43,10 @@ type Resource struct {
 	requests  []benchRequest
 	// afterBallot makes the simulated participant cast a ballot before each load of the resource.
 	afterBallot bool
+	// isOfOneYear marks a tab or a report about the last year alone.
+	isOfOneYear bool
+	// afterChange is like afterBallot, but the time of the ballot is not measured.
+	afterChange bool
 	// isGone marks a resource that exists only for a moment, so that the server responds with "not found".
 	isGone bool
 	// isFrequentlyUsed marks the pages that people open most. The benchmark loads them more often, to reduce noise.
@@ -59,8 +63,8 @@ const todaySuffix = ", today"
 var reportNamePattern = regexp.MustCompile(strings.Join([]string{
 	`report`, `export`, `snapshot`, `open-data`, `/me/data`, `coding`, `\{initiative\}/roles`,
 	`EvidenceService/(GetFigures|ListTrends|ListShares|Compare|GetTable3|ListEvents|ListRevisions)`,
-	`figures\.txt`, `/audit`, `^/public/\{workspace\}/figures`,
-	`findings`, `ListFindings`, `ListHeadlines`, `ListPersonRoles`, // they count all years of their period
+	`figures\.txt`, `/audit`, `/territory`, `/table3`, `^/public/\{workspace\}/figures`,
+	`ListFindings`, `ListEvaluatedDecisions`, `ListHeadlines`, `ListPersonRoles`, `GetPeopleTable`, // they count all years of their period
 	`/erase\b`, `ListWordings`, // they offer every version of a group's texts
 }, "|"))
 
@@ -68,7 +72,7 @@ var reportNamePattern = regexp.MustCompile(strings.Join([]string{
 // their names, and marks them with CoversHistory.
 func (d *DepartmentServer) Resources() ([]Resource, error) {
 	queries, err := d.queryResources()
-	resources := slices.Concat(d.webClientResources(), d.routeResources(), queries)
+	resources := slices.Concat(d.webClientResources(), d.routeResources(), queries, d.yearResources())
 	for i := range resources {
 		resources[i].CoversHistory = reportNamePattern.MatchString(resources[i].Name)
 	}
@@ -98,9 +102,6 @@ func (d *DepartmentServer) webClientResources() []Resource {
 	obstaclesRequest := benchRequest{apipath.EvidenceServiceGetSignals, &apiv1.GetSignalsRequest{
 		Workspace: workspace, Initiative: group, Participant: d.participantID, Recent: true,
 	}}
-	findings := benchRequest{apipath.EvidenceServiceListFindings, &apiv1.ListFindingsRequest{
-		Workspace: workspace, Latest: findingsShown, WithQuestions: true,
-	}}
 
 	newResource := func(name string, userKind UserKind, requests ...benchRequest) Resource {
 		return Resource{Name: name, userKinds: []UserKind{userKind}, requests: requests, isFrequentlyUsed: true}
@@ -114,15 +115,31 @@ func (d *DepartmentServer) webClientResources() []Resource {
 		newResource("/me", Participant, me, recentGroupActivity, obstaclesRequest),
 		newResource("room of a participant", Participant, me, meetingRequest, ownBallots, recentGroupActivity),
 		newResource("form for a past meeting", Facilitator, me, recentGroupActivity, meetingsOfYear),
-		newResource("findings", Evaluator, me, findings),
 		newResource("/public, for anyone", Anyone, benchRequest{path: "/public"}),
 		newResource("/public/{workspace}, for anyone", Anyone, benchRequest{path: "/public/" + workspace}),
 		ballotAndReload,
 	}
 }
 
-// findingsShown is how many findings of a kind the client shows at first.
-const findingsShown = 5
+// yearResources returns the tabs and the report of the last year, as loaded again and as loaded directly after a change.
+func (d *DepartmentServer) yearResources() (resources []Resource) {
+	period := fmt.Sprintf("?from=%[1]d-01-01&to=%[1]d-12-31", d.history.LastYear)
+	for _, page := range evaluationPages {
+		resource := Resource{
+			Name: "one year: " + page, userKinds: []UserKind{Evaluator}, isOfOneYear: true,
+			requests: []benchRequest{{path: "/w/" + sample.HistoryWorkspace + page + period}},
+		}
+		changed := resource
+		changed.Name, changed.afterChange = resource.Name+", after a change", true
+		resources = append(resources, resource, changed)
+	}
+	return resources
+}
+
+var evaluationPages = []string{"/audit", "/audit/people", "/audit/decisions", "/audit/groups", "/audit/data", "/report"}
+
+// findingsShown is how many findings of a kind the tab Decisions names at first.
+const findingsShown = 3
 
 // sampleValues returns example values for route wildcards and API request fields, by name. The session and the decision
 // are those of the last imported meeting. "who" selects a definition of service users, and "words" is a search term.
@@ -133,6 +150,7 @@ func (d *DepartmentServer) sampleValues() map[string]string {
 		"item": d.meeting.Item, "questionnaire": group + ":q" + year, "jointdocument": group + ":t" + year,
 		"question": "q2", "passage": "1", "task": "1", "participant": d.participantID, "who": evidence.Strict,
 		"words": "orari", "file": "tavolo-data.zip", "link": linkSecret, "number": "1", "topic": "name",
+		"list": "macro5", "code": "centre", "former": "ledger", "letter": letterID,
 		"token": "expired", // the page behind a notification's link also loads with an unknown token
 		"text":  "Verbale del 5 marzo 2026\nPresenti: Ada Rossi, Bruno Neri.\nSi approva l'apertura del sabato.",
 	}
@@ -154,7 +172,7 @@ func (s sessionOverride) matches(pattern string) bool {
 }
 
 var sessionOverrides = []sessionOverride{
-	{"/when/", nextSession}, {"/confirm/", endedSession},
+	{"/when/", nextSession}, {"/confirm/", endedSession}, {"{decision}/reason", endedSession},
 	{"{session}/influence", endedSession}, {"{session}/themes", endedSession},
 	{"/documents/{number}", runningSession},
 }
@@ -342,6 +360,21 @@ func (d *DepartmentServer) Load(ctx context.Context, resource *Resource) (loaded
 	}
 
 	return loaded, fmt.Errorf("%w; error for the last user: %w", ErrRefusedToAll, err)
+}
+
+// ReadPage returns the English page at a route as each kind of reader gets it, without those who are refused.
+func (d *DepartmentServer) ReadPage(ctx context.Context, route Resource, query string) (map[UserKind]string, error) {
+	pages := map[UserKind]string{}
+	for _, kind := range []UserKind{Anyone, Participant, Facilitator, Evaluator, Administrator, operator} {
+		answer, err := d.send(ctx, kind, route.requests[0].path+"?lang=en"+query, nil, gunzipResponse)
+		switch {
+		case err == nil:
+			pages[kind] = string(answer.body)
+		case !errors.Is(err, errRefused):
+			return nil, err
+		}
+	}
+	return pages, nil
 }
 
 func (d *DepartmentServer) loadAs(

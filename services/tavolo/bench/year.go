@@ -23,6 +23,7 @@ import (
 	"tavolo/internal/call/apipath"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/files"
 )
 
 // benchRequest is an HTTP request that the benchmark sends: a call of an API method, or a GET of the path if message is
@@ -235,10 +236,8 @@ func evaluatorPages(
 		return cmp.Compare(a.Sequence, b.Sequence)
 	}).Id
 
-	var departmentIDs []string
 	departmentsByRegion := map[string][]string{}
 	for _, d := range departments {
-		departmentIDs = append(departmentIDs, d.Id)
 		departmentsByRegion[d.RegionCode] = append(departmentsByRegion[d.RegionCode], d.Id)
 	}
 
@@ -253,10 +252,10 @@ func evaluatorPages(
 
 	const country = "" // the whole country has no path
 	return slices.Concat(
-		territoryPages("country", country, departmentIDs, nil),
-		territoryPages("region", "region/"+largestRegion, departmentsByRegion[largestRegion], nil),
+		territoryPages("country", country, nil),
+		territoryPages("region", "region/"+largestRegion, nil),
 		departmentPages(busiestDepartment, sampleDecisionID),
-		territoryPages("country on a past day", country, departmentIDs, closedAt),
+		territoryPages("country on a past day", country, closedAt),
 	), nil
 }
 
@@ -290,107 +289,42 @@ func roleLedgerRequest(q *apiv1.ListRoleLedgerRequest) benchRequest {
 	return benchRequest{apipath.EvidenceServiceListRoleLedger, q}
 }
 
-func withBroadUsers(filter *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
-	broadUsersFilter := proto.CloneOf(filter)
-	broadUsersFilter.Who = evidence.Broad
-	return broadUsersFilter
+func pageAt(name, address string) evaluatorPage {
+	return evaluatorPage{name, pageTimeGoal, []benchRequest{{address, nil}}}
 }
 
 // If asOf is set, the pages show the data as it was at that time, and the report and the exports are left out.
-func territoryPages(name, placePath string, departments []string, asOf *timestamppb.Timestamp) []evaluatorPage {
-	filter := &apiv1.EvidencePeriod{Who: evidence.Strict, Departments: departments, AsOf: asOf}
-	rolesReportAt := func(level apiv1.LedgerLevel) benchRequest {
-		return roleLedgerRequest(&apiv1.ListRoleLedgerRequest{Period: filter, Level: level})
-	}
-
+func territoryPages(name, placePath string, asOf *timestamppb.Timestamp) (pages []evaluatorPage) {
 	query := "?place=" + cmp.Or(placePath, "nation")
-	pages := []evaluatorPage{
-		{name + ": roles", pageTimeGoal, []benchRequest{
-			rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_NATION), rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE),
-			rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_REGION), rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA),
-			roleLedgerRequest(&apiv1.ListRoleLedgerRequest{
-				Period: withBroadUsers(filter), Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
-			}),
-		}},
-		{name + ": departments", pageTimeGoal, []benchRequest{rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)}},
-		{name + ": decisions", pageTimeGoal, []benchRequest{roleLedgerRequest(&apiv1.ListRoleLedgerRequest{
-			Period: filter, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
-			WithRoles: true,
-		})}},
-		{name + ": shares", pageTimeGoal, []benchRequest{
-			{apipath.EvidenceServiceListShares, &apiv1.ListSharesRequest{Period: filter}},
-		}},
-		{name + ": strength and trends", pageTimeGoal, []benchRequest{
-			{apipath.EvidenceServiceGetFigures, &apiv1.GetFiguresRequest{Period: filter}},
-			{apipath.EvidenceServiceListTrends, &apiv1.ListTrendsRequest{
-				Period: filter, Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
-			}},
-		}},
-		{name + ": findings", pageTimeGoal, []benchRequest{
-			{apipath.EvidenceServiceListFindings, &apiv1.ListFindingsRequest{Period: filter, Counted: true}},
-		}},
-		{name + ": Table 3", pageTimeGoal, []benchRequest{
-			{apipath.EvidenceServiceGetTable3, &apiv1.GetTable3Request{Period: filter, Regional: placePath != ""}},
-		}},
+	if asOf != nil {
+		query += "&asOf=" + files.FormatTime(asOf)
 	}
-
+	for _, tab := range []string{"", "/departments", "/decisions", "/data"} {
+		pages = append(pages, pageAt(name+": /territory"+tab, strings.TrimSuffix("/territory/"+placePath, "/")+tab+query))
+	}
+	pages = append(pages, pageAt(name+": /table3", "/table3"+query))
 	if asOf != nil {
 		return pages
 	}
 
-	return append(pages,
-		evaluatorPage{name + ": report", pageTimeGoal, []benchRequest{{"/report" + query, nil}}},
+	return append(pages, pageAt(name+": /report", "/report"+query),
 		evaluatorPage{name + ": workbook", exportTimeGoal, []benchRequest{{"/v1/export/tavolo.xlsx" + query, nil}}},
 		evaluatorPage{name + ": data package", exportTimeGoal, []benchRequest{{"/v1/export/tavolo-data.zip" + query, nil}}},
 	)
 }
 
-// decisionsPerPage is how many decisions a page of the client shows.
-const decisionsPerPage = 20
-
-func departmentPages(department, decision string) []evaluatorPage {
-	filter := &apiv1.EvidencePeriod{Who: evidence.Strict}
-	rolesReportAt := func(level apiv1.LedgerLevel) benchRequest {
-		return roleLedgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: filter, Level: level})
+func departmentPages(department, decision string) (pages []evaluatorPage) {
+	for _, page := range evaluationPages {
+		pages = append(pages, pageAt("department: "+page, "/w/"+department+page))
 	}
 
-	decisionsRequest := roleLedgerRequest(&apiv1.ListRoleLedgerRequest{
-		Workspace: department, Period: filter, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
-		WithRoles: true,
-	})
-	rolesRequest := benchRequest{apipath.RoleServiceListRoles, &apiv1.ListRolesRequest{
-		Workspace: department, Who: evidence.Strict,
-	}}
-
-	return []evaluatorPage{
-		{"department: roles", pageTimeGoal, []benchRequest{
-			rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE), rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER),
-			roleLedgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: withBroadUsers(filter)}),
-			rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE),
-		}},
-		{"department: decisions", pageTimeGoal, []benchRequest{decisionsRequest}},
-		{"department: sessions", pageTimeGoal, []benchRequest{rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_SESSION)}},
-		{"department: strength and trends", pageTimeGoal, []benchRequest{
-			{apipath.EvidenceServiceGetFigures, &apiv1.GetFiguresRequest{Workspace: department, Period: filter}},
-			rolesRequest,
-			{apipath.EvidenceServiceListTrends, &apiv1.ListTrendsRequest{
-				Workspace: department, Period: filter, Step: apiv1.TrendStep_TREND_STEP_QUARTER,
-				Level: apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE,
-			}},
-		}},
-		{"department: findings", pageTimeGoal, []benchRequest{
-			{apipath.EvidenceServiceListFindings, &apiv1.ListFindingsRequest{
-				Workspace: department, Period: filter,
-			}},
-			rolesRequest,
-		}},
-		{"department: report", pageTimeGoal, []benchRequest{{"/w/" + department + "/report", nil}}},
+	return append(pages, []evaluatorPage{
 		{"index of pages", pageTimeGoal, []benchRequest{{"/pages", nil}}},
 		{"decision: page", pageTimeGoal, []benchRequest{{"/w/" + department + "/d/" + decision + "/page", nil}}},
 		{"decision: why", pageTimeGoal, []benchRequest{{apipath.RoleServiceWhy, &apiv1.WhyRequest{
 			Workspace: department, Decision: decision, Who: evidence.Strict,
 		}}}},
-	}
+	}...)
 }
 
 func decodeResponse(send func(benchRequest) ([]byte, error), r benchRequest, response proto.Message) error {

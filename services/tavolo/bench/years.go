@@ -114,6 +114,8 @@ func compareResources(
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("measure load time of screen %q: %w", resource.Name, err)
+		case resource.isOfOneYear:
+			pageRows = append(pageRows, compareCosts(resource.Name, "at most 2 of the floor", costs[0], costs[1]))
 		case resource.CoversHistory:
 			reportRows = append(reportRows, compareCosts(resource.Name, "linear", costs[0], costs[1]))
 		default:
@@ -162,6 +164,12 @@ func measureResource(
 
 		for position := range departments {
 			i := (loadIndex + position) % len(departments) // alternate which department goes first
+			if resources[i].afterChange {
+				if err := departments[i].CastBallot(ctx); err != nil {
+					return costs, err
+				}
+			}
+
 			before := ownProcessorTime()
 			responses, err := departments[i].Load(ctx, resources[i])
 			if err != nil {

@@ -1,5 +1,5 @@
 // Package demo creates the second example department of `tavolo serve --demo`. The department has one invented group,
-// which mostly asks and advises, with a year of meetings that ends on the current day.
+// which mostly asks and advises, with a recent year of meetings.
 package demo
 
 import (
@@ -118,13 +118,14 @@ type houseRules struct {
 	Passages []struct{ By, Text string }
 }
 
-// Record creates the demo department by sending the commands for a year of meetings that ends at now. If the department
+// Record creates the demo department by sending the commands for a year of meetings before now. If the department
 // already exists, Record records nothing.
 func Record(ctx context.Context, nc *nats.Conn, now time.Time) error {
-	builder := commandBuilder{today: now}
+	var builder commandBuilder
 	if err := yaml.Unmarshal(yearFile, &builder.scenario); err != nil {
 		return err
 	}
+	builder.calendar = newCalendar(now, builder.Meetings)
 
 	names := builder.names()
 	request := &peoplev1.EnrolRequest{Workspace: Workspace, Initiative: Initiative}

@@ -21,7 +21,7 @@ import (
 // commandBuilder converts the demo scenario into the commands that the group's members would have sent during a year.
 type commandBuilder struct {
 	scenario
-	today      time.Time
+	calendar
 	pseudonyms map[string]string // by name
 
 	clock    time.Time // the time at which the next command occurs
@@ -72,7 +72,7 @@ func (b *commandBuilder) buildCommands() []*commandv1.Command {
 	}
 
 	b.answerAsDirector(0)
-	b.clock = b.today.Add(-week)
+	b.clock = b.meetingTime(1)
 	b.prepareMeeting(len(b.Meetings), b.meetingTime(-1), b.Next)
 	b.openQuestionnaire()
 
@@ -99,13 +99,6 @@ func (b *commandBuilder) addAsFacilitator(bodies ...proto.Message) {
 	}
 }
 
-// meetingTime returns the usual start time of a meeting on the day weeksAgo weeks before today. A negative argument
-// gives a time in the future.
-func (b *commandBuilder) meetingTime(weeksAgo int) time.Time {
-	midnight := b.today.Truncate(24 * time.Hour)
-	return midnight.Add(meetingHour*time.Hour - time.Duration(weeksAgo)*week)
-}
-
 // dateInWeeks returns "" for 0.
 func (b *commandBuilder) dateInWeeks(weeks int) string {
 	if weeks == 0 {
@@ -117,7 +110,7 @@ func (b *commandBuilder) dateInWeeks(weeks int) string {
 func sessionID(meetingIndex int) string { return fmt.Sprint(Initiative, ":s", meetingIndex+1) }
 
 func meetingTitle(startsAt time.Time) string {
-	return "Assemblea di " + catalogue.Pages.Say("it", "page/month-"+strconv.Itoa(int(startsAt.Month())))
+	return "Assemblea, " + strconv.Itoa(startsAt.Day()) + " " + catalogue.Pages.Say("it", "page/month-"+strconv.Itoa(int(startsAt.Month())))
 }
 
 func (b *commandBuilder) createGroup() {
@@ -132,7 +125,7 @@ func (b *commandBuilder) createGroup() {
 		enrolments = append(enrolments, enrolment)
 	}
 
-	b.clock = b.meetingTime(b.Meetings[0].WeeksAgo + 2)
+	b.clock = b.meetingTime(b.Meetings[0].WeeksAgo).Add(-2 * week)
 	b.addAsFacilitator(
 		&commandv1.FoundWorkspace{Workspace: Workspace, Name: text(b.Department), Region: b.Region},
 		b.writeNotice(),
@@ -157,6 +150,7 @@ func (b *commandBuilder) createGroup() {
 			Consents: []*eventv1.ConsentStated{
 				{Consent: initiative.NameInMinutes, Version: 1, Given: true},
 				{Consent: initiative.WordsInMinutes, Version: 1, Given: true},
+				{Consent: initiative.Research, Version: initiative.ConsentsVersion, Given: true},
 			},
 		})
 	}
@@ -190,7 +184,7 @@ func (b *commandBuilder) prepareMeeting(meetingIndex int, startsAt time.Time, it
 func (b *commandBuilder) holdMeeting(meetingIndex int, m meeting) {
 	session, startsAt := sessionID(meetingIndex), b.meetingTime(m.WeeksAgo)
 	b.answerAsDirector(m.WeeksAgo)
-	b.clock = startsAt.Add(-week)
+	b.clock = b.meetingTime(m.WeeksAgo + 1)
 	itemIDs := b.prepareMeeting(meetingIndex, startsAt, m.Items)
 
 	var attendance []*eventv1.ParticipantSeated

@@ -50,10 +50,10 @@ func (p SummaryPagePrinter) Print(ctx context.Context, w io.Writer) error {
 			From: p.From, To: p.To, Who: overview.Who, Rules: overview.Rules, AsOf: overview.AsOf, KnownAt: overview.KnownAt,
 			Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
 		}
-		if len(overview.Rows) > 0 {
-			input.OverallRoles = overview.Rows[0]
+		workspace := p.Workspace
+		if workspace == "" {
+			workspace = overview.Rows[0].Key
 		}
-		workspace := cmp.Or(p.Workspace, input.OverallRoles.GetKey())
 		path = "/w/" + url.PathEscape(workspace) + path
 		page, err = p.departmentPage(ctx, workspace, input)
 	} else {
@@ -102,13 +102,9 @@ func (p SummaryPagePrinter) departmentPage(
 
 func (p SummaryPagePrinter) territoryInput(ctx context.Context) (input report.TerritoryInput, err error) {
 	input = report.TerritoryInput{Name: territoryName(p.Period.Regions), Input: report.Input{
-		From: p.From, To: p.To, Who: cmp.Or(p.Period.Who, evidence.Strict), Query: p.queryString(),
+		From: p.From, To: p.To, Who: cmp.Or(p.Period.Who, evidence.Strict),
 		Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
 	}}
-	if regions := p.Period.Regions; len(regions) == 1 {
-		region, _ := territory.Find(regions[0])
-		input.Place = "region/" + region.Code
-	}
 
 	if err := input.Load(ctx, p.Queries); err != nil {
 		return input, err

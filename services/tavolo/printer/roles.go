@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/firstpagetext"
 	"tavolo/internal/italy"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/catalogue"
@@ -170,10 +171,30 @@ func RoleSummary(w io.Writer, format string, response *apiv1.SummariseRolesRespo
 	return table.Flush()
 }
 
+// MatterRows writes the three rows of each department's first page. who is the view of service users.
+func MatterRows(w io.Writer, who string, departments []*apiv1.Headline) error {
+	words, table := firstpagetext.Writer{Language: terminal.Language()}, terminal.NewTable(w)
+	for _, department := range departments {
+		printRow(table, "\n"+terminal.Text("cli/roles-by-matter", "workspace", department.Workspace, "who", who))
+		for _, row := range words.Rows(department.FirstPage) {
+			var counts []string
+			for _, count := range row.Counts {
+				counts = append(counts, count.Text.String())
+			}
+			basis := strings.TrimSuffix(row.Decisions+", "+row.Confirmed, ", ")
+			printRow(table, "  "+row.Title, row.Word, basis, strings.Join(counts, "; "))
+		}
+		if notes := words.Notes(department.FirstPage); notes != "" {
+			printRow(table, "  "+notes)
+		}
+	}
+	return table.Flush()
+}
+
 // Rules prints the rules that determine a role, in the order in which they are tried. The first matching rule wins.
 func Rules(w io.Writer, lang string) error {
 	sentence := func(key string, args ...string) string { return catalogue.CommandLine.Say(lang, key, args...) }
-	_, _ = fmt.Fprintln(w, sentence("rules/intro", "version", role.Version))
+	_, _ = fmt.Fprintln(w, sentence("rules/intro", "version", role.LatestVersion))
 
 	table := terminal.NewTable(w)
 	for _, rule := range role.Rules {

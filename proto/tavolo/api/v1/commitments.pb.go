@@ -146,7 +146,7 @@ type ConfirmationView struct {
 	Confirmer string `protobuf:"bytes,1,opt,name=confirmer,proto3" json:"confirmer,omitempty"`
 	// The last day for the answer, as yyyy-mm-dd. Empty: not fixed.
 	Due string `protobuf:"bytes,2,opt,name=due,proto3" json:"due,omitempty"`
-	// When the management first answered. Unset: it has not.
+	// When the answer that stands was given. Unset: there is none.
 	AnsweredAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=answered_at,json=answeredAt,proto3" json:"answered_at,omitempty"`
 	// The answer was yes.
 	Confirmed bool `protobuf:"varint,4,opt,name=confirmed,proto3" json:"confirmed,omitempty"`
@@ -164,8 +164,12 @@ type ConfirmationView struct {
 	AnswerRecordedBy string `protobuf:"bytes,800,opt,name=answer_recorded_by,json=answerRecordedBy,proto3" json:"answer_recorded_by,omitempty"`
 	// Pseudonym of the participant who wrote down that the request was handed over. Empty: no one did.
 	SendingRecordedBy string `protobuf:"bytes,801,opt,name=sending_recorded_by,json=sendingRecordedBy,proto3" json:"sending_recorded_by,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// ActView.sequence of the answer that stands or, without one, of the passing on. 0: there is neither.
+	AnswerSequence uint64 `protobuf:"varint,1001,opt,name=answer_sequence,json=answerSequence,proto3" json:"answer_sequence,omitempty"`
+	// Those who were asked have answered signed in, so no link can answer any more.
+	ClosedToLinks bool `protobuf:"varint,1002,opt,name=closed_to_links,json=closedToLinks,proto3" json:"closed_to_links,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfirmationView) Reset() {
@@ -273,6 +277,20 @@ func (x *ConfirmationView) GetSendingRecordedBy() string {
 		return x.SendingRecordedBy
 	}
 	return ""
+}
+
+func (x *ConfirmationView) GetAnswerSequence() uint64 {
+	if x != nil {
+		return x.AnswerSequence
+	}
+	return 0
+}
+
+func (x *ConfirmationView) GetClosedToLinks() bool {
+	if x != nil {
+		return x.ClosedToLinks
+	}
+	return false
 }
 
 // MinutesView is the state of the minutes of a closed session.
@@ -481,7 +499,7 @@ var File_tavolo_api_v1_commitments_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_commitments_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/api/v1/commitments.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\"\xb2\x03\n" +
+	"\x1ftavolo/api/v1/commitments.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\"\x85\x04\n" +
 	"\x10ConfirmationView\x12\x1c\n" +
 	"\tconfirmer\x18\x01 \x01(\tR\tconfirmer\x12\x10\n" +
 	"\x03due\x18\x02 \x01(\tR\x03due\x12;\n" +
@@ -494,7 +512,9 @@ const file_tavolo_api_v1_commitments_proto_rawDesc = "" +
 	"\asent_at\x18} \x01(\v2\x1a.google.protobuf.TimestampR\x06sentAt\x12\x14\n" +
 	"\x05links\x18~ \x01(\rR\x05links\x12-\n" +
 	"\x12answer_recorded_by\x18\xa0\x06 \x01(\tR\x10answerRecordedBy\x12/\n" +
-	"\x13sending_recorded_by\x18\xa1\x06 \x01(\tR\x11sendingRecordedBy\"\xd6\x01\n" +
+	"\x13sending_recorded_by\x18\xa1\x06 \x01(\tR\x11sendingRecordedBy\x12(\n" +
+	"\x0fanswer_sequence\x18\xe9\a \x01(\x04R\x0eanswerSequence\x12'\n" +
+	"\x0fclosed_to_links\x18\xea\a \x01(\bR\rclosedToLinks\"\xd6\x01\n" +
 	"\vMinutesView\x121\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1b.tavolo.api.v1.MinutesStateR\x05state\x12;\n" +
 	"\vapproved_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\n" +

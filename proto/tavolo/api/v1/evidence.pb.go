@@ -193,6 +193,10 @@ type EvidencePeriod struct {
 	// Files state days in UTC, as they did when figures were cited under versions 1 and 2 of their rules. Otherwise they
 	// state Italian days.
 	DaysInUtc bool `protobuf:"varint,130,opt,name=days_in_utc,json=daysInUtc,proto3" json:"days_in_utc,omitempty"`
+	// Table 3 reads an unknown area as "no", and a confirmed decision keeps the finding entered_by_staff. This reproduces
+	// figures that were cited under version 4 of their rules. before_matters implies it. Without effect if known_at is
+	// unset.
+	BeforeFifthVersion bool `protobuf:"varint,870,opt,name=before_fifth_version,json=beforeFifthVersion,proto3" json:"before_fifth_version,omitempty"`
 	// Derives the roles as before roles/3. This reproduces figures that were cited under version 2 of their rules.
 	// latest_labels implies it. Without effect if known_at is unset.
 	EarlierRoles bool `protobuf:"varint,100,opt,name=earlier_roles,json=earlierRoles,proto3" json:"earlier_roles,omitempty"`
@@ -323,6 +327,13 @@ func (x *EvidencePeriod) GetLatestLabels() bool {
 func (x *EvidencePeriod) GetDaysInUtc() bool {
 	if x != nil {
 		return x.DaysInUtc
+	}
+	return false
+}
+
+func (x *EvidencePeriod) GetBeforeFifthVersion() bool {
+	if x != nil {
+		return x.BeforeFifthVersion
 	}
 	return false
 }
@@ -665,7 +676,8 @@ type LedgerRow struct {
 	// Identifies the aggregate: workspace, workspace/initiative, workspace/session, workspace/decision,
 	// workspace/2026-Q1, region code or macro area code. Empty for LEDGER_LEVEL_NATION.
 	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	// The median role: of decisions up to the workspace level, of departments above it.
+	// The median role: of decisions up to the workspace level, of departments above it. Over many decisions it adds
+	// matters together: Headline.first_page.rows[].word, from ListHeadlines, replaces it.
 	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
 	// The highest role.
 	Best string `protobuf:"bytes,3,opt,name=best,proto3" json:"best,omitempty"`
@@ -1596,7 +1608,10 @@ type Table3Row struct {
 	// Only for the item role: number of the departments in `evidenced` whose row of plans is not confirmed.
 	NotConfirmed uint32 `protobuf:"varint,850,opt,name=not_confirmed,json=notConfirmed,proto3" json:"not_confirmed,omitempty"`
 	// Only for the item role: number of those whose row of plans is questioned.
-	Questioned    uint32 `protobuf:"varint,851,opt,name=questioned,proto3" json:"questioned,omitempty"`
+	Questioned uint32 `protobuf:"varint,851,opt,name=questioned,proto3" json:"questioned,omitempty"`
+	// The record of at least one department answers this row, so that it can be compared with the survey. No record
+	// answers the item extent or the option do_not_know.
+	Answerable    bool `protobuf:"varint,870,opt,name=answerable,proto3" json:"answerable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1734,6 +1749,13 @@ func (x *Table3Row) GetQuestioned() uint32 {
 		return x.Questioned
 	}
 	return 0
+}
+
+func (x *Table3Row) GetAnswerable() bool {
+	if x != nil {
+		return x.Answerable
+	}
+	return false
 }
 
 // TableShare is a part of a total, with its percentage.
@@ -2178,7 +2200,8 @@ type FindingView struct {
 	// unlogged_decision (a participant reported a decision that is not in the record), closed_early (the vote was closed
 	// before its announced time), reply_missing (the group has not replied to the respondents of a questionnaire for more
 	// than 30 days), answer_late (the management did not answer by its last day), people_removed (another person ended
-	// a membership in the seven days before the vote), request_unsent (the request to the management was not sent within
+	// a membership in the seven days before the vote), answer_changed (an answer was changed or taken back),
+	// request_unsent (the request to the management was not sent within
 	// 30 days), side_changed (a voter's stated constituency was replaced in the 48 hours before the vote),
 	// attendance_corrected (after the session was closed).
 	Code string `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
@@ -4860,7 +4883,7 @@ var File_tavolo_api_v1_evidence_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xe6\x04\n" +
+	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x99\x05\n" +
 	"\x0eEvidencePeriod\x12 \n" +
 	"\vdepartments\x18\x01 \x03(\tR\vdepartments\x12\x18\n" +
 	"\aregions\x18\x02 \x03(\tR\aregions\x12\x10\n" +
@@ -4874,7 +4897,8 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\x0efor_evaluators\x18\x1f \x01(\bR\rforEvaluators\x12.\n" +
 	"\x06origin\x18\xc9\x04 \x01(\x0e2\x15.tavolo.api.v1.OriginR\x06origin\x12$\n" +
 	"\rlatest_labels\x18\xca\x04 \x01(\bR\flatestLabels\x12\x1f\n" +
-	"\vdays_in_utc\x18\x82\x01 \x01(\bR\tdaysInUtc\x12#\n" +
+	"\vdays_in_utc\x18\x82\x01 \x01(\bR\tdaysInUtc\x121\n" +
+	"\x14before_fifth_version\x18\xe6\x06 \x01(\bR\x12beforeFifthVersion\x12#\n" +
 	"\rearlier_roles\x18d \x01(\bR\fearlierRoles\x12\x13\n" +
 	"\x04only\x18\xaf\x01 \x03(\tR\x04only\x12&\n" +
 	"\x0ebefore_matters\x18\xd2\x06 \x01(\bR\rbeforeMatters\"\xc9\x04\n" +
@@ -5004,7 +5028,7 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\fsummary_only\x18\xaf\x01 \x01(\bR\vsummaryOnly\x12\x1f\n" +
 	"\n" +
 	"checkpoint\x18\xb0\x01 \x01(\tR\n" +
-	"checkpoint\"\xa2\x05\n" +
+	"checkpoint\"\xc3\x05\n" +
 	"\tTable3Row\x12\x12\n" +
 	"\x04item\x18\x01 \x01(\tR\x04item\x12\x16\n" +
 	"\x06option\x18\x02 \x01(\tR\x06option\x127\n" +
@@ -5026,7 +5050,10 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\rnot_confirmed\x18\xd2\x06 \x01(\rR\fnotConfirmed\x12\x1f\n" +
 	"\n" +
 	"questioned\x18\xd3\x06 \x01(\rR\n" +
-	"questioned\"D\n" +
+	"questioned\x12\x1f\n" +
+	"\n" +
+	"answerable\x18\xe6\x06 \x01(\bR\n" +
+	"answerable\"D\n" +
 	"\n" +
 	"TableShare\x12\f\n" +
 	"\x01n\x18\x01 \x01(\rR\x01n\x12\x0e\n" +

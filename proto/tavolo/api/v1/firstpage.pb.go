@@ -166,7 +166,15 @@ type MatterRow struct {
 	// Number of decisions.
 	Decisions uint32 `protobuf:"varint,4,opt,name=decisions,proto3" json:"decisions,omitempty"`
 	// The decisions by kind, in the order of RowPart.kind, without empty parts.
-	Parts         []*RowPart `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
+	Parts []*RowPart `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
+	// How many of the decisions are done. Absent: a signed file that does not say.
+	Progress *RowProgress `protobuf:"bytes,6,opt,name=progress,proto3" json:"progress,omitempty"`
+	// Number of decisions in which peer support workers had a decisive role, and service users a consultative one or none.
+	// With only_public, it omits those with fewer peer support workers than the threshold for small cells.
+	PeersDecided uint32 `protobuf:"varint,7,opt,name=peers_decided,json=peersDecided,proto3" json:"peers_decided,omitempty"`
+	// When members' secret answers will next enter the totals. It does not tell whether anyone answered. Absent: no
+	// agreement waits for that.
+	AnswersDue    *AnswersDue `protobuf:"bytes,8,opt,name=answers_due,json=answersDue,proto3" json:"answers_due,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -236,6 +244,164 @@ func (x *MatterRow) GetParts() []*RowPart {
 	return nil
 }
 
+func (x *MatterRow) GetProgress() *RowProgress {
+	if x != nil {
+		return x.Progress
+	}
+	return nil
+}
+
+func (x *MatterRow) GetPeersDecided() uint32 {
+	if x != nil {
+		return x.PeersDecided
+	}
+	return 0
+}
+
+func (x *MatterRow) GetAnswersDue() *AnswersDue {
+	if x != nil {
+		return x.AnswersDue
+	}
+	return nil
+}
+
+// RowProgress says what came of the decisions of a row.
+type RowProgress struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Number of decisions in force, without the outside ones that have neither a due date nor a result.
+	InForce uint32 `protobuf:"varint,1,opt,name=in_force,json=inForce,proto3" json:"in_force,omitempty"`
+	// Number of those that were reported as done.
+	Done uint32 `protobuf:"varint,2,opt,name=done,proto3" json:"done,omitempty"`
+	// Number of further ones that are due more than a year after as_of.
+	Distant uint32 `protobuf:"varint,3,opt,name=distant,proto3" json:"distant,omitempty"`
+	// The year in which the last of these is due. 0: there are none.
+	LastDueYear   uint32 `protobuf:"varint,4,opt,name=last_due_year,json=lastDueYear,proto3" json:"last_due_year,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RowProgress) Reset() {
+	*x = RowProgress{}
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RowProgress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RowProgress) ProtoMessage() {}
+
+func (x *RowProgress) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RowProgress.ProtoReflect.Descriptor instead.
+func (*RowProgress) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *RowProgress) GetInForce() uint32 {
+	if x != nil {
+		return x.InForce
+	}
+	return 0
+}
+
+func (x *RowProgress) GetDone() uint32 {
+	if x != nil {
+		return x.Done
+	}
+	return 0
+}
+
+func (x *RowProgress) GetDistant() uint32 {
+	if x != nil {
+		return x.Distant
+	}
+	return 0
+}
+
+func (x *RowProgress) GetLastDueYear() uint32 {
+	if x != nil {
+		return x.LastDueYear
+	}
+	return 0
+}
+
+// AnswersDue says what must happen before members' answers about some agreements count.
+type AnswersDue struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The day from which they count, as yyyy-mm-dd. Empty: it has come.
+	Day string `protobuf:"bytes,1,opt,name=day,proto3" json:"day,omitempty"`
+	// The group must first meet again or approve its minutes, which ends the time for answers.
+	AwaitsCount bool `protobuf:"varint,2,opt,name=awaits_count,json=awaitsCount,proto3" json:"awaits_count,omitempty"`
+	// The group must first have three agreements with the same matter and role in this year.
+	AwaitsAgreements bool `protobuf:"varint,3,opt,name=awaits_agreements,json=awaitsAgreements,proto3" json:"awaits_agreements,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *AnswersDue) Reset() {
+	*x = AnswersDue{}
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AnswersDue) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AnswersDue) ProtoMessage() {}
+
+func (x *AnswersDue) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AnswersDue.ProtoReflect.Descriptor instead.
+func (*AnswersDue) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *AnswersDue) GetDay() string {
+	if x != nil {
+		return x.Day
+	}
+	return ""
+}
+
+func (x *AnswersDue) GetAwaitsCount() bool {
+	if x != nil {
+		return x.AwaitsCount
+	}
+	return false
+}
+
+func (x *AnswersDue) GetAwaitsAgreements() bool {
+	if x != nil {
+		return x.AwaitsAgreements
+	}
+	return false
+}
+
 // RowPart is the decisions of a row that have the same role, or that are questioned.
 type RowPart struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -253,7 +419,7 @@ type RowPart struct {
 
 func (x *RowPart) Reset() {
 	*x = RowPart{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[2]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -265,7 +431,7 @@ func (x *RowPart) String() string {
 func (*RowPart) ProtoMessage() {}
 
 func (x *RowPart) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[2]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -278,7 +444,7 @@ func (x *RowPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowPart.ProtoReflect.Descriptor instead.
 func (*RowPart) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *RowPart) GetKind() string {
@@ -317,14 +483,18 @@ type Quote struct {
 	// Its wording, as in Summary.wording.
 	Wording string `protobuf:"bytes,2,opt,name=wording,proto3" json:"wording,omitempty"`
 	// When it was decided.
-	At            *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=at,proto3" json:"at,omitempty"`
+	At *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=at,proto3" json:"at,omitempty"`
+	// Its outcome, as in Summary.label. Empty: withheld, or a signed file that does not say.
+	Label string `protobuf:"bytes,4,opt,name=label,proto3" json:"label,omitempty"`
+	// The totals of its vote. Absent: there are none, or the reader may not know them.
+	Tally         *v1.Tally `protobuf:"bytes,5,opt,name=tally,proto3" json:"tally,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Quote) Reset() {
 	*x = Quote{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -336,7 +506,7 @@ func (x *Quote) String() string {
 func (*Quote) ProtoMessage() {}
 
 func (x *Quote) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -349,7 +519,7 @@ func (x *Quote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quote.ProtoReflect.Descriptor instead.
 func (*Quote) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Quote) GetDecision() string {
@@ -369,6 +539,20 @@ func (x *Quote) GetWording() string {
 func (x *Quote) GetAt() *timestamppb.Timestamp {
 	if x != nil {
 		return x.At
+	}
+	return nil
+}
+
+func (x *Quote) GetLabel() string {
+	if x != nil {
+		return x.Label
+	}
+	return ""
+}
+
+func (x *Quote) GetTally() *v1.Tally {
+	if x != nil {
+		return x.Tally
 	}
 	return nil
 }
@@ -393,14 +577,16 @@ type RequestCounts struct {
 	// Number of the granted ones that are done.
 	Done uint32 `protobuf:"varint,8,opt,name=done,proto3" json:"done,omitempty"`
 	// Number of further ones that were not sent.
-	Unsent        uint32 `protobuf:"varint,9,opt,name=unsent,proto3" json:"unsent,omitempty"`
+	Unsent uint32 `protobuf:"varint,9,opt,name=unsent,proto3" json:"unsent,omitempty"`
+	// Those that the management passed on to another body, whatever that body answered.
+	PassedOn      uint32 `protobuf:"varint,10,opt,name=passed_on,json=passedOn,proto3" json:"passed_on,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RequestCounts) Reset() {
 	*x = RequestCounts{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -412,7 +598,7 @@ func (x *RequestCounts) String() string {
 func (*RequestCounts) ProtoMessage() {}
 
 func (x *RequestCounts) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -425,7 +611,7 @@ func (x *RequestCounts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCounts.ProtoReflect.Descriptor instead.
 func (*RequestCounts) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *RequestCounts) GetSent() uint32 {
@@ -491,6 +677,13 @@ func (x *RequestCounts) GetUnsent() uint32 {
 	return 0
 }
 
+func (x *RequestCounts) GetPassedOn() uint32 {
+	if x != nil {
+		return x.PassedOn
+	}
+	return 0
+}
+
 // UsersProposals says what came of the items that service users proposed.
 type UsersProposals struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -501,14 +694,18 @@ type UsersProposals struct {
 	// Number of those that were refused, rejected, overturned or ignored.
 	Failed uint32 `protobuf:"varint,3,opt,name=failed,proto3" json:"failed,omitempty"`
 	// Five of them without reasons: those on plans first, and then the latest. Printed reports omit them.
-	Listed        []*OwnProposal `protobuf:"bytes,4,rep,name=listed,proto3" json:"listed,omitempty"`
+	Listed []*OwnProposal `protobuf:"bytes,4,rep,name=listed,proto3" json:"listed,omitempty"`
+	// Number of all items, whoever proposed them. 0: there are none, or a signed file does not say.
+	AllItems uint32 `protobuf:"varint,5,opt,name=all_items,json=allItems,proto3" json:"all_items,omitempty"`
+	// Number of all items whose proposer, or whose proposer's side, is not recorded.
+	Unattributed  uint32 `protobuf:"varint,6,opt,name=unattributed,proto3" json:"unattributed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *UsersProposals) Reset() {
 	*x = UsersProposals{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -520,7 +717,7 @@ func (x *UsersProposals) String() string {
 func (*UsersProposals) ProtoMessage() {}
 
 func (x *UsersProposals) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -533,7 +730,7 @@ func (x *UsersProposals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsersProposals.ProtoReflect.Descriptor instead.
 func (*UsersProposals) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *UsersProposals) GetRaised() uint32 {
@@ -564,6 +761,20 @@ func (x *UsersProposals) GetListed() []*OwnProposal {
 	return nil
 }
 
+func (x *UsersProposals) GetAllItems() uint32 {
+	if x != nil {
+		return x.AllItems
+	}
+	return 0
+}
+
+func (x *UsersProposals) GetUnattributed() uint32 {
+	if x != nil {
+		return x.Unattributed
+	}
+	return 0
+}
+
 // VisitView is what an evaluator learned from service users at a visit. It names none of them.
 type VisitView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -579,7 +790,7 @@ type VisitView struct {
 	Confirmed []v1.Matter `protobuf:"varint,5,rep,packed,name=confirmed,proto3,enum=tavolo.event.v1.Matter" json:"confirmed,omitempty"`
 	// The matters for which they said that it was not.
 	Denied []v1.Matter `protobuf:"varint,6,rep,packed,name=denied,proto3,enum=tavolo.event.v1.Matter" json:"denied,omitempty"`
-	// They said that something important was decided without them.
+	// They said that something important was decided without them. With `missing`, false means that they were not asked.
 	DecidedWithoutThem bool `protobuf:"varint,7,opt,name=decided_without_them,json=decidedWithoutThem,proto3" json:"decided_without_them,omitempty"`
 	// Name of the evaluator. Empty, like her organisation: withheld, or her account was erased.
 	Evaluator string `protobuf:"bytes,8,opt,name=evaluator,proto3" json:"evaluator,omitempty"`
@@ -589,13 +800,18 @@ type VisitView struct {
 	RightGivenBy string `protobuf:"bytes,10,opt,name=right_given_by,json=rightGivenBy,proto3" json:"right_given_by,omitempty"`
 	// The server's operator gave the right, so `right_given_by` is empty.
 	RightGivenByOperator bool `protobuf:"varint,11,opt,name=right_given_by_operator,json=rightGivenByOperator,proto3" json:"right_given_by_operator,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// What they said is missing from the list of decisions. Absent: they were not asked.
+	Missing *v1.MissingDecisions `protobuf:"bytes,12,opt,name=missing,proto3" json:"missing,omitempty"`
+	// Only in a first page, and with decided_without_them: the record itself has such a decision, so that the answer does
+	// not contradict it.
+	WithoutThemRecorded *bool `protobuf:"varint,13,opt,name=without_them_recorded,json=withoutThemRecorded,proto3,oneof" json:"without_them_recorded,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *VisitView) Reset() {
 	*x = VisitView{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[6]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -607,7 +823,7 @@ func (x *VisitView) String() string {
 func (*VisitView) ProtoMessage() {}
 
 func (x *VisitView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[6]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -620,7 +836,7 @@ func (x *VisitView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitView.ProtoReflect.Descriptor instead.
 func (*VisitView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *VisitView) GetInitiative() string {
@@ -700,6 +916,20 @@ func (x *VisitView) GetRightGivenByOperator() bool {
 	return false
 }
 
+func (x *VisitView) GetMissing() *v1.MissingDecisions {
+	if x != nil {
+		return x.Missing
+	}
+	return nil
+}
+
+func (x *VisitView) GetWithoutThemRecorded() bool {
+	if x != nil && x.WithoutThemRecorded != nil {
+		return *x.WithoutThemRecorded
+	}
+	return false
+}
+
 // NextStep is one thing to do.
 type NextStep struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -716,7 +946,7 @@ type NextStep struct {
 
 func (x *NextStep) Reset() {
 	*x = NextStep{}
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[7]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -728,7 +958,7 @@ func (x *NextStep) String() string {
 func (*NextStep) ProtoMessage() {}
 
 func (x *NextStep) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[7]
+	mi := &file_tavolo_api_v1_firstpage_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -741,7 +971,7 @@ func (x *NextStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NextStep.ProtoReflect.Descriptor instead.
 func (*NextStep) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{7}
+	return file_tavolo_api_v1_firstpage_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *NextStep) GetCode() string {
@@ -769,7 +999,7 @@ var File_tavolo_api_v1_firstpage_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"\n" +
-	"\x1dtavolo/api/v1/firstpage.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/api/v1/ownyear.proto\x1a\x1etavolo/event/v1/decision.proto\"\xf6\x03\n" +
+	"\x1dtavolo/api/v1/firstpage.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/api/v1/ownyear.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1btavolo/event/v1/visit.proto\"\xf6\x03\n" +
 	"\tFirstPage\x12,\n" +
 	"\x04rows\x18\x01 \x03(\v2\x18.tavolo.api.v1.MatterRowR\x04rows\x12%\n" +
 	"\x0ematter_assumed\x18\x02 \x01(\rR\rmatterAssumed\x12%\n" +
@@ -782,24 +1012,40 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"\n" +
 	"next_steps\x18\t \x03(\v2\x17.tavolo.api.v1.NextStepR\tnextSteps\x12)\n" +
 	"\x10answers_withheld\x18\n" +
-	" \x01(\bR\x0fanswersWithheld\"\xb0\x01\n" +
+	" \x01(\bR\x0fanswersWithheld\"\xc9\x02\n" +
 	"\tMatterRow\x12/\n" +
 	"\x06matter\x18\x01 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x12\n" +
 	"\x04word\x18\x02 \x01(\tR\x04word\x12\x12\n" +
 	"\x04role\x18\x03 \x01(\tR\x04role\x12\x1c\n" +
 	"\tdecisions\x18\x04 \x01(\rR\tdecisions\x12,\n" +
-	"\x05parts\x18\x05 \x03(\v2\x16.tavolo.api.v1.RowPartR\x05parts\"\x9a\x01\n" +
+	"\x05parts\x18\x05 \x03(\v2\x16.tavolo.api.v1.RowPartR\x05parts\x126\n" +
+	"\bprogress\x18\x06 \x01(\v2\x1a.tavolo.api.v1.RowProgressR\bprogress\x12#\n" +
+	"\rpeers_decided\x18\a \x01(\rR\fpeersDecided\x12:\n" +
+	"\vanswers_due\x18\b \x01(\v2\x19.tavolo.api.v1.AnswersDueR\n" +
+	"answersDue\"z\n" +
+	"\vRowProgress\x12\x19\n" +
+	"\bin_force\x18\x01 \x01(\rR\ainForce\x12\x12\n" +
+	"\x04done\x18\x02 \x01(\rR\x04done\x12\x18\n" +
+	"\adistant\x18\x03 \x01(\rR\adistant\x12\"\n" +
+	"\rlast_due_year\x18\x04 \x01(\rR\vlastDueYear\"n\n" +
+	"\n" +
+	"AnswersDue\x12\x10\n" +
+	"\x03day\x18\x01 \x01(\tR\x03day\x12!\n" +
+	"\fawaits_count\x18\x02 \x01(\bR\vawaitsCount\x12+\n" +
+	"\x11awaits_agreements\x18\x03 \x01(\bR\x10awaitsAgreements\"\x9a\x01\n" +
 	"\aRowPart\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
 	"\tdecisions\x18\x02 \x01(\rR\tdecisions\x12!\n" +
 	"\tconfirmed\x18\x03 \x01(\rH\x00R\tconfirmed\x88\x01\x01\x12,\n" +
 	"\x06latest\x18\x04 \x03(\v2\x14.tavolo.api.v1.QuoteR\x06latestB\f\n" +
 	"\n" +
-	"_confirmed\"i\n" +
+	"_confirmed\"\xad\x01\n" +
 	"\x05Quote\x12\x1a\n" +
 	"\bdecision\x18\x01 \x01(\tR\bdecision\x12\x18\n" +
 	"\awording\x18\x02 \x01(\tR\awording\x12*\n" +
-	"\x02at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xf3\x01\n" +
+	"\x02at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x14\n" +
+	"\x05label\x18\x04 \x01(\tR\x05label\x12,\n" +
+	"\x05tally\x18\x05 \x01(\v2\x16.tavolo.event.v1.TallyR\x05tally\"\x90\x02\n" +
 	"\rRequestCounts\x12\x12\n" +
 	"\x04sent\x18\x01 \x01(\rR\x04sent\x12\x10\n" +
 	"\x03yes\x18\x02 \x01(\rR\x03yes\x12\x17\n" +
@@ -811,12 +1057,16 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"unanswered\x18\a \x01(\rR\n" +
 	"unanswered\x12\x12\n" +
 	"\x04done\x18\b \x01(\rR\x04done\x12\x16\n" +
-	"\x06unsent\x18\t \x01(\rR\x06unsent\"\x8c\x01\n" +
+	"\x06unsent\x18\t \x01(\rR\x06unsent\x12\x1b\n" +
+	"\tpassed_on\x18\n" +
+	" \x01(\rR\bpassedOn\"\xcd\x01\n" +
 	"\x0eUsersProposals\x12\x16\n" +
 	"\x06raised\x18\x01 \x01(\rR\x06raised\x12\x16\n" +
 	"\x06passed\x18\x02 \x01(\rR\x06passed\x12\x16\n" +
 	"\x06failed\x18\x03 \x01(\rR\x06failed\x122\n" +
-	"\x06listed\x18\x04 \x03(\v2\x1a.tavolo.api.v1.OwnProposalR\x06listed\"\xb3\x03\n" +
+	"\x06listed\x18\x04 \x03(\v2\x1a.tavolo.api.v1.OwnProposalR\x06listed\x12\x1b\n" +
+	"\tall_items\x18\x05 \x01(\rR\ballItems\x12\"\n" +
+	"\funattributed\x18\x06 \x01(\rR\funattributed\"\xc3\x04\n" +
 	"\tVisitView\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x01 \x01(\tR\n" +
@@ -831,8 +1081,11 @@ const file_tavolo_api_v1_firstpage_proto_rawDesc = "" +
 	"\forganisation\x18\t \x01(\tR\forganisation\x12$\n" +
 	"\x0eright_given_by\x18\n" +
 	" \x01(\tR\frightGivenBy\x125\n" +
-	"\x17right_given_by_operator\x18\v \x01(\bR\x14rightGivenByOperatorB\b\n" +
-	"\x06_asked\"p\n" +
+	"\x17right_given_by_operator\x18\v \x01(\bR\x14rightGivenByOperator\x12;\n" +
+	"\amissing\x18\f \x01(\v2!.tavolo.event.v1.MissingDecisionsR\amissing\x127\n" +
+	"\x15without_them_recorded\x18\r \x01(\bH\x01R\x13withoutThemRecorded\x88\x01\x01B\b\n" +
+	"\x06_askedB\x18\n" +
+	"\x16_without_them_recorded\"p\n" +
 	"\bNextStep\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x1e\n" +
 	"\n" +
@@ -852,40 +1105,48 @@ func file_tavolo_api_v1_firstpage_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_firstpage_proto_rawDescData
 }
 
-var file_tavolo_api_v1_firstpage_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
+var file_tavolo_api_v1_firstpage_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_tavolo_api_v1_firstpage_proto_goTypes = []any{
 	(*FirstPage)(nil),             // 0: tavolo.api.v1.FirstPage
 	(*MatterRow)(nil),             // 1: tavolo.api.v1.MatterRow
-	(*RowPart)(nil),               // 2: tavolo.api.v1.RowPart
-	(*Quote)(nil),                 // 3: tavolo.api.v1.Quote
-	(*RequestCounts)(nil),         // 4: tavolo.api.v1.RequestCounts
-	(*UsersProposals)(nil),        // 5: tavolo.api.v1.UsersProposals
-	(*VisitView)(nil),             // 6: tavolo.api.v1.VisitView
-	(*NextStep)(nil),              // 7: tavolo.api.v1.NextStep
-	(v1.Matter)(0),                // 8: tavolo.event.v1.Matter
-	(*timestamppb.Timestamp)(nil), // 9: google.protobuf.Timestamp
-	(*OwnProposal)(nil),           // 10: tavolo.api.v1.OwnProposal
+	(*RowProgress)(nil),           // 2: tavolo.api.v1.RowProgress
+	(*AnswersDue)(nil),            // 3: tavolo.api.v1.AnswersDue
+	(*RowPart)(nil),               // 4: tavolo.api.v1.RowPart
+	(*Quote)(nil),                 // 5: tavolo.api.v1.Quote
+	(*RequestCounts)(nil),         // 6: tavolo.api.v1.RequestCounts
+	(*UsersProposals)(nil),        // 7: tavolo.api.v1.UsersProposals
+	(*VisitView)(nil),             // 8: tavolo.api.v1.VisitView
+	(*NextStep)(nil),              // 9: tavolo.api.v1.NextStep
+	(v1.Matter)(0),                // 10: tavolo.event.v1.Matter
+	(*timestamppb.Timestamp)(nil), // 11: google.protobuf.Timestamp
+	(*v1.Tally)(nil),              // 12: tavolo.event.v1.Tally
+	(*OwnProposal)(nil),           // 13: tavolo.api.v1.OwnProposal
+	(*v1.MissingDecisions)(nil),   // 14: tavolo.event.v1.MissingDecisions
 }
 var file_tavolo_api_v1_firstpage_proto_depIdxs = []int32{
 	1,  // 0: tavolo.api.v1.FirstPage.rows:type_name -> tavolo.api.v1.MatterRow
-	4,  // 1: tavolo.api.v1.FirstPage.requests:type_name -> tavolo.api.v1.RequestCounts
-	3,  // 2: tavolo.api.v1.FirstPage.longest_waits:type_name -> tavolo.api.v1.Quote
-	5,  // 3: tavolo.api.v1.FirstPage.proposals:type_name -> tavolo.api.v1.UsersProposals
-	6,  // 4: tavolo.api.v1.FirstPage.visits:type_name -> tavolo.api.v1.VisitView
-	7,  // 5: tavolo.api.v1.FirstPage.next_steps:type_name -> tavolo.api.v1.NextStep
-	8,  // 6: tavolo.api.v1.MatterRow.matter:type_name -> tavolo.event.v1.Matter
-	2,  // 7: tavolo.api.v1.MatterRow.parts:type_name -> tavolo.api.v1.RowPart
-	3,  // 8: tavolo.api.v1.RowPart.latest:type_name -> tavolo.api.v1.Quote
-	9,  // 9: tavolo.api.v1.Quote.at:type_name -> google.protobuf.Timestamp
-	10, // 10: tavolo.api.v1.UsersProposals.listed:type_name -> tavolo.api.v1.OwnProposal
-	8,  // 11: tavolo.api.v1.VisitView.confirmed:type_name -> tavolo.event.v1.Matter
-	8,  // 12: tavolo.api.v1.VisitView.denied:type_name -> tavolo.event.v1.Matter
-	3,  // 13: tavolo.api.v1.NextStep.decision:type_name -> tavolo.api.v1.Quote
-	14, // [14:14] is the sub-list for method output_type
-	14, // [14:14] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	6,  // 1: tavolo.api.v1.FirstPage.requests:type_name -> tavolo.api.v1.RequestCounts
+	5,  // 2: tavolo.api.v1.FirstPage.longest_waits:type_name -> tavolo.api.v1.Quote
+	7,  // 3: tavolo.api.v1.FirstPage.proposals:type_name -> tavolo.api.v1.UsersProposals
+	8,  // 4: tavolo.api.v1.FirstPage.visits:type_name -> tavolo.api.v1.VisitView
+	9,  // 5: tavolo.api.v1.FirstPage.next_steps:type_name -> tavolo.api.v1.NextStep
+	10, // 6: tavolo.api.v1.MatterRow.matter:type_name -> tavolo.event.v1.Matter
+	4,  // 7: tavolo.api.v1.MatterRow.parts:type_name -> tavolo.api.v1.RowPart
+	2,  // 8: tavolo.api.v1.MatterRow.progress:type_name -> tavolo.api.v1.RowProgress
+	3,  // 9: tavolo.api.v1.MatterRow.answers_due:type_name -> tavolo.api.v1.AnswersDue
+	5,  // 10: tavolo.api.v1.RowPart.latest:type_name -> tavolo.api.v1.Quote
+	11, // 11: tavolo.api.v1.Quote.at:type_name -> google.protobuf.Timestamp
+	12, // 12: tavolo.api.v1.Quote.tally:type_name -> tavolo.event.v1.Tally
+	13, // 13: tavolo.api.v1.UsersProposals.listed:type_name -> tavolo.api.v1.OwnProposal
+	10, // 14: tavolo.api.v1.VisitView.confirmed:type_name -> tavolo.event.v1.Matter
+	10, // 15: tavolo.api.v1.VisitView.denied:type_name -> tavolo.event.v1.Matter
+	14, // 16: tavolo.api.v1.VisitView.missing:type_name -> tavolo.event.v1.MissingDecisions
+	5,  // 17: tavolo.api.v1.NextStep.decision:type_name -> tavolo.api.v1.Quote
+	18, // [18:18] is the sub-list for method output_type
+	18, // [18:18] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_firstpage_proto_init() }
@@ -894,15 +1155,15 @@ func file_tavolo_api_v1_firstpage_proto_init() {
 		return
 	}
 	file_tavolo_api_v1_ownyear_proto_init()
-	file_tavolo_api_v1_firstpage_proto_msgTypes[2].OneofWrappers = []any{}
-	file_tavolo_api_v1_firstpage_proto_msgTypes[6].OneofWrappers = []any{}
+	file_tavolo_api_v1_firstpage_proto_msgTypes[4].OneofWrappers = []any{}
+	file_tavolo_api_v1_firstpage_proto_msgTypes[8].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_firstpage_proto_rawDesc), len(file_tavolo_api_v1_firstpage_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   8,
+			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

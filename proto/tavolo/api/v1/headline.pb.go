@@ -50,6 +50,11 @@ type ListHeadlinesRequest struct {
 	// Reads only what happened since the period began, so that the cost does not grow with older years. Each headline
 	// then has only its first page, its basis and the caution users_absent. It may lack the waits from earlier on.
 	FirstPageOnly bool `protobuf:"varint,850,opt,name=first_page_only,json=firstPageOnly,proto3" json:"first_page_only,omitempty"`
+	// Only with a workspace: the first page has only this matter's row, requests and things to do. The rest of the
+	// headline still covers all matters. Unset: all.
+	Matter v1.Matter `protobuf:"varint,9,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	// Only with a workspace: fills Caution.wordings for this many decisions, and as many items, of each caution.
+	NamedCases    uint32 `protobuf:"varint,10,opt,name=named_cases,json=namedCases,proto3" json:"named_cases,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -152,6 +157,20 @@ func (x *ListHeadlinesRequest) GetFirstPageOnly() bool {
 		return x.FirstPageOnly
 	}
 	return false
+}
+
+func (x *ListHeadlinesRequest) GetMatter() v1.Matter {
+	if x != nil {
+		return x.Matter
+	}
+	return v1.Matter(0)
+}
+
+func (x *ListHeadlinesRequest) GetNamedCases() uint32 {
+	if x != nil {
+		return x.NamedCases
+	}
+	return 0
 }
 
 // ListHeadlinesResponse lists headlines by workspace.
@@ -287,7 +306,8 @@ type Headline struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
-	// The median role and the number of decisions by role.
+	// The median role and the number of decisions by role. It adds all matters together, so no page shows it:
+	// `first_page.rows[].word` replaces it.
 	Roles *RoleCount `protobuf:"bytes,2,opt,name=roles,proto3" json:"roles,omitempty"`
 	// What it rests on.
 	Basis *Basis `protobuf:"bytes,3,opt,name=basis,proto3" json:"basis,omitempty"`
@@ -574,7 +594,9 @@ type Basis struct {
 	// Number of the initiatives that took the decisions. With more than one, a person can count several times in `users`.
 	Groups uint32 `protobuf:"varint,8,opt,name=groups,proto3" json:"groups,omitempty"`
 	// Who vouches for the decisive roles. Absent: there are none, or the reader may not know.
-	Vouching      *Vouching `protobuf:"bytes,100,opt,name=vouching,proto3" json:"vouching,omitempty"`
+	Vouching *Vouching `protobuf:"bytes,100,opt,name=vouching,proto3" json:"vouching,omitempty"`
+	// Number of different people of all sides, counted like `users`. Absent: withheld, or a sum over departments.
+	People        *uint32 `protobuf:"varint,870,opt,name=people,proto3,oneof" json:"people,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -670,6 +692,13 @@ func (x *Basis) GetVouching() *Vouching {
 		return x.Vouching
 	}
 	return nil
+}
+
+func (x *Basis) GetPeople() uint32 {
+	if x != nil && x.People != nil {
+		return *x.People
+	}
+	return 0
 }
 
 // Vouching divides the decisions in which users had a decisive role by the best evidence for it.
@@ -839,7 +868,9 @@ type Caution struct {
 	// Code of the step of the path at which it arises. Pages show those of one step as one caution. Empty: none.
 	Step string `protobuf:"bytes,165,opt,name=step,proto3" json:"step,omitempty"`
 	// The pattern is normal in some groups, so pages list it with the blind spots and do not count it.
-	Inconclusive  bool `protobuf:"varint,166,opt,name=inconclusive,proto3" json:"inconclusive,omitempty"`
+	Inconclusive bool `protobuf:"varint,166,opt,name=inconclusive,proto3" json:"inconclusive,omitempty"`
+	// Only with named_cases: the wordings of the first of its decisions, and the titles of the first of its items, by id.
+	Wordings      map[string]string `protobuf:"bytes,11,rep,name=wordings,proto3" json:"wordings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -956,6 +987,13 @@ func (x *Caution) GetInconclusive() bool {
 		return x.Inconclusive
 	}
 	return false
+}
+
+func (x *Caution) GetWordings() map[string]string {
+	if x != nil {
+		return x.Wordings
+	}
+	return nil
 }
 
 // Direction compares the later half of a period's quarters with the earlier half.
@@ -1696,7 +1734,7 @@ var File_tavolo_api_v1_headline_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xac\x03\n" +
+	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a tavolo/api/v1/decisionlist.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xfe\x03\n" +
 	"\x14ListHeadlinesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -1710,7 +1748,11 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\twith_rows\x18\b \x01(\bR\bwithRows\x12 \n" +
 	"\vonly_public\x18\xa5\x01 \x01(\bR\n" +
 	"onlyPublic\x12'\n" +
-	"\x0ffirst_page_only\x18\xd2\x06 \x01(\bR\rfirstPageOnly\"\xd8\x03\n" +
+	"\x0ffirst_page_only\x18\xd2\x06 \x01(\bR\rfirstPageOnly\x12/\n" +
+	"\x06matter\x18\t \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x1f\n" +
+	"\vnamed_cases\x18\n" +
+	" \x01(\rR\n" +
+	"namedCases\"\xd8\x03\n" +
 	"\x15ListHeadlinesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x125\n" +
@@ -1754,7 +1796,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\fdistribution\x18\x03 \x03(\v2*.tavolo.api.v1.RoleCount.DistributionEntryR\fdistribution\x1a?\n" +
 	"\x11DistributionEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xbb\x02\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xe4\x02\n" +
 	"\x05Basis\x12\x1c\n" +
 	"\tdecisions\x18\x01 \x01(\rR\tdecisions\x12\x1a\n" +
 	"\bmeetings\x18\x02 \x01(\rR\bmeetings\x12\x19\n" +
@@ -1764,8 +1806,10 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\rwritten_later\x18\x06 \x01(\rR\fwrittenLater\x12\x19\n" +
 	"\bleft_out\x18\a \x01(\rR\aleftOut\x12\x16\n" +
 	"\x06groups\x18\b \x01(\rR\x06groups\x123\n" +
-	"\bvouching\x18d \x01(\v2\x17.tavolo.api.v1.VouchingR\bvouchingB\b\n" +
-	"\x06_users\"\xc2\x01\n" +
+	"\bvouching\x18d \x01(\v2\x17.tavolo.api.v1.VouchingR\bvouching\x12\x1c\n" +
+	"\x06people\x18\xe6\x06 \x01(\rH\x01R\x06people\x88\x01\x01B\b\n" +
+	"\x06_usersB\t\n" +
+	"\a_people\"\xc2\x01\n" +
 	"\bVouching\x12,\n" +
 	"\x12confirmed_by_users\x18\x01 \x01(\rR\x10confirmedByUsers\x12.\n" +
 	"\x13in_approved_minutes\x18\x02 \x01(\rR\x11inApprovedMinutes\x12-\n" +
@@ -1776,7 +1820,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x05roles\x18\x02 \x01(\v2\x18.tavolo.api.v1.RoleCountR\x05roles\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x03 \x01(\tR\n" +
-	"initiative\"\x92\x03\n" +
+	"initiative\"\x91\x04\n" +
 	"\aCaution\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\tR\asubject\x12/\n" +
@@ -1793,7 +1837,11 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"answeredAt\x12\x13\n" +
 	"\x04step\x18\xa5\x01 \x01(\tR\x04step\x12#\n" +
-	"\finconclusive\x18\xa6\x01 \x01(\bR\finconclusive\"\xa5\x01\n" +
+	"\finconclusive\x18\xa6\x01 \x01(\bR\finconclusive\x12@\n" +
+	"\bwordings\x18\v \x03(\v2$.tavolo.api.v1.Caution.WordingsEntryR\bwordings\x1a;\n" +
+	"\rWordingsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xa5\x01\n" +
 	"\tDirection\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12>\n" +
@@ -1855,9 +1903,11 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x05words\x18\x05 \x01(\tR\x05words\x12*\n" +
 	"\x04area\x18\x8c\x01 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12\x15\n" +
 	"\x05label\x18\xa0\x06 \x01(\tR\x05label\x12\x13\n" +
-	"\x04part\x18\xa1\x06 \x01(\tR\x04part2\xfa\x02\n" +
+	"\x04part\x18\xa1\x06 \x01(\tR\x04part2\xd8\x04\n" +
 	"\x0fHeadlineService\x12e\n" +
-	"\rListHeadlines\x12#.tavolo.api.v1.ListHeadlinesRequest\x1a$.tavolo.api.v1.ListHeadlinesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12U\n" +
+	"\rListHeadlines\x12#.tavolo.api.v1.ListHeadlinesRequest\x1a$.tavolo.api.v1.ListHeadlinesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12\x80\x01\n" +
+	"\x16ListEvaluatedDecisions\x12,.tavolo.api.v1.ListEvaluatedDecisionsRequest\x1a-.tavolo.api.v1.ListEvaluatedDecisionsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12Y\n" +
+	"\tListYears\x12\x1f.tavolo.api.v1.ListYearsRequest\x1a .tavolo.api.v1.ListYearsResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12U\n" +
 	"\rAnswerCaution\x12 .tavolo.command.v1.AnswerCaution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12K\n" +
 	"\bMarkItem\x12\x1b.tavolo.command.v1.MarkItem\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12\\\n" +
 	"\n" +
@@ -1875,108 +1925,119 @@ func file_tavolo_api_v1_headline_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_headline_proto_rawDescData
 }
 
-var file_tavolo_api_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_tavolo_api_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_tavolo_api_v1_headline_proto_goTypes = []any{
-	(*ListHeadlinesRequest)(nil),   // 0: tavolo.api.v1.ListHeadlinesRequest
-	(*ListHeadlinesResponse)(nil),  // 1: tavolo.api.v1.ListHeadlinesResponse
-	(*Headline)(nil),               // 2: tavolo.api.v1.Headline
-	(*RoleCount)(nil),              // 3: tavolo.api.v1.RoleCount
-	(*Basis)(nil),                  // 4: tavolo.api.v1.Basis
-	(*Vouching)(nil),               // 5: tavolo.api.v1.Vouching
-	(*RoleCheck)(nil),              // 6: tavolo.api.v1.RoleCheck
-	(*Caution)(nil),                // 7: tavolo.api.v1.Caution
-	(*Direction)(nil),              // 8: tavolo.api.v1.Direction
-	(*VoteRow)(nil),                // 9: tavolo.api.v1.VoteRow
-	(*ProposalRow)(nil),            // 10: tavolo.api.v1.ProposalRow
-	(*GetOwnMarkRequest)(nil),      // 11: tavolo.api.v1.GetOwnMarkRequest
-	(*GetOwnMarkResponse)(nil),     // 12: tavolo.api.v1.GetOwnMarkResponse
-	(*PublicMeetingsRequest)(nil),  // 13: tavolo.api.v1.PublicMeetingsRequest
-	(*PublicMeetingsResponse)(nil), // 14: tavolo.api.v1.PublicMeetingsResponse
-	(*PublicMeeting)(nil),          // 15: tavolo.api.v1.PublicMeeting
-	(*PublicDecisionsRequest)(nil), // 16: tavolo.api.v1.PublicDecisionsRequest
-	nil,                            // 17: tavolo.api.v1.Headline.GroupsEntry
-	nil,                            // 18: tavolo.api.v1.RoleCount.DistributionEntry
-	(*EvidencePeriod)(nil),         // 19: tavolo.api.v1.EvidencePeriod
-	(v1.Scope)(0),                  // 20: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 21: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 22: tavolo.event.v1.Stage
-	(v1.SessionKind)(0),            // 23: tavolo.event.v1.SessionKind
-	(*timestamppb.Timestamp)(nil),  // 24: google.protobuf.Timestamp
-	(*Path)(nil),                   // 25: tavolo.api.v1.Path
-	(*ReceivedDepartment)(nil),     // 26: tavolo.api.v1.ReceivedDepartment
-	(*BallotSpan)(nil),             // 27: tavolo.api.v1.BallotSpan
-	(*TableShare)(nil),             // 28: tavolo.api.v1.TableShare
-	(*BlindSpot)(nil),              // 29: tavolo.api.v1.BlindSpot
-	(*FirstPage)(nil),              // 30: tavolo.api.v1.FirstPage
-	(*Quote)(nil),                  // 31: tavolo.api.v1.Quote
-	(*Spread)(nil),                 // 32: tavolo.api.v1.Spread
-	(*ShareDifference)(nil),        // 33: tavolo.api.v1.ShareDifference
-	(Origin)(0),                    // 34: tavolo.api.v1.Origin
-	(v1.Matter)(0),                 // 35: tavolo.event.v1.Matter
-	(*ListPage)(nil),               // 36: tavolo.api.v1.ListPage
-	(*v11.AnswerCaution)(nil),      // 37: tavolo.command.v1.AnswerCaution
-	(*v11.MarkItem)(nil),           // 38: tavolo.command.v1.MarkItem
-	(*v11.Receipt)(nil),            // 39: tavolo.command.v1.Receipt
+	(*ListHeadlinesRequest)(nil),           // 0: tavolo.api.v1.ListHeadlinesRequest
+	(*ListHeadlinesResponse)(nil),          // 1: tavolo.api.v1.ListHeadlinesResponse
+	(*Headline)(nil),                       // 2: tavolo.api.v1.Headline
+	(*RoleCount)(nil),                      // 3: tavolo.api.v1.RoleCount
+	(*Basis)(nil),                          // 4: tavolo.api.v1.Basis
+	(*Vouching)(nil),                       // 5: tavolo.api.v1.Vouching
+	(*RoleCheck)(nil),                      // 6: tavolo.api.v1.RoleCheck
+	(*Caution)(nil),                        // 7: tavolo.api.v1.Caution
+	(*Direction)(nil),                      // 8: tavolo.api.v1.Direction
+	(*VoteRow)(nil),                        // 9: tavolo.api.v1.VoteRow
+	(*ProposalRow)(nil),                    // 10: tavolo.api.v1.ProposalRow
+	(*GetOwnMarkRequest)(nil),              // 11: tavolo.api.v1.GetOwnMarkRequest
+	(*GetOwnMarkResponse)(nil),             // 12: tavolo.api.v1.GetOwnMarkResponse
+	(*PublicMeetingsRequest)(nil),          // 13: tavolo.api.v1.PublicMeetingsRequest
+	(*PublicMeetingsResponse)(nil),         // 14: tavolo.api.v1.PublicMeetingsResponse
+	(*PublicMeeting)(nil),                  // 15: tavolo.api.v1.PublicMeeting
+	(*PublicDecisionsRequest)(nil),         // 16: tavolo.api.v1.PublicDecisionsRequest
+	nil,                                    // 17: tavolo.api.v1.Headline.GroupsEntry
+	nil,                                    // 18: tavolo.api.v1.RoleCount.DistributionEntry
+	nil,                                    // 19: tavolo.api.v1.Caution.WordingsEntry
+	(*EvidencePeriod)(nil),                 // 20: tavolo.api.v1.EvidencePeriod
+	(v1.Scope)(0),                          // 21: tavolo.event.v1.Scope
+	(v1.Area)(0),                           // 22: tavolo.event.v1.Area
+	(v1.Stage)(0),                          // 23: tavolo.event.v1.Stage
+	(v1.SessionKind)(0),                    // 24: tavolo.event.v1.SessionKind
+	(v1.Matter)(0),                         // 25: tavolo.event.v1.Matter
+	(*timestamppb.Timestamp)(nil),          // 26: google.protobuf.Timestamp
+	(*Path)(nil),                           // 27: tavolo.api.v1.Path
+	(*ReceivedDepartment)(nil),             // 28: tavolo.api.v1.ReceivedDepartment
+	(*BallotSpan)(nil),                     // 29: tavolo.api.v1.BallotSpan
+	(*TableShare)(nil),                     // 30: tavolo.api.v1.TableShare
+	(*BlindSpot)(nil),                      // 31: tavolo.api.v1.BlindSpot
+	(*FirstPage)(nil),                      // 32: tavolo.api.v1.FirstPage
+	(*Quote)(nil),                          // 33: tavolo.api.v1.Quote
+	(*Spread)(nil),                         // 34: tavolo.api.v1.Spread
+	(*ShareDifference)(nil),                // 35: tavolo.api.v1.ShareDifference
+	(Origin)(0),                            // 36: tavolo.api.v1.Origin
+	(*ListPage)(nil),                       // 37: tavolo.api.v1.ListPage
+	(*ListEvaluatedDecisionsRequest)(nil),  // 38: tavolo.api.v1.ListEvaluatedDecisionsRequest
+	(*ListYearsRequest)(nil),               // 39: tavolo.api.v1.ListYearsRequest
+	(*v11.AnswerCaution)(nil),              // 40: tavolo.command.v1.AnswerCaution
+	(*v11.MarkItem)(nil),                   // 41: tavolo.command.v1.MarkItem
+	(*ListEvaluatedDecisionsResponse)(nil), // 42: tavolo.api.v1.ListEvaluatedDecisionsResponse
+	(*ListYearsResponse)(nil),              // 43: tavolo.api.v1.ListYearsResponse
+	(*v11.Receipt)(nil),                    // 44: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
-	19, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	20, // 1: tavolo.api.v1.ListHeadlinesRequest.scope:type_name -> tavolo.event.v1.Scope
-	21, // 2: tavolo.api.v1.ListHeadlinesRequest.area:type_name -> tavolo.event.v1.Area
-	22, // 3: tavolo.api.v1.ListHeadlinesRequest.stage:type_name -> tavolo.event.v1.Stage
-	23, // 4: tavolo.api.v1.ListHeadlinesRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	24, // 5: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
-	24, // 6: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
-	2,  // 7: tavolo.api.v1.ListHeadlinesResponse.headlines:type_name -> tavolo.api.v1.Headline
-	4,  // 8: tavolo.api.v1.ListHeadlinesResponse.basis:type_name -> tavolo.api.v1.Basis
-	8,  // 9: tavolo.api.v1.ListHeadlinesResponse.direction:type_name -> tavolo.api.v1.Direction
-	25, // 10: tavolo.api.v1.ListHeadlinesResponse.path:type_name -> tavolo.api.v1.Path
-	26, // 11: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
-	3,  // 12: tavolo.api.v1.Headline.roles:type_name -> tavolo.api.v1.RoleCount
-	4,  // 13: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
-	6,  // 14: tavolo.api.v1.Headline.checks:type_name -> tavolo.api.v1.RoleCheck
-	7,  // 15: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
-	8,  // 16: tavolo.api.v1.Headline.direction:type_name -> tavolo.api.v1.Direction
-	27, // 17: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
-	17, // 18: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
-	9,  // 19: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
-	10, // 20: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
-	28, // 21: tavolo.api.v1.Headline.new_users:type_name -> tavolo.api.v1.TableShare
-	25, // 22: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
-	29, // 23: tavolo.api.v1.Headline.blind_spots:type_name -> tavolo.api.v1.BlindSpot
-	30, // 24: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
-	31, // 25: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
-	32, // 26: tavolo.api.v1.Headline.spread:type_name -> tavolo.api.v1.Spread
-	18, // 27: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
-	5,  // 28: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
-	3,  // 29: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
-	28, // 30: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
-	28, // 31: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
-	24, // 32: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
-	33, // 33: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
-	24, // 34: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
-	24, // 35: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
-	34, // 36: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
-	24, // 37: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
-	35, // 38: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
-	24, // 39: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
-	15, // 40: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
-	24, // 41: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
-	36, // 42: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
-	21, // 43: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
-	4,  // 44: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
-	0,  // 45: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
-	37, // 46: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
-	38, // 47: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
-	11, // 48: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
-	1,  // 49: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
-	39, // 50: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
-	39, // 51: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
-	12, // 52: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
-	49, // [49:53] is the sub-list for method output_type
-	45, // [45:49] is the sub-list for method input_type
-	45, // [45:45] is the sub-list for extension type_name
-	45, // [45:45] is the sub-list for extension extendee
-	0,  // [0:45] is the sub-list for field type_name
+	20, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	21, // 1: tavolo.api.v1.ListHeadlinesRequest.scope:type_name -> tavolo.event.v1.Scope
+	22, // 2: tavolo.api.v1.ListHeadlinesRequest.area:type_name -> tavolo.event.v1.Area
+	23, // 3: tavolo.api.v1.ListHeadlinesRequest.stage:type_name -> tavolo.event.v1.Stage
+	24, // 4: tavolo.api.v1.ListHeadlinesRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	25, // 5: tavolo.api.v1.ListHeadlinesRequest.matter:type_name -> tavolo.event.v1.Matter
+	26, // 6: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
+	26, // 7: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
+	2,  // 8: tavolo.api.v1.ListHeadlinesResponse.headlines:type_name -> tavolo.api.v1.Headline
+	4,  // 9: tavolo.api.v1.ListHeadlinesResponse.basis:type_name -> tavolo.api.v1.Basis
+	8,  // 10: tavolo.api.v1.ListHeadlinesResponse.direction:type_name -> tavolo.api.v1.Direction
+	27, // 11: tavolo.api.v1.ListHeadlinesResponse.path:type_name -> tavolo.api.v1.Path
+	28, // 12: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
+	3,  // 13: tavolo.api.v1.Headline.roles:type_name -> tavolo.api.v1.RoleCount
+	4,  // 14: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
+	6,  // 15: tavolo.api.v1.Headline.checks:type_name -> tavolo.api.v1.RoleCheck
+	7,  // 16: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
+	8,  // 17: tavolo.api.v1.Headline.direction:type_name -> tavolo.api.v1.Direction
+	29, // 18: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
+	17, // 19: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
+	9,  // 20: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
+	10, // 21: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
+	30, // 22: tavolo.api.v1.Headline.new_users:type_name -> tavolo.api.v1.TableShare
+	27, // 23: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
+	31, // 24: tavolo.api.v1.Headline.blind_spots:type_name -> tavolo.api.v1.BlindSpot
+	32, // 25: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
+	33, // 26: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
+	34, // 27: tavolo.api.v1.Headline.spread:type_name -> tavolo.api.v1.Spread
+	18, // 28: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
+	5,  // 29: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
+	3,  // 30: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
+	30, // 31: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
+	30, // 32: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
+	26, // 33: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
+	19, // 34: tavolo.api.v1.Caution.wordings:type_name -> tavolo.api.v1.Caution.WordingsEntry
+	35, // 35: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
+	26, // 36: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
+	26, // 37: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
+	36, // 38: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
+	26, // 39: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
+	25, // 40: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
+	26, // 41: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
+	15, // 42: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
+	26, // 43: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
+	37, // 44: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
+	22, // 45: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
+	4,  // 46: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
+	0,  // 47: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
+	38, // 48: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:input_type -> tavolo.api.v1.ListEvaluatedDecisionsRequest
+	39, // 49: tavolo.api.v1.HeadlineService.ListYears:input_type -> tavolo.api.v1.ListYearsRequest
+	40, // 50: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
+	41, // 51: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
+	11, // 52: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
+	1,  // 53: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
+	42, // 54: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:output_type -> tavolo.api.v1.ListEvaluatedDecisionsResponse
+	43, // 55: tavolo.api.v1.HeadlineService.ListYears:output_type -> tavolo.api.v1.ListYearsResponse
+	44, // 56: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
+	44, // 57: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
+	12, // 58: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
+	53, // [53:59] is the sub-list for method output_type
+	47, // [47:53] is the sub-list for method input_type
+	47, // [47:47] is the sub-list for extension type_name
+	47, // [47:47] is the sub-list for extension extendee
+	0,  // [0:47] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_headline_proto_init() }
@@ -1985,6 +2046,7 @@ func file_tavolo_api_v1_headline_proto_init() {
 		return
 	}
 	file_tavolo_api_v1_access_proto_init()
+	file_tavolo_api_v1_decisionlist_proto_init()
 	file_tavolo_api_v1_evidence_proto_init()
 	file_tavolo_api_v1_firstpage_proto_init()
 	file_tavolo_api_v1_group_proto_init()
@@ -1999,7 +2061,7 @@ func file_tavolo_api_v1_headline_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_headline_proto_rawDesc), len(file_tavolo_api_v1_headline_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

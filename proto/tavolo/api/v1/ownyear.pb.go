@@ -107,7 +107,9 @@ type OwnYear struct {
 	// the participant missed without having a say, are left out.
 	Decisions []*OwnDecision `protobuf:"bytes,2,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	// The items that the participant proposed, newest first.
-	Proposals     []*OwnProposal `protobuf:"bytes,3,rep,name=proposals,proto3" json:"proposals,omitempty"`
+	Proposals []*OwnProposal `protobuf:"bytes,3,rep,name=proposals,proto3" json:"proposals,omitempty"`
+	// All decisions of the year by matter, with one row for the participant. Screens show this instead of `decisions`.
+	Table         *MarkTable `protobuf:"bytes,4,opt,name=table,proto3" json:"table,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -159,6 +161,13 @@ func (x *OwnYear) GetDecisions() []*OwnDecision {
 func (x *OwnYear) GetProposals() []*OwnProposal {
 	if x != nil {
 		return x.Proposals
+	}
+	return nil
+}
+
+func (x *OwnYear) GetTable() *MarkTable {
+	if x != nil {
+		return x.Table
 	}
 	return nil
 }
@@ -360,18 +369,19 @@ var File_tavolo_api_v1_ownyear_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_ownyear_proto_rawDesc = "" +
 	"\n" +
-	"\x1btavolo/api/v1/ownyear.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\x87\x01\n" +
+	"\x1btavolo/api/v1/ownyear.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x19tavolo/api/v1/marks.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\x87\x01\n" +
 	"\x11GetOwnYearRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12 \n" +
 	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x12\n" +
-	"\x04year\x18\x04 \x01(\rR\x04year\"\x91\x01\n" +
+	"\x04year\x18\x04 \x01(\rR\x04year\"\xc1\x01\n" +
 	"\aOwnYear\x12\x12\n" +
 	"\x04year\x18\x01 \x01(\rR\x04year\x128\n" +
 	"\tdecisions\x18\x02 \x03(\v2\x1a.tavolo.api.v1.OwnDecisionR\tdecisions\x128\n" +
-	"\tproposals\x18\x03 \x03(\v2\x1a.tavolo.api.v1.OwnProposalR\tproposals\"\xab\x01\n" +
+	"\tproposals\x18\x03 \x03(\v2\x1a.tavolo.api.v1.OwnProposalR\tproposals\x12.\n" +
+	"\x05table\x18\x04 \x01(\v2\x18.tavolo.api.v1.MarkTableR\x05table\"\xab\x01\n" +
 	"\vOwnDecision\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\awording\x18\x02 \x01(\tR\awording\x12\x12\n" +
@@ -406,21 +416,23 @@ var file_tavolo_api_v1_ownyear_proto_goTypes = []any{
 	(*OwnYear)(nil),               // 1: tavolo.api.v1.OwnYear
 	(*OwnDecision)(nil),           // 2: tavolo.api.v1.OwnDecision
 	(*OwnProposal)(nil),           // 3: tavolo.api.v1.OwnProposal
-	(*timestamppb.Timestamp)(nil), // 4: google.protobuf.Timestamp
-	(*v1.Summary)(nil),            // 5: tavolo.feed.v1.Summary
+	(*MarkTable)(nil),             // 4: tavolo.api.v1.MarkTable
+	(*timestamppb.Timestamp)(nil), // 5: google.protobuf.Timestamp
+	(*v1.Summary)(nil),            // 6: tavolo.feed.v1.Summary
 }
 var file_tavolo_api_v1_ownyear_proto_depIdxs = []int32{
 	2, // 0: tavolo.api.v1.OwnYear.decisions:type_name -> tavolo.api.v1.OwnDecision
 	3, // 1: tavolo.api.v1.OwnYear.proposals:type_name -> tavolo.api.v1.OwnProposal
-	4, // 2: tavolo.api.v1.OwnDecision.at:type_name -> google.protobuf.Timestamp
-	5, // 3: tavolo.api.v1.OwnDecision.summary:type_name -> tavolo.feed.v1.Summary
-	4, // 4: tavolo.api.v1.OwnProposal.at:type_name -> google.protobuf.Timestamp
-	5, // 5: tavolo.api.v1.OwnProposal.summary:type_name -> tavolo.feed.v1.Summary
-	6, // [6:6] is the sub-list for method output_type
-	6, // [6:6] is the sub-list for method input_type
-	6, // [6:6] is the sub-list for extension type_name
-	6, // [6:6] is the sub-list for extension extendee
-	0, // [0:6] is the sub-list for field type_name
+	4, // 2: tavolo.api.v1.OwnYear.table:type_name -> tavolo.api.v1.MarkTable
+	5, // 3: tavolo.api.v1.OwnDecision.at:type_name -> google.protobuf.Timestamp
+	6, // 4: tavolo.api.v1.OwnDecision.summary:type_name -> tavolo.feed.v1.Summary
+	5, // 5: tavolo.api.v1.OwnProposal.at:type_name -> google.protobuf.Timestamp
+	6, // 6: tavolo.api.v1.OwnProposal.summary:type_name -> tavolo.feed.v1.Summary
+	7, // [7:7] is the sub-list for method output_type
+	7, // [7:7] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_ownyear_proto_init() }
@@ -428,6 +440,7 @@ func file_tavolo_api_v1_ownyear_proto_init() {
 	if File_tavolo_api_v1_ownyear_proto != nil {
 		return
 	}
+	file_tavolo_api_v1_marks_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

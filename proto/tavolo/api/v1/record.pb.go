@@ -2556,7 +2556,9 @@ type MinutesFrame struct {
 	// The adopted outcomes of a closed session as they stood at its close, with the steps that it wrote down.
 	OutcomesAtClose []*OpenPoint `protobuf:"bytes,800,rep,name=outcomes_at_close,json=outcomesAtClose,proto3" json:"outcomes_at_close,omitempty"`
 	// The group's own texts; for approved minutes, those at the approval. Absent: it has written none.
-	Letterhead    *Letterhead `protobuf:"bytes,910,opt,name=letterhead,proto3" json:"letterhead,omitempty"`
+	Letterhead *Letterhead `protobuf:"bytes,910,opt,name=letterhead,proto3" json:"letterhead,omitempty"`
+	// An earlier version approved the minutes, so they also say whether a request was sent.
+	TellsSending  bool `protobuf:"varint,1100,opt,name=tells_sending,json=tellsSending,proto3" json:"tells_sending,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2631,6 +2633,13 @@ func (x *MinutesFrame) GetLetterhead() *Letterhead {
 		return x.Letterhead
 	}
 	return nil
+}
+
+func (x *MinutesFrame) GetTellsSending() bool {
+	if x != nil {
+		return x.TellsSending
+	}
+	return false
 }
 
 // SessionView is a session with its participants and its agenda.
@@ -4840,7 +4849,11 @@ type DecisionView struct {
 	ShowOfHands bool `protobuf:"varint,950,opt,name=show_of_hands,json=showOfHands,proto3" json:"show_of_hands,omitempty"`
 	// Some attendees have not been asked for their constituency, so members and the public do not get the roles of
 	// constituencies yet.
-	AwaitsSides   bool `protobuf:"varint,951,opt,name=awaits_sides,json=awaitsSides,proto3" json:"awaits_sides,omitempty"`
+	AwaitsSides bool `protobuf:"varint,951,opt,name=awaits_sides,json=awaitsSides,proto3" json:"awaits_sides,omitempty"`
+	// The steps of RecordFollowUp that make sense now.
+	NextSteps []v1.FollowUpStep `protobuf:"varint,1001,rep,packed,name=next_steps,json=nextSteps,proto3,enum=tavolo.event.v1.FollowUpStep" json:"next_steps,omitempty"`
+	// It is called done, and so few members could doubt it that others may guess who did.
+	FewCanDoubt   bool `protobuf:"varint,1002,opt,name=few_can_doubt,json=fewCanDoubt,proto3" json:"few_can_doubt,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5361,6 +5374,20 @@ func (x *DecisionView) GetShowOfHands() bool {
 func (x *DecisionView) GetAwaitsSides() bool {
 	if x != nil {
 		return x.AwaitsSides
+	}
+	return false
+}
+
+func (x *DecisionView) GetNextSteps() []v1.FollowUpStep {
+	if x != nil {
+		return x.NextSteps
+	}
+	return nil
+}
+
+func (x *DecisionView) GetFewCanDoubt() bool {
+	if x != nil {
+		return x.FewCanDoubt
 	}
 	return false
 }
@@ -6840,9 +6867,19 @@ type ActView struct {
 	// Pseudonym of the participant who recorded it. Empty: not known.
 	RecordedBy string `protobuf:"bytes,800,opt,name=recorded_by,json=recordedBy,proto3" json:"recorded_by,omitempty"`
 	// Only for a follow-up of a request or a task: its step.
-	Step          v1.FollowUpStep `protobuf:"varint,801,opt,name=step,proto3,enum=tavolo.event.v1.FollowUpStep" json:"step,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Step v1.FollowUpStep `protobuf:"varint,801,opt,name=step,proto3,enum=tavolo.event.v1.FollowUpStep" json:"step,omitempty"`
+	// The body to which the request was passed on, or that blocked or reversed the outcome.
+	OtherBody string `protobuf:"bytes,1001,opt,name=other_body,json=otherBody,proto3" json:"other_body,omitempty"`
+	// Only for a step of a request that those who were asked gave themselves: in person, or by a link.
+	Origin AnswerOrigin `protobuf:"varint,1002,opt,name=origin,proto3,enum=tavolo.api.v1.AnswerOrigin" json:"origin,omitempty"`
+	// It was taken back as a mistake.
+	Mistaken bool `protobuf:"varint,1003,opt,name=mistaken,proto3" json:"mistaken,omitempty"`
+	// It was written about the wording whose place this outcome has taken.
+	CarriedOver bool `protobuf:"varint,1004,opt,name=carried_over,json=carriedOver,proto3" json:"carried_over,omitempty"`
+	// The participant in `recorded_by`, or else a facilitator without a pseudonym, can take it back with TakeBackStep.
+	CanBeTakenBack bool `protobuf:"varint,1005,opt,name=can_be_taken_back,json=canBeTakenBack,proto3" json:"can_be_taken_back,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ActView) Reset() {
@@ -6915,6 +6952,41 @@ func (x *ActView) GetStep() v1.FollowUpStep {
 		return x.Step
 	}
 	return v1.FollowUpStep(0)
+}
+
+func (x *ActView) GetOtherBody() string {
+	if x != nil {
+		return x.OtherBody
+	}
+	return ""
+}
+
+func (x *ActView) GetOrigin() AnswerOrigin {
+	if x != nil {
+		return x.Origin
+	}
+	return AnswerOrigin_ANSWER_ORIGIN_UNSPECIFIED
+}
+
+func (x *ActView) GetMistaken() bool {
+	if x != nil {
+		return x.Mistaken
+	}
+	return false
+}
+
+func (x *ActView) GetCarriedOver() bool {
+	if x != nil {
+		return x.CarriedOver
+	}
+	return false
+}
+
+func (x *ActView) GetCanBeTakenBack() bool {
+	if x != nil {
+		return x.CanBeTakenBack
+	}
+	return false
 }
 
 // ImportMinutesRequest records the session described in a minutes file.
@@ -10266,7 +10338,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tfew_seats\x18\xec\x04 \x01(\bR\bfewSeats\x12\x18\n" +
 	"\aseat_of\x18\xed\x04 \x01(\tR\x06seatOf\x12\x1f\n" +
 	"\vfor_minutes\x18i \x01(\bR\n" +
-	"forMinutes\"\xbe\x02\n" +
+	"forMinutes\"\xe4\x02\n" +
 	"\fMinutesFrame\x12\x1e\n" +
 	"\n" +
 	"department\x18\x01 \x01(\tR\n" +
@@ -10280,7 +10352,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x11outcomes_at_close\x18\xa0\x06 \x03(\v2\x18.tavolo.api.v1.OpenPointR\x0foutcomesAtClose\x12:\n" +
 	"\n" +
 	"letterhead\x18\x8e\a \x01(\v2\x19.tavolo.api.v1.LetterheadR\n" +
-	"letterhead\"\xce\x10\n" +
+	"letterhead\x12$\n" +
+	"\rtells_sending\x18\xcc\b \x01(\bR\ftellsSending\"\xce\x10\n" +
 	"\vSessionView\x127\n" +
 	"\asession\x18\x01 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x124\n" +
 	"\x05seats\x18\x02 \x03(\v2\x1e.tavolo.api.v1.ParticipantViewR\x05seats\x12-\n" +
@@ -10477,7 +10550,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xa9\x1a\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x8d\x1b\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -10558,7 +10631,10 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x0ecorrected_acts\x18\xa3\x06 \x03(\v2\x16.tavolo.api.v1.ActViewR\rcorrectedActs\x12$\n" +
 	"\rwording_fixed\x18\xa2\a \x01(\bR\fwordingFixed\x12#\n" +
 	"\rshow_of_hands\x18\xb6\a \x01(\bR\vshowOfHands\x12\"\n" +
-	"\fawaits_sides\x18\xb7\a \x01(\bR\vawaitsSides\x1a:\n" +
+	"\fawaits_sides\x18\xb7\a \x01(\bR\vawaitsSides\x12=\n" +
+	"\n" +
+	"next_steps\x18\xe9\a \x03(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\tnextSteps\x12#\n" +
+	"\rfew_can_doubt\x18\xea\a \x01(\bR\vfewCanDoubt\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
@@ -10695,7 +10771,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\asummary\x18\x03 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12+\n" +
 	"\x04task\x18\x04 \x01(\v2\x17.tavolo.api.v1.TaskViewR\x04task\x121\n" +
 	"\x05steps\x18\x05 \x03(\v2\x1b.tavolo.api.v1.ReportedStepR\x05steps\x12\x12\n" +
-	"\x04late\x18\x06 \x01(\bR\x04late\"\xef\x01\n" +
+	"\x04late\x18\x06 \x01(\bR\x04late\"\xb2\x03\n" +
 	"\aActView\x12.\n" +
 	"\x03act\x18\x01 \x01(\v2\x1c.tavolo.event.v1.ActRecordedR\x03act\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x16\n" +
@@ -10703,7 +10779,13 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\bsequence\x18\x04 \x01(\x04R\bsequence\x12 \n" +
 	"\vrecorded_by\x18\xa0\x06 \x01(\tR\n" +
 	"recordedBy\x122\n" +
-	"\x04step\x18\xa1\x06 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\"\x94\x01\n" +
+	"\x04step\x18\xa1\x06 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x1e\n" +
+	"\n" +
+	"other_body\x18\xe9\a \x01(\tR\totherBody\x124\n" +
+	"\x06origin\x18\xea\a \x01(\x0e2\x1b.tavolo.api.v1.AnswerOriginR\x06origin\x12\x1b\n" +
+	"\bmistaken\x18\xeb\a \x01(\bR\bmistaken\x12\"\n" +
+	"\fcarried_over\x18\xec\a \x01(\bR\vcarriedOver\x12*\n" +
+	"\x11can_be_taken_back\x18\xed\a \x01(\bR\x0ecanBeTakenBack\"\x94\x01\n" +
 	"\x14ImportMinutesRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04file\x18\x02 \x01(\fR\x04file\x12\x1f\n" +
@@ -11155,20 +11237,21 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(*v1.AgreementAnswers)(nil),       // 135: tavolo.event.v1.AgreementAnswers
 	(*ConfirmationView)(nil),          // 136: tavolo.api.v1.ConfirmationView
 	(*v11.Summary)(nil),               // 137: tavolo.feed.v1.Summary
-	(v1.Capacity)(0),                  // 138: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 139: tavolo.event.v1.Ratification
-	(v1.Matter)(0),                    // 140: tavolo.event.v1.Matter
-	(v1.Telling)(0),                   // 141: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 142: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 143: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 144: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 145: tavolo.event.v1.DisputeEnd
-	(OpenPointKind)(0),                // 146: tavolo.api.v1.OpenPointKind
-	(*ReportedStep)(nil),              // 147: tavolo.api.v1.ReportedStep
-	(*v1.ActRecorded)(nil),            // 148: tavolo.event.v1.ActRecorded
-	(v1.FollowUpStep)(0),              // 149: tavolo.event.v1.FollowUpStep
-	(v1.CircleForm)(0),                // 150: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 151: tavolo.event.v1.BallotOrigin
+	(v1.FollowUpStep)(0),              // 138: tavolo.event.v1.FollowUpStep
+	(v1.Capacity)(0),                  // 139: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 140: tavolo.event.v1.Ratification
+	(v1.Matter)(0),                    // 141: tavolo.event.v1.Matter
+	(v1.Telling)(0),                   // 142: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 143: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 144: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 145: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 146: tavolo.event.v1.DisputeEnd
+	(OpenPointKind)(0),                // 147: tavolo.api.v1.OpenPointKind
+	(*ReportedStep)(nil),              // 148: tavolo.api.v1.ReportedStep
+	(*v1.ActRecorded)(nil),            // 149: tavolo.event.v1.ActRecorded
+	(AnswerOrigin)(0),                 // 150: tavolo.api.v1.AnswerOrigin
+	(v1.CircleForm)(0),                // 151: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 152: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	104, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
@@ -11331,94 +11414,96 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	136, // 157: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
 	18,  // 158: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
 	60,  // 159: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
-	104, // 160: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	104, // 161: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	104, // 162: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	138, // 163: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	131, // 164: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	131, // 165: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	133, // 166: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	133, // 167: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	109, // 168: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	109, // 169: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	139, // 170: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	139, // 171: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	140, // 172: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	140, // 173: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	49,  // 174: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	104, // 175: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	141, // 176: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	142, // 177: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	104, // 178: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	104, // 179: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	104, // 180: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	56,  // 181: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	143, // 182: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	144, // 183: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	143, // 184: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	144, // 185: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	131, // 186: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	143, // 187: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	144, // 188: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	143, // 189: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	144, // 190: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	131, // 191: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	131, // 192: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	133, // 193: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	133, // 194: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	104, // 195: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	104, // 196: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	145, // 197: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	146, // 198: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	137, // 199: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 200: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	147, // 201: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	148, // 202: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	104, // 203: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	149, // 204: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	122, // 205: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 206: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	28,  // 207: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	73,  // 208: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	72,  // 209: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	104, // 210: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	104, // 211: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	74,  // 212: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	103, // 213: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 214: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	131, // 215: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	104, // 216: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	104, // 217: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 218: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	104, // 219: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	104, // 220: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	83,  // 221: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	136, // 222: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	137, // 223: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	104, // 224: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	104, // 225: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	104, // 226: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	150, // 227: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	104, // 228: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	104, // 229: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	91,  // 230: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	93,  // 231: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	99,  // 232: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	98,  // 233: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	128, // 234: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	129, // 235: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	130, // 236: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	143, // 237: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	151, // 238: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	144, // 239: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	143, // 240: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	144, // 241: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	114, // 242: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	243, // [243:243] is the sub-list for method output_type
-	243, // [243:243] is the sub-list for method input_type
-	243, // [243:243] is the sub-list for extension type_name
-	243, // [243:243] is the sub-list for extension extendee
-	0,   // [0:243] is the sub-list for field type_name
+	138, // 160: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
+	104, // 161: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	104, // 162: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	104, // 163: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	139, // 164: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	131, // 165: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	131, // 166: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	133, // 167: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	133, // 168: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	109, // 169: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	109, // 170: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	140, // 171: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	140, // 172: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	141, // 173: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	141, // 174: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	49,  // 175: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	104, // 176: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	142, // 177: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	143, // 178: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	104, // 179: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	104, // 180: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	104, // 181: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	56,  // 182: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	144, // 183: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	145, // 184: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	144, // 185: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	145, // 186: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	131, // 187: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	144, // 188: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	145, // 189: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	144, // 190: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	145, // 191: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	131, // 192: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	131, // 193: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	133, // 194: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	133, // 195: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	104, // 196: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	104, // 197: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	146, // 198: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	147, // 199: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	137, // 200: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 201: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	148, // 202: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	149, // 203: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	104, // 204: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	138, // 205: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	150, // 206: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	122, // 207: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 208: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	28,  // 209: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	73,  // 210: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	72,  // 211: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	104, // 212: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	104, // 213: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	74,  // 214: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	103, // 215: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 216: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	131, // 217: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	104, // 218: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	104, // 219: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 220: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	104, // 221: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	104, // 222: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	83,  // 223: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	136, // 224: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	137, // 225: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	104, // 226: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	104, // 227: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	104, // 228: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	151, // 229: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	104, // 230: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	104, // 231: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	91,  // 232: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	93,  // 233: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	99,  // 234: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	98,  // 235: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	128, // 236: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	129, // 237: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	130, // 238: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	144, // 239: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	152, // 240: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	145, // 241: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	144, // 242: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	145, // 243: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	114, // 244: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	245, // [245:245] is the sub-list for method output_type
+	245, // [245:245] is the sub-list for method input_type
+	245, // [245:245] is the sub-list for extension type_name
+	245, // [245:245] is the sub-list for extension extendee
+	0,   // [0:245] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }

@@ -184,7 +184,9 @@ type SignedQuarter struct {
 	// Of some meeting it is not known whether users attended.
 	Unsaid bool `protobuf:"varint,8,opt,name=unsaid,proto3" json:"unsaid,omitempty"`
 	// The areas of the groups whose meetings users attended.
-	Areas         []v1.Area `protobuf:"varint,9,rep,packed,name=areas,proto3,enum=tavolo.event.v1.Area" json:"areas,omitempty"`
+	Areas []v1.Area `protobuf:"varint,9,rep,packed,name=areas,proto3,enum=tavolo.event.v1.Area" json:"areas,omitempty"`
+	// One of these groups states no area. Absent: the file does not say.
+	AreaUnknown   *bool `protobuf:"varint,870,opt,name=area_unknown,json=areaUnknown,proto3,oneof" json:"area_unknown,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -280,6 +282,13 @@ func (x *SignedQuarter) GetAreas() []v1.Area {
 		return x.Areas
 	}
 	return nil
+}
+
+func (x *SignedQuarter) GetAreaUnknown() bool {
+	if x != nil && x.AreaUnknown != nil {
+		return *x.AreaUnknown
+	}
+	return false
 }
 
 // SignedTally counts decisions that are alike.
@@ -884,7 +893,7 @@ const file_tavolo_api_v1_region_proto_rawDesc = "" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x128\n" +
 	"\bquarters\x18\x02 \x03(\v2\x1c.tavolo.api.v1.SignedQuarterR\bquarters\x12/\n" +
 	"\x05years\x18\x03 \x03(\v2\x19.tavolo.api.v1.SignedYearR\x05years\x12/\n" +
-	"\x05trend\x18\x04 \x03(\v2\x19.tavolo.api.v1.TrendPointR\x05trend\"\x92\x02\n" +
+	"\x05trend\x18\x04 \x03(\v2\x19.tavolo.api.v1.TrendPointR\x05trend\"\xcc\x02\n" +
 	"\rSignedQuarter\x12\x12\n" +
 	"\x04year\x18\x01 \x01(\rR\x04year\x12\x18\n" +
 	"\aquarter\x18\x02 \x01(\rR\aquarter\x12\x16\n" +
@@ -894,7 +903,9 @@ const file_tavolo_api_v1_region_proto_rawDesc = "" +
 	"\x05tools\x18\x06 \x01(\bR\x05tools\x12\x18\n" +
 	"\aengages\x18\a \x01(\bR\aengages\x12\x16\n" +
 	"\x06unsaid\x18\b \x01(\bR\x06unsaid\x12+\n" +
-	"\x05areas\x18\t \x03(\x0e2\x15.tavolo.event.v1.AreaR\x05areas\"\x80\x02\n" +
+	"\x05areas\x18\t \x03(\x0e2\x15.tavolo.event.v1.AreaR\x05areas\x12'\n" +
+	"\farea_unknown\x18\xe6\x06 \x01(\bH\x00R\vareaUnknown\x88\x01\x01B\x0f\n" +
+	"\r_area_unknown\"\x80\x02\n" +
 	"\vSignedTally\x12,\n" +
 	"\x05scope\x18\x01 \x01(\x0e2\x16.tavolo.event.v1.ScopeR\x05scope\x12)\n" +
 	"\x04area\x18\x02 \x01(\x0e2\x15.tavolo.event.v1.AreaR\x04area\x12\x12\n" +
@@ -1009,6 +1020,7 @@ func file_tavolo_api_v1_region_proto_init() {
 	file_tavolo_api_v1_evidence_proto_init()
 	file_tavolo_api_v1_headline_proto_init()
 	file_tavolo_api_v1_personroles_proto_init()
+	file_tavolo_api_v1_region_proto_msgTypes[2].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

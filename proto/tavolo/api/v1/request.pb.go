@@ -42,6 +42,8 @@ const (
 	OpenPointKind_OPEN_POINT_KIND_TASK OpenPointKind = 4
 	// An answer has arrived since the last meeting, and nothing remains to be done.
 	OpenPointKind_OPEN_POINT_KIND_ANSWERED OpenPointKind = 5
+	// The group has called an outcome off since the last meeting.
+	OpenPointKind_OPEN_POINT_KIND_CALLED_OFF OpenPointKind = 6
 )
 
 // Enum value maps for OpenPointKind.
@@ -53,6 +55,7 @@ var (
 		3: "OPEN_POINT_KIND_TO_DO",
 		4: "OPEN_POINT_KIND_TASK",
 		5: "OPEN_POINT_KIND_ANSWERED",
+		6: "OPEN_POINT_KIND_CALLED_OFF",
 	}
 	OpenPointKind_value = map[string]int32{
 		"OPEN_POINT_KIND_UNSPECIFIED": 0,
@@ -61,6 +64,7 @@ var (
 		"OPEN_POINT_KIND_TO_DO":       3,
 		"OPEN_POINT_KIND_TASK":        4,
 		"OPEN_POINT_KIND_ANSWERED":    5,
+		"OPEN_POINT_KIND_CALLED_OFF":  6,
 	}
 )
 
@@ -248,7 +252,9 @@ type ListOutcomesRequest struct {
 	AtLeastSequence uint64 `protobuf:"varint,3,opt,name=at_least_sequence,json=atLeastSequence,proto3" json:"at_least_sequence,omitempty"`
 	// The outcomes of this year, and the earlier requests that waited or were answered in it. 0: the requests that wait
 	// now, and those that were answered in the last 90 days.
-	Year          uint32 `protobuf:"varint,4,opt,name=year,proto3" json:"year,omitempty"`
+	Year uint32 `protobuf:"varint,4,opt,name=year,proto3" json:"year,omitempty"`
+	// SHA-256 of the secret with which the reader came. If a letter has this link, only its requests are listed.
+	LinkHash      []byte `protobuf:"bytes,1100,opt,name=link_hash,json=linkHash,proto3" json:"link_hash,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -311,13 +317,22 @@ func (x *ListOutcomesRequest) GetYear() uint32 {
 	return 0
 }
 
+func (x *ListOutcomesRequest) GetLinkHash() []byte {
+	if x != nil {
+		return x.LinkHash
+	}
+	return nil
+}
+
 // ListOutcomesResponse lists adopted outcomes.
 type ListOutcomesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The outcomes, oldest first.
 	Outcomes []*ListedOutcome `protobuf:"bytes,1,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
 	// Who answers for the management.
-	Management    *ManagementView `protobuf:"bytes,2,opt,name=management,proto3" json:"management,omitempty"`
+	Management *ManagementView `protobuf:"bytes,2,opt,name=management,proto3" json:"management,omitempty"`
+	// A letter has the link of the request.
+	OfLetter      bool `protobuf:"varint,1100,opt,name=of_letter,json=ofLetter,proto3" json:"of_letter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -366,11 +381,20 @@ func (x *ListOutcomesResponse) GetManagement() *ManagementView {
 	return nil
 }
 
+func (x *ListOutcomesResponse) GetOfLetter() bool {
+	if x != nil {
+		return x.OfLetter
+	}
+	return false
+}
+
 // ListedOutcome is a decision, a request or an outside decision.
 type ListedOutcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Full id of the decision.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// The group's reason for a request. Empty: there is none.
+	Explanation string `protobuf:"bytes,1100,opt,name=explanation,proto3" json:"explanation,omitempty"`
 	// Its wording and state.
 	Summary *v11.Summary `protobuf:"bytes,2,opt,name=summary,proto3" json:"summary,omitempty"`
 	// Whom it waits for, and their answer. Absent: no answer is expected.
@@ -416,6 +440,13 @@ func (x *ListedOutcome) GetId() string {
 	return ""
 }
 
+func (x *ListedOutcome) GetExplanation() string {
+	if x != nil {
+		return x.Explanation
+	}
+	return ""
+}
+
 func (x *ListedOutcome) GetSummary() *v11.Summary {
 	if x != nil {
 		return x.Summary
@@ -445,30 +476,34 @@ const file_tavolo_api_v1_request_proto_rawDesc = "" +
 	"\x03due\x18\x03 \x01(\tR\x03due\x12\x1c\n" +
 	"\tcorrected\x18\x04 \x01(\bR\tcorrected\x12\x1f\n" +
 	"\vrecorded_by\x18\x05 \x01(\tR\n" +
-	"recordedBy\"\x93\x01\n" +
+	"recordedBy\"\xb1\x01\n" +
 	"\x13ListOutcomesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x12\x12\n" +
-	"\x04year\x18\x04 \x01(\rR\x04year\"\x8f\x01\n" +
+	"\x04year\x18\x04 \x01(\rR\x04year\x12\x1c\n" +
+	"\tlink_hash\x18\xcc\b \x01(\fR\blinkHash\"\xad\x01\n" +
 	"\x14ListOutcomesResponse\x128\n" +
 	"\boutcomes\x18\x01 \x03(\v2\x1c.tavolo.api.v1.ListedOutcomeR\boutcomes\x12=\n" +
 	"\n" +
 	"management\x18\x02 \x01(\v2\x1d.tavolo.api.v1.ManagementViewR\n" +
-	"management\"\x8d\x01\n" +
+	"management\x12\x1c\n" +
+	"\tof_letter\x18\xcc\b \x01(\bR\bofLetter\"\xb0\x01\n" +
 	"\rListedOutcome\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x121\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12!\n" +
+	"\vexplanation\x18\xcc\b \x01(\tR\vexplanation\x121\n" +
 	"\asummary\x18\x02 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x129\n" +
-	"\arequest\x18\x03 \x01(\v2\x1f.tavolo.api.v1.ConfirmationViewR\arequest*\xbc\x01\n" +
+	"\arequest\x18\x03 \x01(\v2\x1f.tavolo.api.v1.ConfirmationViewR\arequest*\xdc\x01\n" +
 	"\rOpenPointKind\x12\x1f\n" +
 	"\x1bOPEN_POINT_KIND_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16OPEN_POINT_KIND_UNSENT\x10\x01\x12\x1b\n" +
 	"\x17OPEN_POINT_KIND_WAITING\x10\x02\x12\x19\n" +
 	"\x15OPEN_POINT_KIND_TO_DO\x10\x03\x12\x18\n" +
 	"\x14OPEN_POINT_KIND_TASK\x10\x04\x12\x1c\n" +
-	"\x18OPEN_POINT_KIND_ANSWERED\x10\x05B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\x18OPEN_POINT_KIND_ANSWERED\x10\x05\x12\x1e\n" +
+	"\x1aOPEN_POINT_KIND_CALLED_OFF\x10\x06B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_request_proto_rawDescOnce sync.Once

@@ -1905,7 +1905,8 @@ type RoleSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The view: users:strict or users:broad.
 	Who string `protobuf:"bytes,1,opt,name=who,proto3" json:"who,omitempty"`
-	// The median role: the highest one that the users had in at least half of the decisions.
+	// The median role: the highest one that the users had in at least half of the decisions. It adds all matters
+	// together: Headline.first_page.rows[].word, from ListHeadlines, replaces it.
 	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
 	// Highest role in any of the decisions.
 	Best string `protobuf:"bytes,3,opt,name=best,proto3" json:"best,omitempty"`

@@ -213,7 +213,7 @@ var File_tavolo_api_v1_services_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1btavolo/api/v1/console.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x18tavolo/api/v1/home.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1btavolo/api/v1/ownyear.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x1btavolo/api/v1/preview.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1btavolo/api/v1/wording.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a\x1ftavolo/command/v1/command.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\"~\n" +
+	"\x1ctavolo/api/v1/services.proto\x12\rtavolo.api.v1\x1a\x1atavolo/api/v1/access.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1btavolo/api/v1/console.proto\x1a\x19tavolo/api/v1/draft.proto\x1a\x18tavolo/api/v1/home.proto\x1a\x19tavolo/api/v1/notes.proto\x1a\x1btavolo/api/v1/ownyear.proto\x1a\x1ftavolo/api/v1/peopletable.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x1btavolo/api/v1/preview.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1dtavolo/api/v1/retention.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1btavolo/api/v1/wording.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a\x1ftavolo/command/v1/command.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\"~\n" +
 	"\x18ListWorkingGroupsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x12*\n" +
@@ -236,7 +236,7 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\fGetRetention\x12\".tavolo.api.v1.GetRetentionRequest\x1a\x1c.tavolo.api.v1.RetentionView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12h\n" +
 	"\x0eListWorkspaces\x12$.tavolo.api.v1.ListWorkspacesRequest\x1a%.tavolo.api.v1.ListWorkspacesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12L\n" +
 	"\aGetHome\x12\x1d.tavolo.api.v1.GetHomeRequest\x1a\x17.tavolo.api.v1.HomeView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12Z\n" +
-	"\rGetHomeChange\x12#.tavolo.api.v1.GetHomeChangeRequest\x1a\x19.tavolo.api.v1.HomeChange\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\xf1\x14\n" +
+	"\rGetHomeChange\x12#.tavolo.api.v1.GetHomeChangeRequest\x1a\x19.tavolo.api.v1.HomeChange\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\xd1\x17\n" +
 	"\x11InitiativeService\x12W\n" +
 	"\x0eOpenInitiative\x12!.tavolo.command.v1.OpenInitiative\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12_\n" +
 	"\x12DescribeInitiative\x12%.tavolo.command.v1.DescribeInitiative\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
@@ -261,6 +261,11 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\n" +
 	"ReviewTask\x12\x1d.tavolo.command.v1.ReviewTask\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fWriteLetterhead\x12\".tavolo.command.v1.WriteLetterhead\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12W\n" +
+	"\x0eExplainRequest\x12!.tavolo.command.v1.ExplainRequest\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12O\n" +
+	"\n" +
+	"SendLetter\x12\x1d.tavolo.command.v1.SendLetter\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12W\n" +
+	"\x0eTakeBackLetter\x12!.tavolo.command.v1.TakeBackLetter\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12[\n" +
+	"\x10RevokeLetterLink\x12#.tavolo.command.v1.RevokeLetterLink\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12W\n" +
 	"\x0eNameManagement\x12!.tavolo.command.v1.NameManagement\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12I\n" +
 	"\aEndTask\x12\x1a.tavolo.command.v1.EndTask\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12b\n" +
 	"\fListWordings\x12\".tavolo.api.v1.ListWordingsRequest\x1a#.tavolo.api.v1.ListWordingsResponse\"\t\xea\xf9\x18\x02\b\x04\x90\x02\x01\x12U\n" +
@@ -346,7 +351,7 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\x14WithdrawContribution\x12'.tavolo.command.v1.WithdrawContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12[\n" +
 	"\x10HideContribution\x12#.tavolo.command.v1.HideContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12_\n" +
 	"\x12ForgetContribution\x12%.tavolo.command.v1.ForgetContribution\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x04\x12c\n" +
-	"\x14CorrectContributions\x12'.tavolo.command.v1.CorrectContributions\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x032\xbb\x1b\n" +
+	"\x14CorrectContributions\x12'.tavolo.command.v1.CorrectContributions\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x032\xe5\x1c\n" +
 	"\x0fDecisionService\x12S\n" +
 	"\fPoseDecision\x12\x1f.tavolo.command.v1.PoseDecision\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
 	"\fWriteCharter\x12\x1f.tavolo.command.v1.WriteCharter\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12O\n" +
@@ -366,7 +371,9 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\x0eClaimConsensus\x12!.tavolo.command.v1.ClaimConsensus\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fRecordAgreement\x12\".tavolo.command.v1.RecordAgreement\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12a\n" +
 	"\x13RecordMemberRequest\x12&.tavolo.command.v1.RecordMemberRequest\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12W\n" +
-	"\x0eRecordFollowUp\x12!.tavolo.command.v1.RecordFollowUp\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12e\n" +
+	"\x0eRecordFollowUp\x12!.tavolo.command.v1.RecordFollowUp\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
+	"\fTakeBackStep\x12\x1f.tavolo.command.v1.TakeBackStep\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12S\n" +
+	"\fDoubtOutcome\x12\x1f.tavolo.command.v1.DoubtOutcome\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12e\n" +
 	"\x15RecordOutsideDecision\x12(.tavolo.command.v1.RecordOutsideDecision\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fTakeBackOutcome\x12\".tavolo.command.v1.TakeBackOutcome\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\x0fAnswerAgreement\x12\".tavolo.command.v1.AnswerAgreement\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12q\n" +
@@ -389,11 +396,12 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"BeginRound\x12\x1d.tavolo.command.v1.BeginRound\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
 	"\rAmendProposal\x12 .tavolo.command.v1.AmendProposal\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12e\n" +
 	"\rGetOwnBallots\x12#.tavolo.api.v1.GetOwnBallotsRequest\x1a$.tavolo.api.v1.GetOwnBallotsResponse\"\t\xea\xf9\x18\x02\b\x02\x90\x02\x01\x12X\n" +
-	"\vGetDecision\x12!.tavolo.api.v1.GetDecisionRequest\x1a\x1b.tavolo.api.v1.DecisionView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\xd7\x03\n" +
+	"\vGetDecision\x12!.tavolo.api.v1.GetDecisionRequest\x1a\x1b.tavolo.api.v1.DecisionView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\xb6\x04\n" +
 	"\vRoleService\x12Y\n" +
 	"\tListRoles\x12\x1f.tavolo.api.v1.ListRolesRequest\x1a .tavolo.api.v1.ListRolesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12G\n" +
 	"\x03Why\x12\x19.tavolo.api.v1.WhyRequest\x1a\x1a.tavolo.api.v1.WhyResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12M\n" +
-	"\x05Power\x12\x1b.tavolo.api.v1.PowerRequest\x1a\x1c.tavolo.api.v1.PowerResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12k\n" +
+	"\x05Power\x12\x1b.tavolo.api.v1.PowerRequest\x1a\x1c.tavolo.api.v1.PowerResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12]\n" +
+	"\x0eGetPeopleTable\x12$.tavolo.api.v1.GetPeopleTableRequest\x1a\x1a.tavolo.api.v1.PeopleTable\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12k\n" +
 	"\x0fListPersonRoles\x12%.tavolo.api.v1.ListPersonRolesRequest\x1a&.tavolo.api.v1.ListPersonRolesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12h\n" +
 	"\x0eSummariseRoles\x12$.tavolo.api.v1.SummariseRolesRequest\x1a%.tavolo.api.v1.SummariseRolesResponse\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x012\x9f\x03\n" +
 	"\x0eMinutesService\x12X\n" +
@@ -452,157 +460,165 @@ var file_tavolo_api_v1_services_proto_goTypes = []any{
 	(*v1.ChangeTask)(nil),             // 33: tavolo.command.v1.ChangeTask
 	(*v1.ReviewTask)(nil),             // 34: tavolo.command.v1.ReviewTask
 	(*v1.WriteLetterhead)(nil),        // 35: tavolo.command.v1.WriteLetterhead
-	(*v1.NameManagement)(nil),         // 36: tavolo.command.v1.NameManagement
-	(*v1.EndTask)(nil),                // 37: tavolo.command.v1.EndTask
-	(*ListWordingsRequest)(nil),       // 38: tavolo.api.v1.ListWordingsRequest
-	(*v1.ForgetWording)(nil),          // 39: tavolo.command.v1.ForgetWording
-	(*GetOwnYearRequest)(nil),         // 40: tavolo.api.v1.GetOwnYearRequest
-	(*GetTutoringRequest)(nil),        // 41: tavolo.api.v1.GetTutoringRequest
-	(*GetInitiativeRequest)(nil),      // 42: tavolo.api.v1.GetInitiativeRequest
-	(*v1.RecordVisit)(nil),            // 43: tavolo.command.v1.RecordVisit
-	(*v1.WithdrawVisit)(nil),          // 44: tavolo.command.v1.WithdrawVisit
-	(*v1.PrepareSession)(nil),         // 45: tavolo.command.v1.PrepareSession
-	(*v1.OpenSession)(nil),            // 46: tavolo.command.v1.OpenSession
-	(*v1.SeatParticipants)(nil),       // 47: tavolo.command.v1.SeatParticipants
-	(*v1.CorrectAttendance)(nil),      // 48: tavolo.command.v1.CorrectAttendance
-	(*v1.UnseatParticipant)(nil),      // 49: tavolo.command.v1.UnseatParticipant
-	(*v1.TakeNotes)(nil),              // 50: tavolo.command.v1.TakeNotes
-	(*v1.ForgetNotes)(nil),            // 51: tavolo.command.v1.ForgetNotes
-	(*v1.PostponeItem)(nil),           // 52: tavolo.command.v1.PostponeItem
-	(*GetNotebookRequest)(nil),        // 53: tavolo.api.v1.GetNotebookRequest
-	(*GetNotesRequest)(nil),           // 54: tavolo.api.v1.GetNotesRequest
-	(*v1.SetAgenda)(nil),              // 55: tavolo.command.v1.SetAgenda
-	(*v1.AssignWorkingGroups)(nil),    // 56: tavolo.command.v1.AssignWorkingGroups
-	(*v1.ChooseWorkingGroup)(nil),     // 57: tavolo.command.v1.ChooseWorkingGroup
-	(*v1.CloseSession)(nil),           // 58: tavolo.command.v1.CloseSession
-	(*v1.CallOffSession)(nil),         // 59: tavolo.command.v1.CallOffSession
-	(*v1.ReopenSession)(nil),          // 60: tavolo.command.v1.ReopenSession
-	(*v1.TakeBackOpening)(nil),        // 61: tavolo.command.v1.TakeBackOpening
-	(*v1.CorrectSession)(nil),         // 62: tavolo.command.v1.CorrectSession
-	(*v1.DescribeSession)(nil),        // 63: tavolo.command.v1.DescribeSession
-	(*v1.SetCurrentItem)(nil),         // 64: tavolo.command.v1.SetCurrentItem
-	(*v1.PauseSession)(nil),           // 65: tavolo.command.v1.PauseSession
-	(*v1.ResumeSession)(nil),          // 66: tavolo.command.v1.ResumeSession
-	(*v1.AskClarity)(nil),             // 67: tavolo.command.v1.AskClarity
-	(*v1.GiveClarity)(nil),            // 68: tavolo.command.v1.GiveClarity
-	(*v1.BeginWriting)(nil),           // 69: tavolo.command.v1.BeginWriting
-	(*v1.WriteNote)(nil),              // 70: tavolo.command.v1.WriteNote
-	(*v1.EndWriting)(nil),             // 71: tavolo.command.v1.EndWriting
-	(*v1.CallTutor)(nil),              // 72: tavolo.command.v1.CallTutor
-	(*v1.BeginCircle)(nil),            // 73: tavolo.command.v1.BeginCircle
-	(*v1.AnswerCircle)(nil),           // 74: tavolo.command.v1.AnswerCircle
-	(*v1.TakeTemperature)(nil),        // 75: tavolo.command.v1.TakeTemperature
-	(*v1.AskToLead)(nil),              // 76: tavolo.command.v1.AskToLead
-	(*v1.AgreeToLead)(nil),            // 77: tavolo.command.v1.AgreeToLead
-	(*v1.HandOverLead)(nil),           // 78: tavolo.command.v1.HandOverLead
-	(*v1.AdoptMinutes)(nil),           // 79: tavolo.command.v1.AdoptMinutes
-	(*v1.ApproveMinutes)(nil),         // 80: tavolo.command.v1.ApproveMinutes
-	(*v1.WithdrawDocument)(nil),       // 81: tavolo.command.v1.WithdrawDocument
-	(*v1.HideDocument)(nil),           // 82: tavolo.command.v1.HideDocument
-	(*v1.ForgetDocument)(nil),         // 83: tavolo.command.v1.ForgetDocument
-	(*v1.AskDates)(nil),               // 84: tavolo.command.v1.AskDates
-	(*v1.TakeBackDatesAnswer)(nil),    // 85: tavolo.command.v1.TakeBackDatesAnswer
-	(*v1.MergeDatesAnswers)(nil),      // 86: tavolo.command.v1.MergeDatesAnswers
-	(*v1.ChooseDate)(nil),             // 87: tavolo.command.v1.ChooseDate
-	(*v1.EndDates)(nil),               // 88: tavolo.command.v1.EndDates
-	(*GetSessionRequest)(nil),         // 89: tavolo.api.v1.GetSessionRequest
-	(*ListProposalsRequest)(nil),      // 90: tavolo.api.v1.ListProposalsRequest
-	(*ListVoteRulesRequest)(nil),      // 91: tavolo.api.v1.ListVoteRulesRequest
-	(*v1.ProposeItem)(nil),            // 92: tavolo.command.v1.ProposeItem
-	(*v1.AdmitItem)(nil),              // 93: tavolo.command.v1.AdmitItem
-	(*v1.RefuseItem)(nil),             // 94: tavolo.command.v1.RefuseItem
-	(*v1.WithdrawItem)(nil),           // 95: tavolo.command.v1.WithdrawItem
-	(*v1.LinkSource)(nil),             // 96: tavolo.command.v1.LinkSource
-	(*v1.StateSources)(nil),           // 97: tavolo.command.v1.StateSources
-	(*v1.DescribeItem)(nil),           // 98: tavolo.command.v1.DescribeItem
-	(*v1.RecordContributions)(nil),    // 99: tavolo.command.v1.RecordContributions
-	(*ListContributionsRequest)(nil),  // 100: tavolo.api.v1.ListContributionsRequest
-	(*v1.LinkAttachment)(nil),         // 101: tavolo.command.v1.LinkAttachment
-	(*v1.RemoveAttachment)(nil),       // 102: tavolo.command.v1.RemoveAttachment
-	(*v1.RaiseHand)(nil),              // 103: tavolo.command.v1.RaiseHand
-	(*v1.LowerHand)(nil),              // 104: tavolo.command.v1.LowerHand
-	(*v1.GiveFloor)(nil),              // 105: tavolo.command.v1.GiveFloor
-	(*v1.ReturnFloor)(nil),            // 106: tavolo.command.v1.ReturnFloor
-	(*v1.WordContribution)(nil),       // 107: tavolo.command.v1.WordContribution
-	(*v1.WithdrawContribution)(nil),   // 108: tavolo.command.v1.WithdrawContribution
-	(*v1.HideContribution)(nil),       // 109: tavolo.command.v1.HideContribution
-	(*v1.ForgetContribution)(nil),     // 110: tavolo.command.v1.ForgetContribution
-	(*v1.CorrectContributions)(nil),   // 111: tavolo.command.v1.CorrectContributions
-	(*v1.PoseDecision)(nil),           // 112: tavolo.command.v1.PoseDecision
-	(*v1.WriteCharter)(nil),           // 113: tavolo.command.v1.WriteCharter
-	(*v1.OpenVoting)(nil),             // 114: tavolo.command.v1.OpenVoting
-	(*v1.NotePresence)(nil),           // 115: tavolo.command.v1.NotePresence
-	(*v1.CastBallots)(nil),            // 116: tavolo.command.v1.CastBallots
-	(*v1.CastSecretBallot)(nil),       // 117: tavolo.command.v1.CastSecretBallot
-	(*v1.TakeBallotPaper)(nil),        // 118: tavolo.command.v1.TakeBallotPaper
-	(*v1.UnlockBox)(nil),              // 119: tavolo.command.v1.UnlockBox
-	(*GetBallotPapersRequest)(nil),    // 120: tavolo.api.v1.GetBallotPapersRequest
-	(*v1.GiveProxy)(nil),              // 121: tavolo.command.v1.GiveProxy
-	(*v1.TakeBackProxy)(nil),          // 122: tavolo.command.v1.TakeBackProxy
-	(*v1.GiveAdvice)(nil),             // 123: tavolo.command.v1.GiveAdvice
-	(*v1.ReportTally)(nil),            // 124: tavolo.command.v1.ReportTally
-	(*v1.ClaimConsensus)(nil),         // 125: tavolo.command.v1.ClaimConsensus
-	(*v1.RecordAgreement)(nil),        // 126: tavolo.command.v1.RecordAgreement
-	(*v1.RecordMemberRequest)(nil),    // 127: tavolo.command.v1.RecordMemberRequest
-	(*v1.RecordFollowUp)(nil),         // 128: tavolo.command.v1.RecordFollowUp
-	(*v1.RecordOutsideDecision)(nil),  // 129: tavolo.command.v1.RecordOutsideDecision
-	(*v1.TakeBackOutcome)(nil),        // 130: tavolo.command.v1.TakeBackOutcome
-	(*v1.AnswerAgreement)(nil),        // 131: tavolo.command.v1.AnswerAgreement
-	(*ListOwnAgreementsRequest)(nil),  // 132: tavolo.api.v1.ListOwnAgreementsRequest
-	(*v1.CloseVoting)(nil),            // 133: tavolo.command.v1.CloseVoting
-	(*v1.CancelVoting)(nil),           // 134: tavolo.command.v1.CancelVoting
-	(*v1.RequestConfirmation)(nil),    // 135: tavolo.command.v1.RequestConfirmation
-	(*v1.AnswerConfirmation)(nil),     // 136: tavolo.command.v1.AnswerConfirmation
-	(*v1.RecordAct)(nil),              // 137: tavolo.command.v1.RecordAct
-	(*v1.MakeInquiry)(nil),            // 138: tavolo.command.v1.MakeInquiry
-	(*v1.AnswerInquiry)(nil),          // 139: tavolo.command.v1.AnswerInquiry
-	(*v1.CorrectDecision)(nil),        // 140: tavolo.command.v1.CorrectDecision
-	(*v1.StrikeDecision)(nil),         // 141: tavolo.command.v1.StrikeDecision
-	(*v1.ContestMinutes)(nil),         // 142: tavolo.command.v1.ContestMinutes
-	(*v1.AnswerBallotClaim)(nil),      // 143: tavolo.command.v1.AnswerBallotClaim
-	(*v1.SettleDispute)(nil),          // 144: tavolo.command.v1.SettleDispute
-	(*v1.AnswerSettlement)(nil),       // 145: tavolo.command.v1.AnswerSettlement
-	(*v1.WithdrawDispute)(nil),        // 146: tavolo.command.v1.WithdrawDispute
-	(*v1.BeginRound)(nil),             // 147: tavolo.command.v1.BeginRound
-	(*v1.AmendProposal)(nil),          // 148: tavolo.command.v1.AmendProposal
-	(*GetOwnBallotsRequest)(nil),      // 149: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetDecisionRequest)(nil),        // 150: tavolo.api.v1.GetDecisionRequest
-	(*ListRolesRequest)(nil),          // 151: tavolo.api.v1.ListRolesRequest
-	(*WhyRequest)(nil),                // 152: tavolo.api.v1.WhyRequest
-	(*PowerRequest)(nil),              // 153: tavolo.api.v1.PowerRequest
-	(*ListPersonRolesRequest)(nil),    // 154: tavolo.api.v1.ListPersonRolesRequest
-	(*SummariseRolesRequest)(nil),     // 155: tavolo.api.v1.SummariseRolesRequest
-	(*ImportMinutesRequest)(nil),      // 156: tavolo.api.v1.ImportMinutesRequest
-	(*ReadDocumentRequest)(nil),       // 157: tavolo.api.v1.ReadDocumentRequest
-	(*PreviewMinutesRequest)(nil),     // 158: tavolo.api.v1.PreviewMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 159: tavolo.api.v1.ExportMinutesRequest
-	(*v1.Receipt)(nil),                // 160: tavolo.command.v1.Receipt
-	(*RetentionView)(nil),             // 161: tavolo.api.v1.RetentionView
-	(*ListWorkspacesResponse)(nil),    // 162: tavolo.api.v1.ListWorkspacesResponse
-	(*HomeView)(nil),                  // 163: tavolo.api.v1.HomeView
-	(*HomeChange)(nil),                // 164: tavolo.api.v1.HomeChange
-	(*ListWordingsResponse)(nil),      // 165: tavolo.api.v1.ListWordingsResponse
-	(*OwnYear)(nil),                   // 166: tavolo.api.v1.OwnYear
-	(*GetTutoringResponse)(nil),       // 167: tavolo.api.v1.GetTutoringResponse
-	(*InitiativeView)(nil),            // 168: tavolo.api.v1.InitiativeView
-	(*NotebookView)(nil),              // 169: tavolo.api.v1.NotebookView
-	(*NotesView)(nil),                 // 170: tavolo.api.v1.NotesView
-	(*SessionView)(nil),               // 171: tavolo.api.v1.SessionView
-	(*ProposalsView)(nil),             // 172: tavolo.api.v1.ProposalsView
-	(*ListVoteRulesResponse)(nil),     // 173: tavolo.api.v1.ListVoteRulesResponse
-	(*ListContributionsResponse)(nil), // 174: tavolo.api.v1.ListContributionsResponse
-	(*GetBallotPapersResponse)(nil),   // 175: tavolo.api.v1.GetBallotPapersResponse
-	(*ListOwnAgreementsResponse)(nil), // 176: tavolo.api.v1.ListOwnAgreementsResponse
-	(*GetOwnBallotsResponse)(nil),     // 177: tavolo.api.v1.GetOwnBallotsResponse
-	(*DecisionView)(nil),              // 178: tavolo.api.v1.DecisionView
-	(*ListRolesResponse)(nil),         // 179: tavolo.api.v1.ListRolesResponse
-	(*WhyResponse)(nil),               // 180: tavolo.api.v1.WhyResponse
-	(*PowerResponse)(nil),             // 181: tavolo.api.v1.PowerResponse
-	(*ListPersonRolesResponse)(nil),   // 182: tavolo.api.v1.ListPersonRolesResponse
-	(*SummariseRolesResponse)(nil),    // 183: tavolo.api.v1.SummariseRolesResponse
-	(*ReadDocumentResponse)(nil),      // 184: tavolo.api.v1.ReadDocumentResponse
-	(*PreviewMinutesResponse)(nil),    // 185: tavolo.api.v1.PreviewMinutesResponse
-	(*ExportMinutesResponse)(nil),     // 186: tavolo.api.v1.ExportMinutesResponse
+	(*v1.ExplainRequest)(nil),         // 36: tavolo.command.v1.ExplainRequest
+	(*v1.SendLetter)(nil),             // 37: tavolo.command.v1.SendLetter
+	(*v1.TakeBackLetter)(nil),         // 38: tavolo.command.v1.TakeBackLetter
+	(*v1.RevokeLetterLink)(nil),       // 39: tavolo.command.v1.RevokeLetterLink
+	(*v1.NameManagement)(nil),         // 40: tavolo.command.v1.NameManagement
+	(*v1.EndTask)(nil),                // 41: tavolo.command.v1.EndTask
+	(*ListWordingsRequest)(nil),       // 42: tavolo.api.v1.ListWordingsRequest
+	(*v1.ForgetWording)(nil),          // 43: tavolo.command.v1.ForgetWording
+	(*GetOwnYearRequest)(nil),         // 44: tavolo.api.v1.GetOwnYearRequest
+	(*GetTutoringRequest)(nil),        // 45: tavolo.api.v1.GetTutoringRequest
+	(*GetInitiativeRequest)(nil),      // 46: tavolo.api.v1.GetInitiativeRequest
+	(*v1.RecordVisit)(nil),            // 47: tavolo.command.v1.RecordVisit
+	(*v1.WithdrawVisit)(nil),          // 48: tavolo.command.v1.WithdrawVisit
+	(*v1.PrepareSession)(nil),         // 49: tavolo.command.v1.PrepareSession
+	(*v1.OpenSession)(nil),            // 50: tavolo.command.v1.OpenSession
+	(*v1.SeatParticipants)(nil),       // 51: tavolo.command.v1.SeatParticipants
+	(*v1.CorrectAttendance)(nil),      // 52: tavolo.command.v1.CorrectAttendance
+	(*v1.UnseatParticipant)(nil),      // 53: tavolo.command.v1.UnseatParticipant
+	(*v1.TakeNotes)(nil),              // 54: tavolo.command.v1.TakeNotes
+	(*v1.ForgetNotes)(nil),            // 55: tavolo.command.v1.ForgetNotes
+	(*v1.PostponeItem)(nil),           // 56: tavolo.command.v1.PostponeItem
+	(*GetNotebookRequest)(nil),        // 57: tavolo.api.v1.GetNotebookRequest
+	(*GetNotesRequest)(nil),           // 58: tavolo.api.v1.GetNotesRequest
+	(*v1.SetAgenda)(nil),              // 59: tavolo.command.v1.SetAgenda
+	(*v1.AssignWorkingGroups)(nil),    // 60: tavolo.command.v1.AssignWorkingGroups
+	(*v1.ChooseWorkingGroup)(nil),     // 61: tavolo.command.v1.ChooseWorkingGroup
+	(*v1.CloseSession)(nil),           // 62: tavolo.command.v1.CloseSession
+	(*v1.CallOffSession)(nil),         // 63: tavolo.command.v1.CallOffSession
+	(*v1.ReopenSession)(nil),          // 64: tavolo.command.v1.ReopenSession
+	(*v1.TakeBackOpening)(nil),        // 65: tavolo.command.v1.TakeBackOpening
+	(*v1.CorrectSession)(nil),         // 66: tavolo.command.v1.CorrectSession
+	(*v1.DescribeSession)(nil),        // 67: tavolo.command.v1.DescribeSession
+	(*v1.SetCurrentItem)(nil),         // 68: tavolo.command.v1.SetCurrentItem
+	(*v1.PauseSession)(nil),           // 69: tavolo.command.v1.PauseSession
+	(*v1.ResumeSession)(nil),          // 70: tavolo.command.v1.ResumeSession
+	(*v1.AskClarity)(nil),             // 71: tavolo.command.v1.AskClarity
+	(*v1.GiveClarity)(nil),            // 72: tavolo.command.v1.GiveClarity
+	(*v1.BeginWriting)(nil),           // 73: tavolo.command.v1.BeginWriting
+	(*v1.WriteNote)(nil),              // 74: tavolo.command.v1.WriteNote
+	(*v1.EndWriting)(nil),             // 75: tavolo.command.v1.EndWriting
+	(*v1.CallTutor)(nil),              // 76: tavolo.command.v1.CallTutor
+	(*v1.BeginCircle)(nil),            // 77: tavolo.command.v1.BeginCircle
+	(*v1.AnswerCircle)(nil),           // 78: tavolo.command.v1.AnswerCircle
+	(*v1.TakeTemperature)(nil),        // 79: tavolo.command.v1.TakeTemperature
+	(*v1.AskToLead)(nil),              // 80: tavolo.command.v1.AskToLead
+	(*v1.AgreeToLead)(nil),            // 81: tavolo.command.v1.AgreeToLead
+	(*v1.HandOverLead)(nil),           // 82: tavolo.command.v1.HandOverLead
+	(*v1.AdoptMinutes)(nil),           // 83: tavolo.command.v1.AdoptMinutes
+	(*v1.ApproveMinutes)(nil),         // 84: tavolo.command.v1.ApproveMinutes
+	(*v1.WithdrawDocument)(nil),       // 85: tavolo.command.v1.WithdrawDocument
+	(*v1.HideDocument)(nil),           // 86: tavolo.command.v1.HideDocument
+	(*v1.ForgetDocument)(nil),         // 87: tavolo.command.v1.ForgetDocument
+	(*v1.AskDates)(nil),               // 88: tavolo.command.v1.AskDates
+	(*v1.TakeBackDatesAnswer)(nil),    // 89: tavolo.command.v1.TakeBackDatesAnswer
+	(*v1.MergeDatesAnswers)(nil),      // 90: tavolo.command.v1.MergeDatesAnswers
+	(*v1.ChooseDate)(nil),             // 91: tavolo.command.v1.ChooseDate
+	(*v1.EndDates)(nil),               // 92: tavolo.command.v1.EndDates
+	(*GetSessionRequest)(nil),         // 93: tavolo.api.v1.GetSessionRequest
+	(*ListProposalsRequest)(nil),      // 94: tavolo.api.v1.ListProposalsRequest
+	(*ListVoteRulesRequest)(nil),      // 95: tavolo.api.v1.ListVoteRulesRequest
+	(*v1.ProposeItem)(nil),            // 96: tavolo.command.v1.ProposeItem
+	(*v1.AdmitItem)(nil),              // 97: tavolo.command.v1.AdmitItem
+	(*v1.RefuseItem)(nil),             // 98: tavolo.command.v1.RefuseItem
+	(*v1.WithdrawItem)(nil),           // 99: tavolo.command.v1.WithdrawItem
+	(*v1.LinkSource)(nil),             // 100: tavolo.command.v1.LinkSource
+	(*v1.StateSources)(nil),           // 101: tavolo.command.v1.StateSources
+	(*v1.DescribeItem)(nil),           // 102: tavolo.command.v1.DescribeItem
+	(*v1.RecordContributions)(nil),    // 103: tavolo.command.v1.RecordContributions
+	(*ListContributionsRequest)(nil),  // 104: tavolo.api.v1.ListContributionsRequest
+	(*v1.LinkAttachment)(nil),         // 105: tavolo.command.v1.LinkAttachment
+	(*v1.RemoveAttachment)(nil),       // 106: tavolo.command.v1.RemoveAttachment
+	(*v1.RaiseHand)(nil),              // 107: tavolo.command.v1.RaiseHand
+	(*v1.LowerHand)(nil),              // 108: tavolo.command.v1.LowerHand
+	(*v1.GiveFloor)(nil),              // 109: tavolo.command.v1.GiveFloor
+	(*v1.ReturnFloor)(nil),            // 110: tavolo.command.v1.ReturnFloor
+	(*v1.WordContribution)(nil),       // 111: tavolo.command.v1.WordContribution
+	(*v1.WithdrawContribution)(nil),   // 112: tavolo.command.v1.WithdrawContribution
+	(*v1.HideContribution)(nil),       // 113: tavolo.command.v1.HideContribution
+	(*v1.ForgetContribution)(nil),     // 114: tavolo.command.v1.ForgetContribution
+	(*v1.CorrectContributions)(nil),   // 115: tavolo.command.v1.CorrectContributions
+	(*v1.PoseDecision)(nil),           // 116: tavolo.command.v1.PoseDecision
+	(*v1.WriteCharter)(nil),           // 117: tavolo.command.v1.WriteCharter
+	(*v1.OpenVoting)(nil),             // 118: tavolo.command.v1.OpenVoting
+	(*v1.NotePresence)(nil),           // 119: tavolo.command.v1.NotePresence
+	(*v1.CastBallots)(nil),            // 120: tavolo.command.v1.CastBallots
+	(*v1.CastSecretBallot)(nil),       // 121: tavolo.command.v1.CastSecretBallot
+	(*v1.TakeBallotPaper)(nil),        // 122: tavolo.command.v1.TakeBallotPaper
+	(*v1.UnlockBox)(nil),              // 123: tavolo.command.v1.UnlockBox
+	(*GetBallotPapersRequest)(nil),    // 124: tavolo.api.v1.GetBallotPapersRequest
+	(*v1.GiveProxy)(nil),              // 125: tavolo.command.v1.GiveProxy
+	(*v1.TakeBackProxy)(nil),          // 126: tavolo.command.v1.TakeBackProxy
+	(*v1.GiveAdvice)(nil),             // 127: tavolo.command.v1.GiveAdvice
+	(*v1.ReportTally)(nil),            // 128: tavolo.command.v1.ReportTally
+	(*v1.ClaimConsensus)(nil),         // 129: tavolo.command.v1.ClaimConsensus
+	(*v1.RecordAgreement)(nil),        // 130: tavolo.command.v1.RecordAgreement
+	(*v1.RecordMemberRequest)(nil),    // 131: tavolo.command.v1.RecordMemberRequest
+	(*v1.RecordFollowUp)(nil),         // 132: tavolo.command.v1.RecordFollowUp
+	(*v1.TakeBackStep)(nil),           // 133: tavolo.command.v1.TakeBackStep
+	(*v1.DoubtOutcome)(nil),           // 134: tavolo.command.v1.DoubtOutcome
+	(*v1.RecordOutsideDecision)(nil),  // 135: tavolo.command.v1.RecordOutsideDecision
+	(*v1.TakeBackOutcome)(nil),        // 136: tavolo.command.v1.TakeBackOutcome
+	(*v1.AnswerAgreement)(nil),        // 137: tavolo.command.v1.AnswerAgreement
+	(*ListOwnAgreementsRequest)(nil),  // 138: tavolo.api.v1.ListOwnAgreementsRequest
+	(*v1.CloseVoting)(nil),            // 139: tavolo.command.v1.CloseVoting
+	(*v1.CancelVoting)(nil),           // 140: tavolo.command.v1.CancelVoting
+	(*v1.RequestConfirmation)(nil),    // 141: tavolo.command.v1.RequestConfirmation
+	(*v1.AnswerConfirmation)(nil),     // 142: tavolo.command.v1.AnswerConfirmation
+	(*v1.RecordAct)(nil),              // 143: tavolo.command.v1.RecordAct
+	(*v1.MakeInquiry)(nil),            // 144: tavolo.command.v1.MakeInquiry
+	(*v1.AnswerInquiry)(nil),          // 145: tavolo.command.v1.AnswerInquiry
+	(*v1.CorrectDecision)(nil),        // 146: tavolo.command.v1.CorrectDecision
+	(*v1.StrikeDecision)(nil),         // 147: tavolo.command.v1.StrikeDecision
+	(*v1.ContestMinutes)(nil),         // 148: tavolo.command.v1.ContestMinutes
+	(*v1.AnswerBallotClaim)(nil),      // 149: tavolo.command.v1.AnswerBallotClaim
+	(*v1.SettleDispute)(nil),          // 150: tavolo.command.v1.SettleDispute
+	(*v1.AnswerSettlement)(nil),       // 151: tavolo.command.v1.AnswerSettlement
+	(*v1.WithdrawDispute)(nil),        // 152: tavolo.command.v1.WithdrawDispute
+	(*v1.BeginRound)(nil),             // 153: tavolo.command.v1.BeginRound
+	(*v1.AmendProposal)(nil),          // 154: tavolo.command.v1.AmendProposal
+	(*GetOwnBallotsRequest)(nil),      // 155: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetDecisionRequest)(nil),        // 156: tavolo.api.v1.GetDecisionRequest
+	(*ListRolesRequest)(nil),          // 157: tavolo.api.v1.ListRolesRequest
+	(*WhyRequest)(nil),                // 158: tavolo.api.v1.WhyRequest
+	(*PowerRequest)(nil),              // 159: tavolo.api.v1.PowerRequest
+	(*GetPeopleTableRequest)(nil),     // 160: tavolo.api.v1.GetPeopleTableRequest
+	(*ListPersonRolesRequest)(nil),    // 161: tavolo.api.v1.ListPersonRolesRequest
+	(*SummariseRolesRequest)(nil),     // 162: tavolo.api.v1.SummariseRolesRequest
+	(*ImportMinutesRequest)(nil),      // 163: tavolo.api.v1.ImportMinutesRequest
+	(*ReadDocumentRequest)(nil),       // 164: tavolo.api.v1.ReadDocumentRequest
+	(*PreviewMinutesRequest)(nil),     // 165: tavolo.api.v1.PreviewMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 166: tavolo.api.v1.ExportMinutesRequest
+	(*v1.Receipt)(nil),                // 167: tavolo.command.v1.Receipt
+	(*RetentionView)(nil),             // 168: tavolo.api.v1.RetentionView
+	(*ListWorkspacesResponse)(nil),    // 169: tavolo.api.v1.ListWorkspacesResponse
+	(*HomeView)(nil),                  // 170: tavolo.api.v1.HomeView
+	(*HomeChange)(nil),                // 171: tavolo.api.v1.HomeChange
+	(*ListWordingsResponse)(nil),      // 172: tavolo.api.v1.ListWordingsResponse
+	(*OwnYear)(nil),                   // 173: tavolo.api.v1.OwnYear
+	(*GetTutoringResponse)(nil),       // 174: tavolo.api.v1.GetTutoringResponse
+	(*InitiativeView)(nil),            // 175: tavolo.api.v1.InitiativeView
+	(*NotebookView)(nil),              // 176: tavolo.api.v1.NotebookView
+	(*NotesView)(nil),                 // 177: tavolo.api.v1.NotesView
+	(*SessionView)(nil),               // 178: tavolo.api.v1.SessionView
+	(*ProposalsView)(nil),             // 179: tavolo.api.v1.ProposalsView
+	(*ListVoteRulesResponse)(nil),     // 180: tavolo.api.v1.ListVoteRulesResponse
+	(*ListContributionsResponse)(nil), // 181: tavolo.api.v1.ListContributionsResponse
+	(*GetBallotPapersResponse)(nil),   // 182: tavolo.api.v1.GetBallotPapersResponse
+	(*ListOwnAgreementsResponse)(nil), // 183: tavolo.api.v1.ListOwnAgreementsResponse
+	(*GetOwnBallotsResponse)(nil),     // 184: tavolo.api.v1.GetOwnBallotsResponse
+	(*DecisionView)(nil),              // 185: tavolo.api.v1.DecisionView
+	(*ListRolesResponse)(nil),         // 186: tavolo.api.v1.ListRolesResponse
+	(*WhyResponse)(nil),               // 187: tavolo.api.v1.WhyResponse
+	(*PowerResponse)(nil),             // 188: tavolo.api.v1.PowerResponse
+	(*PeopleTable)(nil),               // 189: tavolo.api.v1.PeopleTable
+	(*ListPersonRolesResponse)(nil),   // 190: tavolo.api.v1.ListPersonRolesResponse
+	(*SummariseRolesResponse)(nil),    // 191: tavolo.api.v1.SummariseRolesResponse
+	(*ReadDocumentResponse)(nil),      // 192: tavolo.api.v1.ReadDocumentResponse
+	(*PreviewMinutesResponse)(nil),    // 193: tavolo.api.v1.PreviewMinutesResponse
+	(*ExportMinutesResponse)(nil),     // 194: tavolo.api.v1.ExportMinutesResponse
 }
 var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	2,   // 0: tavolo.api.v1.ListWorkingGroupsResponse.groups:type_name -> tavolo.api.v1.WorkingGroupView
@@ -639,290 +655,304 @@ var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	33,  // 31: tavolo.api.v1.InitiativeService.ChangeTask:input_type -> tavolo.command.v1.ChangeTask
 	34,  // 32: tavolo.api.v1.InitiativeService.ReviewTask:input_type -> tavolo.command.v1.ReviewTask
 	35,  // 33: tavolo.api.v1.InitiativeService.WriteLetterhead:input_type -> tavolo.command.v1.WriteLetterhead
-	36,  // 34: tavolo.api.v1.InitiativeService.NameManagement:input_type -> tavolo.command.v1.NameManagement
-	37,  // 35: tavolo.api.v1.InitiativeService.EndTask:input_type -> tavolo.command.v1.EndTask
-	38,  // 36: tavolo.api.v1.InitiativeService.ListWordings:input_type -> tavolo.api.v1.ListWordingsRequest
-	39,  // 37: tavolo.api.v1.InitiativeService.ForgetWording:input_type -> tavolo.command.v1.ForgetWording
-	40,  // 38: tavolo.api.v1.InitiativeService.GetOwnYear:input_type -> tavolo.api.v1.GetOwnYearRequest
-	41,  // 39: tavolo.api.v1.InitiativeService.GetTutoring:input_type -> tavolo.api.v1.GetTutoringRequest
-	42,  // 40: tavolo.api.v1.InitiativeService.GetInitiative:input_type -> tavolo.api.v1.GetInitiativeRequest
-	43,  // 41: tavolo.api.v1.InitiativeService.RecordVisit:input_type -> tavolo.command.v1.RecordVisit
-	44,  // 42: tavolo.api.v1.InitiativeService.WithdrawVisit:input_type -> tavolo.command.v1.WithdrawVisit
-	45,  // 43: tavolo.api.v1.SessionService.PrepareSession:input_type -> tavolo.command.v1.PrepareSession
-	46,  // 44: tavolo.api.v1.SessionService.OpenSession:input_type -> tavolo.command.v1.OpenSession
-	47,  // 45: tavolo.api.v1.SessionService.SeatParticipants:input_type -> tavolo.command.v1.SeatParticipants
-	48,  // 46: tavolo.api.v1.SessionService.CorrectAttendance:input_type -> tavolo.command.v1.CorrectAttendance
-	49,  // 47: tavolo.api.v1.SessionService.UnseatParticipant:input_type -> tavolo.command.v1.UnseatParticipant
-	50,  // 48: tavolo.api.v1.SessionService.TakeNotes:input_type -> tavolo.command.v1.TakeNotes
-	51,  // 49: tavolo.api.v1.SessionService.ForgetNotes:input_type -> tavolo.command.v1.ForgetNotes
-	52,  // 50: tavolo.api.v1.SessionService.PostponeItem:input_type -> tavolo.command.v1.PostponeItem
-	53,  // 51: tavolo.api.v1.SessionService.GetNotebook:input_type -> tavolo.api.v1.GetNotebookRequest
-	54,  // 52: tavolo.api.v1.SessionService.GetNotes:input_type -> tavolo.api.v1.GetNotesRequest
-	55,  // 53: tavolo.api.v1.SessionService.SetAgenda:input_type -> tavolo.command.v1.SetAgenda
-	56,  // 54: tavolo.api.v1.SessionService.AssignWorkingGroups:input_type -> tavolo.command.v1.AssignWorkingGroups
-	57,  // 55: tavolo.api.v1.SessionService.ChooseWorkingGroup:input_type -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 56: tavolo.api.v1.SessionService.ListWorkingGroups:input_type -> tavolo.api.v1.ListWorkingGroupsRequest
-	58,  // 57: tavolo.api.v1.SessionService.CloseSession:input_type -> tavolo.command.v1.CloseSession
-	59,  // 58: tavolo.api.v1.SessionService.CallOffSession:input_type -> tavolo.command.v1.CallOffSession
-	60,  // 59: tavolo.api.v1.SessionService.ReopenSession:input_type -> tavolo.command.v1.ReopenSession
-	61,  // 60: tavolo.api.v1.SessionService.TakeBackOpening:input_type -> tavolo.command.v1.TakeBackOpening
-	62,  // 61: tavolo.api.v1.SessionService.CorrectSession:input_type -> tavolo.command.v1.CorrectSession
-	63,  // 62: tavolo.api.v1.SessionService.DescribeSession:input_type -> tavolo.command.v1.DescribeSession
-	64,  // 63: tavolo.api.v1.SessionService.SetCurrentItem:input_type -> tavolo.command.v1.SetCurrentItem
-	65,  // 64: tavolo.api.v1.SessionService.PauseSession:input_type -> tavolo.command.v1.PauseSession
-	66,  // 65: tavolo.api.v1.SessionService.ResumeSession:input_type -> tavolo.command.v1.ResumeSession
-	67,  // 66: tavolo.api.v1.SessionService.AskClarity:input_type -> tavolo.command.v1.AskClarity
-	68,  // 67: tavolo.api.v1.SessionService.GiveClarity:input_type -> tavolo.command.v1.GiveClarity
-	69,  // 68: tavolo.api.v1.SessionService.BeginWriting:input_type -> tavolo.command.v1.BeginWriting
-	70,  // 69: tavolo.api.v1.SessionService.WriteNote:input_type -> tavolo.command.v1.WriteNote
-	71,  // 70: tavolo.api.v1.SessionService.EndWriting:input_type -> tavolo.command.v1.EndWriting
-	72,  // 71: tavolo.api.v1.SessionService.CallTutor:input_type -> tavolo.command.v1.CallTutor
-	73,  // 72: tavolo.api.v1.SessionService.BeginCircle:input_type -> tavolo.command.v1.BeginCircle
-	74,  // 73: tavolo.api.v1.SessionService.AnswerCircle:input_type -> tavolo.command.v1.AnswerCircle
-	75,  // 74: tavolo.api.v1.SessionService.TakeTemperature:input_type -> tavolo.command.v1.TakeTemperature
-	76,  // 75: tavolo.api.v1.SessionService.AskToLead:input_type -> tavolo.command.v1.AskToLead
-	77,  // 76: tavolo.api.v1.SessionService.AgreeToLead:input_type -> tavolo.command.v1.AgreeToLead
-	78,  // 77: tavolo.api.v1.SessionService.HandOverLead:input_type -> tavolo.command.v1.HandOverLead
-	79,  // 78: tavolo.api.v1.SessionService.AdoptMinutes:input_type -> tavolo.command.v1.AdoptMinutes
-	80,  // 79: tavolo.api.v1.SessionService.ApproveMinutes:input_type -> tavolo.command.v1.ApproveMinutes
-	81,  // 80: tavolo.api.v1.SessionService.WithdrawDocument:input_type -> tavolo.command.v1.WithdrawDocument
-	82,  // 81: tavolo.api.v1.SessionService.HideDocument:input_type -> tavolo.command.v1.HideDocument
-	83,  // 82: tavolo.api.v1.SessionService.ForgetDocument:input_type -> tavolo.command.v1.ForgetDocument
-	84,  // 83: tavolo.api.v1.SessionService.AskDates:input_type -> tavolo.command.v1.AskDates
-	85,  // 84: tavolo.api.v1.SessionService.TakeBackDatesAnswer:input_type -> tavolo.command.v1.TakeBackDatesAnswer
-	86,  // 85: tavolo.api.v1.SessionService.MergeDatesAnswers:input_type -> tavolo.command.v1.MergeDatesAnswers
-	87,  // 86: tavolo.api.v1.SessionService.ChooseDate:input_type -> tavolo.command.v1.ChooseDate
-	88,  // 87: tavolo.api.v1.SessionService.EndDates:input_type -> tavolo.command.v1.EndDates
-	89,  // 88: tavolo.api.v1.SessionService.GetSession:input_type -> tavolo.api.v1.GetSessionRequest
-	90,  // 89: tavolo.api.v1.SessionService.ListProposals:input_type -> tavolo.api.v1.ListProposalsRequest
-	91,  // 90: tavolo.api.v1.SessionService.ListVoteRules:input_type -> tavolo.api.v1.ListVoteRulesRequest
-	92,  // 91: tavolo.api.v1.ItemService.ProposeItem:input_type -> tavolo.command.v1.ProposeItem
-	93,  // 92: tavolo.api.v1.ItemService.AdmitItem:input_type -> tavolo.command.v1.AdmitItem
-	94,  // 93: tavolo.api.v1.ItemService.RefuseItem:input_type -> tavolo.command.v1.RefuseItem
-	95,  // 94: tavolo.api.v1.ItemService.WithdrawItem:input_type -> tavolo.command.v1.WithdrawItem
-	96,  // 95: tavolo.api.v1.ItemService.LinkSource:input_type -> tavolo.command.v1.LinkSource
-	97,  // 96: tavolo.api.v1.ItemService.StateSources:input_type -> tavolo.command.v1.StateSources
-	98,  // 97: tavolo.api.v1.ItemService.DescribeItem:input_type -> tavolo.command.v1.DescribeItem
-	99,  // 98: tavolo.api.v1.ItemService.RecordContributions:input_type -> tavolo.command.v1.RecordContributions
-	100, // 99: tavolo.api.v1.ItemService.ListContributions:input_type -> tavolo.api.v1.ListContributionsRequest
-	101, // 100: tavolo.api.v1.ItemService.LinkAttachment:input_type -> tavolo.command.v1.LinkAttachment
-	102, // 101: tavolo.api.v1.ItemService.RemoveAttachment:input_type -> tavolo.command.v1.RemoveAttachment
-	103, // 102: tavolo.api.v1.ItemService.RaiseHand:input_type -> tavolo.command.v1.RaiseHand
-	104, // 103: tavolo.api.v1.ItemService.LowerHand:input_type -> tavolo.command.v1.LowerHand
-	105, // 104: tavolo.api.v1.ItemService.GiveFloor:input_type -> tavolo.command.v1.GiveFloor
-	106, // 105: tavolo.api.v1.ItemService.ReturnFloor:input_type -> tavolo.command.v1.ReturnFloor
-	107, // 106: tavolo.api.v1.ItemService.WordContribution:input_type -> tavolo.command.v1.WordContribution
-	108, // 107: tavolo.api.v1.ItemService.WithdrawContribution:input_type -> tavolo.command.v1.WithdrawContribution
-	109, // 108: tavolo.api.v1.ItemService.HideContribution:input_type -> tavolo.command.v1.HideContribution
-	110, // 109: tavolo.api.v1.ItemService.ForgetContribution:input_type -> tavolo.command.v1.ForgetContribution
-	111, // 110: tavolo.api.v1.ItemService.CorrectContributions:input_type -> tavolo.command.v1.CorrectContributions
-	112, // 111: tavolo.api.v1.DecisionService.PoseDecision:input_type -> tavolo.command.v1.PoseDecision
-	113, // 112: tavolo.api.v1.DecisionService.WriteCharter:input_type -> tavolo.command.v1.WriteCharter
-	114, // 113: tavolo.api.v1.DecisionService.OpenVoting:input_type -> tavolo.command.v1.OpenVoting
-	115, // 114: tavolo.api.v1.DecisionService.NotePresence:input_type -> tavolo.command.v1.NotePresence
-	116, // 115: tavolo.api.v1.DecisionService.CastBallots:input_type -> tavolo.command.v1.CastBallots
-	117, // 116: tavolo.api.v1.DecisionService.CastSecretBallot:input_type -> tavolo.command.v1.CastSecretBallot
-	118, // 117: tavolo.api.v1.DecisionService.TakeBallotPaper:input_type -> tavolo.command.v1.TakeBallotPaper
-	119, // 118: tavolo.api.v1.DecisionService.UnlockBox:input_type -> tavolo.command.v1.UnlockBox
-	120, // 119: tavolo.api.v1.DecisionService.GetBallotPapers:input_type -> tavolo.api.v1.GetBallotPapersRequest
-	121, // 120: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
-	122, // 121: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
-	123, // 122: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
-	124, // 123: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
-	125, // 124: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
-	126, // 125: tavolo.api.v1.DecisionService.RecordAgreement:input_type -> tavolo.command.v1.RecordAgreement
-	127, // 126: tavolo.api.v1.DecisionService.RecordMemberRequest:input_type -> tavolo.command.v1.RecordMemberRequest
-	128, // 127: tavolo.api.v1.DecisionService.RecordFollowUp:input_type -> tavolo.command.v1.RecordFollowUp
-	129, // 128: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
-	130, // 129: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
-	131, // 130: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
-	132, // 131: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
-	133, // 132: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
-	134, // 133: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
-	135, // 134: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
-	136, // 135: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
-	137, // 136: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
-	138, // 137: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
-	139, // 138: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
-	140, // 139: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
-	141, // 140: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
-	142, // 141: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
-	143, // 142: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
-	144, // 143: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
-	145, // 144: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
-	146, // 145: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
-	147, // 146: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
-	148, // 147: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
-	149, // 148: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
-	150, // 149: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
-	151, // 150: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
-	152, // 151: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
-	153, // 152: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
-	154, // 153: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
-	155, // 154: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
-	156, // 155: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
-	157, // 156: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
-	158, // 157: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
-	159, // 158: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
-	160, // 159: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
-	160, // 160: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
-	160, // 161: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
-	160, // 162: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
-	160, // 163: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
-	160, // 164: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
-	160, // 165: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
-	161, // 166: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
-	162, // 167: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
-	163, // 168: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
-	164, // 169: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
-	160, // 170: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
-	160, // 171: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
-	160, // 172: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
-	160, // 173: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
-	160, // 174: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
-	160, // 175: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
-	160, // 176: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
-	160, // 177: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
-	160, // 178: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
-	160, // 179: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
-	160, // 180: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
-	160, // 181: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 182: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
-	160, // 183: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
-	160, // 184: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
-	160, // 185: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
-	160, // 186: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
-	160, // 187: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
-	160, // 188: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
-	160, // 189: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
-	160, // 190: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
-	160, // 191: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
-	160, // 192: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
-	165, // 193: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
-	160, // 194: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
-	166, // 195: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
-	167, // 196: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
-	168, // 197: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
-	160, // 198: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
-	160, // 199: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
-	160, // 200: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
-	160, // 201: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
-	160, // 202: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
-	160, // 203: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
-	160, // 204: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
-	160, // 205: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
-	160, // 206: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
-	160, // 207: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
-	169, // 208: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
-	170, // 209: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
-	160, // 210: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
-	160, // 211: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
-	160, // 212: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
-	1,   // 213: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
-	160, // 214: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
-	160, // 215: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
-	160, // 216: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
-	160, // 217: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
-	160, // 218: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
-	160, // 219: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
-	160, // 220: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
-	160, // 221: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
-	160, // 222: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
-	160, // 223: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
-	160, // 224: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
-	160, // 225: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
-	160, // 226: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
-	160, // 227: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
-	160, // 228: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
-	160, // 229: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
-	160, // 230: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
-	160, // 231: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
-	160, // 232: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
-	160, // 233: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
-	160, // 234: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
-	160, // 235: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
-	160, // 236: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
-	160, // 237: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
-	160, // 238: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
-	160, // 239: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
-	160, // 240: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
-	160, // 241: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
-	160, // 242: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
-	160, // 243: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
-	160, // 244: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
-	171, // 245: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
-	172, // 246: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
-	173, // 247: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
-	160, // 248: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
-	160, // 249: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
-	160, // 250: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
-	160, // 251: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
-	160, // 252: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
-	160, // 253: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
-	160, // 254: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
-	160, // 255: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
-	174, // 256: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
-	160, // 257: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
-	160, // 258: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
-	160, // 259: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
-	160, // 260: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
-	160, // 261: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
-	160, // 262: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
-	160, // 263: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
-	160, // 264: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
-	160, // 265: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
-	160, // 266: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
-	160, // 267: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
-	160, // 268: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 269: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
-	160, // 270: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
-	160, // 271: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
-	160, // 272: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
-	160, // 273: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
-	160, // 274: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
-	160, // 275: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
-	175, // 276: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
-	160, // 277: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
-	160, // 278: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
-	160, // 279: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
-	160, // 280: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
-	160, // 281: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
-	160, // 282: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
-	160, // 283: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
-	160, // 284: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
-	160, // 285: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 286: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
-	160, // 287: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
-	176, // 288: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
-	160, // 289: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
-	160, // 290: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
-	160, // 291: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
-	160, // 292: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
-	160, // 293: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
-	160, // 294: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
-	160, // 295: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
-	160, // 296: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 297: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
-	160, // 298: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
-	160, // 299: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
-	160, // 300: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
-	160, // 301: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
-	160, // 302: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
-	160, // 303: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
-	160, // 304: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
-	177, // 305: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
-	178, // 306: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
-	179, // 307: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
-	180, // 308: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
-	181, // 309: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
-	182, // 310: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
-	183, // 311: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
-	160, // 312: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
-	184, // 313: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
-	185, // 314: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
-	186, // 315: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
-	159, // [159:316] is the sub-list for method output_type
-	2,   // [2:159] is the sub-list for method input_type
+	36,  // 34: tavolo.api.v1.InitiativeService.ExplainRequest:input_type -> tavolo.command.v1.ExplainRequest
+	37,  // 35: tavolo.api.v1.InitiativeService.SendLetter:input_type -> tavolo.command.v1.SendLetter
+	38,  // 36: tavolo.api.v1.InitiativeService.TakeBackLetter:input_type -> tavolo.command.v1.TakeBackLetter
+	39,  // 37: tavolo.api.v1.InitiativeService.RevokeLetterLink:input_type -> tavolo.command.v1.RevokeLetterLink
+	40,  // 38: tavolo.api.v1.InitiativeService.NameManagement:input_type -> tavolo.command.v1.NameManagement
+	41,  // 39: tavolo.api.v1.InitiativeService.EndTask:input_type -> tavolo.command.v1.EndTask
+	42,  // 40: tavolo.api.v1.InitiativeService.ListWordings:input_type -> tavolo.api.v1.ListWordingsRequest
+	43,  // 41: tavolo.api.v1.InitiativeService.ForgetWording:input_type -> tavolo.command.v1.ForgetWording
+	44,  // 42: tavolo.api.v1.InitiativeService.GetOwnYear:input_type -> tavolo.api.v1.GetOwnYearRequest
+	45,  // 43: tavolo.api.v1.InitiativeService.GetTutoring:input_type -> tavolo.api.v1.GetTutoringRequest
+	46,  // 44: tavolo.api.v1.InitiativeService.GetInitiative:input_type -> tavolo.api.v1.GetInitiativeRequest
+	47,  // 45: tavolo.api.v1.InitiativeService.RecordVisit:input_type -> tavolo.command.v1.RecordVisit
+	48,  // 46: tavolo.api.v1.InitiativeService.WithdrawVisit:input_type -> tavolo.command.v1.WithdrawVisit
+	49,  // 47: tavolo.api.v1.SessionService.PrepareSession:input_type -> tavolo.command.v1.PrepareSession
+	50,  // 48: tavolo.api.v1.SessionService.OpenSession:input_type -> tavolo.command.v1.OpenSession
+	51,  // 49: tavolo.api.v1.SessionService.SeatParticipants:input_type -> tavolo.command.v1.SeatParticipants
+	52,  // 50: tavolo.api.v1.SessionService.CorrectAttendance:input_type -> tavolo.command.v1.CorrectAttendance
+	53,  // 51: tavolo.api.v1.SessionService.UnseatParticipant:input_type -> tavolo.command.v1.UnseatParticipant
+	54,  // 52: tavolo.api.v1.SessionService.TakeNotes:input_type -> tavolo.command.v1.TakeNotes
+	55,  // 53: tavolo.api.v1.SessionService.ForgetNotes:input_type -> tavolo.command.v1.ForgetNotes
+	56,  // 54: tavolo.api.v1.SessionService.PostponeItem:input_type -> tavolo.command.v1.PostponeItem
+	57,  // 55: tavolo.api.v1.SessionService.GetNotebook:input_type -> tavolo.api.v1.GetNotebookRequest
+	58,  // 56: tavolo.api.v1.SessionService.GetNotes:input_type -> tavolo.api.v1.GetNotesRequest
+	59,  // 57: tavolo.api.v1.SessionService.SetAgenda:input_type -> tavolo.command.v1.SetAgenda
+	60,  // 58: tavolo.api.v1.SessionService.AssignWorkingGroups:input_type -> tavolo.command.v1.AssignWorkingGroups
+	61,  // 59: tavolo.api.v1.SessionService.ChooseWorkingGroup:input_type -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 60: tavolo.api.v1.SessionService.ListWorkingGroups:input_type -> tavolo.api.v1.ListWorkingGroupsRequest
+	62,  // 61: tavolo.api.v1.SessionService.CloseSession:input_type -> tavolo.command.v1.CloseSession
+	63,  // 62: tavolo.api.v1.SessionService.CallOffSession:input_type -> tavolo.command.v1.CallOffSession
+	64,  // 63: tavolo.api.v1.SessionService.ReopenSession:input_type -> tavolo.command.v1.ReopenSession
+	65,  // 64: tavolo.api.v1.SessionService.TakeBackOpening:input_type -> tavolo.command.v1.TakeBackOpening
+	66,  // 65: tavolo.api.v1.SessionService.CorrectSession:input_type -> tavolo.command.v1.CorrectSession
+	67,  // 66: tavolo.api.v1.SessionService.DescribeSession:input_type -> tavolo.command.v1.DescribeSession
+	68,  // 67: tavolo.api.v1.SessionService.SetCurrentItem:input_type -> tavolo.command.v1.SetCurrentItem
+	69,  // 68: tavolo.api.v1.SessionService.PauseSession:input_type -> tavolo.command.v1.PauseSession
+	70,  // 69: tavolo.api.v1.SessionService.ResumeSession:input_type -> tavolo.command.v1.ResumeSession
+	71,  // 70: tavolo.api.v1.SessionService.AskClarity:input_type -> tavolo.command.v1.AskClarity
+	72,  // 71: tavolo.api.v1.SessionService.GiveClarity:input_type -> tavolo.command.v1.GiveClarity
+	73,  // 72: tavolo.api.v1.SessionService.BeginWriting:input_type -> tavolo.command.v1.BeginWriting
+	74,  // 73: tavolo.api.v1.SessionService.WriteNote:input_type -> tavolo.command.v1.WriteNote
+	75,  // 74: tavolo.api.v1.SessionService.EndWriting:input_type -> tavolo.command.v1.EndWriting
+	76,  // 75: tavolo.api.v1.SessionService.CallTutor:input_type -> tavolo.command.v1.CallTutor
+	77,  // 76: tavolo.api.v1.SessionService.BeginCircle:input_type -> tavolo.command.v1.BeginCircle
+	78,  // 77: tavolo.api.v1.SessionService.AnswerCircle:input_type -> tavolo.command.v1.AnswerCircle
+	79,  // 78: tavolo.api.v1.SessionService.TakeTemperature:input_type -> tavolo.command.v1.TakeTemperature
+	80,  // 79: tavolo.api.v1.SessionService.AskToLead:input_type -> tavolo.command.v1.AskToLead
+	81,  // 80: tavolo.api.v1.SessionService.AgreeToLead:input_type -> tavolo.command.v1.AgreeToLead
+	82,  // 81: tavolo.api.v1.SessionService.HandOverLead:input_type -> tavolo.command.v1.HandOverLead
+	83,  // 82: tavolo.api.v1.SessionService.AdoptMinutes:input_type -> tavolo.command.v1.AdoptMinutes
+	84,  // 83: tavolo.api.v1.SessionService.ApproveMinutes:input_type -> tavolo.command.v1.ApproveMinutes
+	85,  // 84: tavolo.api.v1.SessionService.WithdrawDocument:input_type -> tavolo.command.v1.WithdrawDocument
+	86,  // 85: tavolo.api.v1.SessionService.HideDocument:input_type -> tavolo.command.v1.HideDocument
+	87,  // 86: tavolo.api.v1.SessionService.ForgetDocument:input_type -> tavolo.command.v1.ForgetDocument
+	88,  // 87: tavolo.api.v1.SessionService.AskDates:input_type -> tavolo.command.v1.AskDates
+	89,  // 88: tavolo.api.v1.SessionService.TakeBackDatesAnswer:input_type -> tavolo.command.v1.TakeBackDatesAnswer
+	90,  // 89: tavolo.api.v1.SessionService.MergeDatesAnswers:input_type -> tavolo.command.v1.MergeDatesAnswers
+	91,  // 90: tavolo.api.v1.SessionService.ChooseDate:input_type -> tavolo.command.v1.ChooseDate
+	92,  // 91: tavolo.api.v1.SessionService.EndDates:input_type -> tavolo.command.v1.EndDates
+	93,  // 92: tavolo.api.v1.SessionService.GetSession:input_type -> tavolo.api.v1.GetSessionRequest
+	94,  // 93: tavolo.api.v1.SessionService.ListProposals:input_type -> tavolo.api.v1.ListProposalsRequest
+	95,  // 94: tavolo.api.v1.SessionService.ListVoteRules:input_type -> tavolo.api.v1.ListVoteRulesRequest
+	96,  // 95: tavolo.api.v1.ItemService.ProposeItem:input_type -> tavolo.command.v1.ProposeItem
+	97,  // 96: tavolo.api.v1.ItemService.AdmitItem:input_type -> tavolo.command.v1.AdmitItem
+	98,  // 97: tavolo.api.v1.ItemService.RefuseItem:input_type -> tavolo.command.v1.RefuseItem
+	99,  // 98: tavolo.api.v1.ItemService.WithdrawItem:input_type -> tavolo.command.v1.WithdrawItem
+	100, // 99: tavolo.api.v1.ItemService.LinkSource:input_type -> tavolo.command.v1.LinkSource
+	101, // 100: tavolo.api.v1.ItemService.StateSources:input_type -> tavolo.command.v1.StateSources
+	102, // 101: tavolo.api.v1.ItemService.DescribeItem:input_type -> tavolo.command.v1.DescribeItem
+	103, // 102: tavolo.api.v1.ItemService.RecordContributions:input_type -> tavolo.command.v1.RecordContributions
+	104, // 103: tavolo.api.v1.ItemService.ListContributions:input_type -> tavolo.api.v1.ListContributionsRequest
+	105, // 104: tavolo.api.v1.ItemService.LinkAttachment:input_type -> tavolo.command.v1.LinkAttachment
+	106, // 105: tavolo.api.v1.ItemService.RemoveAttachment:input_type -> tavolo.command.v1.RemoveAttachment
+	107, // 106: tavolo.api.v1.ItemService.RaiseHand:input_type -> tavolo.command.v1.RaiseHand
+	108, // 107: tavolo.api.v1.ItemService.LowerHand:input_type -> tavolo.command.v1.LowerHand
+	109, // 108: tavolo.api.v1.ItemService.GiveFloor:input_type -> tavolo.command.v1.GiveFloor
+	110, // 109: tavolo.api.v1.ItemService.ReturnFloor:input_type -> tavolo.command.v1.ReturnFloor
+	111, // 110: tavolo.api.v1.ItemService.WordContribution:input_type -> tavolo.command.v1.WordContribution
+	112, // 111: tavolo.api.v1.ItemService.WithdrawContribution:input_type -> tavolo.command.v1.WithdrawContribution
+	113, // 112: tavolo.api.v1.ItemService.HideContribution:input_type -> tavolo.command.v1.HideContribution
+	114, // 113: tavolo.api.v1.ItemService.ForgetContribution:input_type -> tavolo.command.v1.ForgetContribution
+	115, // 114: tavolo.api.v1.ItemService.CorrectContributions:input_type -> tavolo.command.v1.CorrectContributions
+	116, // 115: tavolo.api.v1.DecisionService.PoseDecision:input_type -> tavolo.command.v1.PoseDecision
+	117, // 116: tavolo.api.v1.DecisionService.WriteCharter:input_type -> tavolo.command.v1.WriteCharter
+	118, // 117: tavolo.api.v1.DecisionService.OpenVoting:input_type -> tavolo.command.v1.OpenVoting
+	119, // 118: tavolo.api.v1.DecisionService.NotePresence:input_type -> tavolo.command.v1.NotePresence
+	120, // 119: tavolo.api.v1.DecisionService.CastBallots:input_type -> tavolo.command.v1.CastBallots
+	121, // 120: tavolo.api.v1.DecisionService.CastSecretBallot:input_type -> tavolo.command.v1.CastSecretBallot
+	122, // 121: tavolo.api.v1.DecisionService.TakeBallotPaper:input_type -> tavolo.command.v1.TakeBallotPaper
+	123, // 122: tavolo.api.v1.DecisionService.UnlockBox:input_type -> tavolo.command.v1.UnlockBox
+	124, // 123: tavolo.api.v1.DecisionService.GetBallotPapers:input_type -> tavolo.api.v1.GetBallotPapersRequest
+	125, // 124: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
+	126, // 125: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
+	127, // 126: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
+	128, // 127: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
+	129, // 128: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
+	130, // 129: tavolo.api.v1.DecisionService.RecordAgreement:input_type -> tavolo.command.v1.RecordAgreement
+	131, // 130: tavolo.api.v1.DecisionService.RecordMemberRequest:input_type -> tavolo.command.v1.RecordMemberRequest
+	132, // 131: tavolo.api.v1.DecisionService.RecordFollowUp:input_type -> tavolo.command.v1.RecordFollowUp
+	133, // 132: tavolo.api.v1.DecisionService.TakeBackStep:input_type -> tavolo.command.v1.TakeBackStep
+	134, // 133: tavolo.api.v1.DecisionService.DoubtOutcome:input_type -> tavolo.command.v1.DoubtOutcome
+	135, // 134: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
+	136, // 135: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
+	137, // 136: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
+	138, // 137: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
+	139, // 138: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
+	140, // 139: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
+	141, // 140: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
+	142, // 141: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
+	143, // 142: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
+	144, // 143: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
+	145, // 144: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
+	146, // 145: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
+	147, // 146: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
+	148, // 147: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
+	149, // 148: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
+	150, // 149: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
+	151, // 150: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
+	152, // 151: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
+	153, // 152: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
+	154, // 153: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
+	155, // 154: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
+	156, // 155: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
+	157, // 156: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
+	158, // 157: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
+	159, // 158: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
+	160, // 159: tavolo.api.v1.RoleService.GetPeopleTable:input_type -> tavolo.api.v1.GetPeopleTableRequest
+	161, // 160: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
+	162, // 161: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
+	163, // 162: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
+	164, // 163: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
+	165, // 164: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
+	166, // 165: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
+	167, // 166: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
+	167, // 167: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
+	167, // 168: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
+	167, // 169: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
+	167, // 170: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
+	167, // 171: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
+	167, // 172: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
+	168, // 173: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
+	169, // 174: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
+	170, // 175: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
+	171, // 176: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
+	167, // 177: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
+	167, // 178: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
+	167, // 179: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
+	167, // 180: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
+	167, // 181: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
+	167, // 182: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
+	167, // 183: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
+	167, // 184: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
+	167, // 185: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
+	167, // 186: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
+	167, // 187: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
+	167, // 188: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 189: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
+	167, // 190: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
+	167, // 191: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
+	167, // 192: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
+	167, // 193: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
+	167, // 194: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
+	167, // 195: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
+	167, // 196: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
+	167, // 197: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
+	167, // 198: tavolo.api.v1.InitiativeService.ExplainRequest:output_type -> tavolo.command.v1.Receipt
+	167, // 199: tavolo.api.v1.InitiativeService.SendLetter:output_type -> tavolo.command.v1.Receipt
+	167, // 200: tavolo.api.v1.InitiativeService.TakeBackLetter:output_type -> tavolo.command.v1.Receipt
+	167, // 201: tavolo.api.v1.InitiativeService.RevokeLetterLink:output_type -> tavolo.command.v1.Receipt
+	167, // 202: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
+	167, // 203: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
+	172, // 204: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
+	167, // 205: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
+	173, // 206: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
+	174, // 207: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
+	175, // 208: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
+	167, // 209: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
+	167, // 210: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
+	167, // 211: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
+	167, // 212: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
+	167, // 213: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
+	167, // 214: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
+	167, // 215: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
+	167, // 216: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
+	167, // 217: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
+	167, // 218: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
+	176, // 219: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
+	177, // 220: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
+	167, // 221: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
+	167, // 222: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
+	167, // 223: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
+	1,   // 224: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
+	167, // 225: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
+	167, // 226: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
+	167, // 227: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
+	167, // 228: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
+	167, // 229: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
+	167, // 230: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
+	167, // 231: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
+	167, // 232: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
+	167, // 233: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
+	167, // 234: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
+	167, // 235: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
+	167, // 236: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
+	167, // 237: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
+	167, // 238: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
+	167, // 239: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
+	167, // 240: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
+	167, // 241: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
+	167, // 242: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
+	167, // 243: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
+	167, // 244: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
+	167, // 245: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
+	167, // 246: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
+	167, // 247: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
+	167, // 248: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
+	167, // 249: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
+	167, // 250: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
+	167, // 251: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
+	167, // 252: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
+	167, // 253: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
+	167, // 254: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
+	167, // 255: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
+	178, // 256: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
+	179, // 257: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
+	180, // 258: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
+	167, // 259: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
+	167, // 260: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
+	167, // 261: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
+	167, // 262: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
+	167, // 263: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
+	167, // 264: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
+	167, // 265: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
+	167, // 266: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
+	181, // 267: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
+	167, // 268: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
+	167, // 269: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
+	167, // 270: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
+	167, // 271: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
+	167, // 272: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
+	167, // 273: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
+	167, // 274: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
+	167, // 275: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
+	167, // 276: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
+	167, // 277: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
+	167, // 278: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
+	167, // 279: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 280: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
+	167, // 281: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
+	167, // 282: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
+	167, // 283: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
+	167, // 284: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
+	167, // 285: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
+	167, // 286: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
+	182, // 287: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
+	167, // 288: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
+	167, // 289: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
+	167, // 290: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
+	167, // 291: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
+	167, // 292: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
+	167, // 293: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
+	167, // 294: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
+	167, // 295: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
+	167, // 296: tavolo.api.v1.DecisionService.TakeBackStep:output_type -> tavolo.command.v1.Receipt
+	167, // 297: tavolo.api.v1.DecisionService.DoubtOutcome:output_type -> tavolo.command.v1.Receipt
+	167, // 298: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 299: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
+	167, // 300: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
+	183, // 301: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
+	167, // 302: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
+	167, // 303: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
+	167, // 304: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
+	167, // 305: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
+	167, // 306: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
+	167, // 307: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
+	167, // 308: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
+	167, // 309: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 310: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
+	167, // 311: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
+	167, // 312: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
+	167, // 313: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
+	167, // 314: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
+	167, // 315: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
+	167, // 316: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
+	167, // 317: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
+	184, // 318: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
+	185, // 319: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
+	186, // 320: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
+	187, // 321: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
+	188, // 322: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
+	189, // 323: tavolo.api.v1.RoleService.GetPeopleTable:output_type -> tavolo.api.v1.PeopleTable
+	190, // 324: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
+	191, // 325: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
+	167, // 326: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
+	192, // 327: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
+	193, // 328: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
+	194, // 329: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
+	166, // [166:330] is the sub-list for method output_type
+	2,   // [2:166] is the sub-list for method input_type
 	2,   // [2:2] is the sub-list for extension type_name
 	2,   // [2:2] is the sub-list for extension extendee
 	0,   // [0:2] is the sub-list for field type_name
@@ -941,6 +971,7 @@ func file_tavolo_api_v1_services_proto_init() {
 	file_tavolo_api_v1_home_proto_init()
 	file_tavolo_api_v1_notes_proto_init()
 	file_tavolo_api_v1_ownyear_proto_init()
+	file_tavolo_api_v1_peopletable_proto_init()
 	file_tavolo_api_v1_personroles_proto_init()
 	file_tavolo_api_v1_preview_proto_init()
 	file_tavolo_api_v1_record_proto_init()

@@ -210,8 +210,14 @@ type Command struct {
 	//	*Command_NoteMissedDeadline
 	//	*Command_RecordMemberRequest
 	//	*Command_RecordFollowUp
+	//	*Command_TakeBackStep
+	//	*Command_DoubtOutcome
 	//	*Command_NameManagement
 	//	*Command_WriteLetterhead
+	//	*Command_ExplainRequest
+	//	*Command_SendLetter
+	//	*Command_TakeBackLetter
+	//	*Command_RevokeLetterLink
 	//	*Command_ChangeTask
 	//	*Command_ReviewTask
 	//	*Command_RecordVisit
@@ -1745,6 +1751,24 @@ func (x *Command) GetRecordFollowUp() *RecordFollowUp {
 	return nil
 }
 
+func (x *Command) GetTakeBackStep() *TakeBackStep {
+	if x != nil {
+		if x, ok := x.Of.(*Command_TakeBackStep); ok {
+			return x.TakeBackStep
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetDoubtOutcome() *DoubtOutcome {
+	if x != nil {
+		if x, ok := x.Of.(*Command_DoubtOutcome); ok {
+			return x.DoubtOutcome
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetNameManagement() *NameManagement {
 	if x != nil {
 		if x, ok := x.Of.(*Command_NameManagement); ok {
@@ -1758,6 +1782,42 @@ func (x *Command) GetWriteLetterhead() *WriteLetterhead {
 	if x != nil {
 		if x, ok := x.Of.(*Command_WriteLetterhead); ok {
 			return x.WriteLetterhead
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetExplainRequest() *ExplainRequest {
+	if x != nil {
+		if x, ok := x.Of.(*Command_ExplainRequest); ok {
+			return x.ExplainRequest
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetSendLetter() *SendLetter {
+	if x != nil {
+		if x, ok := x.Of.(*Command_SendLetter); ok {
+			return x.SendLetter
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetTakeBackLetter() *TakeBackLetter {
+	if x != nil {
+		if x, ok := x.Of.(*Command_TakeBackLetter); ok {
+			return x.TakeBackLetter
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRevokeLetterLink() *RevokeLetterLink {
+	if x != nil {
+		if x, ok := x.Of.(*Command_RevokeLetterLink); ok {
+			return x.RevokeLetterLink
 		}
 	}
 	return nil
@@ -2674,6 +2734,16 @@ type Command_RecordFollowUp struct {
 	RecordFollowUp *RecordFollowUp `protobuf:"bytes,801,opt,name=record_follow_up,json=recordFollowUp,proto3,oneof"`
 }
 
+type Command_TakeBackStep struct {
+	// Takes back a step of an outcome.
+	TakeBackStep *TakeBackStep `protobuf:"bytes,1001,opt,name=take_back_step,json=takeBackStep,proto3,oneof"`
+}
+
+type Command_DoubtOutcome struct {
+	// Doubts in secret that an outcome is done.
+	DoubtOutcome *DoubtOutcome `protobuf:"bytes,1002,opt,name=doubt_outcome,json=doubtOutcome,proto3,oneof"`
+}
+
 type Command_NameManagement struct {
 	// See NameManagement.
 	NameManagement *NameManagement `protobuf:"bytes,803,opt,name=name_management,json=nameManagement,proto3,oneof"`
@@ -2682,6 +2752,26 @@ type Command_NameManagement struct {
 type Command_WriteLetterhead struct {
 	// See WriteLetterhead.
 	WriteLetterhead *WriteLetterhead `protobuf:"bytes,910,opt,name=write_letterhead,json=writeLetterhead,proto3,oneof"`
+}
+
+type Command_ExplainRequest struct {
+	// See ExplainRequest.
+	ExplainRequest *ExplainRequest `protobuf:"bytes,1100,opt,name=explain_request,json=explainRequest,proto3,oneof"`
+}
+
+type Command_SendLetter struct {
+	// See SendLetter.
+	SendLetter *SendLetter `protobuf:"bytes,1101,opt,name=send_letter,json=sendLetter,proto3,oneof"`
+}
+
+type Command_TakeBackLetter struct {
+	// See TakeBackLetter.
+	TakeBackLetter *TakeBackLetter `protobuf:"bytes,1102,opt,name=take_back_letter,json=takeBackLetter,proto3,oneof"`
+}
+
+type Command_RevokeLetterLink struct {
+	// See RevokeLetterLink.
+	RevokeLetterLink *RevokeLetterLink `protobuf:"bytes,1103,opt,name=revoke_letter_link,json=revokeLetterLink,proto3,oneof"`
 }
 
 type Command_ChangeTask struct {
@@ -3065,9 +3155,21 @@ func (*Command_RecordMemberRequest) isCommand_Of() {}
 
 func (*Command_RecordFollowUp) isCommand_Of() {}
 
+func (*Command_TakeBackStep) isCommand_Of() {}
+
+func (*Command_DoubtOutcome) isCommand_Of() {}
+
 func (*Command_NameManagement) isCommand_Of() {}
 
 func (*Command_WriteLetterhead) isCommand_Of() {}
+
+func (*Command_ExplainRequest) isCommand_Of() {}
+
+func (*Command_SendLetter) isCommand_Of() {}
+
+func (*Command_TakeBackLetter) isCommand_Of() {}
+
+func (*Command_RevokeLetterLink) isCommand_Of() {}
 
 func (*Command_ChangeTask) isCommand_Of() {}
 
@@ -10161,9 +10263,11 @@ type EndTask struct {
 	// How the task ended.
 	End v1.TaskEnd `protobuf:"varint,4,opt,name=end,proto3,enum=tavolo.event.v1.TaskEnd" json:"end,omitempty"`
 	// Id of the TakeTask command, in place of the task's number, which a device without a connection does not know.
-	TakenIn       string `protobuf:"bytes,940,opt,name=taken_in,json=takenIn,proto3" json:"taken_in,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	TakenIn string `protobuf:"bytes,940,opt,name=taken_in,json=takenIn,proto3" json:"taken_in,omitempty"`
+	// The task is dropped because its meeting never agreed on it, so the draft minutes lose it too. Only for facilitators.
+	CorrectsMinutes bool `protobuf:"varint,1100,opt,name=corrects_minutes,json=correctsMinutes,proto3" json:"corrects_minutes,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *EndTask) Reset() {
@@ -10229,6 +10333,13 @@ func (x *EndTask) GetTakenIn() string {
 		return x.TakenIn
 	}
 	return ""
+}
+
+func (x *EndTask) GetCorrectsMinutes() bool {
+	if x != nil {
+		return x.CorrectsMinutes
+	}
+	return false
 }
 
 // DescribeSession replaces everything that was announced of a session.
@@ -12478,7 +12589,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfej\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xc9n\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -12669,9 +12780,16 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x13answer_confirmation\x18\x93\x04 \x01(\v2%.tavolo.command.v1.AnswerConfirmationH\x00R\x12answerConfirmation\x12Z\n" +
 	"\x14note_missed_deadline\x18\x94\x04 \x01(\v2%.tavolo.command.v1.NoteMissedDeadlineH\x00R\x12noteMissedDeadline\x12]\n" +
 	"\x15record_member_request\x18\xa0\x06 \x01(\v2&.tavolo.command.v1.RecordMemberRequestH\x00R\x13recordMemberRequest\x12N\n" +
-	"\x10record_follow_up\x18\xa1\x06 \x01(\v2!.tavolo.command.v1.RecordFollowUpH\x00R\x0erecordFollowUp\x12M\n" +
+	"\x10record_follow_up\x18\xa1\x06 \x01(\v2!.tavolo.command.v1.RecordFollowUpH\x00R\x0erecordFollowUp\x12H\n" +
+	"\x0etake_back_step\x18\xe9\a \x01(\v2\x1f.tavolo.command.v1.TakeBackStepH\x00R\ftakeBackStep\x12G\n" +
+	"\rdoubt_outcome\x18\xea\a \x01(\v2\x1f.tavolo.command.v1.DoubtOutcomeH\x00R\fdoubtOutcome\x12M\n" +
 	"\x0fname_management\x18\xa3\x06 \x01(\v2!.tavolo.command.v1.NameManagementH\x00R\x0enameManagement\x12P\n" +
-	"\x10write_letterhead\x18\x8e\a \x01(\v2\".tavolo.command.v1.WriteLetterheadH\x00R\x0fwriteLetterhead\x12A\n" +
+	"\x10write_letterhead\x18\x8e\a \x01(\v2\".tavolo.command.v1.WriteLetterheadH\x00R\x0fwriteLetterhead\x12M\n" +
+	"\x0fexplain_request\x18\xcc\b \x01(\v2!.tavolo.command.v1.ExplainRequestH\x00R\x0eexplainRequest\x12A\n" +
+	"\vsend_letter\x18\xcd\b \x01(\v2\x1d.tavolo.command.v1.SendLetterH\x00R\n" +
+	"sendLetter\x12N\n" +
+	"\x10take_back_letter\x18\xce\b \x01(\v2!.tavolo.command.v1.TakeBackLetterH\x00R\x0etakeBackLetter\x12T\n" +
+	"\x12revoke_letter_link\x18\xcf\b \x01(\v2#.tavolo.command.v1.RevokeLetterLinkH\x00R\x10revokeLetterLink\x12A\n" +
 	"\vchange_task\x18\xa4\x06 \x01(\v2\x1d.tavolo.command.v1.ChangeTaskH\x00R\n" +
 	"changeTask\x12A\n" +
 	"\vreview_task\x18\xa5\x06 \x01(\v2\x1d.tavolo.command.v1.ReviewTaskH\x00R\n" +
@@ -13263,7 +13381,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\asession\x18\a \x01(\tR\asession\x12\x12\n" +
 	"\x04item\x18\b \x01(\tR\x04item\x12\x17\n" +
 	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
-	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\"\xa7\x01\n" +
+	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\"\xd3\x01\n" +
 	"\aEndTask\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -13271,7 +13389,8 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"initiative\x12\x16\n" +
 	"\x06number\x18\x03 \x01(\rR\x06number\x12*\n" +
 	"\x03end\x18\x04 \x01(\x0e2\x18.tavolo.event.v1.TaskEndR\x03end\x12\x1a\n" +
-	"\btaken_in\x18\xac\a \x01(\tR\atakenIn\"\xb2\x02\n" +
+	"\btaken_in\x18\xac\a \x01(\tR\atakenIn\x12*\n" +
+	"\x10corrects_minutes\x18\xcc\b \x01(\bR\x0fcorrectsMinutes\"\xb2\x02\n" +
 	"\x0fDescribeSession\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\x123\n" +
@@ -13632,50 +13751,56 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*NoteMissedDeadline)(nil),     // 177: tavolo.command.v1.NoteMissedDeadline
 	(*RecordMemberRequest)(nil),    // 178: tavolo.command.v1.RecordMemberRequest
 	(*RecordFollowUp)(nil),         // 179: tavolo.command.v1.RecordFollowUp
-	(*NameManagement)(nil),         // 180: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 181: tavolo.command.v1.WriteLetterhead
-	(*ChangeTask)(nil),             // 182: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 183: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 184: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 185: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 186: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 187: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 188: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 189: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 190: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 191: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 192: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 193: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 194: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 195: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 196: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 197: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 198: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 199: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 200: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 201: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 202: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 203: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 204: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 205: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 206: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 207: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 208: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 209: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 210: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 211: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 212: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 213: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 214: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 215: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 216: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 217: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 218: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 219: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 220: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 221: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 222: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 223: tavolo.event.v1.Round
+	(*TakeBackStep)(nil),           // 180: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),           // 181: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),         // 182: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 183: tavolo.command.v1.WriteLetterhead
+	(*ExplainRequest)(nil),         // 184: tavolo.command.v1.ExplainRequest
+	(*SendLetter)(nil),             // 185: tavolo.command.v1.SendLetter
+	(*TakeBackLetter)(nil),         // 186: tavolo.command.v1.TakeBackLetter
+	(*RevokeLetterLink)(nil),       // 187: tavolo.command.v1.RevokeLetterLink
+	(*ChangeTask)(nil),             // 188: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 189: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 190: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 191: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 192: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 193: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 194: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 195: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 196: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 197: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 198: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 199: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 200: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 201: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 202: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 203: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 204: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 205: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 206: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 207: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 208: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 209: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 210: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 211: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 212: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 213: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 214: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 215: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 216: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 217: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 218: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 219: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 220: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 221: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 222: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 223: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 224: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 225: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 226: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 227: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 228: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 229: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	127, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
@@ -13839,151 +13964,157 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	177, // 158: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
 	178, // 159: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
 	179, // 160: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	180, // 161: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	181, // 162: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	182, // 163: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	183, // 164: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	184, // 165: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	185, // 166: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	186, // 167: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	187, // 168: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	188, // 169: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	189, // 170: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	190, // 171: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	74,  // 172: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	75,  // 173: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	24,  // 174: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	25,  // 175: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 176: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 177: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 178: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 179: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	122, // 180: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	191, // 181: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	6,   // 182: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	192, // 183: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	193, // 184: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	7,   // 185: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	194, // 186: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	123, // 187: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	195, // 188: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	196, // 189: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	197, // 190: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	197, // 191: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	128, // 192: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	198, // 193: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	199, // 194: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	197, // 195: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	199, // 196: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	197, // 197: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	200, // 198: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	201, // 199: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	202, // 200: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	197, // 201: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	200, // 202: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	201, // 203: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	202, // 204: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	18,  // 205: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	197, // 206: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	197, // 207: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	203, // 208: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	197, // 209: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	204, // 210: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	197, // 211: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	128, // 212: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	205, // 213: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	197, // 214: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	206, // 215: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 216: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	197, // 217: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	124, // 218: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	207, // 219: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	128, // 220: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	197, // 221: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	197, // 222: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	206, // 223: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 224: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	128, // 225: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	207, // 226: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	125, // 227: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	197, // 228: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	208, // 229: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	197, // 230: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	209, // 231: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	197, // 232: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	197, // 233: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	197, // 234: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	209, // 235: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	57,  // 236: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	57,  // 237: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	210, // 238: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	197, // 239: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	211, // 240: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	197, // 241: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	212, // 242: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	213, // 243: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	197, // 244: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	61,  // 245: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	197, // 246: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	197, // 247: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	213, // 248: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	128, // 249: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	126, // 250: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	214, // 251: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	215, // 252: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	195, // 253: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	196, // 254: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	216, // 255: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	217, // 256: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	218, // 257: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	218, // 258: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	219, // 259: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	197, // 260: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	197, // 261: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	197, // 262: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	197, // 263: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 264: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	197, // 265: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	197, // 266: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	197, // 267: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	220, // 268: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	197, // 269: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	197, // 270: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	197, // 271: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	203, // 272: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	197, // 273: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	197, // 274: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	221, // 275: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	197, // 276: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	206, // 277: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 278: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	197, // 279: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	197, // 280: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	222, // 281: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	197, // 282: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	197, // 283: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	128, // 284: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	197, // 285: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	197, // 286: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	128, // 287: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	128, // 288: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	197, // 289: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	197, // 290: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	210, // 291: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	197, // 292: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	197, // 293: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	210, // 294: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	197, // 295: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	223, // 296: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	197, // 297: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	197, // 298: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	197, // 299: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	197, // 300: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	301, // [301:301] is the sub-list for method output_type
-	301, // [301:301] is the sub-list for method input_type
-	301, // [301:301] is the sub-list for extension type_name
-	301, // [301:301] is the sub-list for extension extendee
-	0,   // [0:301] is the sub-list for field type_name
+	180, // 161: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
+	181, // 162: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
+	182, // 163: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	183, // 164: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	184, // 165: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
+	185, // 166: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
+	186, // 167: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
+	187, // 168: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
+	188, // 169: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	189, // 170: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	190, // 171: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	191, // 172: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	192, // 173: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	193, // 174: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	194, // 175: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	195, // 176: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	196, // 177: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	74,  // 178: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	75,  // 179: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	24,  // 180: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	25,  // 181: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 182: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 183: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 184: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 185: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	122, // 186: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	197, // 187: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	6,   // 188: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	198, // 189: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	199, // 190: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	7,   // 191: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	200, // 192: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	123, // 193: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	201, // 194: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	202, // 195: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	203, // 196: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	203, // 197: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	128, // 198: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	204, // 199: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	205, // 200: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	203, // 201: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	205, // 202: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	203, // 203: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	206, // 204: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	207, // 205: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	208, // 206: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	203, // 207: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	206, // 208: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	207, // 209: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	208, // 210: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	18,  // 211: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	203, // 212: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	203, // 213: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	209, // 214: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	203, // 215: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	210, // 216: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	203, // 217: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	128, // 218: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	211, // 219: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	203, // 220: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	212, // 221: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 222: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	203, // 223: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	124, // 224: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	213, // 225: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	128, // 226: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	203, // 227: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	203, // 228: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	212, // 229: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 230: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	128, // 231: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	213, // 232: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	125, // 233: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	203, // 234: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	214, // 235: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	203, // 236: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	215, // 237: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	203, // 238: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	203, // 239: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	203, // 240: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	215, // 241: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	57,  // 242: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	57,  // 243: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	216, // 244: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	203, // 245: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	217, // 246: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	203, // 247: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	218, // 248: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	219, // 249: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	203, // 250: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	61,  // 251: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	203, // 252: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	203, // 253: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	219, // 254: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	128, // 255: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	126, // 256: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	220, // 257: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	221, // 258: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	201, // 259: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	202, // 260: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	222, // 261: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	223, // 262: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	224, // 263: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	224, // 264: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	225, // 265: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	203, // 266: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	203, // 267: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	203, // 268: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	203, // 269: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 270: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	203, // 271: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	203, // 272: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	203, // 273: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	226, // 274: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	203, // 275: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	203, // 276: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	203, // 277: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	209, // 278: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	203, // 279: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	203, // 280: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	227, // 281: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	203, // 282: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	212, // 283: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	128, // 284: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	203, // 285: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	203, // 286: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	228, // 287: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	203, // 288: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	203, // 289: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	128, // 290: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	203, // 291: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	203, // 292: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	128, // 293: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	128, // 294: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	203, // 295: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	203, // 296: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	216, // 297: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	203, // 298: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	203, // 299: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	216, // 300: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	203, // 301: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	229, // 302: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	203, // 303: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	203, // 304: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	203, // 305: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	203, // 306: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	307, // [307:307] is the sub-list for method output_type
+	307, // [307:307] is the sub-list for method input_type
+	307, // [307:307] is the sub-list for extension type_name
+	307, // [307:307] is the sub-list for extension extendee
+	0,   // [0:307] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -13999,6 +14130,7 @@ func file_tavolo_command_v1_command_proto_init() {
 	file_tavolo_command_v1_headline_proto_init()
 	file_tavolo_command_v1_influence_proto_init()
 	file_tavolo_command_v1_jointdocument_proto_init()
+	file_tavolo_command_v1_letter_proto_init()
 	file_tavolo_command_v1_letterhead_proto_init()
 	file_tavolo_command_v1_notes_proto_init()
 	file_tavolo_command_v1_notice_proto_init()
@@ -14167,8 +14299,14 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_NoteMissedDeadline)(nil),
 		(*Command_RecordMemberRequest)(nil),
 		(*Command_RecordFollowUp)(nil),
+		(*Command_TakeBackStep)(nil),
+		(*Command_DoubtOutcome)(nil),
 		(*Command_NameManagement)(nil),
 		(*Command_WriteLetterhead)(nil),
+		(*Command_ExplainRequest)(nil),
+		(*Command_SendLetter)(nil),
+		(*Command_TakeBackLetter)(nil),
+		(*Command_RevokeLetterLink)(nil),
 		(*Command_ChangeTask)(nil),
 		(*Command_ReviewTask)(nil),
 		(*Command_RecordVisit)(nil),

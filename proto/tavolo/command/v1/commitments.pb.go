@@ -133,7 +133,12 @@ type AnswerConfirmation struct {
 	// read without names. FOLLOW_UP_STEP_SENT: the request arrived only now, contrary to what was written down.
 	Step v1.FollowUpStep `protobuf:"varint,800,opt,name=step,proto3,enum=tavolo.event.v1.FollowUpStep" json:"step,omitempty"`
 	// Only with yes and in part: the last day for carrying it out, as yyyy-mm-dd. Empty: not fixed.
-	Due           string `protobuf:"bytes,801,opt,name=due,proto3" json:"due,omitempty"`
+	Due string `protobuf:"bytes,801,opt,name=due,proto3" json:"due,omitempty"`
+	// Only with FOLLOW_UP_STEP_PASSED_ON, which needs no reason: the body that decides.
+	OtherBody *Text `protobuf:"bytes,1001,opt,name=other_body,json=otherBody,proto3" json:"other_body,omitempty"`
+	// ConfirmationView.answer_sequence, as the sender has read it. The answer then follows that one, but a link never
+	// replaces an answer that was given signed in. 0: it corrects an answer that was written down, and no other.
+	AfterAnswer   uint64 `protobuf:"varint,1002,opt,name=after_answer,json=afterAnswer,proto3" json:"after_answer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -215,6 +220,20 @@ func (x *AnswerConfirmation) GetDue() string {
 		return x.Due
 	}
 	return ""
+}
+
+func (x *AnswerConfirmation) GetOtherBody() *Text {
+	if x != nil {
+		return x.OtherBody
+	}
+	return nil
+}
+
+func (x *AnswerConfirmation) GetAfterAnswer() uint64 {
+	if x != nil {
+		return x.AfterAnswer
+	}
+	return 0
 }
 
 // NoteMissedDeadline records that a decision is overdue. Only the clerk sends it.
@@ -596,7 +615,7 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\tconfirmer\x18\x03 \x01(\tR\tconfirmer\x12\x10\n" +
 	"\x03due\x18\x04 \x01(\tR\x03due\x12\x1b\n" +
 	"\tlink_hash\x18\x05 \x01(\fR\blinkHash\x12\x12\n" +
-	"\x04sent\x18} \x01(\bR\x04sent\"\xfe\x01\n" +
+	"\x04sent\x18} \x01(\bR\x04sent\"\xed\x02\n" +
 	"\x12AnswerConfirmation\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +
@@ -604,7 +623,10 @@ const file_tavolo_command_v1_commitments_proto_rawDesc = "" +
 	"\x06reason\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextB\x04\xf0\xfc\x18\x01R\x06reason\x12\x12\n" +
 	"\x04link\x18\x05 \x01(\tR\x04link\x122\n" +
 	"\x04step\x18\xa0\x06 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x12\x11\n" +
-	"\x03due\x18\xa1\x06 \x01(\tR\x03due\"l\n" +
+	"\x03due\x18\xa1\x06 \x01(\tR\x03due\x12I\n" +
+	"\n" +
+	"other_body\x18\xe9\a \x01(\v2\x17.tavolo.command.v1.TextB\x10\x9a\xf4\x18\bratifier\xf0\xfc\x18\x01R\totherBody\x12\"\n" +
+	"\fafter_answer\x18\xea\a \x01(\x04R\vafterAnswer\"l\n" +
 	"\x12NoteMissedDeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1c\n" +
@@ -663,13 +685,14 @@ var file_tavolo_command_v1_commitments_proto_goTypes = []any{
 var file_tavolo_command_v1_commitments_proto_depIdxs = []int32{
 	7, // 0: tavolo.command.v1.AnswerConfirmation.reason:type_name -> tavolo.command.v1.Text
 	8, // 1: tavolo.command.v1.AnswerConfirmation.step:type_name -> tavolo.event.v1.FollowUpStep
-	4, // 2: tavolo.command.v1.AdoptMinutes.read:type_name -> tavolo.command.v1.MinutesRead
-	7, // 3: tavolo.command.v1.EndMembership.reason:type_name -> tavolo.command.v1.Text
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	7, // 2: tavolo.command.v1.AnswerConfirmation.other_body:type_name -> tavolo.command.v1.Text
+	4, // 3: tavolo.command.v1.AdoptMinutes.read:type_name -> tavolo.command.v1.MinutesRead
+	7, // 4: tavolo.command.v1.EndMembership.reason:type_name -> tavolo.command.v1.Text
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_commitments_proto_init() }

@@ -165,10 +165,19 @@ type RecordFollowUp struct {
 	Step v1.FollowUpStep `protobuf:"varint,4,opt,name=step,proto3,enum=tavolo.event.v1.FollowUpStep" json:"step,omitempty"`
 	// The reason of an answer, or a line of news. Outsiders can read it, without names.
 	Reason *Text `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
-	// Only with yes and in part: the last day for carrying it out, as yyyy-mm-dd. Empty: not fixed.
+	// Only with yes, in part and a promise: the last day for carrying it out, as yyyy-mm-dd. Empty: not fixed.
 	Due string `protobuf:"bytes,6,opt,name=due,proto3" json:"due,omitempty"`
 	// Takes back this step, which was written down with the same `in_session`.
-	Undo          bool `protobuf:"varint,7,opt,name=undo,proto3" json:"undo,omitempty"`
+	Undo bool `protobuf:"varint,7,opt,name=undo,proto3" json:"undo,omitempty"`
+	// The day on which it happened, as yyyy-mm-dd, from the outcome's day until today. Empty: now.
+	Day string `protobuf:"bytes,8,opt,name=day,proto3" json:"day,omitempty"`
+	// The body to which the request was passed on, or that blocked or reversed the outcome.
+	OtherBody *Text `protobuf:"bytes,9,opt,name=other_body,json=otherBody,proto3" json:"other_body,omitempty"`
+	// In place of `other_body`: pseudonym of the member who blocked or reversed the outcome.
+	By string `protobuf:"bytes,10,opt,name=by,proto3" json:"by,omitempty"`
+	// ConfirmationView.answer_sequence, as the sender has read it. An answer then follows that one, which stays in the
+	// history. 0: it corrects an answer that was written down, and yields to the management's own.
+	AfterAnswer   uint64 `protobuf:"varint,11,opt,name=after_answer,json=afterAnswer,proto3" json:"after_answer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -252,6 +261,172 @@ func (x *RecordFollowUp) GetUndo() bool {
 	return false
 }
 
+func (x *RecordFollowUp) GetDay() string {
+	if x != nil {
+		return x.Day
+	}
+	return ""
+}
+
+func (x *RecordFollowUp) GetOtherBody() *Text {
+	if x != nil {
+		return x.OtherBody
+	}
+	return nil
+}
+
+func (x *RecordFollowUp) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+func (x *RecordFollowUp) GetAfterAnswer() uint64 {
+	if x != nil {
+		return x.AfterAnswer
+	}
+	return 0
+}
+
+// TakeBackStep takes back a step that was a mistake. It stays in the history, and counts for nothing. Only its writer
+// can, except that those who were asked can also take back an answer that others gave for them.
+type TakeBackStep struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Full id of the decision.
+	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
+	// ActView.sequence of the step.
+	Sequence uint64 `protobuf:"varint,3,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	// See AnswerConfirmation.
+	Link          string `protobuf:"bytes,4,opt,name=link,proto3" json:"link,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TakeBackStep) Reset() {
+	*x = TakeBackStep{}
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TakeBackStep) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TakeBackStep) ProtoMessage() {}
+
+func (x *TakeBackStep) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TakeBackStep.ProtoReflect.Descriptor instead.
+func (*TakeBackStep) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *TakeBackStep) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *TakeBackStep) GetDecision() string {
+	if x != nil {
+		return x.Decision
+	}
+	return ""
+}
+
+func (x *TakeBackStep) GetSequence() uint64 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
+func (x *TakeBackStep) GetLink() string {
+	if x != nil {
+		return x.Link
+	}
+	return ""
+}
+
+// DoubtOutcome says in secret that an outcome which was called done is not. The group's next meeting is asked.
+type DoubtOutcome struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Full id of the decision.
+	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
+	// Pseudonym of the caller. The gateway rejects any other one, and the log does not store it.
+	Participant   string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DoubtOutcome) Reset() {
+	*x = DoubtOutcome{}
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DoubtOutcome) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DoubtOutcome) ProtoMessage() {}
+
+func (x *DoubtOutcome) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DoubtOutcome.ProtoReflect.Descriptor instead.
+func (*DoubtOutcome) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *DoubtOutcome) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *DoubtOutcome) GetDecision() string {
+	if x != nil {
+		return x.Decision
+	}
+	return ""
+}
+
+func (x *DoubtOutcome) GetParticipant() string {
+	if x != nil {
+		return x.Participant
+	}
+	return ""
+}
+
 // NameManagement says who answers all requests of a group for the management. It changes only the fields that it names.
 type NameManagement struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -270,7 +445,7 @@ type NameManagement struct {
 
 func (x *NameManagement) Reset() {
 	*x = NameManagement{}
-	mi := &file_tavolo_command_v1_request_proto_msgTypes[2]
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -282,7 +457,7 @@ func (x *NameManagement) String() string {
 func (*NameManagement) ProtoMessage() {}
 
 func (x *NameManagement) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_request_proto_msgTypes[2]
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -295,7 +470,7 @@ func (x *NameManagement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameManagement.ProtoReflect.Descriptor instead.
 func (*NameManagement) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *NameManagement) GetWorkspace() string {
@@ -341,7 +516,8 @@ type ChangeTask struct {
 	People *TaskPeople `protobuf:"bytes,5,opt,name=people,proto3" json:"people,omitempty"`
 	// The last day for the task, as yyyy-mm-dd. Empty: not fixed.
 	Due *string `protobuf:"bytes,6,opt,name=due,proto3,oneof" json:"due,omitempty"`
-	// Full id of the session in which the change is made. A stand-in must name it.
+	// Full id of the session in which the change is made. A stand-in must name it. Once the task's own session has
+	// closed, only a change that names it corrects its draft minutes.
 	InSession string `protobuf:"bytes,7,opt,name=in_session,json=inSession,proto3" json:"in_session,omitempty"`
 	// Id of the TakeTask command, in place of the task's number, which a device without a connection does not know.
 	TakenIn       string `protobuf:"bytes,940,opt,name=taken_in,json=takenIn,proto3" json:"taken_in,omitempty"`
@@ -351,7 +527,7 @@ type ChangeTask struct {
 
 func (x *ChangeTask) Reset() {
 	*x = ChangeTask{}
-	mi := &file_tavolo_command_v1_request_proto_msgTypes[3]
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -363,7 +539,7 @@ func (x *ChangeTask) String() string {
 func (*ChangeTask) ProtoMessage() {}
 
 func (x *ChangeTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_request_proto_msgTypes[3]
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -376,7 +552,7 @@ func (x *ChangeTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeTask.ProtoReflect.Descriptor instead.
 func (*ChangeTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ChangeTask) GetWorkspace() string {
@@ -446,7 +622,7 @@ type TaskPeople struct {
 
 func (x *TaskPeople) Reset() {
 	*x = TaskPeople{}
-	mi := &file_tavolo_command_v1_request_proto_msgTypes[4]
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -458,7 +634,7 @@ func (x *TaskPeople) String() string {
 func (*TaskPeople) ProtoMessage() {}
 
 func (x *TaskPeople) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_request_proto_msgTypes[4]
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -471,7 +647,7 @@ func (x *TaskPeople) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TaskPeople.ProtoReflect.Descriptor instead.
 func (*TaskPeople) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *TaskPeople) GetParticipants() []string {
@@ -502,7 +678,7 @@ type ReviewTask struct {
 
 func (x *ReviewTask) Reset() {
 	*x = ReviewTask{}
-	mi := &file_tavolo_command_v1_request_proto_msgTypes[5]
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -514,7 +690,7 @@ func (x *ReviewTask) String() string {
 func (*ReviewTask) ProtoMessage() {}
 
 func (x *ReviewTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_request_proto_msgTypes[5]
+	mi := &file_tavolo_command_v1_request_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -527,7 +703,7 @@ func (x *ReviewTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewTask.ProtoReflect.Descriptor instead.
 func (*ReviewTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_command_v1_request_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ReviewTask) GetWorkspace() string {
@@ -588,7 +764,7 @@ const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\ropen_question\x18\a \x01(\bR\fopenQuestion\x12.\n" +
 	"\x13confirm_within_days\x18\b \x01(\rR\x11confirmWithinDays\x12\x18\n" +
 	"\areplace\x18\t \x01(\bR\areplace\x12\x1f\n" +
-	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\"\xf9\x01\n" +
+	"\vin_place_of\x18\xa2\a \x01(\tR\tinPlaceOf\"\x88\x03\n" +
 	"\x0eRecordFollowUp\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1d\n" +
@@ -597,7 +773,22 @@ const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\x04step\x18\x04 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step\x125\n" +
 	"\x06reason\x18\x05 \x01(\v2\x17.tavolo.command.v1.TextB\x04\xf0\xfc\x18\x01R\x06reason\x12\x10\n" +
 	"\x03due\x18\x06 \x01(\tR\x03due\x12\x12\n" +
-	"\x04undo\x18\a \x01(\bR\x04undo\"\xb5\x01\n" +
+	"\x04undo\x18\a \x01(\bR\x04undo\x12\x10\n" +
+	"\x03day\x18\b \x01(\tR\x03day\x12H\n" +
+	"\n" +
+	"other_body\x18\t \x01(\v2\x17.tavolo.command.v1.TextB\x10\x9a\xf4\x18\bratifier\xf0\xfc\x18\x01R\totherBody\x12\x0e\n" +
+	"\x02by\x18\n" +
+	" \x01(\tR\x02by\x12!\n" +
+	"\fafter_answer\x18\v \x01(\x04R\vafterAnswer\"x\n" +
+	"\fTakeBackStep\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
+	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1a\n" +
+	"\bsequence\x18\x03 \x01(\x04R\bsequence\x12\x12\n" +
+	"\x04link\x18\x04 \x01(\tR\x04link\"j\n" +
+	"\fDoubtOutcome\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
+	"\bdecision\x18\x02 \x01(\tR\bdecision\x12 \n" +
+	"\vparticipant\x18\x03 \x01(\tR\vparticipant\"\xb5\x01\n" +
 	"\x0eNameManagement\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -649,30 +840,33 @@ func file_tavolo_command_v1_request_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_request_proto_rawDescData
 }
 
-var file_tavolo_command_v1_request_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_tavolo_command_v1_request_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_tavolo_command_v1_request_proto_goTypes = []any{
 	(*RecordMemberRequest)(nil), // 0: tavolo.command.v1.RecordMemberRequest
 	(*RecordFollowUp)(nil),      // 1: tavolo.command.v1.RecordFollowUp
-	(*NameManagement)(nil),      // 2: tavolo.command.v1.NameManagement
-	(*ChangeTask)(nil),          // 3: tavolo.command.v1.ChangeTask
-	(*TaskPeople)(nil),          // 4: tavolo.command.v1.TaskPeople
-	(*ReviewTask)(nil),          // 5: tavolo.command.v1.ReviewTask
-	(*Text)(nil),                // 6: tavolo.command.v1.Text
-	(v1.FollowUpStep)(0),        // 7: tavolo.event.v1.FollowUpStep
+	(*TakeBackStep)(nil),        // 2: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),        // 3: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),      // 4: tavolo.command.v1.NameManagement
+	(*ChangeTask)(nil),          // 5: tavolo.command.v1.ChangeTask
+	(*TaskPeople)(nil),          // 6: tavolo.command.v1.TaskPeople
+	(*ReviewTask)(nil),          // 7: tavolo.command.v1.ReviewTask
+	(*Text)(nil),                // 8: tavolo.command.v1.Text
+	(v1.FollowUpStep)(0),        // 9: tavolo.event.v1.FollowUpStep
 }
 var file_tavolo_command_v1_request_proto_depIdxs = []int32{
-	6, // 0: tavolo.command.v1.RecordMemberRequest.wording:type_name -> tavolo.command.v1.Text
-	6, // 1: tavolo.command.v1.RecordMemberRequest.other_body:type_name -> tavolo.command.v1.Text
-	7, // 2: tavolo.command.v1.RecordFollowUp.step:type_name -> tavolo.event.v1.FollowUpStep
-	6, // 3: tavolo.command.v1.RecordFollowUp.reason:type_name -> tavolo.command.v1.Text
-	6, // 4: tavolo.command.v1.ChangeTask.text:type_name -> tavolo.command.v1.Text
-	4, // 5: tavolo.command.v1.ChangeTask.people:type_name -> tavolo.command.v1.TaskPeople
-	7, // 6: tavolo.command.v1.ReviewTask.step:type_name -> tavolo.event.v1.FollowUpStep
-	7, // [7:7] is the sub-list for method output_type
-	7, // [7:7] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	8, // 0: tavolo.command.v1.RecordMemberRequest.wording:type_name -> tavolo.command.v1.Text
+	8, // 1: tavolo.command.v1.RecordMemberRequest.other_body:type_name -> tavolo.command.v1.Text
+	9, // 2: tavolo.command.v1.RecordFollowUp.step:type_name -> tavolo.event.v1.FollowUpStep
+	8, // 3: tavolo.command.v1.RecordFollowUp.reason:type_name -> tavolo.command.v1.Text
+	8, // 4: tavolo.command.v1.RecordFollowUp.other_body:type_name -> tavolo.command.v1.Text
+	8, // 5: tavolo.command.v1.ChangeTask.text:type_name -> tavolo.command.v1.Text
+	6, // 6: tavolo.command.v1.ChangeTask.people:type_name -> tavolo.command.v1.TaskPeople
+	9, // 7: tavolo.command.v1.ReviewTask.step:type_name -> tavolo.event.v1.FollowUpStep
+	8, // [8:8] is the sub-list for method output_type
+	8, // [8:8] is the sub-list for method input_type
+	8, // [8:8] is the sub-list for extension type_name
+	8, // [8:8] is the sub-list for extension extendee
+	0, // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_request_proto_init() }
@@ -681,15 +875,15 @@ func file_tavolo_command_v1_request_proto_init() {
 		return
 	}
 	file_tavolo_command_v1_text_proto_init()
-	file_tavolo_command_v1_request_proto_msgTypes[2].OneofWrappers = []any{}
-	file_tavolo_command_v1_request_proto_msgTypes[3].OneofWrappers = []any{}
+	file_tavolo_command_v1_request_proto_msgTypes[4].OneofWrappers = []any{}
+	file_tavolo_command_v1_request_proto_msgTypes[5].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_request_proto_rawDesc), len(file_tavolo_command_v1_request_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

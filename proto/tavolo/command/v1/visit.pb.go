@@ -39,11 +39,11 @@ type RecordVisit struct {
 	Confirmed []v1.Matter `protobuf:"varint,5,rep,packed,name=confirmed,proto3,enum=tavolo.event.v1.Matter" json:"confirmed,omitempty"`
 	// The matters for which they said that it was not. They were not asked about a matter that is in neither list.
 	Denied []v1.Matter `protobuf:"varint,6,rep,packed,name=denied,proto3,enum=tavolo.event.v1.Matter" json:"denied,omitempty"`
-	// They said that something important was decided without them. Required.
+	// They said that something important was decided without them. Required without `missing`, which replaces it.
 	DecidedWithoutThem *bool `protobuf:"varint,7,opt,name=decided_without_them,json=decidedWithoutThem,proto3,oneof" json:"decided_without_them,omitempty"`
 	// The evaluator's organisation, in one line of at most 120 characters. Required.
 	Organisation *Text `protobuf:"bytes,8,opt,name=organisation,proto3" json:"organisation,omitempty"`
-	// Pseudonym of the evaluator's account. The gateway sets it, and the fields below.
+	// Pseudonym of the evaluator's account. The gateway sets it, and the next four fields.
 	By string `protobuf:"bytes,9,opt,name=by,proto3" json:"by,omitempty"`
 	// Name of the evaluator.
 	Evaluator *Text `protobuf:"bytes,10,opt,name=evaluator,proto3" json:"evaluator,omitempty"`
@@ -53,8 +53,10 @@ type RecordVisit struct {
 	RightGivenBy *Text `protobuf:"bytes,12,opt,name=right_given_by,json=rightGivenBy,proto3" json:"right_given_by,omitempty"`
 	// The server's operator gave the right.
 	RightGivenByOperator bool `protobuf:"varint,13,opt,name=right_given_by_operator,json=rightGivenByOperator,proto3" json:"right_given_by_operator,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// What they said is missing from the list of decisions. Absent: they were not asked.
+	Missing       *v1.MissingDecisions `protobuf:"bytes,14,opt,name=missing,proto3" json:"missing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RecordVisit) Reset() {
@@ -178,6 +180,13 @@ func (x *RecordVisit) GetRightGivenByOperator() bool {
 	return false
 }
 
+func (x *RecordVisit) GetMissing() *v1.MissingDecisions {
+	if x != nil {
+		return x.Missing
+	}
+	return nil
+}
+
 // WithdrawVisit takes one of the caller's own visits back. Repeating it changes nothing.
 type WithdrawVisit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -255,7 +264,7 @@ var File_tavolo_command_v1_visit_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_visit_proto_rawDesc = "" +
 	"\n" +
-	"\x1dtavolo/command/v1/visit.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\"\xd6\x04\n" +
+	"\x1dtavolo/command/v1/visit.proto\x12\x11tavolo.command.v1\x1a\x1ctavolo/command/v1/text.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1btavolo/event/v1/visit.proto\"\x93\x05\n" +
 	"\vRecordVisit\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -272,7 +281,8 @@ const file_tavolo_command_v1_visit_proto_rawDesc = "" +
 	" \x01(\v2\x17.tavolo.command.v1.TextB\x06\xca\xf3\x18\x02byR\tevaluator\x12\x14\n" +
 	"\x05giver\x18\v \x01(\tR\x05giver\x12H\n" +
 	"\x0eright_given_by\x18\f \x01(\v2\x17.tavolo.command.v1.TextB\t\xca\xf3\x18\x05giverR\frightGivenBy\x125\n" +
-	"\x17right_given_by_operator\x18\r \x01(\bR\x14rightGivenByOperatorB\x17\n" +
+	"\x17right_given_by_operator\x18\r \x01(\bR\x14rightGivenByOperator\x12;\n" +
+	"\amissing\x18\x0e \x01(\v2!.tavolo.event.v1.MissingDecisionsR\amissingB\x17\n" +
 	"\x15_decided_without_them\"u\n" +
 	"\rWithdrawVisit\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
@@ -296,10 +306,11 @@ func file_tavolo_command_v1_visit_proto_rawDescGZIP() []byte {
 
 var file_tavolo_command_v1_visit_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
 var file_tavolo_command_v1_visit_proto_goTypes = []any{
-	(*RecordVisit)(nil),   // 0: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil), // 1: tavolo.command.v1.WithdrawVisit
-	(v1.Matter)(0),        // 2: tavolo.event.v1.Matter
-	(*Text)(nil),          // 3: tavolo.command.v1.Text
+	(*RecordVisit)(nil),         // 0: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),       // 1: tavolo.command.v1.WithdrawVisit
+	(v1.Matter)(0),              // 2: tavolo.event.v1.Matter
+	(*Text)(nil),                // 3: tavolo.command.v1.Text
+	(*v1.MissingDecisions)(nil), // 4: tavolo.event.v1.MissingDecisions
 }
 var file_tavolo_command_v1_visit_proto_depIdxs = []int32{
 	2, // 0: tavolo.command.v1.RecordVisit.confirmed:type_name -> tavolo.event.v1.Matter
@@ -307,11 +318,12 @@ var file_tavolo_command_v1_visit_proto_depIdxs = []int32{
 	3, // 2: tavolo.command.v1.RecordVisit.organisation:type_name -> tavolo.command.v1.Text
 	3, // 3: tavolo.command.v1.RecordVisit.evaluator:type_name -> tavolo.command.v1.Text
 	3, // 4: tavolo.command.v1.RecordVisit.right_given_by:type_name -> tavolo.command.v1.Text
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	4, // 5: tavolo.command.v1.RecordVisit.missing:type_name -> tavolo.event.v1.MissingDecisions
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_visit_proto_init() }

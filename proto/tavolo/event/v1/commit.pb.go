@@ -483,8 +483,14 @@ type Event struct {
 	//	*Event_DeadlineMissed
 	//	*Event_MemberAsked
 	//	*Event_ActTakenBack
+	//	*Event_ActCarriedOver
 	//	*Event_ManagementNamed
 	//	*Event_LetterheadWritten
+	//	*Event_RequestExplained
+	//	*Event_LetterSent
+	//	*Event_LetterLinked
+	//	*Event_LetterLinkRevoked
+	//	*Event_LetterTakenBack
 	//	*Event_TaskReviewed
 	//	*Event_VisitRecorded
 	//	*Event_VisitWithdrawn
@@ -2055,6 +2061,15 @@ func (x *Event) GetActTakenBack() *ActTakenBack {
 	return nil
 }
 
+func (x *Event) GetActCarriedOver() *ActCarriedOver {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_ActCarriedOver); ok {
+			return x.ActCarriedOver
+		}
+	}
+	return nil
+}
+
 func (x *Event) GetManagementNamed() *ManagementNamed {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_ManagementNamed); ok {
@@ -2068,6 +2083,51 @@ func (x *Event) GetLetterheadWritten() *LetterheadWritten {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_LetterheadWritten); ok {
 			return x.LetterheadWritten
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetRequestExplained() *RequestExplained {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_RequestExplained); ok {
+			return x.RequestExplained
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetLetterSent() *LetterSent {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_LetterSent); ok {
+			return x.LetterSent
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetLetterLinked() *LetterLinked {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_LetterLinked); ok {
+			return x.LetterLinked
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetLetterLinkRevoked() *LetterLinkRevoked {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_LetterLinkRevoked); ok {
+			return x.LetterLinkRevoked
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetLetterTakenBack() *LetterTakenBack {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_LetterTakenBack); ok {
+			return x.LetterTakenBack
 		}
 	}
 	return nil
@@ -3012,6 +3072,11 @@ type Event_ActTakenBack struct {
 	ActTakenBack *ActTakenBack `protobuf:"bytes,801,opt,name=act_taken_back,json=actTakenBack,proto3,oneof"`
 }
 
+type Event_ActCarriedOver struct {
+	// A corrected wording took over a step.
+	ActCarriedOver *ActCarriedOver `protobuf:"bytes,1001,opt,name=act_carried_over,json=actCarriedOver,proto3,oneof"`
+}
+
 type Event_ManagementNamed struct {
 	// See ManagementNamed.
 	ManagementNamed *ManagementNamed `protobuf:"bytes,803,opt,name=management_named,json=managementNamed,proto3,oneof"`
@@ -3020,6 +3085,31 @@ type Event_ManagementNamed struct {
 type Event_LetterheadWritten struct {
 	// See LetterheadWritten.
 	LetterheadWritten *LetterheadWritten `protobuf:"bytes,910,opt,name=letterhead_written,json=letterheadWritten,proto3,oneof"`
+}
+
+type Event_RequestExplained struct {
+	// See RequestExplained.
+	RequestExplained *RequestExplained `protobuf:"bytes,1100,opt,name=request_explained,json=requestExplained,proto3,oneof"`
+}
+
+type Event_LetterSent struct {
+	// See LetterSent.
+	LetterSent *LetterSent `protobuf:"bytes,1101,opt,name=letter_sent,json=letterSent,proto3,oneof"`
+}
+
+type Event_LetterLinked struct {
+	// See LetterLinked.
+	LetterLinked *LetterLinked `protobuf:"bytes,1102,opt,name=letter_linked,json=letterLinked,proto3,oneof"`
+}
+
+type Event_LetterLinkRevoked struct {
+	// See LetterLinkRevoked.
+	LetterLinkRevoked *LetterLinkRevoked `protobuf:"bytes,1103,opt,name=letter_link_revoked,json=letterLinkRevoked,proto3,oneof"`
+}
+
+type Event_LetterTakenBack struct {
+	// See LetterTakenBack.
+	LetterTakenBack *LetterTakenBack `protobuf:"bytes,1104,opt,name=letter_taken_back,json=letterTakenBack,proto3,oneof"`
 }
 
 type Event_TaskReviewed struct {
@@ -3411,9 +3501,21 @@ func (*Event_MemberAsked) isEvent_Fact() {}
 
 func (*Event_ActTakenBack) isEvent_Fact() {}
 
+func (*Event_ActCarriedOver) isEvent_Fact() {}
+
 func (*Event_ManagementNamed) isEvent_Fact() {}
 
 func (*Event_LetterheadWritten) isEvent_Fact() {}
+
+func (*Event_RequestExplained) isEvent_Fact() {}
+
+func (*Event_LetterSent) isEvent_Fact() {}
+
+func (*Event_LetterLinked) isEvent_Fact() {}
+
+func (*Event_LetterLinkRevoked) isEvent_Fact() {}
+
+func (*Event_LetterTakenBack) isEvent_Fact() {}
 
 func (*Event_TaskReviewed) isEvent_Fact() {}
 
@@ -3437,11 +3539,93 @@ func (*Event_InquiryAnswered) isEvent_Fact() {}
 
 func (*Event_WorkingGroupsAssigned) isEvent_Fact() {}
 
+// ActCarriedOver gives a corrected wording a step of the outcome whose place it takes. It is dated like that step.
+type ActCarriedOver struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The step, without its texts.
+	Act *ActRecorded `protobuf:"bytes,1,opt,name=act,proto3" json:"act,omitempty"`
+	// Sequence number of the commit that first recorded it.
+	Sequence uint64 `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	// Who recorded it.
+	Actor *Actor `protobuf:"bytes,3,opt,name=actor,proto3" json:"actor,omitempty"`
+	// Id of the commit that holds its texts. Empty: it has none.
+	TextsIn string `protobuf:"bytes,4,opt,name=texts_in,json=textsIn,proto3" json:"texts_in,omitempty"`
+	// An encoded ActRecorded with only the encrypted texts. They belong to that commit, and are erased with its keys.
+	SealedTexts   []byte `protobuf:"bytes,5,opt,name=sealed_texts,json=sealedTexts,proto3" json:"sealed_texts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActCarriedOver) Reset() {
+	*x = ActCarriedOver{}
+	mi := &file_tavolo_event_v1_commit_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActCarriedOver) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActCarriedOver) ProtoMessage() {}
+
+func (x *ActCarriedOver) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_commit_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActCarriedOver.ProtoReflect.Descriptor instead.
+func (*ActCarriedOver) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_commit_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *ActCarriedOver) GetAct() *ActRecorded {
+	if x != nil {
+		return x.Act
+	}
+	return nil
+}
+
+func (x *ActCarriedOver) GetSequence() uint64 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
+func (x *ActCarriedOver) GetActor() *Actor {
+	if x != nil {
+		return x.Actor
+	}
+	return nil
+}
+
+func (x *ActCarriedOver) GetTextsIn() string {
+	if x != nil {
+		return x.TextsIn
+	}
+	return ""
+}
+
+func (x *ActCarriedOver) GetSealedTexts() []byte {
+	if x != nil {
+		return x.SealedTexts
+	}
+	return nil
+}
+
 var File_tavolo_event_v1_commit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfe\x02\n" +
+	"\x1ctavolo/event/v1/commit.proto\x12\x0ftavolo.event.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1ftavolo/event/v1/agreement.proto\x1a tavolo/event/v1/attendance.proto\x1a\x1btavolo/event/v1/blind.proto\x1a!tavolo/event/v1/commitments.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/ending.proto\x1a\x1etavolo/event/v1/headline.proto\x1a\x1ftavolo/event/v1/influence.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/jointdocument.proto\x1a\x1ctavolo/event/v1/letter.proto\x1a tavolo/event/v1/letterhead.proto\x1a\x1btavolo/event/v1/notes.proto\x1a\x1ctavolo/event/v1/notice.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/request.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/event/v1/source.proto\x1a\x1btavolo/event/v1/visit.proto\x1a\x1dtavolo/event/v1/wording.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xfe\x02\n" +
 	"\x06Commit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\taggregate\x18\x02 \x01(\tR\taggregate\x12!\n" +
@@ -3460,7 +3644,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xa0o\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\xf1r\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
@@ -3653,9 +3837,16 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x16confirmation_requested\x18\x92\x04 \x01(\v2&.tavolo.event.v1.ConfirmationRequestedH\x00R\x15confirmationRequested\x12K\n" +
 	"\x0fdeadline_missed\x18\x93\x04 \x01(\v2\x1f.tavolo.event.v1.DeadlineMissedH\x00R\x0edeadlineMissed\x12B\n" +
 	"\fmember_asked\x18\xa0\x06 \x01(\v2\x1c.tavolo.event.v1.MemberAskedH\x00R\vmemberAsked\x12F\n" +
-	"\x0eact_taken_back\x18\xa1\x06 \x01(\v2\x1d.tavolo.event.v1.ActTakenBackH\x00R\factTakenBack\x12N\n" +
+	"\x0eact_taken_back\x18\xa1\x06 \x01(\v2\x1d.tavolo.event.v1.ActTakenBackH\x00R\factTakenBack\x12L\n" +
+	"\x10act_carried_over\x18\xe9\a \x01(\v2\x1f.tavolo.event.v1.ActCarriedOverH\x00R\x0eactCarriedOver\x12N\n" +
 	"\x10management_named\x18\xa3\x06 \x01(\v2 .tavolo.event.v1.ManagementNamedH\x00R\x0fmanagementNamed\x12T\n" +
-	"\x12letterhead_written\x18\x8e\a \x01(\v2\".tavolo.event.v1.LetterheadWrittenH\x00R\x11letterheadWritten\x12E\n" +
+	"\x12letterhead_written\x18\x8e\a \x01(\v2\".tavolo.event.v1.LetterheadWrittenH\x00R\x11letterheadWritten\x12Q\n" +
+	"\x11request_explained\x18\xcc\b \x01(\v2!.tavolo.event.v1.RequestExplainedH\x00R\x10requestExplained\x12?\n" +
+	"\vletter_sent\x18\xcd\b \x01(\v2\x1b.tavolo.event.v1.LetterSentH\x00R\n" +
+	"letterSent\x12E\n" +
+	"\rletter_linked\x18\xce\b \x01(\v2\x1d.tavolo.event.v1.LetterLinkedH\x00R\fletterLinked\x12U\n" +
+	"\x13letter_link_revoked\x18\xcf\b \x01(\v2\".tavolo.event.v1.LetterLinkRevokedH\x00R\x11letterLinkRevoked\x12O\n" +
+	"\x11letter_taken_back\x18\xd0\b \x01(\v2 .tavolo.event.v1.LetterTakenBackH\x00R\x0fletterTakenBack\x12E\n" +
 	"\rtask_reviewed\x18\xa4\x06 \x01(\v2\x1d.tavolo.event.v1.TaskReviewedH\x00R\ftaskReviewed\x12H\n" +
 	"\x0evisit_recorded\x18\xd2\x06 \x01(\v2\x1e.tavolo.event.v1.VisitRecordedH\x00R\rvisitRecorded\x12K\n" +
 	"\x0fvisit_withdrawn\x18\xd3\x06 \x01(\v2\x1f.tavolo.event.v1.VisitWithdrawnH\x00R\x0evisitWithdrawn\x12K\n" +
@@ -3667,7 +3858,13 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\finquiry_made\x18\xa4\x03 \x01(\v2\x1c.tavolo.event.v1.InquiryMadeH\x00R\vinquiryMade\x12N\n" +
 	"\x10inquiry_answered\x18\xa5\x03 \x01(\v2 .tavolo.event.v1.InquiryAnsweredH\x00R\x0finquiryAnswered\x12a\n" +
 	"\x17working_groups_assigned\x18\x97\x03 \x01(\v2&.tavolo.event.v1.WorkingGroupsAssignedH\x00R\x15workingGroupsAssignedB\x06\n" +
-	"\x04fact*\xb1\x01\n" +
+	"\x04fact\"\xc8\x01\n" +
+	"\x0eActCarriedOver\x12.\n" +
+	"\x03act\x18\x01 \x01(\v2\x1c.tavolo.event.v1.ActRecordedR\x03act\x12\x1a\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12,\n" +
+	"\x05actor\x18\x03 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12\x19\n" +
+	"\btexts_in\x18\x04 \x01(\tR\atextsIn\x12!\n" +
+	"\fsealed_texts\x18\x05 \x01(\fR\vsealedTexts*\xb1\x01\n" +
 	"\bCapacity\x12\x18\n" +
 	"\x14CAPACITY_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14CAPACITY_PARTICIPANT\x10\x01\x12\x18\n" +
@@ -3690,387 +3887,401 @@ func file_tavolo_event_v1_commit_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_event_v1_commit_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_tavolo_event_v1_commit_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_tavolo_event_v1_commit_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(Capacity)(0),                    // 0: tavolo.event.v1.Capacity
 	(*Commit)(nil),                   // 1: tavolo.event.v1.Commit
 	(*Actor)(nil),                    // 2: tavolo.event.v1.Actor
 	(*Event)(nil),                    // 3: tavolo.event.v1.Event
-	(*timestamppb.Timestamp)(nil),    // 4: google.protobuf.Timestamp
-	(*AfterClose)(nil),               // 5: tavolo.event.v1.AfterClose
-	(*WorkspaceFounded)(nil),         // 6: tavolo.event.v1.WorkspaceFounded
-	(*WorkspaceDescribed)(nil),       // 7: tavolo.event.v1.WorkspaceDescribed
-	(*InitiativeOpened)(nil),         // 8: tavolo.event.v1.InitiativeOpened
-	(*InitiativeDescribed)(nil),      // 9: tavolo.event.v1.InitiativeDescribed
-	(*ParticipantEnrolled)(nil),      // 10: tavolo.event.v1.ParticipantEnrolled
-	(*CapacityDeclared)(nil),         // 11: tavolo.event.v1.CapacityDeclared
-	(*ParticipantNamed)(nil),         // 12: tavolo.event.v1.ParticipantNamed
-	(*ConsentStated)(nil),            // 13: tavolo.event.v1.ConsentStated
-	(*RoomAsked)(nil),                // 14: tavolo.event.v1.RoomAsked
-	(*NoticeEntryWritten)(nil),       // 15: tavolo.event.v1.NoticeEntryWritten
-	(*PublicationSet)(nil),           // 16: tavolo.event.v1.PublicationSet
-	(*UnloggedDecisionReported)(nil), // 17: tavolo.event.v1.UnloggedDecisionReported
-	(*TutorChosen)(nil),              // 18: tavolo.event.v1.TutorChosen
-	(*StandingRuleSet)(nil),          // 19: tavolo.event.v1.StandingRuleSet
-	(*CapacityNoted)(nil),            // 20: tavolo.event.v1.CapacityNoted
-	(*WritingBegun)(nil),             // 21: tavolo.event.v1.WritingBegun
-	(*NoteWritten)(nil),              // 22: tavolo.event.v1.NoteWritten
-	(*WritingEnded)(nil),             // 23: tavolo.event.v1.WritingEnded
-	(*TutorCalled)(nil),              // 24: tavolo.event.v1.TutorCalled
-	(*PersonConfirmed)(nil),          // 25: tavolo.event.v1.PersonConfirmed
-	(*TaskTaken)(nil),                // 26: tavolo.event.v1.TaskTaken
-	(*TaskEnded)(nil),                // 27: tavolo.event.v1.TaskEnded
-	(*SessionPrepared)(nil),          // 28: tavolo.event.v1.SessionPrepared
-	(*SessionOpened)(nil),            // 29: tavolo.event.v1.SessionOpened
-	(*ParticipantSeated)(nil),        // 30: tavolo.event.v1.ParticipantSeated
-	(*ParticipantLeft)(nil),          // 31: tavolo.event.v1.ParticipantLeft
-	(*AttendanceCorrected)(nil),      // 32: tavolo.event.v1.AttendanceCorrected
-	(*AgendaSet)(nil),                // 33: tavolo.event.v1.AgendaSet
-	(*SessionClosed)(nil),            // 34: tavolo.event.v1.SessionClosed
-	(*SessionCorrected)(nil),         // 35: tavolo.event.v1.SessionCorrected
-	(*SessionDescribed)(nil),         // 36: tavolo.event.v1.SessionDescribed
-	(*ParagraphWritten)(nil),         // 37: tavolo.event.v1.ParagraphWritten
-	(*ParagraphRemoved)(nil),         // 38: tavolo.event.v1.ParagraphRemoved
-	(*NotesMoved)(nil),               // 39: tavolo.event.v1.NotesMoved
-	(*NotesForgotten)(nil),           // 40: tavolo.event.v1.NotesForgotten
-	(*ItemPostponed)(nil),            // 41: tavolo.event.v1.ItemPostponed
-	(*ApprovalEnded)(nil),            // 42: tavolo.event.v1.ApprovalEnded
-	(*ApprovalLapsed)(nil),           // 43: tavolo.event.v1.ApprovalLapsed
-	(*CurrentItemSet)(nil),           // 44: tavolo.event.v1.CurrentItemSet
-	(*SessionPaused)(nil),            // 45: tavolo.event.v1.SessionPaused
-	(*SessionResumed)(nil),           // 46: tavolo.event.v1.SessionResumed
-	(*MinutesApproved)(nil),          // 47: tavolo.event.v1.MinutesApproved
-	(*SessionCalledOff)(nil),         // 48: tavolo.event.v1.SessionCalledOff
-	(*SessionReopened)(nil),          // 49: tavolo.event.v1.SessionReopened
-	(*OpeningTakenBack)(nil),         // 50: tavolo.event.v1.OpeningTakenBack
-	(*VoteBegun)(nil),                // 51: tavolo.event.v1.VoteBegun
-	(*LeadAsked)(nil),                // 52: tavolo.event.v1.LeadAsked
-	(*LeadAgreed)(nil),               // 53: tavolo.event.v1.LeadAgreed
-	(*LeadGiven)(nil),                // 54: tavolo.event.v1.LeadGiven
-	(*ClarityAsked)(nil),             // 55: tavolo.event.v1.ClarityAsked
-	(*ClarityGiven)(nil),             // 56: tavolo.event.v1.ClarityGiven
-	(*CircleBegun)(nil),              // 57: tavolo.event.v1.CircleBegun
-	(*CircleAnswered)(nil),           // 58: tavolo.event.v1.CircleAnswered
-	(*TemperatureTaken)(nil),         // 59: tavolo.event.v1.TemperatureTaken
-	(*ItemProposed)(nil),             // 60: tavolo.event.v1.ItemProposed
-	(*ItemAdmitted)(nil),             // 61: tavolo.event.v1.ItemAdmitted
-	(*ItemRefused)(nil),              // 62: tavolo.event.v1.ItemRefused
-	(*ItemWithdrawn)(nil),            // 63: tavolo.event.v1.ItemWithdrawn
-	(*ItemDescribed)(nil),            // 64: tavolo.event.v1.ItemDescribed
-	(*ContributionRecorded)(nil),     // 65: tavolo.event.v1.ContributionRecorded
-	(*SpokeInRound)(nil),             // 66: tavolo.event.v1.SpokeInRound
-	(*ContributionsCorrected)(nil),   // 67: tavolo.event.v1.ContributionsCorrected
-	(*AttachmentLinked)(nil),         // 68: tavolo.event.v1.AttachmentLinked
-	(*AttachmentRemoved)(nil),        // 69: tavolo.event.v1.AttachmentRemoved
-	(*HandRaised)(nil),               // 70: tavolo.event.v1.HandRaised
-	(*HandLowered)(nil),              // 71: tavolo.event.v1.HandLowered
-	(*FloorGiven)(nil),               // 72: tavolo.event.v1.FloorGiven
-	(*FloorReturned)(nil),            // 73: tavolo.event.v1.FloorReturned
-	(*ContributionWorded)(nil),       // 74: tavolo.event.v1.ContributionWorded
-	(*ContributionWithdrawn)(nil),    // 75: tavolo.event.v1.ContributionWithdrawn
-	(*ContributionHidden)(nil),       // 76: tavolo.event.v1.ContributionHidden
-	(*DecisionPosed)(nil),            // 77: tavolo.event.v1.DecisionPosed
-	(*CharterWritten)(nil),           // 78: tavolo.event.v1.CharterWritten
-	(*VotingOpened)(nil),             // 79: tavolo.event.v1.VotingOpened
-	(*BallotCast)(nil),               // 80: tavolo.event.v1.BallotCast
-	(*AdviceGiven)(nil),              // 81: tavolo.event.v1.AdviceGiven
-	(*TallyReported)(nil),            // 82: tavolo.event.v1.TallyReported
-	(*ConsensusClaimed)(nil),         // 83: tavolo.event.v1.ConsensusClaimed
-	(*AgreementAnswered)(nil),        // 84: tavolo.event.v1.AgreementAnswered
-	(*AgreementAnswersCounted)(nil),  // 85: tavolo.event.v1.AgreementAnswersCounted
-	(*SidesAdded)(nil),               // 86: tavolo.event.v1.SidesAdded
-	(*VotingClosed)(nil),             // 87: tavolo.event.v1.VotingClosed
-	(*ActRecorded)(nil),              // 88: tavolo.event.v1.ActRecorded
-	(*DecisionCorrected)(nil),        // 89: tavolo.event.v1.DecisionCorrected
-	(*DecisionStruck)(nil),           // 90: tavolo.event.v1.DecisionStruck
-	(*MinutesContested)(nil),         // 91: tavolo.event.v1.MinutesContested
-	(*DisputeSettled)(nil),           // 92: tavolo.event.v1.DisputeSettled
-	(*PresenceNoted)(nil),            // 93: tavolo.event.v1.PresenceNoted
-	(*RoundBegun)(nil),               // 94: tavolo.event.v1.RoundBegun
-	(*ProposalAmended)(nil),          // 95: tavolo.event.v1.ProposalAmended
-	(*VotingCancelled)(nil),          // 96: tavolo.event.v1.VotingCancelled
-	(*VotingStopped)(nil),            // 97: tavolo.event.v1.VotingStopped
-	(*VotingResumed)(nil),            // 98: tavolo.event.v1.VotingResumed
-	(*SettlementProposed)(nil),       // 99: tavolo.event.v1.SettlementProposed
-	(*SettlementDeclined)(nil),       // 100: tavolo.event.v1.SettlementDeclined
-	(*ElectorJoined)(nil),            // 101: tavolo.event.v1.ElectorJoined
-	(*ProxyTakenBack)(nil),           // 102: tavolo.event.v1.ProxyTakenBack
-	(*ProxyGiven)(nil),               // 103: tavolo.event.v1.ProxyGiven
-	(*StandingRuleApplied)(nil),      // 104: tavolo.event.v1.StandingRuleApplied
-	(*DatesAsked)(nil),               // 105: tavolo.event.v1.DatesAsked
-	(*DatesAnswered)(nil),            // 106: tavolo.event.v1.DatesAnswered
-	(*DatesAnswerTakenBack)(nil),     // 107: tavolo.event.v1.DatesAnswerTakenBack
-	(*DateChosen)(nil),               // 108: tavolo.event.v1.DateChosen
-	(*DatesEnded)(nil),               // 109: tavolo.event.v1.DatesEnded
-	(*LotDrawn)(nil),                 // 110: tavolo.event.v1.LotDrawn
-	(*DocumentAdded)(nil),            // 111: tavolo.event.v1.DocumentAdded
-	(*DocumentWithdrawn)(nil),        // 112: tavolo.event.v1.DocumentWithdrawn
-	(*DocumentHidden)(nil),           // 113: tavolo.event.v1.DocumentHidden
-	(*ParticipantForgotten)(nil),     // 114: tavolo.event.v1.ParticipantForgotten
-	(*ContributionForgotten)(nil),    // 115: tavolo.event.v1.ContributionForgotten
-	(*DocumentForgotten)(nil),        // 116: tavolo.event.v1.DocumentForgotten
-	(*WordingForgotten)(nil),         // 117: tavolo.event.v1.WordingForgotten
-	(*VoteReleased)(nil),             // 118: tavolo.event.v1.VoteReleased
-	(*RestoreReported)(nil),          // 119: tavolo.event.v1.RestoreReported
-	(*RetentionStated)(nil),          // 120: tavolo.event.v1.RetentionStated
-	(*RetentionReported)(nil),        // 121: tavolo.event.v1.RetentionReported
-	(*SmallCellsSet)(nil),            // 122: tavolo.event.v1.SmallCellsSet
-	(*ContactPublished)(nil),         // 123: tavolo.event.v1.ContactPublished
-	(*PaperCodeGiven)(nil),           // 124: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),       // 125: tavolo.event.v1.PaperCodeTakenBack
-	(*BallotPaperTaken)(nil),         // 126: tavolo.event.v1.BallotPaperTaken
-	(*BoxUnlocked)(nil),              // 127: tavolo.event.v1.BoxUnlocked
-	(*BallotClaimAnswered)(nil),      // 128: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),          // 129: tavolo.event.v1.BallotCorrected
-	(*SeatsMerged)(nil),              // 130: tavolo.event.v1.SeatsMerged
-	(*SeatsSplit)(nil),               // 131: tavolo.event.v1.SeatsSplit
-	(*ElectorMerged)(nil),            // 132: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),             // 133: tavolo.event.v1.ElectorSplit
-	(*DatesAnswerMerged)(nil),        // 134: tavolo.event.v1.DatesAnswerMerged
-	(*QuestionnaireCreated)(nil),     // 135: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),             // 136: tavolo.event.v1.QuestionsSet
-	(*QuestionnaireOpened)(nil),      // 137: tavolo.event.v1.QuestionnaireOpened
-	(*AnswersSubmitted)(nil),         // 138: tavolo.event.v1.AnswersSubmitted
-	(*AnswersWithdrawn)(nil),         // 139: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),      // 140: tavolo.event.v1.QuestionnaireClosed
-	(*QuestionnaireCancelled)(nil),   // 141: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),           // 142: tavolo.event.v1.ReplyPublished
-	(*RecipientsAdded)(nil),          // 143: tavolo.event.v1.RecipientsAdded
-	(*AnswerCodesGiven)(nil),         // 144: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),         // 145: tavolo.event.v1.ClosingTimeMoved
-	(*WordingCorrected)(nil),         // 146: tavolo.event.v1.WordingCorrected
-	(*ReminderRequested)(nil),        // 147: tavolo.event.v1.ReminderRequested
-	(*PassageMoved)(nil),             // 148: tavolo.event.v1.PassageMoved
-	(*ItemMarked)(nil),               // 149: tavolo.event.v1.ItemMarked
-	(*CautionAnswered)(nil),          // 150: tavolo.event.v1.CautionAnswered
-	(*PlacesPublished)(nil),          // 151: tavolo.event.v1.PlacesPublished
-	(*SourceLinked)(nil),             // 152: tavolo.event.v1.SourceLinked
-	(*SourcesConsulted)(nil),         // 153: tavolo.event.v1.SourcesConsulted
-	(*InfluencePeriodOpened)(nil),    // 154: tavolo.event.v1.InfluencePeriodOpened
-	(*InfluencePeriodClosed)(nil),    // 155: tavolo.event.v1.InfluencePeriodClosed
-	(*InfluenceSwitched)(nil),        // 156: tavolo.event.v1.InfluenceSwitched
-	(*ThemesRecorded)(nil),           // 157: tavolo.event.v1.ThemesRecorded
-	(*AnswerBoxReplaced)(nil),        // 158: tavolo.event.v1.AnswerBoxReplaced
-	(*SourcesStated)(nil),            // 159: tavolo.event.v1.SourcesStated
-	(*AnswerTextDeleted)(nil),        // 160: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),         // 161: tavolo.event.v1.AnswersForgotten
-	(*JointDocumentCreated)(nil),     // 162: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 163: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 164: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 165: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 166: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 167: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 168: tavolo.event.v1.DelegationSet
-	(*ConfirmationRequested)(nil),    // 169: tavolo.event.v1.ConfirmationRequested
-	(*DeadlineMissed)(nil),           // 170: tavolo.event.v1.DeadlineMissed
-	(*MemberAsked)(nil),              // 171: tavolo.event.v1.MemberAsked
-	(*ActTakenBack)(nil),             // 172: tavolo.event.v1.ActTakenBack
-	(*ManagementNamed)(nil),          // 173: tavolo.event.v1.ManagementNamed
-	(*LetterheadWritten)(nil),        // 174: tavolo.event.v1.LetterheadWritten
-	(*TaskReviewed)(nil),             // 175: tavolo.event.v1.TaskReviewed
-	(*VisitRecorded)(nil),            // 176: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil),           // 177: tavolo.event.v1.VisitWithdrawn
-	(*MinutesAdopted)(nil),           // 178: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 179: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 180: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 181: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 182: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 183: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 184: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 185: tavolo.event.v1.WorkingGroupsAssigned
+	(*ActCarriedOver)(nil),           // 4: tavolo.event.v1.ActCarriedOver
+	(*timestamppb.Timestamp)(nil),    // 5: google.protobuf.Timestamp
+	(*AfterClose)(nil),               // 6: tavolo.event.v1.AfterClose
+	(*WorkspaceFounded)(nil),         // 7: tavolo.event.v1.WorkspaceFounded
+	(*WorkspaceDescribed)(nil),       // 8: tavolo.event.v1.WorkspaceDescribed
+	(*InitiativeOpened)(nil),         // 9: tavolo.event.v1.InitiativeOpened
+	(*InitiativeDescribed)(nil),      // 10: tavolo.event.v1.InitiativeDescribed
+	(*ParticipantEnrolled)(nil),      // 11: tavolo.event.v1.ParticipantEnrolled
+	(*CapacityDeclared)(nil),         // 12: tavolo.event.v1.CapacityDeclared
+	(*ParticipantNamed)(nil),         // 13: tavolo.event.v1.ParticipantNamed
+	(*ConsentStated)(nil),            // 14: tavolo.event.v1.ConsentStated
+	(*RoomAsked)(nil),                // 15: tavolo.event.v1.RoomAsked
+	(*NoticeEntryWritten)(nil),       // 16: tavolo.event.v1.NoticeEntryWritten
+	(*PublicationSet)(nil),           // 17: tavolo.event.v1.PublicationSet
+	(*UnloggedDecisionReported)(nil), // 18: tavolo.event.v1.UnloggedDecisionReported
+	(*TutorChosen)(nil),              // 19: tavolo.event.v1.TutorChosen
+	(*StandingRuleSet)(nil),          // 20: tavolo.event.v1.StandingRuleSet
+	(*CapacityNoted)(nil),            // 21: tavolo.event.v1.CapacityNoted
+	(*WritingBegun)(nil),             // 22: tavolo.event.v1.WritingBegun
+	(*NoteWritten)(nil),              // 23: tavolo.event.v1.NoteWritten
+	(*WritingEnded)(nil),             // 24: tavolo.event.v1.WritingEnded
+	(*TutorCalled)(nil),              // 25: tavolo.event.v1.TutorCalled
+	(*PersonConfirmed)(nil),          // 26: tavolo.event.v1.PersonConfirmed
+	(*TaskTaken)(nil),                // 27: tavolo.event.v1.TaskTaken
+	(*TaskEnded)(nil),                // 28: tavolo.event.v1.TaskEnded
+	(*SessionPrepared)(nil),          // 29: tavolo.event.v1.SessionPrepared
+	(*SessionOpened)(nil),            // 30: tavolo.event.v1.SessionOpened
+	(*ParticipantSeated)(nil),        // 31: tavolo.event.v1.ParticipantSeated
+	(*ParticipantLeft)(nil),          // 32: tavolo.event.v1.ParticipantLeft
+	(*AttendanceCorrected)(nil),      // 33: tavolo.event.v1.AttendanceCorrected
+	(*AgendaSet)(nil),                // 34: tavolo.event.v1.AgendaSet
+	(*SessionClosed)(nil),            // 35: tavolo.event.v1.SessionClosed
+	(*SessionCorrected)(nil),         // 36: tavolo.event.v1.SessionCorrected
+	(*SessionDescribed)(nil),         // 37: tavolo.event.v1.SessionDescribed
+	(*ParagraphWritten)(nil),         // 38: tavolo.event.v1.ParagraphWritten
+	(*ParagraphRemoved)(nil),         // 39: tavolo.event.v1.ParagraphRemoved
+	(*NotesMoved)(nil),               // 40: tavolo.event.v1.NotesMoved
+	(*NotesForgotten)(nil),           // 41: tavolo.event.v1.NotesForgotten
+	(*ItemPostponed)(nil),            // 42: tavolo.event.v1.ItemPostponed
+	(*ApprovalEnded)(nil),            // 43: tavolo.event.v1.ApprovalEnded
+	(*ApprovalLapsed)(nil),           // 44: tavolo.event.v1.ApprovalLapsed
+	(*CurrentItemSet)(nil),           // 45: tavolo.event.v1.CurrentItemSet
+	(*SessionPaused)(nil),            // 46: tavolo.event.v1.SessionPaused
+	(*SessionResumed)(nil),           // 47: tavolo.event.v1.SessionResumed
+	(*MinutesApproved)(nil),          // 48: tavolo.event.v1.MinutesApproved
+	(*SessionCalledOff)(nil),         // 49: tavolo.event.v1.SessionCalledOff
+	(*SessionReopened)(nil),          // 50: tavolo.event.v1.SessionReopened
+	(*OpeningTakenBack)(nil),         // 51: tavolo.event.v1.OpeningTakenBack
+	(*VoteBegun)(nil),                // 52: tavolo.event.v1.VoteBegun
+	(*LeadAsked)(nil),                // 53: tavolo.event.v1.LeadAsked
+	(*LeadAgreed)(nil),               // 54: tavolo.event.v1.LeadAgreed
+	(*LeadGiven)(nil),                // 55: tavolo.event.v1.LeadGiven
+	(*ClarityAsked)(nil),             // 56: tavolo.event.v1.ClarityAsked
+	(*ClarityGiven)(nil),             // 57: tavolo.event.v1.ClarityGiven
+	(*CircleBegun)(nil),              // 58: tavolo.event.v1.CircleBegun
+	(*CircleAnswered)(nil),           // 59: tavolo.event.v1.CircleAnswered
+	(*TemperatureTaken)(nil),         // 60: tavolo.event.v1.TemperatureTaken
+	(*ItemProposed)(nil),             // 61: tavolo.event.v1.ItemProposed
+	(*ItemAdmitted)(nil),             // 62: tavolo.event.v1.ItemAdmitted
+	(*ItemRefused)(nil),              // 63: tavolo.event.v1.ItemRefused
+	(*ItemWithdrawn)(nil),            // 64: tavolo.event.v1.ItemWithdrawn
+	(*ItemDescribed)(nil),            // 65: tavolo.event.v1.ItemDescribed
+	(*ContributionRecorded)(nil),     // 66: tavolo.event.v1.ContributionRecorded
+	(*SpokeInRound)(nil),             // 67: tavolo.event.v1.SpokeInRound
+	(*ContributionsCorrected)(nil),   // 68: tavolo.event.v1.ContributionsCorrected
+	(*AttachmentLinked)(nil),         // 69: tavolo.event.v1.AttachmentLinked
+	(*AttachmentRemoved)(nil),        // 70: tavolo.event.v1.AttachmentRemoved
+	(*HandRaised)(nil),               // 71: tavolo.event.v1.HandRaised
+	(*HandLowered)(nil),              // 72: tavolo.event.v1.HandLowered
+	(*FloorGiven)(nil),               // 73: tavolo.event.v1.FloorGiven
+	(*FloorReturned)(nil),            // 74: tavolo.event.v1.FloorReturned
+	(*ContributionWorded)(nil),       // 75: tavolo.event.v1.ContributionWorded
+	(*ContributionWithdrawn)(nil),    // 76: tavolo.event.v1.ContributionWithdrawn
+	(*ContributionHidden)(nil),       // 77: tavolo.event.v1.ContributionHidden
+	(*DecisionPosed)(nil),            // 78: tavolo.event.v1.DecisionPosed
+	(*CharterWritten)(nil),           // 79: tavolo.event.v1.CharterWritten
+	(*VotingOpened)(nil),             // 80: tavolo.event.v1.VotingOpened
+	(*BallotCast)(nil),               // 81: tavolo.event.v1.BallotCast
+	(*AdviceGiven)(nil),              // 82: tavolo.event.v1.AdviceGiven
+	(*TallyReported)(nil),            // 83: tavolo.event.v1.TallyReported
+	(*ConsensusClaimed)(nil),         // 84: tavolo.event.v1.ConsensusClaimed
+	(*AgreementAnswered)(nil),        // 85: tavolo.event.v1.AgreementAnswered
+	(*AgreementAnswersCounted)(nil),  // 86: tavolo.event.v1.AgreementAnswersCounted
+	(*SidesAdded)(nil),               // 87: tavolo.event.v1.SidesAdded
+	(*VotingClosed)(nil),             // 88: tavolo.event.v1.VotingClosed
+	(*ActRecorded)(nil),              // 89: tavolo.event.v1.ActRecorded
+	(*DecisionCorrected)(nil),        // 90: tavolo.event.v1.DecisionCorrected
+	(*DecisionStruck)(nil),           // 91: tavolo.event.v1.DecisionStruck
+	(*MinutesContested)(nil),         // 92: tavolo.event.v1.MinutesContested
+	(*DisputeSettled)(nil),           // 93: tavolo.event.v1.DisputeSettled
+	(*PresenceNoted)(nil),            // 94: tavolo.event.v1.PresenceNoted
+	(*RoundBegun)(nil),               // 95: tavolo.event.v1.RoundBegun
+	(*ProposalAmended)(nil),          // 96: tavolo.event.v1.ProposalAmended
+	(*VotingCancelled)(nil),          // 97: tavolo.event.v1.VotingCancelled
+	(*VotingStopped)(nil),            // 98: tavolo.event.v1.VotingStopped
+	(*VotingResumed)(nil),            // 99: tavolo.event.v1.VotingResumed
+	(*SettlementProposed)(nil),       // 100: tavolo.event.v1.SettlementProposed
+	(*SettlementDeclined)(nil),       // 101: tavolo.event.v1.SettlementDeclined
+	(*ElectorJoined)(nil),            // 102: tavolo.event.v1.ElectorJoined
+	(*ProxyTakenBack)(nil),           // 103: tavolo.event.v1.ProxyTakenBack
+	(*ProxyGiven)(nil),               // 104: tavolo.event.v1.ProxyGiven
+	(*StandingRuleApplied)(nil),      // 105: tavolo.event.v1.StandingRuleApplied
+	(*DatesAsked)(nil),               // 106: tavolo.event.v1.DatesAsked
+	(*DatesAnswered)(nil),            // 107: tavolo.event.v1.DatesAnswered
+	(*DatesAnswerTakenBack)(nil),     // 108: tavolo.event.v1.DatesAnswerTakenBack
+	(*DateChosen)(nil),               // 109: tavolo.event.v1.DateChosen
+	(*DatesEnded)(nil),               // 110: tavolo.event.v1.DatesEnded
+	(*LotDrawn)(nil),                 // 111: tavolo.event.v1.LotDrawn
+	(*DocumentAdded)(nil),            // 112: tavolo.event.v1.DocumentAdded
+	(*DocumentWithdrawn)(nil),        // 113: tavolo.event.v1.DocumentWithdrawn
+	(*DocumentHidden)(nil),           // 114: tavolo.event.v1.DocumentHidden
+	(*ParticipantForgotten)(nil),     // 115: tavolo.event.v1.ParticipantForgotten
+	(*ContributionForgotten)(nil),    // 116: tavolo.event.v1.ContributionForgotten
+	(*DocumentForgotten)(nil),        // 117: tavolo.event.v1.DocumentForgotten
+	(*WordingForgotten)(nil),         // 118: tavolo.event.v1.WordingForgotten
+	(*VoteReleased)(nil),             // 119: tavolo.event.v1.VoteReleased
+	(*RestoreReported)(nil),          // 120: tavolo.event.v1.RestoreReported
+	(*RetentionStated)(nil),          // 121: tavolo.event.v1.RetentionStated
+	(*RetentionReported)(nil),        // 122: tavolo.event.v1.RetentionReported
+	(*SmallCellsSet)(nil),            // 123: tavolo.event.v1.SmallCellsSet
+	(*ContactPublished)(nil),         // 124: tavolo.event.v1.ContactPublished
+	(*PaperCodeGiven)(nil),           // 125: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),       // 126: tavolo.event.v1.PaperCodeTakenBack
+	(*BallotPaperTaken)(nil),         // 127: tavolo.event.v1.BallotPaperTaken
+	(*BoxUnlocked)(nil),              // 128: tavolo.event.v1.BoxUnlocked
+	(*BallotClaimAnswered)(nil),      // 129: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),          // 130: tavolo.event.v1.BallotCorrected
+	(*SeatsMerged)(nil),              // 131: tavolo.event.v1.SeatsMerged
+	(*SeatsSplit)(nil),               // 132: tavolo.event.v1.SeatsSplit
+	(*ElectorMerged)(nil),            // 133: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),             // 134: tavolo.event.v1.ElectorSplit
+	(*DatesAnswerMerged)(nil),        // 135: tavolo.event.v1.DatesAnswerMerged
+	(*QuestionnaireCreated)(nil),     // 136: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),             // 137: tavolo.event.v1.QuestionsSet
+	(*QuestionnaireOpened)(nil),      // 138: tavolo.event.v1.QuestionnaireOpened
+	(*AnswersSubmitted)(nil),         // 139: tavolo.event.v1.AnswersSubmitted
+	(*AnswersWithdrawn)(nil),         // 140: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),      // 141: tavolo.event.v1.QuestionnaireClosed
+	(*QuestionnaireCancelled)(nil),   // 142: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),           // 143: tavolo.event.v1.ReplyPublished
+	(*RecipientsAdded)(nil),          // 144: tavolo.event.v1.RecipientsAdded
+	(*AnswerCodesGiven)(nil),         // 145: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),         // 146: tavolo.event.v1.ClosingTimeMoved
+	(*WordingCorrected)(nil),         // 147: tavolo.event.v1.WordingCorrected
+	(*ReminderRequested)(nil),        // 148: tavolo.event.v1.ReminderRequested
+	(*PassageMoved)(nil),             // 149: tavolo.event.v1.PassageMoved
+	(*ItemMarked)(nil),               // 150: tavolo.event.v1.ItemMarked
+	(*CautionAnswered)(nil),          // 151: tavolo.event.v1.CautionAnswered
+	(*PlacesPublished)(nil),          // 152: tavolo.event.v1.PlacesPublished
+	(*SourceLinked)(nil),             // 153: tavolo.event.v1.SourceLinked
+	(*SourcesConsulted)(nil),         // 154: tavolo.event.v1.SourcesConsulted
+	(*InfluencePeriodOpened)(nil),    // 155: tavolo.event.v1.InfluencePeriodOpened
+	(*InfluencePeriodClosed)(nil),    // 156: tavolo.event.v1.InfluencePeriodClosed
+	(*InfluenceSwitched)(nil),        // 157: tavolo.event.v1.InfluenceSwitched
+	(*ThemesRecorded)(nil),           // 158: tavolo.event.v1.ThemesRecorded
+	(*AnswerBoxReplaced)(nil),        // 159: tavolo.event.v1.AnswerBoxReplaced
+	(*SourcesStated)(nil),            // 160: tavolo.event.v1.SourcesStated
+	(*AnswerTextDeleted)(nil),        // 161: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),         // 162: tavolo.event.v1.AnswersForgotten
+	(*JointDocumentCreated)(nil),     // 163: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 164: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 165: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 166: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 167: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 168: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 169: tavolo.event.v1.DelegationSet
+	(*ConfirmationRequested)(nil),    // 170: tavolo.event.v1.ConfirmationRequested
+	(*DeadlineMissed)(nil),           // 171: tavolo.event.v1.DeadlineMissed
+	(*MemberAsked)(nil),              // 172: tavolo.event.v1.MemberAsked
+	(*ActTakenBack)(nil),             // 173: tavolo.event.v1.ActTakenBack
+	(*ManagementNamed)(nil),          // 174: tavolo.event.v1.ManagementNamed
+	(*LetterheadWritten)(nil),        // 175: tavolo.event.v1.LetterheadWritten
+	(*RequestExplained)(nil),         // 176: tavolo.event.v1.RequestExplained
+	(*LetterSent)(nil),               // 177: tavolo.event.v1.LetterSent
+	(*LetterLinked)(nil),             // 178: tavolo.event.v1.LetterLinked
+	(*LetterLinkRevoked)(nil),        // 179: tavolo.event.v1.LetterLinkRevoked
+	(*LetterTakenBack)(nil),          // 180: tavolo.event.v1.LetterTakenBack
+	(*TaskReviewed)(nil),             // 181: tavolo.event.v1.TaskReviewed
+	(*VisitRecorded)(nil),            // 182: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 183: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 184: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 185: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 186: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 187: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 188: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 189: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 190: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 191: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
-	4,   // 1: tavolo.event.v1.Commit.recorded_at:type_name -> google.protobuf.Timestamp
+	5,   // 1: tavolo.event.v1.Commit.recorded_at:type_name -> google.protobuf.Timestamp
 	3,   // 2: tavolo.event.v1.Commit.events:type_name -> tavolo.event.v1.Event
 	0,   // 3: tavolo.event.v1.Actor.capacity:type_name -> tavolo.event.v1.Capacity
-	4,   // 4: tavolo.event.v1.Event.occurred_at:type_name -> google.protobuf.Timestamp
-	5,   // 5: tavolo.event.v1.Event.after_close:type_name -> tavolo.event.v1.AfterClose
-	6,   // 6: tavolo.event.v1.Event.workspace_founded:type_name -> tavolo.event.v1.WorkspaceFounded
-	7,   // 7: tavolo.event.v1.Event.workspace_described:type_name -> tavolo.event.v1.WorkspaceDescribed
-	8,   // 8: tavolo.event.v1.Event.initiative_opened:type_name -> tavolo.event.v1.InitiativeOpened
-	9,   // 9: tavolo.event.v1.Event.initiative_described:type_name -> tavolo.event.v1.InitiativeDescribed
-	10,  // 10: tavolo.event.v1.Event.participant_enrolled:type_name -> tavolo.event.v1.ParticipantEnrolled
-	11,  // 11: tavolo.event.v1.Event.capacity_declared:type_name -> tavolo.event.v1.CapacityDeclared
-	12,  // 12: tavolo.event.v1.Event.participant_named:type_name -> tavolo.event.v1.ParticipantNamed
-	13,  // 13: tavolo.event.v1.Event.consent_stated:type_name -> tavolo.event.v1.ConsentStated
-	14,  // 14: tavolo.event.v1.Event.room_asked:type_name -> tavolo.event.v1.RoomAsked
-	15,  // 15: tavolo.event.v1.Event.notice_entry_written:type_name -> tavolo.event.v1.NoticeEntryWritten
-	16,  // 16: tavolo.event.v1.Event.publication_set:type_name -> tavolo.event.v1.PublicationSet
-	17,  // 17: tavolo.event.v1.Event.unlogged_decision_reported:type_name -> tavolo.event.v1.UnloggedDecisionReported
-	18,  // 18: tavolo.event.v1.Event.tutor_chosen:type_name -> tavolo.event.v1.TutorChosen
-	19,  // 19: tavolo.event.v1.Event.standing_rule_set:type_name -> tavolo.event.v1.StandingRuleSet
-	20,  // 20: tavolo.event.v1.Event.capacity_noted:type_name -> tavolo.event.v1.CapacityNoted
-	21,  // 21: tavolo.event.v1.Event.writing_begun:type_name -> tavolo.event.v1.WritingBegun
-	22,  // 22: tavolo.event.v1.Event.note_written:type_name -> tavolo.event.v1.NoteWritten
-	23,  // 23: tavolo.event.v1.Event.writing_ended:type_name -> tavolo.event.v1.WritingEnded
-	24,  // 24: tavolo.event.v1.Event.tutor_called:type_name -> tavolo.event.v1.TutorCalled
-	25,  // 25: tavolo.event.v1.Event.person_confirmed:type_name -> tavolo.event.v1.PersonConfirmed
-	26,  // 26: tavolo.event.v1.Event.task_taken:type_name -> tavolo.event.v1.TaskTaken
-	27,  // 27: tavolo.event.v1.Event.task_ended:type_name -> tavolo.event.v1.TaskEnded
-	28,  // 28: tavolo.event.v1.Event.session_prepared:type_name -> tavolo.event.v1.SessionPrepared
-	29,  // 29: tavolo.event.v1.Event.session_opened:type_name -> tavolo.event.v1.SessionOpened
-	30,  // 30: tavolo.event.v1.Event.participant_seated:type_name -> tavolo.event.v1.ParticipantSeated
-	31,  // 31: tavolo.event.v1.Event.participant_left:type_name -> tavolo.event.v1.ParticipantLeft
-	32,  // 32: tavolo.event.v1.Event.attendance_corrected:type_name -> tavolo.event.v1.AttendanceCorrected
-	33,  // 33: tavolo.event.v1.Event.agenda_set:type_name -> tavolo.event.v1.AgendaSet
-	34,  // 34: tavolo.event.v1.Event.session_closed:type_name -> tavolo.event.v1.SessionClosed
-	35,  // 35: tavolo.event.v1.Event.session_corrected:type_name -> tavolo.event.v1.SessionCorrected
-	36,  // 36: tavolo.event.v1.Event.session_described:type_name -> tavolo.event.v1.SessionDescribed
-	37,  // 37: tavolo.event.v1.Event.paragraph_written:type_name -> tavolo.event.v1.ParagraphWritten
-	38,  // 38: tavolo.event.v1.Event.paragraph_removed:type_name -> tavolo.event.v1.ParagraphRemoved
-	39,  // 39: tavolo.event.v1.Event.notes_moved:type_name -> tavolo.event.v1.NotesMoved
-	40,  // 40: tavolo.event.v1.Event.notes_forgotten:type_name -> tavolo.event.v1.NotesForgotten
-	41,  // 41: tavolo.event.v1.Event.item_postponed:type_name -> tavolo.event.v1.ItemPostponed
-	42,  // 42: tavolo.event.v1.Event.approval_ended:type_name -> tavolo.event.v1.ApprovalEnded
-	43,  // 43: tavolo.event.v1.Event.approval_lapsed:type_name -> tavolo.event.v1.ApprovalLapsed
-	44,  // 44: tavolo.event.v1.Event.current_item_set:type_name -> tavolo.event.v1.CurrentItemSet
-	45,  // 45: tavolo.event.v1.Event.session_paused:type_name -> tavolo.event.v1.SessionPaused
-	46,  // 46: tavolo.event.v1.Event.session_resumed:type_name -> tavolo.event.v1.SessionResumed
-	47,  // 47: tavolo.event.v1.Event.minutes_approved:type_name -> tavolo.event.v1.MinutesApproved
-	48,  // 48: tavolo.event.v1.Event.session_called_off:type_name -> tavolo.event.v1.SessionCalledOff
-	49,  // 49: tavolo.event.v1.Event.session_reopened:type_name -> tavolo.event.v1.SessionReopened
-	50,  // 50: tavolo.event.v1.Event.opening_taken_back:type_name -> tavolo.event.v1.OpeningTakenBack
-	51,  // 51: tavolo.event.v1.Event.vote_begun:type_name -> tavolo.event.v1.VoteBegun
-	52,  // 52: tavolo.event.v1.Event.lead_asked:type_name -> tavolo.event.v1.LeadAsked
-	53,  // 53: tavolo.event.v1.Event.lead_agreed:type_name -> tavolo.event.v1.LeadAgreed
-	54,  // 54: tavolo.event.v1.Event.lead_given:type_name -> tavolo.event.v1.LeadGiven
-	55,  // 55: tavolo.event.v1.Event.clarity_asked:type_name -> tavolo.event.v1.ClarityAsked
-	56,  // 56: tavolo.event.v1.Event.clarity_given:type_name -> tavolo.event.v1.ClarityGiven
-	57,  // 57: tavolo.event.v1.Event.circle_begun:type_name -> tavolo.event.v1.CircleBegun
-	58,  // 58: tavolo.event.v1.Event.circle_answered:type_name -> tavolo.event.v1.CircleAnswered
-	59,  // 59: tavolo.event.v1.Event.temperature_taken:type_name -> tavolo.event.v1.TemperatureTaken
-	60,  // 60: tavolo.event.v1.Event.item_proposed:type_name -> tavolo.event.v1.ItemProposed
-	61,  // 61: tavolo.event.v1.Event.item_admitted:type_name -> tavolo.event.v1.ItemAdmitted
-	62,  // 62: tavolo.event.v1.Event.item_refused:type_name -> tavolo.event.v1.ItemRefused
-	63,  // 63: tavolo.event.v1.Event.item_withdrawn:type_name -> tavolo.event.v1.ItemWithdrawn
-	64,  // 64: tavolo.event.v1.Event.item_described:type_name -> tavolo.event.v1.ItemDescribed
-	65,  // 65: tavolo.event.v1.Event.contribution_recorded:type_name -> tavolo.event.v1.ContributionRecorded
-	66,  // 66: tavolo.event.v1.Event.spoke_in_round:type_name -> tavolo.event.v1.SpokeInRound
-	67,  // 67: tavolo.event.v1.Event.contributions_corrected:type_name -> tavolo.event.v1.ContributionsCorrected
-	68,  // 68: tavolo.event.v1.Event.attachment_linked:type_name -> tavolo.event.v1.AttachmentLinked
-	69,  // 69: tavolo.event.v1.Event.attachment_removed:type_name -> tavolo.event.v1.AttachmentRemoved
-	70,  // 70: tavolo.event.v1.Event.hand_raised:type_name -> tavolo.event.v1.HandRaised
-	71,  // 71: tavolo.event.v1.Event.hand_lowered:type_name -> tavolo.event.v1.HandLowered
-	72,  // 72: tavolo.event.v1.Event.floor_given:type_name -> tavolo.event.v1.FloorGiven
-	73,  // 73: tavolo.event.v1.Event.floor_returned:type_name -> tavolo.event.v1.FloorReturned
-	74,  // 74: tavolo.event.v1.Event.contribution_worded:type_name -> tavolo.event.v1.ContributionWorded
-	75,  // 75: tavolo.event.v1.Event.contribution_withdrawn:type_name -> tavolo.event.v1.ContributionWithdrawn
-	76,  // 76: tavolo.event.v1.Event.contribution_hidden:type_name -> tavolo.event.v1.ContributionHidden
-	77,  // 77: tavolo.event.v1.Event.decision_posed:type_name -> tavolo.event.v1.DecisionPosed
-	78,  // 78: tavolo.event.v1.Event.charter_written:type_name -> tavolo.event.v1.CharterWritten
-	79,  // 79: tavolo.event.v1.Event.voting_opened:type_name -> tavolo.event.v1.VotingOpened
-	80,  // 80: tavolo.event.v1.Event.ballot_cast:type_name -> tavolo.event.v1.BallotCast
-	81,  // 81: tavolo.event.v1.Event.advice_given:type_name -> tavolo.event.v1.AdviceGiven
-	82,  // 82: tavolo.event.v1.Event.tally_reported:type_name -> tavolo.event.v1.TallyReported
-	83,  // 83: tavolo.event.v1.Event.consensus_claimed:type_name -> tavolo.event.v1.ConsensusClaimed
-	84,  // 84: tavolo.event.v1.Event.agreement_answered:type_name -> tavolo.event.v1.AgreementAnswered
-	85,  // 85: tavolo.event.v1.Event.agreement_answers_counted:type_name -> tavolo.event.v1.AgreementAnswersCounted
-	86,  // 86: tavolo.event.v1.Event.sides_added:type_name -> tavolo.event.v1.SidesAdded
-	87,  // 87: tavolo.event.v1.Event.voting_closed:type_name -> tavolo.event.v1.VotingClosed
-	88,  // 88: tavolo.event.v1.Event.act_recorded:type_name -> tavolo.event.v1.ActRecorded
-	89,  // 89: tavolo.event.v1.Event.decision_corrected:type_name -> tavolo.event.v1.DecisionCorrected
-	90,  // 90: tavolo.event.v1.Event.decision_struck:type_name -> tavolo.event.v1.DecisionStruck
-	91,  // 91: tavolo.event.v1.Event.minutes_contested:type_name -> tavolo.event.v1.MinutesContested
-	92,  // 92: tavolo.event.v1.Event.dispute_settled:type_name -> tavolo.event.v1.DisputeSettled
-	93,  // 93: tavolo.event.v1.Event.presence_noted:type_name -> tavolo.event.v1.PresenceNoted
-	94,  // 94: tavolo.event.v1.Event.round_begun:type_name -> tavolo.event.v1.RoundBegun
-	95,  // 95: tavolo.event.v1.Event.proposal_amended:type_name -> tavolo.event.v1.ProposalAmended
-	96,  // 96: tavolo.event.v1.Event.voting_cancelled:type_name -> tavolo.event.v1.VotingCancelled
-	97,  // 97: tavolo.event.v1.Event.voting_stopped:type_name -> tavolo.event.v1.VotingStopped
-	98,  // 98: tavolo.event.v1.Event.voting_resumed:type_name -> tavolo.event.v1.VotingResumed
-	99,  // 99: tavolo.event.v1.Event.settlement_proposed:type_name -> tavolo.event.v1.SettlementProposed
-	100, // 100: tavolo.event.v1.Event.settlement_declined:type_name -> tavolo.event.v1.SettlementDeclined
-	101, // 101: tavolo.event.v1.Event.elector_joined:type_name -> tavolo.event.v1.ElectorJoined
-	102, // 102: tavolo.event.v1.Event.proxy_taken_back:type_name -> tavolo.event.v1.ProxyTakenBack
-	103, // 103: tavolo.event.v1.Event.proxy_given:type_name -> tavolo.event.v1.ProxyGiven
-	104, // 104: tavolo.event.v1.Event.standing_rule_applied:type_name -> tavolo.event.v1.StandingRuleApplied
-	105, // 105: tavolo.event.v1.Event.dates_asked:type_name -> tavolo.event.v1.DatesAsked
-	106, // 106: tavolo.event.v1.Event.dates_answered:type_name -> tavolo.event.v1.DatesAnswered
-	107, // 107: tavolo.event.v1.Event.dates_answer_taken_back:type_name -> tavolo.event.v1.DatesAnswerTakenBack
-	108, // 108: tavolo.event.v1.Event.date_chosen:type_name -> tavolo.event.v1.DateChosen
-	109, // 109: tavolo.event.v1.Event.dates_ended:type_name -> tavolo.event.v1.DatesEnded
-	110, // 110: tavolo.event.v1.Event.lot_drawn:type_name -> tavolo.event.v1.LotDrawn
-	111, // 111: tavolo.event.v1.Event.document_added:type_name -> tavolo.event.v1.DocumentAdded
-	112, // 112: tavolo.event.v1.Event.document_withdrawn:type_name -> tavolo.event.v1.DocumentWithdrawn
-	113, // 113: tavolo.event.v1.Event.document_hidden:type_name -> tavolo.event.v1.DocumentHidden
-	114, // 114: tavolo.event.v1.Event.participant_forgotten:type_name -> tavolo.event.v1.ParticipantForgotten
-	115, // 115: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
-	116, // 116: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
-	117, // 117: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
-	118, // 118: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
-	119, // 119: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
-	120, // 120: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
-	121, // 121: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
-	122, // 122: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
-	123, // 123: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
-	124, // 124: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
-	125, // 125: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
-	126, // 126: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
-	127, // 127: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
-	128, // 128: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
-	129, // 129: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
-	130, // 130: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
-	131, // 131: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
-	132, // 132: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
-	133, // 133: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	134, // 134: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	135, // 135: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	136, // 136: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	137, // 137: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	138, // 138: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	139, // 139: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	140, // 140: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	141, // 141: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	142, // 142: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	143, // 143: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	144, // 144: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	145, // 145: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	146, // 146: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
-	147, // 147: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
-	148, // 148: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
-	149, // 149: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
-	150, // 150: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
-	151, // 151: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
-	152, // 152: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	153, // 153: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	154, // 154: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	155, // 155: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	156, // 156: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
-	157, // 157: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	158, // 158: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	159, // 159: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	160, // 160: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
-	161, // 161: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
-	162, // 162: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	163, // 163: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	164, // 164: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	165, // 165: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	166, // 166: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	167, // 167: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	168, // 168: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	169, // 169: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
-	170, // 170: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	171, // 171: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
-	172, // 172: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
-	173, // 173: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
-	174, // 174: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
-	175, // 175: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	176, // 176: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	177, // 177: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	178, // 178: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	179, // 179: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	180, // 180: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	181, // 181: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	182, // 182: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	183, // 183: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	184, // 184: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	185, // 185: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	186, // [186:186] is the sub-list for method output_type
-	186, // [186:186] is the sub-list for method input_type
-	186, // [186:186] is the sub-list for extension type_name
-	186, // [186:186] is the sub-list for extension extendee
-	0,   // [0:186] is the sub-list for field type_name
+	5,   // 4: tavolo.event.v1.Event.occurred_at:type_name -> google.protobuf.Timestamp
+	6,   // 5: tavolo.event.v1.Event.after_close:type_name -> tavolo.event.v1.AfterClose
+	7,   // 6: tavolo.event.v1.Event.workspace_founded:type_name -> tavolo.event.v1.WorkspaceFounded
+	8,   // 7: tavolo.event.v1.Event.workspace_described:type_name -> tavolo.event.v1.WorkspaceDescribed
+	9,   // 8: tavolo.event.v1.Event.initiative_opened:type_name -> tavolo.event.v1.InitiativeOpened
+	10,  // 9: tavolo.event.v1.Event.initiative_described:type_name -> tavolo.event.v1.InitiativeDescribed
+	11,  // 10: tavolo.event.v1.Event.participant_enrolled:type_name -> tavolo.event.v1.ParticipantEnrolled
+	12,  // 11: tavolo.event.v1.Event.capacity_declared:type_name -> tavolo.event.v1.CapacityDeclared
+	13,  // 12: tavolo.event.v1.Event.participant_named:type_name -> tavolo.event.v1.ParticipantNamed
+	14,  // 13: tavolo.event.v1.Event.consent_stated:type_name -> tavolo.event.v1.ConsentStated
+	15,  // 14: tavolo.event.v1.Event.room_asked:type_name -> tavolo.event.v1.RoomAsked
+	16,  // 15: tavolo.event.v1.Event.notice_entry_written:type_name -> tavolo.event.v1.NoticeEntryWritten
+	17,  // 16: tavolo.event.v1.Event.publication_set:type_name -> tavolo.event.v1.PublicationSet
+	18,  // 17: tavolo.event.v1.Event.unlogged_decision_reported:type_name -> tavolo.event.v1.UnloggedDecisionReported
+	19,  // 18: tavolo.event.v1.Event.tutor_chosen:type_name -> tavolo.event.v1.TutorChosen
+	20,  // 19: tavolo.event.v1.Event.standing_rule_set:type_name -> tavolo.event.v1.StandingRuleSet
+	21,  // 20: tavolo.event.v1.Event.capacity_noted:type_name -> tavolo.event.v1.CapacityNoted
+	22,  // 21: tavolo.event.v1.Event.writing_begun:type_name -> tavolo.event.v1.WritingBegun
+	23,  // 22: tavolo.event.v1.Event.note_written:type_name -> tavolo.event.v1.NoteWritten
+	24,  // 23: tavolo.event.v1.Event.writing_ended:type_name -> tavolo.event.v1.WritingEnded
+	25,  // 24: tavolo.event.v1.Event.tutor_called:type_name -> tavolo.event.v1.TutorCalled
+	26,  // 25: tavolo.event.v1.Event.person_confirmed:type_name -> tavolo.event.v1.PersonConfirmed
+	27,  // 26: tavolo.event.v1.Event.task_taken:type_name -> tavolo.event.v1.TaskTaken
+	28,  // 27: tavolo.event.v1.Event.task_ended:type_name -> tavolo.event.v1.TaskEnded
+	29,  // 28: tavolo.event.v1.Event.session_prepared:type_name -> tavolo.event.v1.SessionPrepared
+	30,  // 29: tavolo.event.v1.Event.session_opened:type_name -> tavolo.event.v1.SessionOpened
+	31,  // 30: tavolo.event.v1.Event.participant_seated:type_name -> tavolo.event.v1.ParticipantSeated
+	32,  // 31: tavolo.event.v1.Event.participant_left:type_name -> tavolo.event.v1.ParticipantLeft
+	33,  // 32: tavolo.event.v1.Event.attendance_corrected:type_name -> tavolo.event.v1.AttendanceCorrected
+	34,  // 33: tavolo.event.v1.Event.agenda_set:type_name -> tavolo.event.v1.AgendaSet
+	35,  // 34: tavolo.event.v1.Event.session_closed:type_name -> tavolo.event.v1.SessionClosed
+	36,  // 35: tavolo.event.v1.Event.session_corrected:type_name -> tavolo.event.v1.SessionCorrected
+	37,  // 36: tavolo.event.v1.Event.session_described:type_name -> tavolo.event.v1.SessionDescribed
+	38,  // 37: tavolo.event.v1.Event.paragraph_written:type_name -> tavolo.event.v1.ParagraphWritten
+	39,  // 38: tavolo.event.v1.Event.paragraph_removed:type_name -> tavolo.event.v1.ParagraphRemoved
+	40,  // 39: tavolo.event.v1.Event.notes_moved:type_name -> tavolo.event.v1.NotesMoved
+	41,  // 40: tavolo.event.v1.Event.notes_forgotten:type_name -> tavolo.event.v1.NotesForgotten
+	42,  // 41: tavolo.event.v1.Event.item_postponed:type_name -> tavolo.event.v1.ItemPostponed
+	43,  // 42: tavolo.event.v1.Event.approval_ended:type_name -> tavolo.event.v1.ApprovalEnded
+	44,  // 43: tavolo.event.v1.Event.approval_lapsed:type_name -> tavolo.event.v1.ApprovalLapsed
+	45,  // 44: tavolo.event.v1.Event.current_item_set:type_name -> tavolo.event.v1.CurrentItemSet
+	46,  // 45: tavolo.event.v1.Event.session_paused:type_name -> tavolo.event.v1.SessionPaused
+	47,  // 46: tavolo.event.v1.Event.session_resumed:type_name -> tavolo.event.v1.SessionResumed
+	48,  // 47: tavolo.event.v1.Event.minutes_approved:type_name -> tavolo.event.v1.MinutesApproved
+	49,  // 48: tavolo.event.v1.Event.session_called_off:type_name -> tavolo.event.v1.SessionCalledOff
+	50,  // 49: tavolo.event.v1.Event.session_reopened:type_name -> tavolo.event.v1.SessionReopened
+	51,  // 50: tavolo.event.v1.Event.opening_taken_back:type_name -> tavolo.event.v1.OpeningTakenBack
+	52,  // 51: tavolo.event.v1.Event.vote_begun:type_name -> tavolo.event.v1.VoteBegun
+	53,  // 52: tavolo.event.v1.Event.lead_asked:type_name -> tavolo.event.v1.LeadAsked
+	54,  // 53: tavolo.event.v1.Event.lead_agreed:type_name -> tavolo.event.v1.LeadAgreed
+	55,  // 54: tavolo.event.v1.Event.lead_given:type_name -> tavolo.event.v1.LeadGiven
+	56,  // 55: tavolo.event.v1.Event.clarity_asked:type_name -> tavolo.event.v1.ClarityAsked
+	57,  // 56: tavolo.event.v1.Event.clarity_given:type_name -> tavolo.event.v1.ClarityGiven
+	58,  // 57: tavolo.event.v1.Event.circle_begun:type_name -> tavolo.event.v1.CircleBegun
+	59,  // 58: tavolo.event.v1.Event.circle_answered:type_name -> tavolo.event.v1.CircleAnswered
+	60,  // 59: tavolo.event.v1.Event.temperature_taken:type_name -> tavolo.event.v1.TemperatureTaken
+	61,  // 60: tavolo.event.v1.Event.item_proposed:type_name -> tavolo.event.v1.ItemProposed
+	62,  // 61: tavolo.event.v1.Event.item_admitted:type_name -> tavolo.event.v1.ItemAdmitted
+	63,  // 62: tavolo.event.v1.Event.item_refused:type_name -> tavolo.event.v1.ItemRefused
+	64,  // 63: tavolo.event.v1.Event.item_withdrawn:type_name -> tavolo.event.v1.ItemWithdrawn
+	65,  // 64: tavolo.event.v1.Event.item_described:type_name -> tavolo.event.v1.ItemDescribed
+	66,  // 65: tavolo.event.v1.Event.contribution_recorded:type_name -> tavolo.event.v1.ContributionRecorded
+	67,  // 66: tavolo.event.v1.Event.spoke_in_round:type_name -> tavolo.event.v1.SpokeInRound
+	68,  // 67: tavolo.event.v1.Event.contributions_corrected:type_name -> tavolo.event.v1.ContributionsCorrected
+	69,  // 68: tavolo.event.v1.Event.attachment_linked:type_name -> tavolo.event.v1.AttachmentLinked
+	70,  // 69: tavolo.event.v1.Event.attachment_removed:type_name -> tavolo.event.v1.AttachmentRemoved
+	71,  // 70: tavolo.event.v1.Event.hand_raised:type_name -> tavolo.event.v1.HandRaised
+	72,  // 71: tavolo.event.v1.Event.hand_lowered:type_name -> tavolo.event.v1.HandLowered
+	73,  // 72: tavolo.event.v1.Event.floor_given:type_name -> tavolo.event.v1.FloorGiven
+	74,  // 73: tavolo.event.v1.Event.floor_returned:type_name -> tavolo.event.v1.FloorReturned
+	75,  // 74: tavolo.event.v1.Event.contribution_worded:type_name -> tavolo.event.v1.ContributionWorded
+	76,  // 75: tavolo.event.v1.Event.contribution_withdrawn:type_name -> tavolo.event.v1.ContributionWithdrawn
+	77,  // 76: tavolo.event.v1.Event.contribution_hidden:type_name -> tavolo.event.v1.ContributionHidden
+	78,  // 77: tavolo.event.v1.Event.decision_posed:type_name -> tavolo.event.v1.DecisionPosed
+	79,  // 78: tavolo.event.v1.Event.charter_written:type_name -> tavolo.event.v1.CharterWritten
+	80,  // 79: tavolo.event.v1.Event.voting_opened:type_name -> tavolo.event.v1.VotingOpened
+	81,  // 80: tavolo.event.v1.Event.ballot_cast:type_name -> tavolo.event.v1.BallotCast
+	82,  // 81: tavolo.event.v1.Event.advice_given:type_name -> tavolo.event.v1.AdviceGiven
+	83,  // 82: tavolo.event.v1.Event.tally_reported:type_name -> tavolo.event.v1.TallyReported
+	84,  // 83: tavolo.event.v1.Event.consensus_claimed:type_name -> tavolo.event.v1.ConsensusClaimed
+	85,  // 84: tavolo.event.v1.Event.agreement_answered:type_name -> tavolo.event.v1.AgreementAnswered
+	86,  // 85: tavolo.event.v1.Event.agreement_answers_counted:type_name -> tavolo.event.v1.AgreementAnswersCounted
+	87,  // 86: tavolo.event.v1.Event.sides_added:type_name -> tavolo.event.v1.SidesAdded
+	88,  // 87: tavolo.event.v1.Event.voting_closed:type_name -> tavolo.event.v1.VotingClosed
+	89,  // 88: tavolo.event.v1.Event.act_recorded:type_name -> tavolo.event.v1.ActRecorded
+	90,  // 89: tavolo.event.v1.Event.decision_corrected:type_name -> tavolo.event.v1.DecisionCorrected
+	91,  // 90: tavolo.event.v1.Event.decision_struck:type_name -> tavolo.event.v1.DecisionStruck
+	92,  // 91: tavolo.event.v1.Event.minutes_contested:type_name -> tavolo.event.v1.MinutesContested
+	93,  // 92: tavolo.event.v1.Event.dispute_settled:type_name -> tavolo.event.v1.DisputeSettled
+	94,  // 93: tavolo.event.v1.Event.presence_noted:type_name -> tavolo.event.v1.PresenceNoted
+	95,  // 94: tavolo.event.v1.Event.round_begun:type_name -> tavolo.event.v1.RoundBegun
+	96,  // 95: tavolo.event.v1.Event.proposal_amended:type_name -> tavolo.event.v1.ProposalAmended
+	97,  // 96: tavolo.event.v1.Event.voting_cancelled:type_name -> tavolo.event.v1.VotingCancelled
+	98,  // 97: tavolo.event.v1.Event.voting_stopped:type_name -> tavolo.event.v1.VotingStopped
+	99,  // 98: tavolo.event.v1.Event.voting_resumed:type_name -> tavolo.event.v1.VotingResumed
+	100, // 99: tavolo.event.v1.Event.settlement_proposed:type_name -> tavolo.event.v1.SettlementProposed
+	101, // 100: tavolo.event.v1.Event.settlement_declined:type_name -> tavolo.event.v1.SettlementDeclined
+	102, // 101: tavolo.event.v1.Event.elector_joined:type_name -> tavolo.event.v1.ElectorJoined
+	103, // 102: tavolo.event.v1.Event.proxy_taken_back:type_name -> tavolo.event.v1.ProxyTakenBack
+	104, // 103: tavolo.event.v1.Event.proxy_given:type_name -> tavolo.event.v1.ProxyGiven
+	105, // 104: tavolo.event.v1.Event.standing_rule_applied:type_name -> tavolo.event.v1.StandingRuleApplied
+	106, // 105: tavolo.event.v1.Event.dates_asked:type_name -> tavolo.event.v1.DatesAsked
+	107, // 106: tavolo.event.v1.Event.dates_answered:type_name -> tavolo.event.v1.DatesAnswered
+	108, // 107: tavolo.event.v1.Event.dates_answer_taken_back:type_name -> tavolo.event.v1.DatesAnswerTakenBack
+	109, // 108: tavolo.event.v1.Event.date_chosen:type_name -> tavolo.event.v1.DateChosen
+	110, // 109: tavolo.event.v1.Event.dates_ended:type_name -> tavolo.event.v1.DatesEnded
+	111, // 110: tavolo.event.v1.Event.lot_drawn:type_name -> tavolo.event.v1.LotDrawn
+	112, // 111: tavolo.event.v1.Event.document_added:type_name -> tavolo.event.v1.DocumentAdded
+	113, // 112: tavolo.event.v1.Event.document_withdrawn:type_name -> tavolo.event.v1.DocumentWithdrawn
+	114, // 113: tavolo.event.v1.Event.document_hidden:type_name -> tavolo.event.v1.DocumentHidden
+	115, // 114: tavolo.event.v1.Event.participant_forgotten:type_name -> tavolo.event.v1.ParticipantForgotten
+	116, // 115: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
+	117, // 116: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
+	118, // 117: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
+	119, // 118: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
+	120, // 119: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
+	121, // 120: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
+	122, // 121: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
+	123, // 122: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
+	124, // 123: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
+	125, // 124: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
+	126, // 125: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
+	127, // 126: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
+	128, // 127: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
+	129, // 128: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
+	130, // 129: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
+	131, // 130: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
+	132, // 131: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
+	133, // 132: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
+	134, // 133: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
+	135, // 134: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	136, // 135: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	137, // 136: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	138, // 137: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	139, // 138: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	140, // 139: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	141, // 140: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	142, // 141: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	143, // 142: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	144, // 143: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	145, // 144: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	146, // 145: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	147, // 146: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
+	148, // 147: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
+	149, // 148: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
+	150, // 149: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
+	151, // 150: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
+	152, // 151: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
+	153, // 152: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	154, // 153: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	155, // 154: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	156, // 155: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	157, // 156: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
+	158, // 157: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	159, // 158: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	160, // 159: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	161, // 160: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	162, // 161: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	163, // 162: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	164, // 163: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	165, // 164: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	166, // 165: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	167, // 166: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	168, // 167: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	169, // 168: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	170, // 169: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
+	171, // 170: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
+	172, // 171: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	173, // 172: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	4,   // 173: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
+	174, // 174: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	175, // 175: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
+	176, // 176: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
+	177, // 177: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
+	178, // 178: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
+	179, // 179: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
+	180, // 180: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
+	181, // 181: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	182, // 182: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	183, // 183: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	184, // 184: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	185, // 185: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	186, // 186: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	187, // 187: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	188, // 188: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	189, // 189: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	190, // 190: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	191, // 191: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	89,  // 192: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
+	2,   // 193: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
+	194, // [194:194] is the sub-list for method output_type
+	194, // [194:194] is the sub-list for method input_type
+	194, // [194:194] is the sub-list for extension type_name
+	194, // [194:194] is the sub-list for extension extendee
+	0,   // [0:194] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -4089,6 +4300,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 	file_tavolo_event_v1_initiative_proto_init()
 	file_tavolo_event_v1_item_proto_init()
 	file_tavolo_event_v1_jointdocument_proto_init()
+	file_tavolo_event_v1_letter_proto_init()
 	file_tavolo_event_v1_letterhead_proto_init()
 	file_tavolo_event_v1_notes_proto_init()
 	file_tavolo_event_v1_notice_proto_init()
@@ -4267,8 +4479,14 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_DeadlineMissed)(nil),
 		(*Event_MemberAsked)(nil),
 		(*Event_ActTakenBack)(nil),
+		(*Event_ActCarriedOver)(nil),
 		(*Event_ManagementNamed)(nil),
 		(*Event_LetterheadWritten)(nil),
+		(*Event_RequestExplained)(nil),
+		(*Event_LetterSent)(nil),
+		(*Event_LetterLinked)(nil),
+		(*Event_LetterLinkRevoked)(nil),
+		(*Event_LetterTakenBack)(nil),
 		(*Event_TaskReviewed)(nil),
 		(*Event_VisitRecorded)(nil),
 		(*Event_VisitWithdrawn)(nil),
@@ -4287,7 +4505,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_commit_proto_rawDesc), len(file_tavolo_event_v1_commit_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   3,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

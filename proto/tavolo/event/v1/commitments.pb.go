@@ -221,6 +221,9 @@ type MinutesAdopted struct {
 	// Full ids of the agreements about which members had given answers that were not counted yet. The approval lapses if
 	// their count shows a denial.
 	UnreadAnswers []string `protobuf:"bytes,940,rep,name=unread_answers,json=unreadAnswers,proto3" json:"unread_answers,omitempty"`
+	// The minutes say only what the meeting agreed. Those that earlier versions approved also say whether a request was
+	// sent, and keep these words.
+	OnlyAgreed    bool `protobuf:"varint,1100,opt,name=only_agreed,json=onlyAgreed,proto3" json:"only_agreed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -274,6 +277,13 @@ func (x *MinutesAdopted) GetUnreadAnswers() []string {
 		return x.UnreadAnswers
 	}
 	return nil
+}
+
+func (x *MinutesAdopted) GetOnlyAgreed() bool {
+	if x != nil {
+		return x.OnlyAgreed
+	}
+	return false
 }
 
 // ApprovalLapsed says that a later session's approval does not count, because it read another version of the minutes.
@@ -453,13 +463,15 @@ const file_tavolo_event_v1_commitments_proto_rawDesc = "" +
 	"\x04sent\x18} \x01(\bR\x04sent\"@\n" +
 	"\x0eDeadlineMissed\x12\x10\n" +
 	"\x03due\x18\x01 \x01(\tR\x03due\x12\x1c\n" +
-	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"\x94\x01\n" +
+	"\tlong_wait\x18\xa0\x06 \x01(\bR\blongWait\"\xb6\x01\n" +
 	"\x0eMinutesAdopted\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x01 \x01(\tR\tinSession\x12;\n" +
 	"\vapproved_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"approvedAt\x12&\n" +
-	"\x0eunread_answers\x18\xac\a \x03(\tR\runreadAnswers\"G\n" +
+	"\x0eunread_answers\x18\xac\a \x03(\tR\runreadAnswers\x12 \n" +
+	"\vonly_agreed\x18\xcc\b \x01(\bR\n" +
+	"onlyAgreed\"G\n" +
 	"\x0eApprovalLapsed\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x01 \x01(\tR\tinSession\x12\x16\n" +

@@ -1132,6 +1132,14 @@ const (
 	ActKind_ACT_KIND_NOT_YET ActKind = 14
 	// The group no longer waits for an answer.
 	ActKind_ACT_KIND_STOPPED_WAITING ActKind = 15
+	// The request was passed on to another body, and still waits.
+	ActKind_ACT_KIND_PASSED_ON ActKind = 16
+	// Work on it has begun.
+	ActKind_ACT_KIND_BEGUN ActKind = 17
+	// The group itself called it off.
+	ActKind_ACT_KIND_CALLED_OFF ActKind = 18
+	// A member doubts that it is done. The log does not say who, and only Summary.doubted shows it.
+	ActKind_ACT_KIND_DOUBTED ActKind = 19
 )
 
 // Enum value maps for ActKind.
@@ -1153,6 +1161,10 @@ var (
 		13: "ACT_KIND_SENT",
 		14: "ACT_KIND_NOT_YET",
 		15: "ACT_KIND_STOPPED_WAITING",
+		16: "ACT_KIND_PASSED_ON",
+		17: "ACT_KIND_BEGUN",
+		18: "ACT_KIND_CALLED_OFF",
+		19: "ACT_KIND_DOUBTED",
 	}
 	ActKind_value = map[string]int32{
 		"ACT_KIND_UNSPECIFIED":              0,
@@ -1171,6 +1183,10 @@ var (
 		"ACT_KIND_SENT":                     13,
 		"ACT_KIND_NOT_YET":                  14,
 		"ACT_KIND_STOPPED_WAITING":          15,
+		"ACT_KIND_PASSED_ON":                16,
+		"ACT_KIND_BEGUN":                    17,
+		"ACT_KIND_CALLED_OFF":               18,
+		"ACT_KIND_DOUBTED":                  19,
 	}
 )
 
@@ -2628,6 +2644,13 @@ type ActRecorded struct {
 	// Only in a correction: sequence number of the commit that first recorded it. It keeps who recorded it then and, if
 	// files cannot change it, its reason. 0: it is new. RecordAct does not set it.
 	FirstRecorded uint64 `protobuf:"varint,805,opt,name=first_recorded,json=firstRecorded,proto3" json:"first_recorded,omitempty"`
+	// When the step was written, which can be later than its own day. Of such a step and those before it, the latest
+	// stands. Unset: it comes from RecordAct, from tasks or from an earlier version. RecordAct sets it only in imports.
+	WrittenAt *timestamppb.Timestamp `protobuf:"bytes,1001,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"`
+	// The body to which the request was passed on, or that stopped or reversed the outcome. RecordAct does not set it.
+	Ratifier *Sealed `protobuf:"bytes,1002,opt,name=ratifier,proto3" json:"ratifier,omitempty"`
+	// A member gave the answer only as the holder of a link. RecordAct does not set it.
+	WithLink      bool `protobuf:"varint,1003,opt,name=with_link,json=withLink,proto3" json:"with_link,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2772,6 +2795,27 @@ func (x *ActRecorded) GetFirstRecorded() uint64 {
 		return x.FirstRecorded
 	}
 	return 0
+}
+
+func (x *ActRecorded) GetWrittenAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.WrittenAt
+	}
+	return nil
+}
+
+func (x *ActRecorded) GetRatifier() *Sealed {
+	if x != nil {
+		return x.Ratifier
+	}
+	return nil
+}
+
+func (x *ActRecorded) GetWithLink() bool {
+	if x != nil {
+		return x.WithLink
+	}
+	return false
 }
 
 // DecisionCorrected voids the earlier record of this decision. The events after it in the same commit replace it. The
@@ -5286,7 +5330,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\"8\n" +
 	"\bLotDrawn\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x18\n" +
-	"\awinners\x18\x02 \x03(\tR\awinners\"\x9e\x04\n" +
+	"\awinners\x18\x02 \x03(\tR\awinners\"\xae\x05\n" +
 	"\vActRecorded\x12,\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x18.tavolo.event.v1.ActKindR\x04kind\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12#\n" +
@@ -5306,7 +5350,11 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\n" +
 	"from_tasks\x18\xa3\x06 \x01(\bR\tfromTasks\x12\x1d\n" +
 	"\tcorrected\x18\xa4\x06 \x01(\bR\tcorrected\x12&\n" +
-	"\x0efirst_recorded\x18\xa5\x06 \x01(\x04R\rfirstRecorded\"k\n" +
+	"\x0efirst_recorded\x18\xa5\x06 \x01(\x04R\rfirstRecorded\x12:\n" +
+	"\n" +
+	"written_at\x18\xe9\a \x01(\v2\x1a.google.protobuf.TimestampR\twrittenAt\x124\n" +
+	"\bratifier\x18\xea\a \x01(\v2\x17.tavolo.event.v1.SealedR\bratifier\x12\x1c\n" +
+	"\twith_link\x18\xeb\a \x01(\bR\bwithLink\"k\n" +
 	"\x11DecisionCorrected\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12%\n" +
 	"\x0ekeeps_disputes\x18\x02 \x01(\bR\rkeepsDisputes\"R\n" +
@@ -5608,7 +5656,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x13OUTCOME_REASON_VETO\x10\b\x12\x19\n" +
 	"\x15OUTCOME_REASON_STATED\x10\t\x12\x1a\n" +
 	"\x16OUTCOME_REASON_TIE_LOT\x10\n" +
-	"*\xdf\x03\n" +
+	"*\xba\x04\n" +
 	"\aActKind\x12\x18\n" +
 	"\x14ACT_KIND_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12ACT_KIND_FINAL_ACT\x10\x01\x12\x15\n" +
@@ -5626,7 +5674,11 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\x1cACT_KIND_IMPLEMENTATION_SEEN\x10\f\x12\x11\n" +
 	"\rACT_KIND_SENT\x10\r\x12\x14\n" +
 	"\x10ACT_KIND_NOT_YET\x10\x0e\x12\x1c\n" +
-	"\x18ACT_KIND_STOPPED_WAITING\x10\x0f*y\n" +
+	"\x18ACT_KIND_STOPPED_WAITING\x10\x0f\x12\x16\n" +
+	"\x12ACT_KIND_PASSED_ON\x10\x10\x12\x12\n" +
+	"\x0eACT_KIND_BEGUN\x10\x11\x12\x17\n" +
+	"\x13ACT_KIND_CALLED_OFF\x10\x12\x12\x14\n" +
+	"\x10ACT_KIND_DOUBTED\x10\x13*y\n" +
 	"\x05Round\x12\x15\n" +
 	"\x11ROUND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rROUND_PRESENT\x10\x01\x12\x11\n" +
@@ -5768,63 +5820,65 @@ var file_tavolo_event_v1_decision_proto_depIdxs = []int32{
 	37, // 34: tavolo.event.v1.VotingClosed.lot:type_name -> tavolo.event.v1.LotDrawn
 	17, // 35: tavolo.event.v1.ActRecorded.kind:type_name -> tavolo.event.v1.ActKind
 	75, // 36: tavolo.event.v1.ActRecorded.reason:type_name -> tavolo.event.v1.Sealed
-	75, // 37: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
-	75, // 38: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
-	75, // 39: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
-	75, // 40: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
-	75, // 41: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
-	75, // 42: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
-	47, // 43: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
-	14, // 44: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
-	22, // 45: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
-	14, // 46: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
-	22, // 47: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
-	34, // 48: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
-	76, // 49: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
-	75, // 50: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
-	75, // 51: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
-	75, // 52: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
-	1,  // 53: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
-	68, // 54: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
-	68, // 55: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
-	68, // 56: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
-	62, // 57: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
-	76, // 58: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
-	9,  // 59: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
-	62, // 60: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
-	8,  // 61: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
-	4,  // 62: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
-	4,  // 63: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
-	61, // 64: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
-	10, // 65: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
-	2,  // 66: tavolo.event.v1.Charter.matter:type_name -> tavolo.event.v1.Matter
-	12, // 67: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
-	11, // 68: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
-	5,  // 69: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
-	64, // 70: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
-	6,  // 71: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
-	7,  // 72: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
-	66, // 73: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
-	67, // 74: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	65, // 75: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
-	3,  // 76: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
-	63, // 77: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
-	66, // 78: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
-	65, // 79: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
-	65, // 80: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
-	74, // 81: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
-	64, // 82: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
-	6,  // 83: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
-	11, // 84: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
-	69, // 85: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
-	76, // 86: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
-	70, // 87: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	70, // 88: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	89, // [89:89] is the sub-list for method output_type
-	89, // [89:89] is the sub-list for method input_type
-	89, // [89:89] is the sub-list for extension type_name
-	89, // [89:89] is the sub-list for extension extendee
-	0,  // [0:89] is the sub-list for field type_name
+	76, // 37: tavolo.event.v1.ActRecorded.written_at:type_name -> google.protobuf.Timestamp
+	75, // 38: tavolo.event.v1.ActRecorded.ratifier:type_name -> tavolo.event.v1.Sealed
+	75, // 39: tavolo.event.v1.DecisionCorrected.reason:type_name -> tavolo.event.v1.Sealed
+	75, // 40: tavolo.event.v1.InquiryMade.text:type_name -> tavolo.event.v1.Sealed
+	75, // 41: tavolo.event.v1.InquiryAnswered.text:type_name -> tavolo.event.v1.Sealed
+	75, // 42: tavolo.event.v1.DecisionStruck.reason:type_name -> tavolo.event.v1.Sealed
+	75, // 43: tavolo.event.v1.VotingCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	75, // 44: tavolo.event.v1.MinutesContested.text:type_name -> tavolo.event.v1.Sealed
+	47, // 45: tavolo.event.v1.MinutesContested.ballot:type_name -> tavolo.event.v1.BallotClaim
+	14, // 46: tavolo.event.v1.BallotClaim.choice:type_name -> tavolo.event.v1.Choice
+	22, // 47: tavolo.event.v1.BallotClaim.selection:type_name -> tavolo.event.v1.Selection
+	14, // 48: tavolo.event.v1.BallotCorrected.choice:type_name -> tavolo.event.v1.Choice
+	22, // 49: tavolo.event.v1.BallotCorrected.selection:type_name -> tavolo.event.v1.Selection
+	34, // 50: tavolo.event.v1.BallotCorrected.count:type_name -> tavolo.event.v1.VotingClosed
+	76, // 51: tavolo.event.v1.BallotCorrected.corrected_at:type_name -> google.protobuf.Timestamp
+	75, // 52: tavolo.event.v1.SettlementProposed.text:type_name -> tavolo.event.v1.Sealed
+	75, // 53: tavolo.event.v1.SettlementDeclined.text:type_name -> tavolo.event.v1.Sealed
+	75, // 54: tavolo.event.v1.DisputeSettled.text:type_name -> tavolo.event.v1.Sealed
+	1,  // 55: tavolo.event.v1.DisputeSettled.end:type_name -> tavolo.event.v1.DisputeEnd
+	68, // 56: tavolo.event.v1.ElectorJoined.elector:type_name -> tavolo.event.v1.Elector
+	68, // 57: tavolo.event.v1.ElectorMerged.elector:type_name -> tavolo.event.v1.Elector
+	68, // 58: tavolo.event.v1.ProxyGiven.elector:type_name -> tavolo.event.v1.Elector
+	62, // 59: tavolo.event.v1.StandingRuleApplied.rule:type_name -> tavolo.event.v1.Rule
+	76, // 60: tavolo.event.v1.StandingRuleApplied.since:type_name -> google.protobuf.Timestamp
+	9,  // 61: tavolo.event.v1.StandingRuleApplied.last_word:type_name -> tavolo.event.v1.LastWord
+	62, // 62: tavolo.event.v1.Charter.rule:type_name -> tavolo.event.v1.Rule
+	8,  // 63: tavolo.event.v1.Charter.ratification:type_name -> tavolo.event.v1.Ratification
+	4,  // 64: tavolo.event.v1.Charter.role_promised:type_name -> tavolo.event.v1.Role
+	4,  // 65: tavolo.event.v1.Charter.role_asked:type_name -> tavolo.event.v1.Role
+	61, // 66: tavolo.event.v1.Charter.electorate:type_name -> tavolo.event.v1.Electorate
+	10, // 67: tavolo.event.v1.Charter.followed:type_name -> tavolo.event.v1.Followed
+	2,  // 68: tavolo.event.v1.Charter.matter:type_name -> tavolo.event.v1.Matter
+	12, // 69: tavolo.event.v1.Electorate.rule:type_name -> tavolo.event.v1.ElectorateRule
+	11, // 70: tavolo.event.v1.Electorate.standing:type_name -> tavolo.event.v1.Standing
+	5,  // 71: tavolo.event.v1.Rule.method:type_name -> tavolo.event.v1.Method
+	64, // 72: tavolo.event.v1.Rule.threshold:type_name -> tavolo.event.v1.Threshold
+	6,  // 73: tavolo.event.v1.Rule.base:type_name -> tavolo.event.v1.Base
+	7,  // 74: tavolo.event.v1.Rule.tie:type_name -> tavolo.event.v1.Tie
+	66, // 75: tavolo.event.v1.Rule.quorum:type_name -> tavolo.event.v1.Quorum
+	67, // 76: tavolo.event.v1.Rule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	65, // 77: tavolo.event.v1.Rule.min_support:type_name -> tavolo.event.v1.Fraction
+	3,  // 78: tavolo.event.v1.Rule.counting:type_name -> tavolo.event.v1.Counting
+	63, // 79: tavolo.event.v1.Rule.second_call:type_name -> tavolo.event.v1.SecondCall
+	66, // 80: tavolo.event.v1.SecondCall.quorum:type_name -> tavolo.event.v1.Quorum
+	65, // 81: tavolo.event.v1.Threshold.fraction:type_name -> tavolo.event.v1.Fraction
+	65, // 82: tavolo.event.v1.Quorum.fraction:type_name -> tavolo.event.v1.Fraction
+	74, // 83: tavolo.event.v1.Quorum.constituencies:type_name -> tavolo.event.v1.Quorum.ConstituenciesEntry
+	64, // 84: tavolo.event.v1.ConstituencyRule.threshold:type_name -> tavolo.event.v1.Threshold
+	6,  // 85: tavolo.event.v1.ConstituencyRule.base:type_name -> tavolo.event.v1.Base
+	11, // 86: tavolo.event.v1.Elector.standing:type_name -> tavolo.event.v1.Standing
+	69, // 87: tavolo.event.v1.Elector.proxy:type_name -> tavolo.event.v1.Proxy
+	76, // 88: tavolo.event.v1.Proxy.entered_at:type_name -> google.protobuf.Timestamp
+	70, // 89: tavolo.event.v1.BoxOpened.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	70, // 90: tavolo.event.v1.TallyReported.ByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	91, // [91:91] is the sub-list for method output_type
+	91, // [91:91] is the sub-list for method input_type
+	91, // [91:91] is the sub-list for extension type_name
+	91, // [91:91] is the sub-list for extension extendee
+	0,  // [0:91] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_decision_proto_init() }

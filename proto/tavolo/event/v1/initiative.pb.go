@@ -1393,7 +1393,9 @@ type TaskTaken struct {
 	// Id of the decision or request that the task belongs to. Empty: none.
 	Decision string `protobuf:"bytes,801,opt,name=decision,proto3" json:"decision,omitempty"`
 	// A task that has ended is not reopened.
-	KeepsEnd      bool `protobuf:"varint,802,opt,name=keeps_end,json=keepsEnd,proto3" json:"keeps_end,omitempty"`
+	KeepsEnd bool `protobuf:"varint,802,opt,name=keeps_end,json=keepsEnd,proto3" json:"keeps_end,omitempty"`
+	// It happened after the task's meeting, whose minutes keep the task as it was agreed.
+	AfterMeeting  bool `protobuf:"varint,1100,opt,name=after_meeting,json=afterMeeting,proto3" json:"after_meeting,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1491,6 +1493,13 @@ func (x *TaskTaken) GetKeepsEnd() bool {
 	return false
 }
 
+func (x *TaskTaken) GetAfterMeeting() bool {
+	if x != nil {
+		return x.AfterMeeting
+	}
+	return false
+}
+
 // TaskEnded says that the task is done or dropped, or that the participant returned it.
 type TaskEnded struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1501,7 +1510,9 @@ type TaskEnded struct {
 	// Only with TASK_END_GIVEN_BACK: pseudonym of the one participant who leaves a task of several. Empty: all do.
 	GivenBackBy string `protobuf:"bytes,800,opt,name=given_back_by,json=givenBackBy,proto3" json:"given_back_by,omitempty"`
 	// The task is dropped because its outcome was taken back. Its text, which often repeats the wording, is destroyed.
-	TakenBack     bool `protobuf:"varint,900,opt,name=taken_back,json=takenBack,proto3" json:"taken_back,omitempty"`
+	TakenBack bool `protobuf:"varint,900,opt,name=taken_back,json=takenBack,proto3" json:"taken_back,omitempty"`
+	// It happened after the task's meeting, whose minutes keep the task as it was agreed.
+	AfterMeeting  bool `protobuf:"varint,1100,opt,name=after_meeting,json=afterMeeting,proto3" json:"after_meeting,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1560,6 +1571,13 @@ func (x *TaskEnded) GetGivenBackBy() string {
 func (x *TaskEnded) GetTakenBack() bool {
 	if x != nil {
 		return x.TakenBack
+	}
+	return false
+}
+
+func (x *TaskEnded) GetAfterMeeting() bool {
+	if x != nil {
+		return x.AfterMeeting
 	}
 	return false
 }
@@ -1752,7 +1770,7 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"\x04rule\x18\x01 \x01(\v2\x15.tavolo.event.v1.RuleR\x04rule\x12/\n" +
 	"\x06source\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x06source\x120\n" +
 	"\x05since\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x126\n" +
-	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\"\x86\x02\n" +
+	"\tlast_word\x18d \x01(\x0e2\x19.tavolo.event.v1.LastWordR\blastWord\"\xac\x02\n" +
 	"\tTaskTaken\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12+\n" +
 	"\x04text\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04text\x12 \n" +
@@ -1762,13 +1780,15 @@ const file_tavolo_event_v1_initiative_proto_rawDesc = "" +
 	"\x04item\x18\x06 \x01(\tR\x04item\x12\x17\n" +
 	"\x06others\x18\xa0\x06 \x03(\tR\x06others\x12\x1b\n" +
 	"\bdecision\x18\xa1\x06 \x01(\tR\bdecision\x12\x1c\n" +
-	"\tkeeps_end\x18\xa2\x06 \x01(\bR\bkeepsEnd\"\x94\x01\n" +
+	"\tkeeps_end\x18\xa2\x06 \x01(\bR\bkeepsEnd\x12$\n" +
+	"\rafter_meeting\x18\xcc\b \x01(\bR\fafterMeeting\"\xba\x01\n" +
 	"\tTaskEnded\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12*\n" +
 	"\x03end\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.TaskEndR\x03end\x12#\n" +
 	"\rgiven_back_by\x18\xa0\x06 \x01(\tR\vgivenBackBy\x12\x1e\n" +
 	"\n" +
-	"taken_back\x18\x84\a \x01(\bR\ttakenBack\"g\n" +
+	"taken_back\x18\x84\a \x01(\bR\ttakenBack\x12$\n" +
+	"\rafter_meeting\x18\xcc\b \x01(\bR\fafterMeeting\"g\n" +
 	"\rDelegationSet\x12\"\n" +
 	"\forganisation\x18\x01 \x01(\tR\forganisation\x12\x14\n" +
 	"\x05seats\x18\x02 \x01(\rR\x05seats\x12\x1c\n" +

@@ -39,7 +39,7 @@ const (
 	FollowUpStep_FOLLOW_UP_STEP_NO FollowUpStep = 4
 	// An open question was answered.
 	FollowUpStep_FOLLOW_UP_STEP_ANSWERED FollowUpStep = 5
-	// There is no answer yet, or it is not done yet. No deadline moves.
+	// There is no answer yet, or it is not done yet, also after it was called done. No deadline moves.
 	FollowUpStep_FOLLOW_UP_STEP_NOT_YET FollowUpStep = 6
 	// The group no longer waits for an answer.
 	FollowUpStep_FOLLOW_UP_STEP_STOPPED_WAITING FollowUpStep = 7
@@ -47,21 +47,48 @@ const (
 	FollowUpStep_FOLLOW_UP_STEP_DONE FollowUpStep = 8
 	// Only for an agreement that a member denied: the group was asked again, and its new agreement replaces this one.
 	FollowUpStep_FOLLOW_UP_STEP_ASKED_AGAIN FollowUpStep = 9
+	// The request was passed on to another body, and still waits.
+	FollowUpStep_FOLLOW_UP_STEP_PASSED_ON FollowUpStep = 10
+	// Work on it has begun.
+	FollowUpStep_FOLLOW_UP_STEP_BEGUN FollowUpStep = 11
+	// It is late, for a reason.
+	FollowUpStep_FOLLOW_UP_STEP_DELAYED FollowUpStep = 12
+	// Those who carry it out have promised a day.
+	FollowUpStep_FOLLOW_UP_STEP_PROMISED FollowUpStep = 13
+	// The group itself called it off. No role changes.
+	FollowUpStep_FOLLOW_UP_STEP_CALLED_OFF FollowUpStep = 14
+	// Others refuse to carry it out.
+	FollowUpStep_FOLLOW_UP_STEP_BLOCKED FollowUpStep = 15
+	// Others reversed it.
+	FollowUpStep_FOLLOW_UP_STEP_REVERSED FollowUpStep = 16
+	// The group decided something else in its place.
+	FollowUpStep_FOLLOW_UP_STEP_REPLACED FollowUpStep = 17
+	// Only for a decision that others took after hearing the group: it followed the group's advice.
+	FollowUpStep_FOLLOW_UP_STEP_FOLLOWED FollowUpStep = 18
 )
 
 // Enum value maps for FollowUpStep.
 var (
 	FollowUpStep_name = map[int32]string{
-		0: "FOLLOW_UP_STEP_UNSPECIFIED",
-		1: "FOLLOW_UP_STEP_SENT",
-		2: "FOLLOW_UP_STEP_YES",
-		3: "FOLLOW_UP_STEP_IN_PART",
-		4: "FOLLOW_UP_STEP_NO",
-		5: "FOLLOW_UP_STEP_ANSWERED",
-		6: "FOLLOW_UP_STEP_NOT_YET",
-		7: "FOLLOW_UP_STEP_STOPPED_WAITING",
-		8: "FOLLOW_UP_STEP_DONE",
-		9: "FOLLOW_UP_STEP_ASKED_AGAIN",
+		0:  "FOLLOW_UP_STEP_UNSPECIFIED",
+		1:  "FOLLOW_UP_STEP_SENT",
+		2:  "FOLLOW_UP_STEP_YES",
+		3:  "FOLLOW_UP_STEP_IN_PART",
+		4:  "FOLLOW_UP_STEP_NO",
+		5:  "FOLLOW_UP_STEP_ANSWERED",
+		6:  "FOLLOW_UP_STEP_NOT_YET",
+		7:  "FOLLOW_UP_STEP_STOPPED_WAITING",
+		8:  "FOLLOW_UP_STEP_DONE",
+		9:  "FOLLOW_UP_STEP_ASKED_AGAIN",
+		10: "FOLLOW_UP_STEP_PASSED_ON",
+		11: "FOLLOW_UP_STEP_BEGUN",
+		12: "FOLLOW_UP_STEP_DELAYED",
+		13: "FOLLOW_UP_STEP_PROMISED",
+		14: "FOLLOW_UP_STEP_CALLED_OFF",
+		15: "FOLLOW_UP_STEP_BLOCKED",
+		16: "FOLLOW_UP_STEP_REVERSED",
+		17: "FOLLOW_UP_STEP_REPLACED",
+		18: "FOLLOW_UP_STEP_FOLLOWED",
 	}
 	FollowUpStep_value = map[string]int32{
 		"FOLLOW_UP_STEP_UNSPECIFIED":     0,
@@ -74,6 +101,15 @@ var (
 		"FOLLOW_UP_STEP_STOPPED_WAITING": 7,
 		"FOLLOW_UP_STEP_DONE":            8,
 		"FOLLOW_UP_STEP_ASKED_AGAIN":     9,
+		"FOLLOW_UP_STEP_PASSED_ON":       10,
+		"FOLLOW_UP_STEP_BEGUN":           11,
+		"FOLLOW_UP_STEP_DELAYED":         12,
+		"FOLLOW_UP_STEP_PROMISED":        13,
+		"FOLLOW_UP_STEP_CALLED_OFF":      14,
+		"FOLLOW_UP_STEP_BLOCKED":         15,
+		"FOLLOW_UP_STEP_REVERSED":        16,
+		"FOLLOW_UP_STEP_REPLACED":        17,
+		"FOLLOW_UP_STEP_FOLLOWED":        18,
 	}
 )
 
@@ -167,7 +203,9 @@ type ActTakenBack struct {
 	// Its kind.
 	Kind ActKind `protobuf:"varint,2,opt,name=kind,proto3,enum=tavolo.event.v1.ActKind" json:"kind,omitempty"`
 	// A later entry replaces it, and it stays in the history as corrected. false: it was a slip, and leaves no trace.
-	Corrected     bool `protobuf:"varint,3,opt,name=corrected,proto3" json:"corrected,omitempty"`
+	Corrected bool `protobuf:"varint,3,opt,name=corrected,proto3" json:"corrected,omitempty"`
+	// Only with `corrected`: it was a mistake, and counts on no day.
+	Mistaken      bool `protobuf:"varint,4,opt,name=mistaken,proto3" json:"mistaken,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -219,6 +257,13 @@ func (x *ActTakenBack) GetKind() ActKind {
 func (x *ActTakenBack) GetCorrected() bool {
 	if x != nil {
 		return x.Corrected
+	}
+	return false
+}
+
+func (x *ActTakenBack) GetMistaken() bool {
+	if x != nil {
+		return x.Mistaken
 	}
 	return false
 }
@@ -350,11 +395,12 @@ const file_tavolo_event_v1_request_proto_rawDesc = "" +
 	"\x1dtavolo/event/v1/request.proto\x12\x0ftavolo.event.v1\x1a\x1etavolo/event/v1/decision.proto\"C\n" +
 	"\vMemberAsked\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x12$\n" +
-	"\rwritten_later\x18\xa2\a \x01(\bR\fwrittenLater\"v\n" +
+	"\rwritten_later\x18\xa2\a \x01(\bR\fwrittenLater\"\x92\x01\n" +
 	"\fActTakenBack\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12,\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x18.tavolo.event.v1.ActKindR\x04kind\x12\x1c\n" +
-	"\tcorrected\x18\x03 \x01(\bR\tcorrected\"P\n" +
+	"\tcorrected\x18\x03 \x01(\bR\tcorrected\x12\x1a\n" +
+	"\bmistaken\x18\x04 \x01(\bR\bmistaken\"P\n" +
 	"\x0fManagementNamed\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x1b\n" +
 	"\tlink_hash\x18\x02 \x01(\fR\blinkHash\"x\n" +
@@ -362,7 +408,7 @@ const file_tavolo_event_v1_request_proto_rawDesc = "" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x1d\n" +
 	"\n" +
 	"in_session\x18\x02 \x01(\tR\tinSession\x121\n" +
-	"\x04step\x18\x03 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step*\xa8\x02\n" +
+	"\x04step\x18\x03 \x01(\x0e2\x1d.tavolo.event.v1.FollowUpStepR\x04step*\xab\x04\n" +
 	"\fFollowUpStep\x12\x1e\n" +
 	"\x1aFOLLOW_UP_STEP_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13FOLLOW_UP_STEP_SENT\x10\x01\x12\x16\n" +
@@ -373,7 +419,17 @@ const file_tavolo_event_v1_request_proto_rawDesc = "" +
 	"\x16FOLLOW_UP_STEP_NOT_YET\x10\x06\x12\"\n" +
 	"\x1eFOLLOW_UP_STEP_STOPPED_WAITING\x10\a\x12\x17\n" +
 	"\x13FOLLOW_UP_STEP_DONE\x10\b\x12\x1e\n" +
-	"\x1aFOLLOW_UP_STEP_ASKED_AGAIN\x10\tB&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
+	"\x1aFOLLOW_UP_STEP_ASKED_AGAIN\x10\t\x12\x1c\n" +
+	"\x18FOLLOW_UP_STEP_PASSED_ON\x10\n" +
+	"\x12\x18\n" +
+	"\x14FOLLOW_UP_STEP_BEGUN\x10\v\x12\x1a\n" +
+	"\x16FOLLOW_UP_STEP_DELAYED\x10\f\x12\x1b\n" +
+	"\x17FOLLOW_UP_STEP_PROMISED\x10\r\x12\x1d\n" +
+	"\x19FOLLOW_UP_STEP_CALLED_OFF\x10\x0e\x12\x1a\n" +
+	"\x16FOLLOW_UP_STEP_BLOCKED\x10\x0f\x12\x1b\n" +
+	"\x17FOLLOW_UP_STEP_REVERSED\x10\x10\x12\x1b\n" +
+	"\x17FOLLOW_UP_STEP_REPLACED\x10\x11\x12\x1b\n" +
+	"\x17FOLLOW_UP_STEP_FOLLOWED\x10\x12B&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
 
 var (
 	file_tavolo_event_v1_request_proto_rawDescOnce sync.Once

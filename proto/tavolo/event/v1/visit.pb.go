@@ -36,7 +36,7 @@ type VisitRecorded struct {
 	Confirmed []Matter `protobuf:"varint,4,rep,packed,name=confirmed,proto3,enum=tavolo.event.v1.Matter" json:"confirmed,omitempty"`
 	// The matters for which they said that it was not. They were not asked about a matter that is in neither list.
 	Denied []Matter `protobuf:"varint,5,rep,packed,name=denied,proto3,enum=tavolo.event.v1.Matter" json:"denied,omitempty"`
-	// They said that something important was decided without them.
+	// They said that something important was decided without them. With `missing`, false means that they were not asked.
 	DecidedWithoutThem bool `protobuf:"varint,6,opt,name=decided_without_them,json=decidedWithoutThem,proto3" json:"decided_without_them,omitempty"`
 	// Pseudonym of the evaluator's account. It is not that of a participant.
 	By string `protobuf:"bytes,7,opt,name=by,proto3" json:"by,omitempty"`
@@ -48,8 +48,10 @@ type VisitRecorded struct {
 	RightGivenBy *Sealed `protobuf:"bytes,10,opt,name=right_given_by,json=rightGivenBy,proto3" json:"right_given_by,omitempty"`
 	// The server's operator gave the right.
 	RightGivenByOperator bool `protobuf:"varint,11,opt,name=right_given_by_operator,json=rightGivenByOperator,proto3" json:"right_given_by_operator,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// What they said is missing from the list of decisions. Absent: they were not asked.
+	Missing       *MissingDecisions `protobuf:"bytes,12,opt,name=missing,proto3" json:"missing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *VisitRecorded) Reset() {
@@ -159,6 +161,60 @@ func (x *VisitRecorded) GetRightGivenByOperator() bool {
 	return false
 }
 
+func (x *VisitRecorded) GetMissing() *MissingDecisions {
+	if x != nil {
+		return x.Missing
+	}
+	return nil
+}
+
+// MissingDecisions is what service users miss in the list of their group's decisions. It has no words, because the
+// department could tell from them who spoke.
+type MissingDecisions struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The matters on which an important decision is missing. Empty: nothing is missing.
+	Matters       []Matter `protobuf:"varint,1,rep,packed,name=matters,proto3,enum=tavolo.event.v1.Matter" json:"matters,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MissingDecisions) Reset() {
+	*x = MissingDecisions{}
+	mi := &file_tavolo_event_v1_visit_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MissingDecisions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MissingDecisions) ProtoMessage() {}
+
+func (x *MissingDecisions) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_visit_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MissingDecisions.ProtoReflect.Descriptor instead.
+func (*MissingDecisions) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_visit_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *MissingDecisions) GetMatters() []Matter {
+	if x != nil {
+		return x.Matters
+	}
+	return nil
+}
+
 // VisitWithdrawn says that the evaluator took a visit back. It then counts in no figure.
 type VisitWithdrawn struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -170,7 +226,7 @@ type VisitWithdrawn struct {
 
 func (x *VisitWithdrawn) Reset() {
 	*x = VisitWithdrawn{}
-	mi := &file_tavolo_event_v1_visit_proto_msgTypes[1]
+	mi := &file_tavolo_event_v1_visit_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -182,7 +238,7 @@ func (x *VisitWithdrawn) String() string {
 func (*VisitWithdrawn) ProtoMessage() {}
 
 func (x *VisitWithdrawn) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_visit_proto_msgTypes[1]
+	mi := &file_tavolo_event_v1_visit_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -195,7 +251,7 @@ func (x *VisitWithdrawn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VisitWithdrawn.ProtoReflect.Descriptor instead.
 func (*VisitWithdrawn) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_visit_proto_rawDescGZIP(), []int{1}
+	return file_tavolo_event_v1_visit_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *VisitWithdrawn) GetNumber() uint32 {
@@ -209,7 +265,7 @@ var File_tavolo_event_v1_visit_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_visit_proto_rawDesc = "" +
 	"\n" +
-	"\x1btavolo/event/v1/visit.proto\x12\x0ftavolo.event.v1\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/sealed.proto\"\xe3\x03\n" +
+	"\x1btavolo/event/v1/visit.proto\x12\x0ftavolo.event.v1\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/event/v1/sealed.proto\"\xa0\x04\n" +
 	"\rVisitRecorded\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\tR\x03day\x12\x14\n" +
@@ -222,7 +278,10 @@ const file_tavolo_event_v1_visit_proto_rawDesc = "" +
 	"\forganisation\x18\t \x01(\v2\x17.tavolo.event.v1.SealedR\forganisation\x12=\n" +
 	"\x0eright_given_by\x18\n" +
 	" \x01(\v2\x17.tavolo.event.v1.SealedR\frightGivenBy\x125\n" +
-	"\x17right_given_by_operator\x18\v \x01(\bR\x14rightGivenByOperator\"(\n" +
+	"\x17right_given_by_operator\x18\v \x01(\bR\x14rightGivenByOperator\x12;\n" +
+	"\amissing\x18\f \x01(\v2!.tavolo.event.v1.MissingDecisionsR\amissing\"E\n" +
+	"\x10MissingDecisions\x121\n" +
+	"\amatters\x18\x01 \x03(\x0e2\x17.tavolo.event.v1.MatterR\amatters\"(\n" +
 	"\x0eVisitWithdrawn\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06numberB&Z$tavolo/proto/tavolo/event/v1;eventv1b\x06proto3"
 
@@ -238,24 +297,27 @@ func file_tavolo_event_v1_visit_proto_rawDescGZIP() []byte {
 	return file_tavolo_event_v1_visit_proto_rawDescData
 }
 
-var file_tavolo_event_v1_visit_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_tavolo_event_v1_visit_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_tavolo_event_v1_visit_proto_goTypes = []any{
-	(*VisitRecorded)(nil),  // 0: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil), // 1: tavolo.event.v1.VisitWithdrawn
-	(Matter)(0),            // 2: tavolo.event.v1.Matter
-	(*Sealed)(nil),         // 3: tavolo.event.v1.Sealed
+	(*VisitRecorded)(nil),    // 0: tavolo.event.v1.VisitRecorded
+	(*MissingDecisions)(nil), // 1: tavolo.event.v1.MissingDecisions
+	(*VisitWithdrawn)(nil),   // 2: tavolo.event.v1.VisitWithdrawn
+	(Matter)(0),              // 3: tavolo.event.v1.Matter
+	(*Sealed)(nil),           // 4: tavolo.event.v1.Sealed
 }
 var file_tavolo_event_v1_visit_proto_depIdxs = []int32{
-	2, // 0: tavolo.event.v1.VisitRecorded.confirmed:type_name -> tavolo.event.v1.Matter
-	2, // 1: tavolo.event.v1.VisitRecorded.denied:type_name -> tavolo.event.v1.Matter
-	3, // 2: tavolo.event.v1.VisitRecorded.evaluator:type_name -> tavolo.event.v1.Sealed
-	3, // 3: tavolo.event.v1.VisitRecorded.organisation:type_name -> tavolo.event.v1.Sealed
-	3, // 4: tavolo.event.v1.VisitRecorded.right_given_by:type_name -> tavolo.event.v1.Sealed
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	3, // 0: tavolo.event.v1.VisitRecorded.confirmed:type_name -> tavolo.event.v1.Matter
+	3, // 1: tavolo.event.v1.VisitRecorded.denied:type_name -> tavolo.event.v1.Matter
+	4, // 2: tavolo.event.v1.VisitRecorded.evaluator:type_name -> tavolo.event.v1.Sealed
+	4, // 3: tavolo.event.v1.VisitRecorded.organisation:type_name -> tavolo.event.v1.Sealed
+	4, // 4: tavolo.event.v1.VisitRecorded.right_given_by:type_name -> tavolo.event.v1.Sealed
+	1, // 5: tavolo.event.v1.VisitRecorded.missing:type_name -> tavolo.event.v1.MissingDecisions
+	3, // 6: tavolo.event.v1.MissingDecisions.matters:type_name -> tavolo.event.v1.Matter
+	7, // [7:7] is the sub-list for method output_type
+	7, // [7:7] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_visit_proto_init() }
@@ -271,7 +333,7 @@ func file_tavolo_event_v1_visit_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_visit_proto_rawDesc), len(file_tavolo_event_v1_visit_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

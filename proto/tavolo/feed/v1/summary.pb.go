@@ -55,7 +55,7 @@ type Summary struct {
 	Kind string `protobuf:"bytes,800,opt,name=kind,proto3" json:"kind,omitempty"`
 	// The one label that screens show, as a stable code: preparing, voting, no_decision, rejected, replaced, questioned,
 	// refused, reversed, not_done, unsent, waiting, unanswered, answered, done, overdue, in_progress, accepted,
-	// accepted_in_part, decided_by_others, decided, struck.
+	// accepted_in_part, decided_by_others, decided, struck, passed_on (to another body), called_off (by the group).
 	Label string `protobuf:"bytes,801,opt,name=label,proto3" json:"label,omitempty"`
 	// The request and its answer. Absent: no answer is expected.
 	Request *RequestSummary `protobuf:"bytes,802,opt,name=request,proto3" json:"request,omitempty"`
@@ -66,7 +66,11 @@ type Summary struct {
 	// When it was carried out. Unset: it has not been.
 	DoneAt *timestamppb.Timestamp `protobuf:"bytes,805,opt,name=done_at,json=doneAt,proto3" json:"done_at,omitempty"`
 	// What the record says it is about. Unset: it does not say.
-	Matter        v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	Matter v1.Matter `protobuf:"varint,850,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
+	// Only with the label questioned: the label that the outcome would have otherwise, apart from overdue.
+	Stage string `protobuf:"bytes,1001,opt,name=stage,proto3" json:"stage,omitempty"`
+	// It is called done, and a member doubts that.
+	Doubted       bool `protobuf:"varint,1002,opt,name=doubted,proto3" json:"doubted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -220,12 +224,26 @@ func (x *Summary) GetMatter() v1.Matter {
 	return v1.Matter(0)
 }
 
+func (x *Summary) GetStage() string {
+	if x != nil {
+		return x.Stage
+	}
+	return ""
+}
+
+func (x *Summary) GetDoubted() bool {
+	if x != nil {
+		return x.Doubted
+	}
+	return false
+}
+
 // RequestSummary says whom a request went to, and what came of it.
 type RequestSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// It goes to another body than the management.
 	ToOtherBody bool `protobuf:"varint,1,opt,name=to_other_body,json=toOtherBody,proto3" json:"to_other_body,omitempty"`
-	// The name of that body. Empty: the management, or the name is not included.
+	// The name of that body, or of the one to which it was passed on. Empty: the management, or the name is not included.
 	Body string `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
 	// It is a question, which ends with "answered".
 	OpenQuestion bool `protobuf:"varint,3,opt,name=open_question,json=openQuestion,proto3" json:"open_question,omitempty"`
@@ -246,9 +264,13 @@ type RequestSummary struct {
 	// It is an opinion from an earlier version or from imported minutes, and no one has sent it. Nothing reminds of it.
 	Dormant bool `protobuf:"varint,11,opt,name=dormant,proto3" json:"dormant,omitempty"`
 	// The group wrote down that it was handed over. false: it reached the management in Tavolo, or is not sent.
-	HandedOver    bool `protobuf:"varint,12,opt,name=handed_over,json=handedOver,proto3" json:"handed_over,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	HandedOver bool `protobuf:"varint,12,opt,name=handed_over,json=handedOver,proto3" json:"handed_over,omitempty"`
+	// When it was passed on to another body, which then gives the answer. Unset: it was not.
+	PassedOnAt *timestamppb.Timestamp `protobuf:"bytes,1001,opt,name=passed_on_at,json=passedOnAt,proto3" json:"passed_on_at,omitempty"`
+	// When the answer was written down. Unset: at `answered_at`.
+	AnswerWrittenAt *timestamppb.Timestamp `protobuf:"bytes,1002,opt,name=answer_written_at,json=answerWrittenAt,proto3" json:"answer_written_at,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *RequestSummary) Reset() {
@@ -365,6 +387,20 @@ func (x *RequestSummary) GetHandedOver() bool {
 	return false
 }
 
+func (x *RequestSummary) GetPassedOnAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.PassedOnAt
+	}
+	return nil
+}
+
+func (x *RequestSummary) GetAnswerWrittenAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.AnswerWrittenAt
+	}
+	return nil
+}
+
 // OutsideSummary describes a decision that someone else took.
 type OutsideSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -433,7 +469,7 @@ var File_tavolo_feed_v1_summary_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xca\x04\n" +
+	"\x1ctavolo/feed/v1/summary.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\"\xfc\x04\n" +
 	"\aSummary\x12\x18\n" +
 	"\awording\x18\x01 \x01(\tR\awording\x12\x18\n" +
 	"\aamended\x18\x02 \x01(\bR\aamended\x12\x14\n" +
@@ -452,7 +488,9 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	"\aoutside\x18\xa3\x06 \x01(\v2\x1e.tavolo.feed.v1.OutsideSummaryR\aoutside\x12\x11\n" +
 	"\x03due\x18\xa4\x06 \x01(\tR\x03due\x124\n" +
 	"\adone_at\x18\xa5\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x06doneAt\x120\n" +
-	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\"\xc7\x03\n" +
+	"\x06matter\x18\xd2\x06 \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x15\n" +
+	"\x05stage\x18\xe9\a \x01(\tR\x05stage\x12\x19\n" +
+	"\adoubted\x18\xea\a \x01(\bR\adoubted\"\xcf\x04\n" +
 	"\x0eRequestSummary\x12\"\n" +
 	"\rto_other_body\x18\x01 \x01(\bR\vtoOtherBody\x12\x12\n" +
 	"\x04body\x18\x02 \x01(\tR\x04body\x12#\n" +
@@ -470,7 +508,10 @@ const file_tavolo_feed_v1_summary_proto_rawDesc = "" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\tstoppedAt\x12\x18\n" +
 	"\adormant\x18\v \x01(\bR\adormant\x12\x1f\n" +
 	"\vhanded_over\x18\f \x01(\bR\n" +
-	"handedOver\"\x82\x01\n" +
+	"handedOver\x12=\n" +
+	"\fpassed_on_at\x18\xe9\a \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"passedOnAt\x12G\n" +
+	"\x11answer_written_at\x18\xea\a \x01(\v2\x1a.google.protobuf.TimestampR\x0fanswerWrittenAt\"\x82\x01\n" +
 	"\x0eOutsideSummary\x12#\n" +
 	"\rby_management\x18\x01 \x01(\bR\fbyManagement\x12\x14\n" +
 	"\x05heard\x18\x02 \x01(\bR\x05heard\x125\n" +
@@ -508,12 +549,14 @@ var file_tavolo_feed_v1_summary_proto_depIdxs = []int32{
 	3,  // 6: tavolo.feed.v1.RequestSummary.sent_at:type_name -> google.protobuf.Timestamp
 	3,  // 7: tavolo.feed.v1.RequestSummary.answered_at:type_name -> google.protobuf.Timestamp
 	3,  // 8: tavolo.feed.v1.RequestSummary.stopped_at:type_name -> google.protobuf.Timestamp
-	6,  // 9: tavolo.feed.v1.OutsideSummary.followed:type_name -> tavolo.event.v1.Followed
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	3,  // 9: tavolo.feed.v1.RequestSummary.passed_on_at:type_name -> google.protobuf.Timestamp
+	3,  // 10: tavolo.feed.v1.RequestSummary.answer_written_at:type_name -> google.protobuf.Timestamp
+	6,  // 11: tavolo.feed.v1.OutsideSummary.followed:type_name -> tavolo.event.v1.Followed
+	12, // [12:12] is the sub-list for method output_type
+	12, // [12:12] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_summary_proto_init() }

@@ -171,6 +171,8 @@ func sectionOf(entry *feedv1.Entry) string {
 		return overdue
 	case label == decision.LabelRejected, label == decision.LabelReversed, label == decision.LabelNotDone:
 		return refused
+	case label == decision.LabelCalledOff:
+		return otherNews
 	case part == publiclist.Answered:
 		return answered
 	case part == publiclist.Decided:
@@ -197,14 +199,24 @@ func (n News) waitingItems(lang string) (items []item) {
 func (n News) entryItem(lang string, entry *feedv1.Entry) item {
 	// A struck decision has no wording.
 	title := cmp.Or(typed.Isolate(gaptext.Wording(lang, feedv1.Wording(entry))), catalogue.Feeds.Say(lang, "entry/recorded"))
-	return newItem(n.origin(entry.Workspace, entry.Decision), title, n.Base+entry.Page, feed.Brief(lang, entry)...)
+	lines := append(feed.Brief(lang, entry), n.dayIfEarlier(lang, entry.ClosedAt))
+	return newItem(n.origin(entry.Workspace, entry.Decision), title, n.Base+entry.Page, lines...)
+}
+
+// dayIfEarlier dates a decision from before the summary's period, which a reader would otherwise take for a new one.
+func (n News) dayIfEarlier(lang string, decidedAt *timestamppb.Timestamp) string {
+	if decidedAt == nil || !decidedAt.AsTime().Before(n.Since) {
+		return ""
+	}
+	return catalogue.Feeds.Say(lang, "feed/closed-on", "day", daywords.Day(lang, decidedAt.AsTime()))
 }
 
 func (n News) rowItem(lang string, row *apiv1.GroupDecision) item {
 	id, summary := row.Decision.GetId(), row.Decision.GetSummary()
 	wording := typed.Isolate(gaptext.Wording(lang, summary.GetWording()))
 	return newItem(n.origin(row.Workspace, id), wording, n.Base+feed.Page(row.Workspace, id),
-		outcometext.Of(lang, summary, outcometext.Names{}).Whose+" "+outcometext.Progress(lang, summary, n.Now))
+		outcometext.Of(lang, summary, outcometext.Names{}).Whose+" "+outcometext.Progress(lang, summary, n.Now),
+		n.dayIfEarlier(lang, summary.GetDecidedAt()))
 }
 
 func (n News) meetingItems(lang string) (items []item) {

@@ -57,6 +57,17 @@ func TestWrite_IsEmptyWhenNothingHappened(t *testing.T) {
 	}
 }
 
+func TestWrite_DatesOnlyEarlierDecisions(t *testing.T) {
+	news := quietWeek()
+	news.Entries = []*feedv1.Entry{entry("g:s:a", "adopted"), entry("g:s:b", "adopted")}
+	news.Entries[0].ClosedAt = timestamppb.New(monday.AddDate(-2, 0, 0))
+	news.Entries[1].ClosedAt = timestamppb.New(monday.AddDate(0, 0, -1))
+
+	if text := write(t, news).Text; !strings.Contains(text, "9 March 2024") || strings.Contains(text, "8 March 2026") {
+		t.Errorf("Write = %q, want only the day of the earlier decision", text)
+	}
+}
+
 func TestWrite_ReportsARestore(t *testing.T) {
 	news := quietWeek()
 	news.Entries = []*feedv1.Entry{{Kind: feedv1.EntryKind_ENTRY_KIND_RECORD_RESTORED}}

@@ -185,6 +185,11 @@ func (s *Server) SetReportFixtures() {
 			},
 		}},
 	})
+	Return(s, query.ListEvaluatedDecisions, &apiv1.ListEvaluatedDecisionsResponse{
+		Decisions: []*apiv1.EvaluatedDecision{{Kind: "decisive", Decision: &apiv1.DecisionRoles{
+			Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Roles: []*apiv1.Judgement{{Reason: "binding_vote"}},
+		}}},
+	})
 	Return(s, query.GetDecision, dividedDecision())
 }
 

@@ -29,7 +29,7 @@ type answerPage struct {
 	StillWaiting []string
 	Again        string
 
-	// Written are the requests whose wait the group has ended, with an answer or without. The management can correct it.
+	// Written are the requests that no longer wait for the management, which can correct how they ended.
 	Waiting, Written []requestFields
 	// Command is the form's id, from which each command's id is derived.
 	Command, Effect, Button string
@@ -38,12 +38,15 @@ type answerPage struct {
 // requestFields is a request with its part of the form.
 type requestFields struct {
 	entry
-	Key, Wording, About, Href, Problem string
-	Status                             *doc.Status
-	Choices                            []forms.Option
-	TakesDay                           bool
+	Key, Wording, Explanation, About, Href, Problem string
+	Status                                          *doc.Status
+	Choices                                         []forms.Option
+	TakesDay                                        bool
 	// AsksArrival is true if the group wrote down that it handed the request over. ArrivedOnlyNow contradicts that.
 	AsksArrival, ArrivedOnlyNow bool
+	// Mistake is the label of the tick that takes the answer back, or "". WasMistake is that tick.
+	Mistake    string
+	WasMistake bool
 	// Fold is the title under which the choices are folded away, or "".
 	Fold string
 }
@@ -99,10 +102,12 @@ func groupLabel(box inbox) string {
 }
 
 func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedOutcome, entries []*entry) {
-	var answer, arrival entry
+	var answer, arrival, mistake entry
 	for _, sent := range entries {
 		if sent.Decision == request.Id && sent.Choice == choiceArrived {
 			arrival = *sent
+		} else if sent.Decision == request.Id && sent.Choice == choiceMistake {
+			mistake = *sent
 		} else if sent.Decision == request.Id {
 			answer = *sent
 		}
@@ -113,8 +118,8 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 
 	summary, words := request.Summary, box.words(loc, request)
 	fields := requestFields{
-		entry: answer, Key: fieldKey(request.Id), Wording: wording(loc, summary),
-		Problem: cmp.Or(answer.problem, arrival.problem),
+		entry: answer, Key: fieldKey(request.Id), Wording: wording(loc, summary), Explanation: request.Explanation,
+		Problem: cmp.Or(answer.problem, arrival.problem, mistake.problem),
 		Choices: answerChoices(loc, summary, answer.Choice), TakesDay: !isLegalityCheck(summary),
 		AsksArrival: requeststage.HasWrittenSending(summary) && !arrival.recorded, ArrivedOnlyNow: arrival.Choice != "",
 	}
@@ -127,17 +132,28 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 		fields.Wording = loc.Say("page/confirm-question")
 	}
 
-	switch isOpen := requeststage.IsOpen(summary); {
-	case requeststage.IsWaiting(summary), isOpen && box.decision != nil:
+	fields.After = request.Request.GetAnswerSequence()
+	hasReply := summary.Request.GetAnswer() != "" || summary.Request.GetPassedOnAt() != nil
+	switch {
+	case !requeststage.TakesAnswer(summary):
+		return
+	case requeststage.IsWaiting(summary), !hasReply && box.decision != nil:
 		p.Waiting = append(p.Waiting, fields)
-	case isOpen:
-		fields.Status, fields.Fold = loc.Outcome(summary), loc.Say("page/confirm-anyway")
-		p.Written = append(p.Written, fields)
-	case requeststage.HasWrittenAnswer(summary):
-		fields.Wording = wording(loc, summary)
-		fields.Status, fields.Fold = loc.Outcome(summary), loc.Say("page/confirm-correct")
-		p.Written = append(p.Written, fields)
+		return
+	case !hasReply:
+		fields.Fold = loc.Say("page/confirm-anyway")
+	case box.link != "" && request.Request.GetClosedToLinks():
+		fields.Choices, fields.About = nil, fields.About+" "+loc.Say("page/confirm-signed-in")
+	case summary.Request.WrittenDown:
+		fields.Fold, fields.Mistake = loc.Say("page/confirm-correct"), loc.Say("page/confirm-never-said")
+	default:
+		fields.Fold, fields.Mistake = loc.Say("page/confirm-correct"), loc.Say("page/step-take-back")
 	}
+
+	// After an answer that she has not read, the tick must not take that one back.
+	fields.WasMistake = mistake.Choice != "" && !mistake.recorded && mistake.After == fields.After
+	fields.Wording, fields.Status = wording(loc, summary), loc.Outcome(summary)
+	p.Written = append(p.Written, fields)
 }
 
 // addOutcomeOfEntry takes nil for a request that has left the page.
@@ -145,6 +161,9 @@ func (p *answerPage) addOutcomeOfEntry(loc doc.Locale, request *apiv1.ListedOutc
 	title := wording(loc, request.GetSummary())
 	if answer.recorded {
 		step := outcometext.Step(string(loc), stepOfChoice[answer.Choice], answer.day())
+		if answer.Choice == choiceMistake {
+			step = loc.Say("page/step-taken-back")
+		}
 		p.Recorded = append(p.Recorded, doc.Row{Title: title, Lines: []string{step}})
 	}
 	if answer.problem == "" {
@@ -215,7 +234,7 @@ func buildReceiptPage(loc doc.Locale, box inbox, sentIDs []string, path string) 
 
 	page.Kind, page.Title = groupLabel(box), loc.Say("page/confirm-sent", "n", len(page.Recorded))
 	page.Blocks, page.After = []doc.Block{loc.Paragraph("page/confirm-sent-what")}, onwardLinks(loc, box)
-	page.Again = path
+	page.Again, page.After = path, append([]doc.Block{{Link: new(loc.Link("page/confirm-to-correct", path))}}, page.After...)
 	return page, len(page.Recorded) > 0 && box.isAddressee
 }
 
@@ -236,6 +255,10 @@ func buildUnsentPage(loc doc.Locale, formID string, entries []*entry) answerPage
 		fields := &page.Waiting[len(page.Waiting)-1]
 		if answer.Choice == choiceArrived {
 			fields.AsksArrival, fields.ArrivedOnlyNow = true, true
+			continue
+		}
+		if answer.Choice == choiceMistake {
+			fields.Mistake, fields.WasMistake, fields.After = loc.Say("page/step-take-back"), true, answer.After
 			continue
 		}
 		summary := &feedv1.Summary{Request: &feedv1.RequestSummary{OpenQuestion: answer.Choice == choiceAnswered}}

@@ -27,7 +27,7 @@ func (load inboxLoader) show(r *site.Request) error {
 	}
 
 	if box.facilitates && !box.isAddressee { // she writes an answer down beside the request's other steps
-		return r.Redirect(decisionPath(box.workspace, box.decision.Id) + "/request?at=" + doc.Itoa(r.MinSequence()))
+		return r.Redirect(doc.WorkspaceAddress(box.workspace, "/d/"+box.decision.Id+"/happened?at="+doc.Itoa(r.MinSequence())))
 	}
 	if page, ok := buildReceiptPage(r.Locale(), box, r.URL.Query()["sent"], r.URL.Path); ok {
 		return r.Show(http.StatusOK, page)
@@ -98,8 +98,8 @@ func sendEntries(r *site.Request, box inbox, formID string, entries []*entry) (s
 		receipt, err := sendEntry(r, box, formID, answer)
 		if err == nil {
 			answer.recorded, sequence = true, max(sequence, receipt.GetSequence())
-			if key := fieldKey(answer.Decision); answer.Choice != choiceArrived {
-				r.MarkSaved("reason/"+key, "due/"+key)
+			if key := fieldKey(answer.Decision); answer.Choice != choiceArrived && answer.Choice != choiceMistake {
+				r.MarkSaved("reason/"+key, "due/"+key, "body/"+key)
 			}
 			continue
 		}
@@ -127,7 +127,7 @@ func sendEntry(r *site.Request, box inbox, formID string, answer *entry) (*comma
 
 	// The secret link replaces signing in. The loader has verified the link, so skip the gateway's authorization.
 	command := r.NewCommand(commandID, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
-	command.Of = &commandv1.Command_AnswerConfirmation{AnswerConfirmation: body}
+	command.Of = commandv1.NewCommand(body).Of
 	if _, _, err := aggregate.TargetOf(command); err != nil { // called only to check that the ids are safe in NATS
 		return nil, err
 	}

@@ -4,9 +4,13 @@ import (
 	"maps"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -23,7 +27,9 @@ import (
 const (
 	choiceYes, choiceInPart, choiceNo, choiceAnswered = "yes", "in_part", "no", "answered"
 
-	choiceNotYet = "not_yet"
+	choiceNotYet, choicePassedOn = "not_yet", "passed_on"
+	// choiceMistake takes back the answer that the page showed.
+	choiceMistake = "mistake"
 	// choiceArrived says that a request arrived only now.
 	choiceArrived = "arrived"
 	// choiceSkip takes a choice back, which radio buttons cannot do by themselves.
@@ -34,23 +40,29 @@ var stepOfChoice = map[string]eventv1.FollowUpStep{
 	choiceYes: eventv1.FollowUpStep_FOLLOW_UP_STEP_YES, choiceInPart: eventv1.FollowUpStep_FOLLOW_UP_STEP_IN_PART,
 	choiceNo: eventv1.FollowUpStep_FOLLOW_UP_STEP_NO, choiceAnswered: eventv1.FollowUpStep_FOLLOW_UP_STEP_ANSWERED,
 	choiceNotYet: eventv1.FollowUpStep_FOLLOW_UP_STEP_NOT_YET, choiceArrived: eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT,
+	choicePassedOn: eventv1.FollowUpStep_FOLLOW_UP_STEP_PASSED_ON,
 }
 
 var choiceKeys = map[string]string{
 	choiceYes: "page/confirm-yes", choiceInPart: "page/confirm-in-part", choiceNo: "page/confirm-no",
 	choiceAnswered: "page/confirm-answered", choiceNotYet: "page/confirm-not-yet",
+	choicePassedOn: "page/confirm-pass-on",
 }
 
 // answerChoices returns what can be said to a request. A check of legality is passed or not.
 func answerChoices(loc doc.Locale, summary *feedv1.Summary, chosen string) (options []forms.Option) {
-	choices := []string{choiceYes, choiceInPart, choiceNo, choiceNotYet}
+	choices := []string{choiceYes, choiceInPart, choiceNo, choiceNotYet, choicePassedOn}
 	if summary.GetRequest().GetOpenQuestion() {
-		choices = []string{choiceAnswered, choiceNotYet}
+		choices = []string{choiceAnswered, choiceNotYet, choicePassedOn}
 	} else if isLegalityCheck(summary) {
 		choices = []string{choiceYes, choiceNo, choiceNotYet}
 	}
 
+	takesNews := summary.GetLabel() == "" || requeststage.IsOpen(summary) || requeststage.HasWrittenAnswer(summary)
 	for _, choice := range choices {
+		if choice == choiceNotYet && !takesNews {
+			continue
+		}
 		options = append(options, forms.Option{Value: choice, Text: loc.Say(choiceKeys[choice]), Chosen: choice == chosen})
 	}
 	return options
@@ -64,7 +76,9 @@ func grants(choice string) bool { return choice == choiceYes || choice == choice
 
 // entry is one thing that the management says about one request.
 type entry struct {
-	Decision, Choice, Reason, Due string
+	Decision, Choice, Reason, Due, Body string
+	// After is the sequence of the answer that the page showed, or 0.
+	After uint64
 	// Undated says that a granted request has no day yet.
 	Undated bool
 	// isYesOrNo marks the released form, with the fields "answer" and "reason". It promised that only the group reads the
@@ -78,8 +92,8 @@ type entry struct {
 // fieldKey ends the names of a request's fields, which cannot contain a colon (forms.Input). No id has a full stop.
 func fieldKey(decisionID string) string { return strings.ReplaceAll(decisionID, ":", ".") }
 
-// readEntries returns what was filled in, with an arrival before the answer to the same request. pathID is the decision
-// in the page's address, or "".
+// readEntries returns what was filled in, with an arrival before the answer to the same request, and a mistake after it.
+// pathID is the decision in the page's address, or "".
 func readEntries(values url.Values, pathID string) (entries []*entry) {
 	text := func(name string) string { return strings.TrimSpace(strings.ReplaceAll(values.Get(name), "\r\n", "\n")) }
 	if pathID != "" && (values.Has("answer") || values.Has("reason")) {
@@ -102,9 +116,14 @@ func readEntries(values url.Values, pathID string) (entries []*entry) {
 		answer := &entry{
 			Decision: id, Choice: values.Get("answer/" + key), Reason: text("reason/" + key),
 			Due: typed.Line(values.Get("due/" + key)), Undated: values.Has("undated/" + key),
+			Body: typed.Line(values.Get("body/" + key)),
 		}
+		answer.After, _ = strconv.ParseUint(values.Get("after/"+key), 10, 64) // 0 claims to have read no answer
 		if answer.Choice != choiceSkip && answer.Choice+answer.Reason != "" {
 			entries = append(entries, answer)
+		}
+		if values.Has("mistake/" + key) {
+			entries = append(entries, &entry{Decision: id, Choice: choiceMistake, After: answer.After})
 		}
 	}
 
@@ -116,12 +135,15 @@ func (a entry) lack(summary *feedv1.Summary) string {
 	_, err := time.Parse(time.DateOnly, a.Due)
 	isDaySettled := err == nil || a.Due == "" && (a.Undated || a.isYesOrNo || isLegalityCheck(summary))
 	switch {
+	case a.Choice == choiceMistake && !a.isYesOrNo:
 	case stepOfChoice[a.Choice] == 0, a.isYesOrNo && a.Choice != choiceYes && a.Choice != choiceNo:
 		return "page/confirm-lacks-answer"
 	case a.Reason == "" && (a.Choice == choiceInPart || a.Choice == choiceNo):
 		return "page/confirm-lacks-reason"
 	case a.Reason == "" && (a.Choice == choiceAnswered || a.Choice == choiceNotYet):
 		return "page/confirm-lacks-words"
+	case a.Choice == choicePassedOn && a.Body == "":
+		return "page/confirm-lacks-body"
 	case grants(a.Choice) && !isDaySettled:
 		return "page/confirm-lacks-day"
 	}
@@ -136,9 +158,16 @@ func (a entry) day() string {
 	return ""
 }
 
-func (a entry) command(workspace, link string) *commandv1.AnswerConfirmation {
+func (a entry) command(workspace, link string) proto.Message {
+	if a.Choice == choiceMistake {
+		return &commandv1.TakeBackStep{Workspace: workspace, Decision: a.Decision, Sequence: a.After, Link: link}
+	}
+
 	command := &commandv1.AnswerConfirmation{
-		Workspace: workspace, Decision: a.Decision, Link: link, Confirmed: grants(a.Choice), Due: a.day(),
+		Workspace: workspace, Decision: a.Decision, Link: link, Confirmed: grants(a.Choice), Due: a.day(), AfterAnswer: a.After,
+	}
+	if a.Choice == choicePassedOn {
+		command.OtherBody = rpc.ClearText(a.Body)
 	}
 	if !a.isYesOrNo {
 		command.Step = stepOfChoice[a.Choice]
@@ -154,5 +183,5 @@ func (a entry) commandID(formID string) (id string, ok bool) {
 	if a.isYesOrNo {
 		return forms.CommandID(formID, a.Choice, a.Reason)
 	}
-	return forms.CommandID(formID, a.Decision, a.Choice+"\n"+a.day()+"\n"+a.Reason)
+	return forms.CommandID(formID, a.Decision, a.Choice+"\n"+a.day()+"\n"+a.Reason+a.Body)
 }

@@ -29,6 +29,8 @@ type inbox struct {
 	decision *apiv1.DecisionView
 	// link is the secret with which the reader came, or "" for a member.
 	link string
+	// linkOpensList is true for the link of a letter or of the whole group, and false for that of one request.
+	linkOpensList bool
 	// allPath leads from one request to the page of all, if the reader has one.
 	allPath string
 
@@ -84,7 +86,7 @@ func loadOneAsMember(r *site.Request) (box inbox, err error) {
 
 func loadAllByLink(r *site.Request) (inbox, error) {
 	box, err := openLink(r, r.PathValue("initiative"))
-	if err != nil || !decision.IsLinkSecret(box.link, box.management.GetLinkHash()) {
+	if err != nil || !box.linkOpensList {
 		return box, refuseLink(r, err)
 	}
 
@@ -95,7 +97,7 @@ func loadAllByLink(r *site.Request) (inbox, error) {
 	return box, err
 }
 
-// loadOneByLink accepts the request's own link, and the group's link if its page has the request.
+// loadOneByLink accepts the request's own link, and that of a letter or the group if its page has the request.
 func loadOneByLink(r *site.Request) (inbox, error) {
 	id := r.PathValue("decision")
 	box, err := openLink(r, id)
@@ -107,9 +109,8 @@ func loadOneByLink(r *site.Request) (inbox, error) {
 	}
 
 	request := box.find(id)
-	isGroupsLink := decision.IsLinkSecret(box.link, box.management.GetLinkHash())
-	if isGroupsLink && requeststage.IsWithManagement(request.GetSummary()) {
-		box.allPath = groupLinkPath(box.workspace, r.InitiativeOf(id).Initiative, box.link)
+	if box.linkOpensList && requeststage.IsWithManagement(request.GetSummary()) {
+		box.allPath = doc.AnswersLinkAddress(box.workspace, r.InitiativeOf(id).Initiative, box.link)
 	} else if !decision.IsLinkSecret(box.link, box.decision.Request.GetLinkHash()) {
 		return box, refuseLink(r, nil)
 	}
@@ -126,6 +127,7 @@ func openLink(r *site.Request, id string) (inbox, error) {
 	return inbox{
 		workspace: r.Workspace(), link: r.PathValue("link"), isAddressee: true,
 		requests: list.GetOutcomes(), management: list.GetManagement(),
+		linkOpensList: list.GetOfLetter() || decision.IsLinkSecret(r.PathValue("link"), list.GetManagement().GetLinkHash()),
 	}, err
 }
 
@@ -145,9 +147,13 @@ func participantIn(r *site.Request, id string) string {
 }
 
 func listRequests(r *site.Request, id string) (*apiv1.ListOutcomesResponse, error) {
-	return rpc.ListOutcomes.Unredacted(r.Context(), r.API, &apiv1.ListOutcomesRequest{
+	request := &apiv1.ListOutcomesRequest{
 		Workspace: r.Workspace(), Initiative: r.InitiativeOf(id).Initiative, AtLeastSequence: r.MinSequence(),
-	})
+	}
+	if link := r.PathValue("link"); link != "" {
+		request.LinkHash = access.HashSecret(link)
+	}
+	return rpc.ListOutcomes.Unredacted(r.Context(), r.API, request)
 }
 
 func decisionQuery(r *site.Request) *apiv1.GetDecisionRequest {
@@ -170,7 +176,7 @@ func (b inbox) find(id string) *apiv1.ListedOutcome {
 // address returns the page that says more about a request.
 func (b inbox) address(id string) string {
 	if b.link != "" {
-		return requestLinkPath(b.workspace, id, b.link)
+		return "/confirm/" + b.workspace + "/" + id + "/" + b.link
 	}
 	return doc.DecisionAddress(b.workspace, id)
 }

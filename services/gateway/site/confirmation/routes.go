@@ -1,6 +1,5 @@
 // Package confirmation serves the pages on which a request gets its answer (docs/rules/requests.md). The management
-// answers as a member or through a secret link, all waiting requests at once or one of them. A facilitator sends a
-// request, and writes down what came of it.
+// answers as a member or through a secret link, all waiting requests at once or one of them.
 package confirmation
 
 import "tavolo/services/gateway/site"
@@ -11,5 +10,4 @@ var Routes = []site.Route{
 	answerRoute("/confirm/{workspace}/{initiative}/requests/{link}", loadAllByLink),
 	answerRoute("/w/{workspace}/d/{decision}/confirm", loadOneAsMember),
 	answerRoute("/confirm/{workspace}/{decision}/{link}", loadOneByLink),
-	site.FormPageRoute("/w/{workspace}/d/{decision}/request", loadRequestFormPage),
 }

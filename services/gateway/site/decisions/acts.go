@@ -3,7 +3,6 @@ package decisions
 import (
 	"slices"
 
-	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -47,9 +46,8 @@ var (
 	actionAcceptMiscountClaim = forms.DeclareAct("claim-right", forms.TextKeys{
 		Title: "page/do-confirm", Explanation: "page/do-confirm-what", Button: "page/do-confirm-yes",
 	})
-	actionSeenDone = forms.DeclareAct("seen", forms.TextKeys{
-		Title: "page/do-seen", Explanation: "page/do-seen-what", Button: "page/do-seen-yes",
-	})
+	// actionSeenDone is the released form of the button on the decision's page.
+	actionSeenDone = forms.DeclareAct("seen", forms.TextKeys{Title: "page/do-seen", Button: "page/do-seen-yes"})
 	// actionRejectMiscountClaim denies a voter's claim that their vote was counted wrongly.
 	actionRejectMiscountClaim = forms.DeclareAct("claim-wrong", forms.TextKeys{
 		Title: "page/do-deny", Button: "page/do-deny-yes",
@@ -85,10 +83,6 @@ func changePage(
 		}
 	}
 
-	if mayHaveSeenDone(decision, reader.Me) {
-		addForm(changeForm{action: actionSeenDone})
-	}
-
 	hasOwnDispute := false
 	for _, dispute := range decision.OpenDisputes {
 		hasOwnDispute = hasOwnDispute || dispute.By == reader.Me
@@ -101,15 +95,6 @@ func changePage(
 	}
 
 	return page.NoteIfEmpty(loc)
-}
-
-func mayHaveSeenDone(view *apiv1.DecisionView, member string) bool {
-	hasSaidSo := slices.ContainsFunc(view.Acts, func(a *apiv1.ActView) bool {
-		kind := a.Act.GetKind()
-		return a.Act.GetBy() == member &&
-			(kind == eventv1.ActKind_ACT_KIND_IMPLEMENTED || kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN)
-	})
-	return member != "" && feedv1.State(view) == string(decision.StatusDone) && !hasSaidSo
 }
 
 func (b Builder) addDisputeForms(addForm func(changeForm), reader forms.Viewer, dispute *apiv1.OpenDisputeView) {

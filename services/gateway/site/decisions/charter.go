@@ -7,6 +7,7 @@ import (
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/ruletext"
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -229,6 +230,9 @@ func (b Builder) followUpDetails(view *apiv1.ActView) (line doc.Line) {
 		}
 	}
 
+	if view.OtherBody != "" {
+		addSentence(b.Say("page/step-body", "who", typed.Isolate(view.OtherBody)))
+	}
 	if followUp.GetByElectorate() {
 		addSentence(b.Say("page/by-electorate"))
 	}

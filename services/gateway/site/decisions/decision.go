@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/history"
 	"tavolo/internal/outcometext"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
@@ -29,6 +31,8 @@ type Input struct {
 	// Roles lists the role that each person and stakeholder group had in the decision.
 	Roles            []*apiv1.Judgement
 	RoleRulesVersion string
+	// ServiceUsers has their marks, for a reader outside the group.
+	ServiceUsers []doc.Block
 	// Matter is the one under which figures count the decision, whether stated or assumed.
 	Matter eventv1.Matter
 	// Me is the reader's participant id, or "" if the reader is not a participant.
@@ -38,10 +42,12 @@ type Input struct {
 	// Public is true if anyone may read the page. It then contains no names of people.
 	Public bool
 	// MayTakePart is true if the reader may take part in the group. Leads is true if the reader leads the meeting.
-	MayTakePart, Leads bool
+	MayTakePart, Leads, Facilitates bool
+	// FormID is for the page's buttons.
+	FormID string
 	// MayErase is true if the reader administers the group.
 	MayErase bool
-	// IsAddressee is true if the decision is a request that waits for the reader's answer.
+	// IsAddressee is true if the decision is a request that the reader can answer.
 	IsAddressee bool
 	// GroupHasEnded is true if the group is read-only.
 	GroupHasEnded bool
@@ -54,15 +60,21 @@ type Input struct {
 type Page struct {
 	Status              *doc.Status
 	Title, StateSummary string
-	// Notices appear above the timeline: warnings, the full proposal, and the reason of an answer.
+	// Notices appear above the timeline: warnings and the full proposal.
 	Notices []doc.Block
 	// MainAction is the primary button, such as "Vote". NoScriptHref, if set, is its URL in browsers without JavaScript.
 	MainAction   doc.Link
 	NoScriptHref string
+	// FormHref is the address of the form "What happened?", to which the page's buttons post too.
+	FormHref, FormID string
+	OffersForm       bool
+	// SeenNote says who reads whether the reader has seen it done. It is empty if she is not asked.
+	SeenNote string
 	// Steps is the decision's timeline.
-	Steps []timelineStep
-	Tasks []doc.Row
-	Roles []sidePanelRole
+	Steps        []timelineStep
+	Tasks        []doc.Row
+	Roles        []sidePanelRole
+	ServiceUsers []doc.Block
 	// RolesExplanationHref is the URL of the page that explains the roles. It is empty on public pages.
 	RolesExplanationHref string
 	Details              []doc.Collapsible
@@ -87,13 +99,14 @@ func Decision(loc doc.Locale, input Input) Page {
 	b := newBuilder(loc, input)
 	page := Page{
 		Status: loc.StatusOf(b.Decision), Title: b.title(),
-		StateSummary: strings.TrimSpace(b.stateSummary() + " " + b.About(input.Matter)),
-		Notices:      b.topNotices(), Steps: b.timeline(input.Origin), Roles: b.sidePanelRoles(input.Me),
-		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input),
+		StateSummary: b.stateSummary(),
+		Notices:      b.topNotices(), Steps: b.timeline(input), Roles: b.sidePanelRoles(input.Me),
+		Tasks: b.taskRows(input.Workspace), Details: b.detailSections(input), ServiceUsers: input.ServiceUsers,
 	}
 	if !input.Public {
 		page.setMainAction(loc, input)
 		page.addLinks(loc, input)
+		page.addForms(loc, input)
 	}
 
 	doc.SetLevels(page.Notices, 2)
@@ -101,11 +114,12 @@ func Decision(loc doc.Locale, input Input) Page {
 }
 
 func newBuilder(loc doc.Locale, input Input) Builder {
-	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
+	people := doc.NewGroupPeople(loc, doc.MembersAndGuests(input.Initiative))
 	people.Anonymous = input.Public
 
 	builder := Builder{People: people, Decision: input.Decision, Roles: input.Roles}
 	builder.reader, builder.ownAbsence = input.Me, input.OwnAbsence
+	builder.facilitates, builder.mayWrite = input.Facilitates, input.MayTakePart && !input.GroupHasEnded
 	if input.Public {
 		builder.Roles = access.PublicRoles(input.Decision, input.Roles)
 	}
@@ -128,7 +142,16 @@ func (b Builder) stateSummary() string {
 	}
 
 	words := b.Words()
-	words.Reason = "" // see reasonPanel
+	words.Reason = "" // the timeline has it, and the answer too
+	if answer := b.Decision.Summary.GetRequest().GetAnswer(); answer == "in_part" && b.label() == decision.LabelDone {
+		words.Course = b.Say("page/means-done-in-part")
+	} else if answer != "" {
+		words.Course = ""
+	}
+	if b.Decision.Summary.GetDoubted() { // see topNotices
+		words.Result = ""
+	}
+
 	text := words.Sentences()
 	if key := labelExplanationKeys[b.label()]; key != "" {
 		text += " " + b.Say(key)
@@ -145,7 +168,10 @@ func (b Builder) topNotices() (blocks []doc.Block) {
 		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: b.Labelled("page/chosen", b.Result()...), Class: "lead"}})
 	}
 
-	blocks = slices.Concat(blocks, b.reasonPanel(), b.DisputeWarnings())
+	if view.Summary.GetDoubted() {
+		blocks = append(blocks, b.Notice("page/outcome-doubted"))
+	}
+	blocks = append(blocks, b.DisputeWarnings()...)
 	if b.Anonymous { // a public page: instead of the rest, say that individuals are left out
 		return append(blocks, b.Note("page/public-what"))
 	}
@@ -182,7 +208,9 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 	isReader := func(j *apiv1.Judgement) bool { return readerID != "" && j.Participant == readerID }
 	isServiceUsers := func(j *apiv1.Judgement) bool { return j.Who == evidence.Strict }
 	addFirstMatch("page/your-role", isReader)
-	addFirstMatch("page/group-users-role", isServiceUsers)
+	if len(roles) == 0 {
+		addFirstMatch("page/group-users-role", isServiceUsers)
+	}
 
 	return roles
 }
@@ -195,17 +223,23 @@ func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
 		}
 	}
 
+	var how []doc.Block
 	if b.hadNoVote() {
-		addCollapsible("page/details-agreement", b.detailsWithoutVote()...)
+		how = b.detailsWithoutVote()
 	} else if !b.isMemberRequest() {
-		addCollapsible("page/details-votes",
-			b.Section("outcome", "page/outcome", b.Outcome()...),
-			b.Section("charter", "page/charter", b.Charter()),
-			b.Section("electorate", "page/electorate", b.Electorate()...))
+		how = []doc.Block{
+			b.Section("outcome", "page/outcome", b.Outcome()...), b.Section("charter", "page/charter", b.Charter()),
+			b.Section("electorate", "page/electorate", b.Electorate()...),
+		}
+	}
+	if about := b.About(input.Matter); about != "" {
+		how = append([]doc.Block{doc.Note(about)}, how...)
 	}
 	if len(b.Roles) > 0 {
-		addCollapsible("page/details-roles", b.GroupRoles("")...)
+		how = append(how, b.Section("other-roles", "page/details-roles", b.GroupRoles("")...))
 	}
+
+	addCollapsible("page/details-agreement", how...)
 	addCollapsible("page/details-record", slices.Concat(
 		b.overviewWithMinutesLink(input), b.sourcesSection(input.Workspace), b.objectionsSection(), b.correctionsSection(),
 	)...)
@@ -292,10 +326,10 @@ func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	case acceptsBallots && isParticipant:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-ballot"), Href: basePath + "/live"}
 		p.NoScriptHref = basePath + "/ballot"
-	case input.IsAddressee:
+	case input.IsAddressee && awaitsAnswer(view):
 		p.MainAction = doc.Link{Text: loc.Say("page/to-confirm"), Href: basePath + "/confirm"}
 	case label == decision.LabelUnsent && input.Leads:
-		p.MainAction = doc.Link{Text: loc.Say("page/to-request"), Href: basePath + "/request"}
+		p.MainAction = doc.Link{Text: loc.Say("page/letter-open"), Href: basePath + "/request"}
 	case view.Contested && input.Leads:
 		p.MainAction = doc.Link{Text: loc.Say("page/to-settle"), Href: basePath + "/change"}
 	case label == decision.LabelRefused && input.MayTakePart:
@@ -325,10 +359,9 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 	leadsMeeting := input.Leads
 	isClosed := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 	label := outcometext.LabelOf(view.Summary)
-	isRequest := view.Request != nil
-	isImplementer := input.Me != "" && implementer(view) == input.Me
 
-	addIf(leadsMeeting && isRequest && label != decision.LabelUnsent, "page/to-write-answer", "/request")
+	addIf(input.Facilitates && label == decision.LabelWaiting, "page/letter-open", "/request")
+	addIf(input.IsAddressee && !awaitsAnswer(view), "page/confirm-correct", "/confirm")
 	if leadsMeeting && label.IsAdopted() && !input.GroupHasEnded {
 		groupID, _, _ := decision.Split(view.Id)
 		address := doc.InitiativeAddress(input.Workspace, groupID, "/tasks/new?"+url.Values{"decision": {view.Id}}.Encode())
@@ -342,11 +375,27 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 		addIf(leadsMeeting, "page/to-change", "/change")
 		return
 	}
-	addIf(leadsMeeting || isImplementer, "page/to-follow-up", "/live")
 	addIf(leadsMeeting && slices.ContainsFunc(view.Inquiries, isUnanswered), "page/to-answer-inquiry", "/live#inquiries")
 	addIf(!input.MayTakePart, "page/to-inquire", "/live#inquiries")
-	addIf(input.MayTakePart && mayHaveSeenDone(input.Decision, input.Me), "page/do-seen", "/change")
 	addIf(input.MayTakePart, "page/to-report-mistake", "/change")
+}
+
+func (p *Page) addForms(loc doc.Locale, input Input) {
+	view := input.Decision
+	if input.GroupHasEnded || !input.MayTakePart {
+		return
+	}
+
+	p.FormHref, p.FormID = decisionPath(input.Workspace, view.Id)+"/happened", input.FormID
+	p.OffersForm = len(stepsFor(view, input.Me, input.Facilitates)) > 0
+
+	switch {
+	case input.Me == "", requeststage.Of(view.Summary) != history.Done, hasVouched(view, input.Me):
+	case view.FewCanDoubt:
+		p.SeenNote = loc.Say("page/do-seen-few")
+	default:
+		p.SeenNote = loc.Say("page/do-seen-what")
+	}
 }
 
 func isUnanswered(inquiry *apiv1.InquiryView) bool { return inquiry.AnsweredAt == nil }
@@ -361,7 +410,8 @@ type Builder struct {
 	Roles []*apiv1.Judgement
 
 	// reader and ownAbsence are empty in the minutes, which read the same for everyone.
-	reader, ownAbsence string
+	reader, ownAbsence    string
+	facilitates, mayWrite bool
 }
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.

@@ -28,7 +28,7 @@ func pageText(t *testing.T, page Page) string {
 
 	document := doc.Document{Title: doc.Plain(page.Title), Blocks: append([]doc.Block{doc.Note(page.StateSummary)}, page.Notices...)}
 	for _, step := range page.Steps {
-		document.Add(doc.Bullets(append([]doc.Line{doc.Plain(step.Title)}, step.Details...)))
+		document.Add(doc.Bullets(newStep("", append([]doc.Line{doc.Plain(step.Title), step.When, step.Words}, step.Details...)...).Details))
 	}
 	for _, fold := range page.Details {
 		document.Add(doc.Block{Fold: &fold})
@@ -50,19 +50,19 @@ func TestTimeline_FollowsTheSummary(t *testing.T) {
 	view.Tally, view.Charter.Due = &eventv1.Tally{For: 7, Against: 2}, "2027-01-09"
 	view.Summary = &feedv1.Summary{
 		Wording: view.Proposal, Amended: true, State: "awaiting_management", WaitsFor: "management", Until: "2026-12-04",
-		Kind: "request", Label: "waiting", Request: &feedv1.RequestSummary{AnswerDue: "2026-12-04"},
+		Kind: "request", Label: "waiting", Due: "2027-01-09", Request: &feedv1.RequestSummary{AnswerDue: "2026-12-04"},
 	}
 	input.Origin = &apiv1.DecisionOrigin{ProposedAt: view.OpenedAt, Speakers: 6, Session: &apiv1.SessionSummary{}}
 
 	page := Decision("en", input)
 	var steps []string
 	for _, step := range page.Steps {
-		steps = append(steps, strings.TrimSpace(step.Title+" "+step.Class))
+		steps = append(steps, step.Title)
 	}
 
 	doctest.Want(t, "steps", steps, []string{
 		"Proposed", "Discussed", "Changed after an objection", "Voted: 7 for, 2 against",
-		"Waiting for management now wait", "Next: to be carried out later",
+		"Next: to be carried out",
 	})
 	doctest.Want(t, "title and state", []string{page.Title, page.Status.Text}, []string{"Di pomeriggio", "Waiting for management"})
 	doctest.WantTexts(t, "page", pageText(t, page), "Non passa il bus", "It used to say: Di mattina?", "4 December 2026")

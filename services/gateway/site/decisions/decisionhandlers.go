@@ -19,13 +19,17 @@ import (
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
+	"tavolo/services/gateway/site/people"
 )
 
 // If the caller may not read the decision, or asks for ?public, showDecision serves the public version without names,
 // provided that the group is public.
-func showDecision(r *site.Request) error {
+func showDecision(r *site.Request) (err error) {
 	input, memberErr := loadForMember(r)
 	if memberErr == nil && !r.URL.Query().Has("public") {
+		if input.ServiceUsers, err = people.InDecision(r, input.Decision.Id, nil); err != nil {
+			return err
+		}
 		return r.Show(http.StatusOK, Decision(r.Locale(), input))
 	}
 
@@ -92,6 +96,7 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	input.Roles, input.RoleRulesVersion = firstDecision(roles).GetRoles(), roles.Rules
 	input.Matter = firstDecision(roles).GetMatter()
 	input.Me, input.Leads = r.Caller().ParticipantIn(groupRef), reader.Leads
+	input.Facilitates, input.FormID = reader.Facilitates, site.NewFormID()
 	input.MayTakePart = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART
 	input.MayErase = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_ADMINISTER
 	input.GroupHasEnded = group.Group.GetInitiative().GetEndedAt() != nil
@@ -134,7 +139,7 @@ func loadOwnAbsence(r *site.Request, input Input) (string, error) {
 
 func isAddressee(r *site.Request, input Input) (bool, error) {
 	view := input.Decision
-	if input.Me == "" || !awaitsAnswer(view) {
+	if input.Me == "" || !requeststage.TakesAnswer(view.Summary) {
 		return false, nil
 	}
 
@@ -256,11 +261,15 @@ func changeCommand(reader forms.Viewer, decision *apiv1.DecisionView, form forms
 			Workspace: workspace, Decision: id, By: reader.Me, Agreed: form.Act == actionAcceptSettlement, Text: text,
 		}
 	case actionSeenDone:
-		seen := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN, By: reader.Me}
-		return &commandv1.RecordAct{Workspace: workspace, Decision: id, Act: seen}
+		return seenCommand(reader, id)
 	case actionWithdrawDispute:
 		return &commandv1.WithdrawDispute{Workspace: workspace, Decision: id, By: reader.Me}
 	}
 
 	return nil
+}
+
+func seenCommand(viewer forms.Viewer, decisionID string) proto.Message {
+	seen := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN, By: viewer.Me}
+	return &commandv1.RecordAct{Workspace: viewer.Workspace, Decision: decisionID, Act: seen}
 }

@@ -2,100 +2,36 @@ package decisions
 
 import (
 	"cmp"
-	"slices"
 
-	"tavolo/internal/outcometext"
+	"tavolo/internal/history"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file builds the part of a decision's timeline that says what came of it: answers, tasks and the next step.
+// This file says who is still to act on a decision.
 
-// followUpSteps leaves out objections.
-func (b Builder) followUpSteps() (steps []timelineStep) {
-	view := b.Decision
-	acts := slices.Concat(view.Acts, view.CorrectedActs)
-	slices.SortStableFunc(acts, func(a, b *apiv1.ActView) int { return cmp.Compare(a.Sequence, b.Sequence) })
-
-	for i, act := range acts {
-		kind, isLast := act.Act.GetKind(), i == len(acts)-1
-		isAssignment := kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE && act.Reason == ""
-		cameWithAnswer := i > 0 && acts[i-1].Sequence == act.Sequence && decision.IsAnswer(acts[i-1].Step)
-		switch {
-		case slices.Contains(objectionKinds, kind):
-		case isAssignment && (act.Act.FromTasks || cameWithAnswer && act.Act.Owner == ""):
-		case isAssignment && isLast && view.Summary.GetWaitsFor() == decision.NextStepImplementation: // see pendingStep
-		case b.isStep(act):
-			steps = append(steps, b.stepOfAct(act))
-		default:
-			details := doc.Plain(b.Date(act.At)+".").Add("", b.followUpDetails(act)...)
-			steps = append(steps, newStep(b.Label(kind), details))
-		}
+func (b Builder) upcomingSteps() (steps []timelineStep) {
+	add := func(title string, who doc.Line) {
+		step := newStep(title, who)
+		step.IsUpcoming = true
+		steps = append(steps, step)
 	}
 
+	view, stage, owner := b.Decision, requeststage.Of(b.Decision.Summary), implementer(b.Decision)
+	if confirmer := view.Request.GetConfirmer(); stage == history.Waiting && confirmer != "" {
+		add(b.Words().Label, b.Plain("page/step-answers", "who", b.addresseeLabel(confirmer)))
+	}
+
+	switch plan := b.ownerAndDeadline(owner, view.Summary.GetDue()); {
+	case awaitsAnswer(view) && len(plan) > 0:
+		add(b.Say("page/step-then"), plan)
+	case stage.IsToBeDone() && owner != "":
+		add(b.Say("page/step-implementation"), plan)
+	}
 	return steps
-}
-
-func (b Builder) stepOfAct(act *apiv1.ActView) timelineStep {
-	request, isCorrected := b.Decision.Request, slices.Contains(b.Decision.CorrectedActs, act)
-	isAnswer := decision.IsAnswer(act.Step) && !isCorrected && request.GetAnsweredAt().AsTime().Equal(act.At.AsTime())
-
-	details := doc.Plain(b.Date(act.At) + ".")
-	switch recorder := b.knownName(act.RecordedBy); {
-	case isAnswer:
-		details = details.Add(" " + b.answerNote())
-	case act.Act.By != "" && !b.Anonymous:
-		details = details.Add(" " + b.Say("page/act-by", "who", b.Name(act.Act.By)))
-	case recorder != "":
-		details = details.Add(" " + b.Say("page/agreement-recorded-by", "who", recorder))
-	}
-	if isCorrected {
-		details = details.Add(" " + b.Say("page/step-corrected-later"))
-	}
-
-	step := newStep(outcometext.Step(string(b.Locale), act.Step, ""), details, b.Quote(act.Act.By, act.Reason))
-	if isCorrected {
-		step.Icon = "swap"
-	}
-	return step
-}
-
-// answerNote says how the answer arrived, and whether it was late.
-func (b Builder) answerNote() string {
-	request := b.Decision.Request
-	note := b.Say(answerOriginKeys[request.Origin], "who", b.addresseeLabel(request.Confirmer))
-	if recorder := b.knownName(request.AnswerRecordedBy); recorder != "" {
-		note = b.Say("page/answer-recorded-by", "name", recorder, "who", b.addresseeLabel(request.Confirmer))
-	}
-
-	if deadline, err := decision.DueEnd(request.Due); err == nil && !request.AnsweredAt.AsTime().Before(deadline) {
-		note += " " + b.Say("page/answer-overdue", "day", b.FormatDay(request.Due))
-	}
-	return note
-}
-
-var answerOriginKeys = map[apiv1.AnswerOrigin]string{
-	apiv1.AnswerOrigin_ANSWER_ORIGIN_IN_PERSON: "page/answer-in-person",
-	apiv1.AnswerOrigin_ANSWER_ORIGIN_LINK:      "page/answer-by-link",
-	apiv1.AnswerOrigin_ANSWER_ORIGIN_RECORDED:  "page/answer-recorded",
-}
-
-func (b Builder) pendingStep() (step timelineStep, ok bool) {
-	view := b.Decision
-	switch {
-	case awaitsAnswer(view):
-		var addressee doc.Line
-		if b.label() != decision.LabelUnsent {
-			addressee = b.Plain("page/step-answers", "who", b.addresseeLabel(view.Request.GetConfirmer()))
-		}
-		return newStep(b.Words().Label, addressee), true
-	case view.Summary.GetWaitsFor() == decision.NextStepImplementation:
-		return newStep(b.Say("page/step-implementation"), b.ownerAndDeadline(implementer(view), view.Summary.Until)), true
-	}
-
-	return timelineStep{}, false
 }
 
 // taskRows returns nothing for a public page.
@@ -143,7 +79,7 @@ func implementer(view *apiv1.DecisionView) string {
 	implementerID := view.Charter.GetImplementer()
 	for _, followUp := range view.Acts {
 		if followUp.Act.GetKind() == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
-			implementerID = followUp.Act.Owner
+			implementerID = cmp.Or(followUp.Act.Owner, implementerID)
 		}
 	}
 	return implementerID

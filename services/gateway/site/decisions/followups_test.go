@@ -3,6 +3,7 @@ package decisions
 import (
 	"testing"
 
+	"tavolo/internal/history"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -18,7 +19,8 @@ func TestMembersRequest_ShowsWhoAskedAndWhoWroteTheAnswer(t *testing.T) {
 	at := input.Decision.ClosedAt
 	answer := func(sequence uint64, step eventv1.FollowUpStep) []*apiv1.ActView {
 		return []*apiv1.ActView{{
-			Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT}, At: at, Sequence: sequence, Step: step,
+			Act:    &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: history.Grants(step), ReasonMayLeave: true},
+			Reason: "No money", At: at, Sequence: sequence, Step: step,
 			RecordedBy: writer.Participant,
 		}}
 	}
@@ -36,12 +38,12 @@ func TestMembersRequest_ShowsWhoAskedAndWhoWroteTheAnswer(t *testing.T) {
 	}
 
 	page := doctest.HTML(t, "en", Decision("en", input))
-	doctest.WantTexts(t, "page", page, "Request of Ada", "Marta wrote down the answer", "No money", "The answer is yes.",
-		"This was corrected later.", "The answer is no.", "Write the letter", "/request")
+	doctest.WantTexts(t, "page", page, "Request of Ada", "Reported by Marta", "No money", "<s>The management says yes.</s>",
+		"This was corrected later.", "The management says no.", "Write the letter")
 	doctest.WantNoTexts(t, "page", page, "No decision", "Put forward for a vote", "The group said", "Lead the vote")
 
 	input.Public = true
 	page = doctest.HTML(t, "en", Decision("en", input))
-	doctest.WantTexts(t, "public page", page, "Request of one member", "The group wrote down the answer", "No money")
+	doctest.WantTexts(t, "public page", page, "Request of one member", "Reported by the group", "No money")
 	doctest.WantNoTexts(t, "public page", page, "Ada", "Marta", "Write the letter")
 }

@@ -160,6 +160,6 @@ func TestPublicPageHidesObjections(t *testing.T) {
 		{Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED}},
 	}
 	page := publicText(t, decision)
-	doctest.WantTexts(t, "public page", page, "Carried out")
+	doctest.WantTexts(t, "public page", page, "Done.")
 	doctest.WantNoTexts(t, "public page", page, "bjection")
 }

@@ -11,35 +11,30 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-func (b Builder) timeline(origin *apiv1.DecisionOrigin) []timelineStep {
-	steps := slices.Concat(b.originSteps(origin), b.amendmentSteps(), []timelineStep{b.voteStep()}, b.followUpSteps())
-	if pending, ok := b.pendingStep(); ok {
-		steps = append(steps, pending)
+func (b Builder) timeline(input Input) []timelineStep {
+	decided := b.voteStep()
+	if b.Decision.ClosedAt != nil && input.MayTakePart {
+		minutes := doc.SessionAddress(input.Workspace, doc.SessionOf(b.Decision.Id)) + "/minutes"
+		decided.When = decided.When.Add(" · ", b.Link("page/step-minutes", minutes))
 	}
 
-	if badge := b.StatusOf(b.Decision); badge != nil {
-		if b.label() == decision.LabelStruck {
-			steps = append(steps, newStep(badge.Text))
+	steps := slices.Concat(b.originSteps(input.Origin), b.amendmentSteps(), []timelineStep{decided}, b.followUpSteps())
+	if b.label() == decision.LabelStruck {
+		steps = append(steps, newStep(b.Words().Label))
+	}
+	for i, step := range slices.Backward(steps) {
+		if step.Struck == "" {
+			steps[i].Current = true
+			break
 		}
-		currentStep := &steps[len(steps)-1]
-		currentStep.Current = true
-		currentStep.Class, currentStep.Icon = "now "+badge.Tone, badge.Icon
 	}
 
-	voteSettings := b.Decision.Charter
-	hasImplementationPlan := voteSettings.GetImplementer() != "" || voteSettings.GetDue() != ""
-	if awaitsAnswer(b.Decision) && hasImplementationPlan {
-		futureStep := newStep(b.Say("page/step-then"), b.ownerAndDeadline(voteSettings.Implementer, voteSettings.Due))
-		futureStep.Class, futureStep.Icon = "later", ""
-		steps = append(steps, futureStep)
-	}
-
-	return steps
+	return append(steps, b.upcomingSteps()...)
 }
 
 func (b Builder) originSteps(origin *apiv1.DecisionOrigin) (steps []timelineStep) {
 	if origin.GetProposedAt() != nil {
-		steps = append(steps, newStep(b.Say("page/step-proposed"), b.dateAndAuthor(origin.ProposedAt, origin.ProposedBy)))
+		steps = append(steps, datedStep(b.Say("page/step-proposed"), b.dateAndAuthor(origin.ProposedAt, origin.ProposedBy)))
 	}
 
 	if origin.GetSpeakers() > 0 {
@@ -48,7 +43,7 @@ func (b Builder) originSteps(origin *apiv1.DecisionOrigin) (steps []timelineStep
 		if !b.Anonymous {
 			stepText = b.Say("page/step-speakers", "n", origin.Speakers, "day", meetingDate)
 		}
-		steps = append(steps, newStep(b.Say("page/step-discussed"), doc.Plain(stepText)))
+		steps = append(steps, datedStep(b.Say("page/step-discussed"), doc.Plain(stepText)))
 	}
 
 	return steps
@@ -91,7 +86,7 @@ func (b Builder) amendmentSteps() (steps []timelineStep) {
 				previousTextLine))
 		case i == 0 && !replacesText: // the initial text of the proposal is not a change, so it gets no step
 		default:
-			steps = append(steps, newStep(b.Say("page/step-changed"), doc.Plain(b.Date(amendment.At)), previousTextLine))
+			steps = append(steps, datedStep(b.Say("page/step-changed"), doc.Plain(b.Date(amendment.At)), previousTextLine))
 		}
 	}
 
@@ -112,7 +107,7 @@ func (b Builder) voteStep() timelineStep {
 	view := b.Decision
 	switch {
 	case view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED:
-		return newStep(b.Say("page/step-cancelled"), doc.Plain(b.Date(view.CancelledAt)))
+		return datedStep(b.Say("page/step-cancelled"), doc.Plain(b.Date(view.CancelledAt)))
 	case view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
 		return newStep(b.Say("page/step-voting"), doc.Plain(b.State()), doc.Plain(b.RuleAndFinalDecider()))
 	case b.isMemberRequest():
@@ -136,31 +131,33 @@ func (b Builder) voteStep() timelineStep {
 		title = b.Say(titleKey, "for", tally.For, "against", tally.Against)
 	}
 
-	stepText := b.Date(view.ClosedAt) + "."
+	stepText := b.Date(view.ClosedAt)
 	conditions := view.Count.GetConditions()
 	// An empty Of means that the threshold counts all voters. A decision by consent has no threshold.
 	hasSingleThreshold := len(conditions) == 1 && len(conditions[0].Of) == 0 && !usesConsentRule(view)
 	if hasYesNoVotes && hasSingleThreshold && !b.Anonymous {
-		stepText += " " + b.Say("page/step-needed", "n", conditions[0].Needed)
+		stepText += ". " + b.Say("page/step-needed", "n", conditions[0].Needed)
 	}
 
-	return newStep(title, doc.Plain(stepText), doc.Plain(b.OutcomeReason()))
+	return datedStep(title, doc.Plain(stepText), doc.Plain(b.OutcomeReason()))
 }
 
 func (b Builder) stepWithoutVote() timelineStep {
 	view := b.Decision
-	when := doc.Plain(b.Date(view.ClosedAt) + ".")
+	when := doc.Plain(b.Date(view.ClosedAt))
 	if view.RecordedBy != "" && !b.Anonymous {
-		when = when.Add(" " + b.Say("page/agreement-recorded-by", "who", b.Name(view.RecordedBy)))
+		when = when.Add(" · " + b.Say("page/step-written-by", "who", b.Name(view.RecordedBy)))
 	}
 
 	switch {
 	case b.isMemberRequest():
-		return newStep(b.Say("page/step-member-asked"), when)
+		return datedStep(b.Say("page/step-member-asked"), when)
 	case b.isOutside():
-		return newStep(b.methodName(), when)
+		return datedStep(b.methodName(), when)
 	case view.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION:
-		return newStep(b.Say("page/means-no-decision"), when, doc.Plain(b.OutcomeReason()))
+		return datedStep(b.Say("page/means-no-decision"), when, doc.Plain(b.OutcomeReason()))
+	case decision.Kind(view.Summary.GetKind()) == decision.KindRequest:
+		return datedStep(b.Say("page/step-asked"), when, doc.Plain(b.membersAnswers()))
 	}
-	return newStep(b.Say("page/step-agreed"), when, doc.Plain(b.membersAnswers()))
+	return datedStep(b.Say("page/step-agreed"), when, doc.Plain(b.membersAnswers()))
 }

@@ -3,22 +3,21 @@ package decisions
 import (
 	"math"
 	"math/big"
-	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/people"
 )
 
 // showRoleExplanations serves the page that explains why someone had their role in a decision, such as "decisive" or
@@ -28,6 +27,14 @@ func showRoleExplanations(r *site.Request) error {
 	input, err := loadForMember(r)
 	if err != nil {
 		return err
+	}
+
+	filter, err := files.ParseExportRequest(files.WithOnlyFilters(r.Request))
+	if err != nil {
+		return err
+	}
+	if r.URL.Query().Has("person") {
+		return showPersonProof(r, input, filter.Period)
 	}
 
 	var roleHolderIDs []string
@@ -43,9 +50,16 @@ func showRoleExplanations(r *site.Request) error {
 		slices.Reverse(roleHolderIDs)
 	}
 
+	if evidence.IsUserGroup(filter.Period.Who) {
+		if input.ServiceUsers, err = people.InDecision(r, input.Decision.Id, filter.Period); err != nil {
+			return err
+		}
+	}
+
 	var explanations []*apiv1.WhyResponse
 	for _, holderID := range roleHolderIDs {
 		request := &apiv1.WhyRequest{Workspace: input.Workspace, Decision: input.Decision.Id, Who: holderID}
+		request.AsOf, request.KnownAt = filter.Period.AsOf, filter.Period.KnownAt
 		explanation, err := rpc.Why.Call(r.Context(), r.API, request)
 		if err != nil {
 			return err
@@ -53,7 +67,7 @@ func showRoleExplanations(r *site.Request) error {
 		explanations = append(explanations, explanation)
 	}
 
-	return r.Show(http.StatusOK, roleExplanationsPage(r.Locale(), input, explanations))
+	return showAsOf(r, roleExplanationsPage(r.Locale(), input, explanations), filter.Period)
 }
 
 // roleHolderID returns the id of the person or stakeholder group whose role the judgement states, for use in URLs. For
@@ -78,6 +92,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 		page.Add(doc.NewSection("why-"+doc.Itoa(i), doc.Plain(subjectName), b.roleExplanation(explanation)...))
 		evidenceTables = append(evidenceTables, b.evidenceTable(subjectName, explanation))
 	}
+	page.Add(input.ServiceUsers...)
 
 	var roleLinks []doc.Line
 	for _, judgement := range slices.DeleteFunc(rolesInDisplayOrder(b.Roles), b.isFormerMemberWithoutRole) {
@@ -193,38 +208,6 @@ func roundedPercent(share *big.Rat) float64 {
 
 	percent, _ := strconv.ParseFloat(strconv.FormatFloat(100*fraction, 'g', 1, 64), 64) // cannot fail
 	return max(percent, 0.01)
-}
-
-// evidenceLines describes the event log commits that determined someone's role in a decision. Each line has the time
-// and the events of one commit. Consecutive identical lines are listed once.
-func (b Builder) evidenceLines(commits []*apiv1.Proof) (lines []doc.Line) {
-	var previousText string
-	for _, commit := range commits {
-		var descriptions []string
-		for _, eventName := range commit.Events {
-			if catalogue.Pages.Has("event/" + eventName) {
-				descriptions = append(descriptions, b.Say("event/"+eventName))
-			}
-		}
-		for _, ballotOrigin := range commit.Ballots {
-			descriptions = append(descriptions, b.Label(ballotOrigin))
-		}
-
-		if summary := b.evidenceWithoutVote(commit); summary != nil {
-			descriptions = summary
-		}
-
-		text := b.Moment(commit.OccurredAt) + ": " + strings.Join(descriptions, "; ")
-		if commit.RecordedAt.AsTime().Sub(commit.OccurredAt.AsTime()) > time.Hour { // imported minutes or a correction
-			text += " (" + b.Say("page/why-recorded", "when", b.Moment(commit.RecordedAt)) + ")"
-		}
-		if text != previousText {
-			lines = append(lines, doc.Plain(text))
-			previousText = text
-		}
-	}
-
-	return lines
 }
 
 func (b Builder) evidenceTable(subjectName string, response *apiv1.WhyResponse) doc.Block {

@@ -35,8 +35,13 @@ func SessionAddress(workspace, id string) string {
 // DecisionAddress returns the address of a decision's page.
 func DecisionAddress(workspace, id string) string { return "/w/" + workspace + "/d/" + id + "/page" }
 
-// RequestAddress returns the URL of the page on which a facilitator sends a request and follows it up.
+// RequestAddress returns the URL that leads a facilitator to the letter with a request.
 func RequestAddress(workspace, id string) string { return "/w/" + workspace + "/d/" + id + "/request" }
+
+// AnswersLinkAddress returns the path at which the holder of a letter's or a group's secret answers.
+func AnswersLinkAddress(workspace, initiative, secret string) string {
+	return "/confirm/" + workspace + "/" + initiative + "/requests/" + secret
+}
 
 // FullID returns a decision's full id, in the form initiative:session:decision.
 func FullID(roles *apiv1.DecisionRoles) string {

@@ -31,8 +31,6 @@ type Piece struct {
 	Href string
 	// TypedLink is true if a user gave the Href. Markdown keeps only such links.
 	TypedLink bool
-	// Bar is a small picture in place of text. Formats without images omit it, so the line must say the same in words.
-	Bar *Bar
 	// Cells is the compact bar of a matter in place of text. Only web pages show it.
 	Cells *Cells
 }
@@ -56,8 +54,6 @@ type Block struct {
 	Prose []ProsePart
 	// Signatures has the label below each line on which a person signs.
 	Signatures []Line
-	// Chart is a bar chart that illustrates a nearby table. Formats without images omit it.
-	Chart *Chart
 	// Matters is the top of a first page about a department.
 	Matters *Matters
 	// Territory is the first page about several departments.
@@ -80,9 +76,6 @@ type Collapsible struct {
 	Title  string
 	Open   bool
 	Blocks []Block
-	// Unprinted is a notice for paper printouts, which stands in for the content of a collapsed section. It may be
-	// empty.
-	Unprinted string
 }
 
 // Code is a code block with a copy button, for example for a shell command.

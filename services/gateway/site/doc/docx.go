@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"strconv"
-	"strings"
 )
 
 // Documents as Office Open XML (ECMA-376), for Word.
@@ -20,11 +19,12 @@ var docxFormat = NewOfficeFormat(docxTemplates,
 // docx accumulates the XML and the resources of a Word file while it is being written.
 type docx struct {
 	officeDocument
-	// Links and Pictures are the file's hyperlinks and images, in the order of their relationship ids.
-	Links    []string
-	Pictures [][]byte
+	// Links are the file's hyperlinks, in the order of their relationship ids.
+	Links []string
 	// NumberedLists have the ids that follow bulletNumberingID.
 	NumberedLists []numberedList
+	// Picture has the bytes of the file's one PNG, if it has one.
+	Picture string
 	// fontSizeXML is added to every text run while a table or a first page with a reduced font size is being written.
 	fontSizeXML string
 }
@@ -51,7 +51,7 @@ func DOCX(w io.Writer, loc Locale, document Document) error {
 	}
 
 	file.blocks(document.Blocks)
-	return docxFormat.write(w, file, file.Pictures)
+	return docxFormat.Write(w, file)
 }
 
 // PageNumber returns the runs of the footer that number the page.
@@ -102,8 +102,6 @@ func (f *docx) blocks(blocks []Block) {
 			f.signatures(block.Signatures)
 		case block.Table != nil:
 			f.table(block.Table)
-		case block.Chart != nil:
-			f.chart(block.Chart)
 		case block.Code != nil:
 			f.paragraph("", Plain(block.Code.Text), "")
 		}
@@ -128,31 +126,6 @@ func (f *docx) labelled(style string, facts []Fact) {
 		}
 		f.Body.WriteString(`</w:p>`)
 	}
-}
-
-func (f *docx) chart(chart *Chart) {
-	for _, bar := range chart.Bars {
-		var altTexts []string
-		for _, segment := range bar.Parts {
-			altTexts = append(altTexts, segment.Name+" "+strconv.Itoa(segment.Value))
-		}
-		f.Body.WriteString(`<w:p><w:pPr><w:keepNext/><w:spacing w:after="40"/></w:pPr>`)
-		f.picture(barWidth, strings.Join(altTexts, ", "), bar.Parts...)
-		if bar.Name != "" {
-			f.line(Plain("  " + bar.Name))
-		}
-		f.Body.WriteString(`</w:p>`)
-	}
-
-	const swatchWidth = barHeight
-	f.Body.WriteString(`<w:p><w:pPr/>`)
-	for _, legendEntry := range chart.Key {
-		legendEntry.From, legendEntry.Width = 0, swatchWidth
-		f.picture(swatchWidth, legendEntry.Name, legendEntry)
-		f.line(Plain(" " + legendEntry.Name + "   "))
-	}
-
-	f.Body.WriteString(`</w:p>`)
 }
 
 const (

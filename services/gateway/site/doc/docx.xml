@@ -2,7 +2,7 @@
 <Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types">
   <Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>
   <Default Extension="xml" ContentType="application/xml"/>
-  <Default Extension="png" ContentType="image/png"/>
+  {{if .Picture}}<Default Extension="png" ContentType="image/png"/>{{end}}
   <Override PartName="/word/document.xml"
     ContentType="application/vnd.openxmlformats-officedocument.wordprocessingml.document.main+xml"/>
   <Override PartName="/word/styles.xml"
@@ -38,11 +38,9 @@
   <Relationship Id="styles" Type="{{$types}}/styles" Target="styles.xml"/>
   <Relationship Id="numbering" Type="{{$types}}/numbering" Target="numbering.xml"/>
   <Relationship Id="footer" Type="{{$types}}/footer" Target="footer.xml"/>
+  {{if .Picture}}<Relationship Id="picture" Type="{{$types}}/image" Target="picture.png"/>{{end}}
   {{range $i, $address := .Links}}
     <Relationship Id="link{{next $i}}" Type="{{$types}}/hyperlink" Target="{{escape $address}}" TargetMode="External"/>
-  {{end}}
-  {{range $i, $_ := .Pictures}}
-    <Relationship Id="picture{{next $i}}" Type="{{$types}}/image" Target="media/picture{{next $i}}.png"/>
   {{end}}
 </Relationships>
 {{end}}
@@ -156,6 +154,8 @@
 </w:styles>
 {{end}}
 
+{{define "word/picture.png"}}{{.Picture}}{{end}}
+
 {{define "word/footer.xml"}}
 <w:ftr xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main">
   <w:p>
@@ -178,26 +178,4 @@
     </w:sectPr>
   </w:body>
 </w:document>
-{{end}}
-
-{{define "picture"}}
-<w:r><w:drawing>
-  <wp:inline xmlns:wp="http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing"
-    distT="0" distB="0" distL="0" distR="0">
-    <wp:extent cx="{{.Width}}" cy="{{.Height}}"/>
-    <wp:docPr id="{{.Number}}" name="{{.Number}}" descr="{{escape .Description}}"/>
-    <a:graphic xmlns:a="http://schemas.openxmlformats.org/drawingml/2006/main">
-      <a:graphicData uri="http://schemas.openxmlformats.org/drawingml/2006/picture">
-        <pic:pic xmlns:pic="http://schemas.openxmlformats.org/drawingml/2006/picture">
-          <pic:nvPicPr><pic:cNvPr id="{{.Number}}" name="{{.Number}}"/><pic:cNvPicPr/></pic:nvPicPr>
-          <pic:blipFill><a:blip r:embed="picture{{.Number}}"/><a:stretch><a:fillRect/></a:stretch></pic:blipFill>
-          <pic:spPr>
-            <a:xfrm><a:off x="0" y="0"/><a:ext cx="{{.Width}}" cy="{{.Height}}"/></a:xfrm>
-            <a:prstGeom prst="rect"><a:avLst/></a:prstGeom>
-          </pic:spPr>
-        </pic:pic>
-      </a:graphicData>
-    </a:graphic>
-  </wp:inline>
-</w:drawing></w:r>
 {{end}}

@@ -2,7 +2,6 @@ package doc
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -19,11 +18,6 @@ func (f *docx) paragraph(style string, line Line, extraProperties string) {
 // Only absolute URLs become hyperlinks.
 func (f *docx) line(line Line) {
 	for _, piece := range line {
-		if piece.Bar != nil {
-			f.smallBar(piece.Bar)
-			continue
-		}
-
 		properties := ""
 		if piece.Strong {
 			properties = `<w:b/>`
@@ -53,26 +47,4 @@ func (f *docx) line(line Line) {
 			f.Body.WriteString(`</w:hyperlink>`)
 		}
 	}
-}
-
-// emuPerPixel is a picture pixel's size in Word's unit, the EMU (914,400 per inch). It makes a bar 12 cm wide.
-const emuPerPixel = 4320
-
-func (f *docx) picture(width int, altText string, segments ...BarSegment) {
-	f.Pictures = append(f.Pictures, drawBar(width, segments...))
-	data := map[string]any{
-		"Number": len(f.Pictures), "Width": width * emuPerPixel, "Height": barHeight * emuPerPixel,
-		"Description": altText,
-	}
-	_ = docxFormat.templates().ExecuteTemplate(f.Body, "picture", data) // writing to a strings.Builder cannot fail
-}
-
-func (f *docx) smallBar(bar *Bar) {
-	const scale = 4
-	segments := slices.Clone(bar.Parts)
-	for i := range segments {
-		segments[i].From, segments[i].Width = segments[i].From/scale, (segments[i].Width+scale-1)/scale
-	}
-	f.picture(barWidth/scale, bar.Name, segments...)
-	f.line(Plain(" "))
 }

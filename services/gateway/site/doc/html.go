@@ -69,7 +69,7 @@ type Head struct {
 	Renews bool   // auto-reload: the page reloads when the user switches back to it
 	// Script is true if the page needs pages.js: for copy buttons, a code in the URL fragment, passkeys or auto-reload.
 	Script bool
-	// IsMinutes is true for the minutes and the invitation, which have a style sheet of their own.
+	// IsMinutes is true for minutes, invitations and letters, which have a style sheet of their own.
 	IsMinutes bool
 	// Unsent is the page's form with unsaved input, or nil. The input is kept when the user switches the page's
 	// language.

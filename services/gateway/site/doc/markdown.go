@@ -29,7 +29,7 @@ func Markdown(w io.Writer, d Document) error {
 	return err
 }
 
-// markdownBlocks omits charts, pictures, copyable texts and standalone links.
+// markdownBlocks omits pictures, copyable texts and standalone links.
 func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 	for _, block := range blocks {
 		switch {

@@ -88,8 +88,10 @@ func (m *Matters) asText() []Block {
 	if m.Headline.Warning != "" {
 		headline = Strong(m.Headline.Warning).Add(" ", headline...)
 	}
-	if m.Answers != "" {
-		headline = headline.Add(" " + m.Answers)
+	for _, sentence := range []string{m.Headline.AnswersDue, m.Answers} {
+		if sentence != "" {
+			headline = headline.Add(" " + sentence)
+		}
 	}
 	blocks := []Block{{Para: &Para{Line: headline, Class: "notice"}}}
 
@@ -117,8 +119,11 @@ func (r MatterRow) asText() Line {
 		line = line.Add("\n– " + count.Text.String())
 		separator := ": "
 		for _, quote := range count.Quotes {
-			line, separator = line.Add(separator+quote.Text), ", "
+			line, separator = line.Add(separator+quote.WithOutcome()), ", "
 		}
+	}
+	if remarks := r.Remarks(); remarks != "" {
+		line = line.Add("\n– " + remarks)
 	}
 	return line
 }

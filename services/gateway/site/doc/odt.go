@@ -53,7 +53,6 @@ func (f *odt) PageNumber() string {
 		`<text:page-count>1</text:page-count>`)
 }
 
-// Charts are omitted.
 func (f *odt) blocks(blocks []Block) {
 	for _, block := range blocks {
 		switch {

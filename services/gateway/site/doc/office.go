@@ -47,9 +47,7 @@ func NewOfficeFormat(source string, entries ...string) OfficeFormat {
 }
 
 // Write renders the format's XML templates with data, and writes the resulting ZIP archive to w.
-func (f OfficeFormat) Write(w io.Writer, data any) error { return f.write(w, data, nil) }
-
-func (f OfficeFormat) write(w io.Writer, data any, pictures [][]byte) error {
+func (f OfficeFormat) Write(w io.Writer, data any) error {
 	archive := zip.NewWriter(w)
 	addEntry := func(name string, compression uint16, content []byte) error {
 		entry, err := archive.CreateHeader(&zip.FileHeader{Name: name, Method: compression})
@@ -62,19 +60,14 @@ func (f OfficeFormat) write(w io.Writer, data any, pictures [][]byte) error {
 
 	for _, name := range f.entries {
 		content, compression := bytes.NewBufferString(xmlDeclaration), zip.Deflate
-		if name == "mimetype" { // plain and uncompressed, because programs read an OpenDocument type at a fixed offset
+		// Programs read an OpenDocument type at a fixed offset, and a picture is compressed already.
+		if name == "mimetype" || strings.HasSuffix(name, ".png") {
 			content, compression = &bytes.Buffer{}, zip.Store
 		}
 		if err := f.templates().ExecuteTemplate(content, name, data); err != nil {
 			return err
 		}
 		if err := addEntry(name, compression, content.Bytes()); err != nil {
-			return err
-		}
-	}
-
-	for i, picture := range pictures {
-		if err := addEntry("word/media/picture"+Itoa(i+1)+".png", zip.Deflate, picture); err != nil {
 			return err
 		}
 	}

@@ -13,11 +13,11 @@ import (
 // outcomeIcons has the names of icons in frame.css, by label or state.
 var outcomeIcons = map[string]string{
 	"preparing": "pen", "voting": "vote", "questioned": "warn", "overdue": "warn",
-	"unsent": "wait", "waiting": "wait", "awaiting_management": "wait",
+	"unsent": "wait", "waiting": "wait", "awaiting_management": "wait", "passed_on": "wait",
 	"adopted": "check", "decided": "check", "accepted": "check", "accepted_in_part": "check", "answered": "check",
 	"in_progress": "arrow", "decided_by_others": "arrow", "done": "done",
 	"refused": "stop", "reversed": "stop", "not_done": "stop", "unanswered": "stop",
-	"rejected": "cross", "no_decision": "dash", "struck": "dash", "replaced": "swap",
+	"rejected": "cross", "no_decision": "dash", "struck": "dash", "replaced": "swap", "called_off": "dash",
 }
 
 // Outcome returns the badge of an outcome, or nil without a summary.

@@ -185,3 +185,8 @@ func TaskPeople(task *apiv1.TaskView) []string {
 	}
 	return append([]string{task.Participant}, task.Others...)
 }
+
+// MembersAndGuests returns everyone who can have one of a group's tasks, or could.
+func MembersAndGuests(group *apiv1.InitiativeView) []*apiv1.ParticipantView {
+	return slices.Concat(group.GetParticipants(), group.GetGuests())
+}

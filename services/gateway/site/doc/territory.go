@@ -183,9 +183,10 @@ func (t *Territory) cells(row DepartmentRow) []Line {
 	add(plans, Plain(row.Gap))
 	for i, matter := range row.Rows {
 		add(plans+i, MatterSummary(matter).withoutCells())
+		add(plans+i, Line{{Text: strings.TrimSuffix(matter.Remarks(), "."), Quiet: true}})
 	}
 	if row.Plan != nil {
-		add(plans, Line{{Text: t.locale.Say("page/region-plan") + " " + row.Plan.Text, Quiet: true}})
+		add(plans, Line{{Text: t.locale.Say("page/region-plan") + " " + row.Plan.WithOutcome(), Quiet: true}})
 	}
 
 	add(answers, Emphasized(row.Answers))

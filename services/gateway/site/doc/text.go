@@ -10,7 +10,7 @@ import (
 	"tavolo/pkg/typed"
 )
 
-// Text writes a document as plain text for a terminal, without its links and charts.
+// Text writes a document as plain text for a terminal, without its links.
 func Text(w io.Writer, document Document) error {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n%s\n", textLine(document.Title), typed.Line(document.Kind))

@@ -312,3 +312,12 @@ func (f Submission) EndOfDay() (*timestamppb.Timestamp, bool) {
 	lastSecond := dayStart.AddDate(0, 0, 1).Add(-time.Second)
 	return timestamppb.New(lastSecond), err == nil
 }
+
+// Proposer returns who proposes an item that the viewer types. A facilitator often types what others raised, so for her
+// it is the participant whom she named, if any.
+func (r Viewer) Proposer(named string) string {
+	if r.Facilitates {
+		return named
+	}
+	return r.Me
+}

@@ -110,7 +110,7 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 			}
 		case label == decision.LabelUnsent:
 			page.Unsent = append(page.Unsent, row)
-		case label == decision.LabelWaiting:
+		case label.Waits():
 			row.Day = ""
 			row.ResultNote, row.Result = s.waitedSince(request.GetSentAt())
 			page.Waiting = append(page.Waiting, row)

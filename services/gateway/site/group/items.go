@@ -83,11 +83,12 @@ func loadNewItemFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 	req := newGroupRequest(r, reader)
 	itemIDPrefix := req.groupID + ":"
 	permissionErr := r.API.Permit(r.Context(), &commandv1.ProposeItem{Workspace: req.Workspace, Item: itemIDPrefix})
+	view, groupErr := req.loadGroup()
 
 	return site.FormPage{
 		Page: func(reader forms.Viewer) forms.Page {
 			req.Viewer = reader
-			return req.proposalPage()
+			return req.proposalPage(view.GetGroup())
 		},
 		Check: func(form forms.Submission) string {
 			minutes := form.Time // this form uses the generic field Time for the item's duration
@@ -104,15 +105,15 @@ func loadNewItemFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 			// This form submits the selected purpose in the generic field Subject, as the name of an enum value.
 			purpose := eventv1.ItemPurpose(eventv1.ItemPurpose_value[form.Subject])
 			return &commandv1.ProposeItem{
-				Workspace: req.Workspace, Item: itemIDPrefix + site.NewID("a", commandID), ProposedBy: req.Me,
+				Workspace: req.Workspace, Item: itemIDPrefix + site.NewID("a", commandID), ProposedBy: req.Proposer(form.Initial),
 				Title: rpc.ClearText(typed.Line(form.Text)), Minutes: parseNumber(form.Time), Purpose: purpose,
 			}
 		},
 		Next: req.address("/items"),
-	}, permissionErr
+	}, cmp.Or(permissionErr, groupErr)
 }
 
-func (s pageState) proposalPage() forms.Page {
+func (s pageState) proposalPage(group *apiv1.InitiativeView) forms.Page {
 	previousInput := s.formValues(actionProposeItem, forms.Submission{})
 	// All forms share the same field names. The field "who" arrives as Subject, and here it carries the purpose.
 	purposeField := forms.ExtraField{Name: "who", Field: forms.Field{Label: s.Say("page/propose-purpose")}}
@@ -130,6 +131,25 @@ func (s pageState) proposalPage() forms.Page {
 	page := s.formPage("page/group-propose")
 	form := s.addUntitledForm(&page, actionProposeItem, previousInput.Subject)
 	form.Details = []forms.ExtraField{purposeField, durationField}
+	if s.Facilitates {
+		form.Details = append(form.Details, s.proposerField(group, previousInput.Initial))
+	}
 
 	return page
+}
+
+// proposerField arrives in Submission.Initial, the one shared field that the form has left.
+func (s pageState) proposerField(group *apiv1.InitiativeView, chosen string) forms.ExtraField {
+	field := forms.ExtraField{
+		Name: "initial", Field: forms.Field{Label: s.Say("page/propose-proposer")},
+		Options: []forms.Option{{Text: s.Say("page/propose-proposer-unsaid")}},
+	}
+
+	members, _ := splitMembers(group)
+	names := doc.NewGroupPeople(s.Locale, group.GetParticipants())
+	for _, member := range members {
+		id := member.Participant
+		field.Options = append(field.Options, forms.Option{Value: id, Text: names.Name(id), Chosen: id == chosen})
+	}
+	return field
 }

@@ -2,6 +2,7 @@ package group
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -51,7 +52,14 @@ func (req groupRequest) loadMatterRows(period *apiv1.EvidencePeriod) ([]firstpag
 func (req groupRequest) mattersInWords(rows []firstpagetext.Row) []doc.Block {
 	var lines []doc.Line
 	for _, row := range rows {
-		lines = append(lines, doc.Plain(row.Title+": ").Add("", doc.Strong(row.Word)...))
+		line := doc.Plain(row.Title+": ").Add("", doc.Strong(row.Word)...).Add(".")
+		for _, count := range row.Counts {
+			line = line.Add(" " + count.Text.String() + ".")
+		}
+		if more := strings.TrimSpace(row.Peers + " " + row.AnswersDue); more != "" {
+			line = line.Add(" " + more)
+		}
+		lines = append(lines, line)
 	}
 	if len(lines) == 0 {
 		return nil

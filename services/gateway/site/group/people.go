@@ -7,8 +7,10 @@ import (
 	"strings"
 	"unicode"
 
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -128,11 +130,12 @@ func (s pageState) memberRow(people doc.People, member *apiv1.ParticipantView, a
 }
 
 func (s pageState) memberState(member *apiv1.ParticipantView, account *apiv1.GrantLine) string {
+	open := int(member.OpenQuestions) + countUnaskedForResearch([]*apiv1.ParticipantView{member})
 	switch {
 	case account.GetGrant() >= apiv1.Grant_GRANT_FACILITATE:
 		return s.Say("page/person-facilitates")
-	case member.OpenQuestions > 0:
-		return s.Say("page/person-open-questions", "n", member.OpenQuestions)
+	case open > 0:
+		return s.Say("page/person-open-questions", "n", open)
 	case member.OrganisationKind() == "" && !account.GetHasDevice():
 		return s.Say("page/person-without-phone")
 	}
@@ -171,4 +174,15 @@ func (s pageState) peopleLinks() (links []link) {
 		links = append(links, s.pageLink("page/leave", "/membership/"+s.Me))
 	}
 	return links
+}
+
+// People from minutes files have no entry about research. Evaluators miss none of them, so they cause no reminder.
+func countUnaskedForResearch(people []*apiv1.ParticipantView) (n int) {
+	isUnasked := func(c *eventv1.ConsentStated) bool { return c.Consent == initiative.Research && c.Unasked }
+	for _, member := range people {
+		if member.OrganisationKind() == "" && slices.ContainsFunc(member.Consents, isUnasked) {
+			n++
+		}
+	}
+	return n
 }

@@ -2,25 +2,22 @@ package group
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 )
 
 // The values of the query parameter "year" that select a period other than one calendar year.
 const allYears, recentYears = "all", ""
 
-// buildRolesPage gives the role of service users in each matter, and counts the decisions by their role. The page covers
+// buildRolesPage gives the role of service users in each matter, with its decisions by role. The page covers
 // the year in the query parameter "year", or by default the same time as the group's start tab.
 func buildRolesPage(req groupRequest) (doc.Page, error) {
-	filter := &apiv1.ListRolesRequest{Workspace: req.Workspace, Initiative: req.groupID, UsersOnly: true}
+	filter := &apiv1.EvidencePeriod{}
 	period := req.http.URL.Query().Get("year")
 	if year := int(parseNumber(period)); year > 0 && year < 9999 {
 		start := time.Date(year, time.January, 1, 0, 0, 0, 0, doc.Rome)
@@ -35,11 +32,7 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 	if err != nil {
 		return nil, err
 	}
-	roles, err := rpc.SummariseRoles.Call(req.http.Context(), req.http.API, &apiv1.SummariseRolesRequest{Decisions: filter})
-	if err != nil {
-		return nil, err
-	}
-	matters, err := req.loadMatterRows(&apiv1.EvidencePeriod{From: filter.From, To: filter.To})
+	matters, err := req.loadMatterRows(filter)
 	if err != nil {
 		return nil, err
 	}
@@ -52,9 +45,6 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 	page := doc.Document{Kind: categoryLabel, Title: req.Plain("page/group-users-role"), Blocks: req.RoleMeanings()}
 	page.Add(doc.Paragraph(req.periodLinks(period, yearRangeResponse.Extent)))
 	page.Add(req.mattersInWords(matters)...)
-	for i, summary := range roles.Summaries {
-		page.Add(doc.NewSection("users-"+doc.Itoa(i), doc.Plain(req.Users(summary.Who)), req.roleSummary(summary)...))
-	}
 	doc.SetLevels(page.Blocks, 2)
 
 	return page, nil
@@ -86,35 +76,4 @@ func (req groupRequest) periodLinks(selectedPeriod string, extent *apiv1.ListExt
 	add(" · ", allYears, req.Say("page/group-all-years"))
 
 	return line
-}
-
-func (s pageState) roleSummary(summary *apiv1.RoleSummary) (blocks []doc.Block) {
-	var exclusions []doc.Line
-	for _, reason := range slices.Sorted(maps.Keys(summary.Excluded)) {
-		countLine := s.Plain("page/group-not-counted", "n", summary.Excluded[reason])
-		exclusions = append(exclusions, countLine.Add(" "+s.Say("reason/"+reason)))
-	}
-
-	if summary.Included > 0 {
-		blocks = append(blocks, s.Paragraph("page/group-role-counts"), s.roleChart(summary.Distribution))
-	} else {
-		blocks = append(blocks, s.Paragraph("page/group-role-no-counts"))
-	}
-	if len(exclusions) > 0 {
-		blocks = append(blocks, doc.Bullets(exclusions))
-	}
-
-	return blocks
-}
-
-func (s pageState) roleChart(decisionsByRole map[string]uint32) doc.Block {
-	var segments []doc.BarSegment
-	for _, role := range doc.RoleOrder {
-		if count := decisionsByRole[role]; count > 0 {
-			label := s.Say("role/"+role) + " " + doc.Itoa(count)
-			segments = append(segments, doc.BarSegment{Name: label, Style: role, Value: int(count)})
-		}
-	}
-
-	return doc.Block{Chart: &doc.Chart{Bars: []doc.Bar{doc.NewBar("", segments...)}, Key: segments}}
 }

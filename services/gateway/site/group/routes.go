@@ -139,7 +139,7 @@ func (req groupRequest) loadGroup() (*apiv1.GroupView, error) {
 
 func (req groupRequest) loadPeople() (doc.People, error) {
 	view, err := req.loadGroup()
-	return doc.NewGroupPeople(req.Locale, view.GetGroup().GetParticipants()), err
+	return doc.NewGroupPeople(req.Locale, doc.MembersAndGuests(view.GetGroup())), err
 }
 
 // A missing or invalid value becomes 0.

@@ -5,10 +5,8 @@ import (
 	"io"
 	"slices"
 
-	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -113,7 +111,7 @@ func (s pageState) newStartPage(input startInput) startPage {
 	}
 
 	if !s.isEvaluator {
-		names := doc.NewGroupPeople(s.Locale, group.GetParticipants())
+		names := doc.NewGroupPeople(s.Locale, doc.MembersAndGuests(group))
 		page.SideSections = append(page.SideSections, section{
 			Title: s.Say("page/group-open-tasks"), SeeAll: s.pageLink("page/group-all", "/tasks"),
 			Rows: s.taskRows(names, input.tasks), Empty: s.Say("page/group-no-tasks"),
@@ -125,17 +123,6 @@ func (s pageState) newStartPage(input startInput) startPage {
 	}
 
 	return page
-}
-
-// People from minutes files have no entry about research. Evaluators miss none of them, so they cause no reminder.
-func countUnaskedForResearch(people []*apiv1.ParticipantView) (n int) {
-	isUnasked := func(c *eventv1.ConsentStated) bool { return c.Consent == initiative.Research && c.Unasked }
-	for _, member := range people {
-		if member.OrganisationKind() == "" && slices.ContainsFunc(member.Consents, isUnasked) {
-			n++
-		}
-	}
-	return n
 }
 
 // The most revised documents come first, and drafts last. The section has no links if there are no documents.

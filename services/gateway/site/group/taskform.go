@@ -18,10 +18,10 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// This file is the task sheet of the web client (src/sheets/task.tsx) as a form that needs no JavaScript.
+// This file edits a task everywhere but in a meeting's notebook, which must work without a connection.
 
 // loadNewTaskFormPage lets a facilitator assign a task to anyone and, with ?decision=, add it to a decision or a
-// request. Other members only take one on themselves.
+// request. Other members only take one on themselves. With ?session=, it is a task of that meeting while the meeting is open.
 func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	req := newGroupRequest(r, reader)
 	groupResponse, err := req.loadGroup()
@@ -39,6 +39,16 @@ func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 			return site.FormPage{}, err
 		}
 		task.Decision, task.Text, next = id, view.Summary.GetWording(), doc.DecisionAddress(req.Workspace, id)
+	}
+
+	if id := r.URL.Query().Get("session"); id != "" && r.InitiativeOf(id).Initiative == req.groupID {
+		view, err := rpc.GetSession.Call(r.Context(), r.API, &apiv1.GetSessionRequest{Workspace: req.Workspace, Session: id})
+		if err != nil {
+			return site.FormPage{}, err
+		}
+		if next = doc.SessionAddress(req.Workspace, id); view.Session.GetClosedAt() == nil {
+			task.Session = id
+		}
 	}
 
 	return site.FormPage{
@@ -59,6 +69,7 @@ func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 // taskForm carries the people in Submission.Subject, and the day in Submission.Time.
 func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Form {
 	members, _ := splitMembers(group)
+	members = append(members, doc.Members(group.GetGuests())...)
 	people := doc.TaskPeople(task)
 	if s.Facilitates { // a former member has no checkbox, and must not count as unticked
 		people = slices.DeleteFunc(people, func(id string) bool {
@@ -72,7 +83,7 @@ func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) f
 	form := s.Form(s.Locale, actionSaveTask, input.Subject, noQuote, task.Text)
 
 	if s.Facilitates && len(members) > 0 {
-		names, chosen := doc.NewGroupPeople(s.Locale, group.GetParticipants()), strings.Fields(input.Subject)
+		names, chosen := doc.NewGroupPeople(s.Locale, doc.MembersAndGuests(group)), strings.Fields(input.Subject)
 		who := forms.ExtraField{
 			Name: "who", Type: "checkbox",
 			Field: forms.Field{Label: s.Say("page/task-who"), Hint: s.Say("page/task-who-hint")},
@@ -103,7 +114,7 @@ func (s pageState) saveTaskCommand(task *apiv1.TaskView, form forms.Submission) 
 	if task.Number == 0 {
 		take := &commandv1.TakeTask{
 			Workspace: s.Workspace, Initiative: s.groupID, Text: rpc.ClearText(text), Due: form.Time,
-			Decision: task.Decision,
+			Decision: task.Decision, Session: task.Session,
 		}
 		if len(people) > 0 {
 			take.Participant, take.Others = people[0], people[1:]
@@ -147,7 +158,7 @@ func loadTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, erro
 }
 
 func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Page {
-	row := s.taskRow(doc.NewGroupPeople(s.Locale, group.GetParticipants()), task)
+	row := s.taskRow(doc.NewGroupPeople(s.Locale, doc.MembersAndGuests(group)), task)
 	page := forms.Page{Kind: s.Say("page/search-task"), Title: row.Title, Problem: s.Problem, Notes: []string{row.Note}}
 	if row.Status != nil {
 		page.Blocks = []doc.Block{doc.Notice(row.Status.Text)}

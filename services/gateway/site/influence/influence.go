@@ -136,21 +136,20 @@ var influenceRatingKeys = [maxInfluenceRating]string{
 	"page/influence-extent-5",
 }
 
-func thanksPage(
-	loc doc.Locale, workspace, title string, influence *apiv1.MeetingInfluence, textByDecisionID map[string]string,
-) SurveyPage {
-	computedRoleText := loc.Say("page/influence-record") + " " + loc.Say("role/"+influence.Role) + "."
-	page := SurveyPage{
-		Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-thanks"), computedRoleText},
+// thanksPage gives the role in each decision, because one role for the meeting would add its matters together.
+func thanksPage(loc doc.Locale, title string, decisions []*apiv1.DecisionRoles) SurveyPage {
+	page := SurveyPage{Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-thanks")}}
+	if len(decisions) > 0 {
+		page.Notes = append(page.Notes, loc.Say("page/influence-record"))
 	}
 
-	for _, id := range influence.Decisions {
+	for _, d := range decisions {
+		wording, role := typed.Isolate(d.Summary.GetWording()), loc.Say("role/"+d.Roles[0].Role)
 		page.Links = append(page.Links, doc.Link{
-			Text: loc.Say("page/influence-why") + " " + typed.Isolate(textByDecisionID[id]),
-			Href: "/w/" + url.PathEscape(workspace) + "/d/" + url.PathEscape(id) + "/why",
+			Text: "«" + wording + "»: " + role + ". " + loc.Say("page/influence-why"),
+			Href: "/w/" + url.PathEscape(d.Workspace) + "/d/" + url.PathEscape(doc.FullID(d)) + "/why",
 		})
 	}
-
 	return page
 }
 

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -74,7 +75,7 @@ func handleAnswer(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	title, meetingInfluence, err := loadMeetingInfluence(r)
+	title, _, err := loadMeetingInfluence(r)
 	if err != nil {
 		return err
 	}
@@ -96,24 +97,13 @@ func handleAnswer(r *site.Request) error {
 		return err
 	}
 
-	decisionTexts := loadDecisionTexts(r, meetingInfluence.Decisions)
-	page := thanksPage(r.Locale(), r.Workspace(), title, meetingInfluence, decisionTexts)
+	// The answers are recorded, so the page must not report a failure of this query.
+	roles, _ := rpc.ListRoles.Call(r.Context(), r.API, &apiv1.ListRolesRequest{
+		Workspace: r.Workspace(), Session: answers.Session, Who: evidence.Strict,
+	})
+	page := thanksPage(r.Locale(), title, roles.GetDecisions())
 	page.Answered = answers.Session
 	return show(r, http.StatusOK, page)
-}
-
-// If a query fails, that text stays empty, because the user's answers are already recorded and the page must not report
-// a failure.
-func loadDecisionTexts(r *site.Request, decisions []string) map[string]string {
-	textByDecisionID := map[string]string{}
-	for _, id := range decisions {
-		titles, _ := rpc.GetTitles.Call(r.Context(), r.API, &apiv1.GetTitlesRequest{
-			Workspace: r.Workspace(), Initiative: r.InitiativeOf(id).Initiative, Decision: id,
-		})
-		textByDecisionID[id] = titles.GetSummary().GetWording()
-	}
-
-	return textByDecisionID
 }
 
 func showResults(r *site.Request) error { return renderResults(r, http.StatusOK, "") }

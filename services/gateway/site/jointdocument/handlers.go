@@ -87,7 +87,7 @@ func loadListFormPage(r *site.Request, caller forms.Viewer) (site.FormPage, erro
 
 func proposeItem(r *site.Request, caller forms.Viewer, itemID, title, path string, send site.SendCommand) error {
 	err := send(&commandv1.ProposeItem{
-		Workspace: caller.Workspace, Item: itemID, Title: rpc.ClearText(title), ProposedBy: caller.Me,
+		Workspace: caller.Workspace, Item: itemID, Title: rpc.ClearText(title), ProposedBy: caller.Proposer(""),
 		Purpose: eventv1.ItemPurpose_ITEM_PURPOSE_DECIDE,
 	})
 	if err != nil {

@@ -37,5 +37,9 @@ func newBuilder(loc doc.Locale, input Input) builder {
 	people.Unnamed, people.WithoutAliases = input.Initiative.GetMinutesWithoutNames(), true
 
 	input.Session, input.Current = withSomebody(loc, input.Session), withSomebody(loc, input.Current)
-	return builder{People: people, input: input}
+	b := builder{People: people, input: input}
+	if b.saysOnlyAgreed() {
+		b.keepOnlyAgreed()
+	}
+	return b
 }

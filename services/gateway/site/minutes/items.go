@@ -95,14 +95,14 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 
 	followUp := b.Section(sectionID+"-follow-up", "page/follow-up", renderer.FollowUpActions()...)
 	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_ASKED { // there was no vote, and there are no roles
-		state := joinSentences(whose, b.LaterState(decision))
+		state := joinSentences(whose, b.stateInAnnex(decision))
 		return doc.NewSection(sectionID, title, doc.Facts(b.Fact("page/state", state)), followUp)
 	}
 
-	state := joinSentences(renderer.State(), whose, b.LaterState(decision), renderer.About(b.assumedMatter(decision)))
+	state := joinSentences(renderer.State(), whose, b.stateInAnnex(decision), renderer.About(b.assumedMatter(decision)))
 	blocks := slices.Concat(
 		[]doc.Block{doc.Facts(b.Fact("page/state", state))},
-		renderer.ConfirmationStatus(), renderer.DisputeWarnings(), b.prematureVoteNote(decision),
+		b.answerInAnnex(renderer), renderer.DisputeWarnings(), b.prematureVoteNote(decision),
 	)
 	if warning := renderer.RemovedMembersWarning(); warning != "" {
 		blocks = append(blocks, doc.Note(warning))

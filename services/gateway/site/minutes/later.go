@@ -6,7 +6,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 )
@@ -18,10 +17,6 @@ type laterChange struct {
 
 func (b builder) laterChanges() []doc.Block {
 	var changes []laterChange
-	for _, task := range b.input.Session.GetMinutesFrame().GetLaterTasks() {
-		changes = append(changes, b.laterTask(task))
-	}
-
 	for _, item := range b.input.Current.GetItems() {
 		i := slices.IndexFunc(b.input.Session.Items, func(approved *apiv1.ItemView) bool { return approved.Id == item.Id })
 		if i >= 0 {
@@ -46,16 +41,6 @@ func (b builder) laterChanges() []doc.Block {
 		lines = append(lines, doc.Strong(b.Date(change.at)).Add(". ", change.what...))
 	}
 	return append(b.OptionalList("later", "page/after-approval", lines), b.laterNotes()...)
-}
-
-func (b builder) laterTask(task *apiv1.TaskView) laterChange {
-	switch {
-	case task.Text == "":
-		return laterChange{}
-	case task.End != eventv1.TaskEnd_TASK_END_UNSPECIFIED:
-		return laterChange{task.EndedAt, b.taskLine(task).Add(" " + b.Label(task.End) + ".")}
-	}
-	return laterChange{task.ChangedAt, b.Labelled("page/later-task", b.taskLine(task)...)}
 }
 
 func (b builder) laterInItem(approved, now *apiv1.ItemView) (changes []laterChange) {
@@ -97,7 +82,8 @@ func (b builder) laterInDecision(approved, now *apiv1.DecisionView) (changes []l
 		add(now.ClosedAt, renderer.Result().Add(". "+renderer.ShownTally())...)
 	}
 	for _, act := range now.Acts {
-		if !slices.ContainsFunc(approved.Acts, func(earlier *apiv1.ActView) bool { return earlier.Sequence == act.Sequence }) {
+		isApproved := slices.ContainsFunc(approved.Acts, func(earlier *apiv1.ActView) bool { return earlier.Sequence == act.Sequence })
+		if !isApproved && !isSendingOrOfTasks(act) {
 			add(act.At, renderer.FollowUp(act)...)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
@@ -146,34 +145,4 @@ func (b builder) nextSession() doc.Fact {
 		line = line.Add(". ", doc.UserText(next.Place)...)
 	}
 	return b.FactLines("page/next-session", []doc.Line{line})
-}
-
-func (b builder) usersRoles() []doc.Block {
-	counts := map[string]int{}
-	for _, item := range b.input.Session.GetItems() {
-		for _, decision := range item.Decisions {
-			for _, judgement := range b.roles(decision) {
-				if judgement.Who == evidence.Strict && hasResult(decision) && !decision.Contested {
-					counts[judgement.Role]++
-				}
-			}
-		}
-	}
-	if len(counts) == 0 {
-		return nil
-	}
-
-	line, separator := b.Plain("page/users-role"), " "
-	for _, role := range []string{"decisive", "consultative", "none", "other"} {
-		if counts[role] > 0 {
-			line = line.Add(separator, b.RoleName(role)...).Add(" " + b.Say("page/times", "n", counts[role]))
-			separator = ", "
-		}
-	}
-
-	line = line.Add(".")
-	if counts["other"] > 0 {
-		line = line.Add(" " + b.Say("page/users-role-other"))
-	}
-	return []doc.Block{doc.Paragraph(line)}
 }

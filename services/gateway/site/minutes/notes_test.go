@@ -104,9 +104,9 @@ func TestMinutes_SayDecidedOnlyOfTheGroupsDecision(t *testing.T) {
 	t.Parallel()
 
 	for want, summary := range map[string]*feedv1.Summary{
-		">Decisa<":               {Kind: "decision", Label: "decided"},
-		">Aspetta la direzione<": {Kind: "request", Label: "waiting"},
-		">Da mandare<":           {Kind: "member_request", Label: "unsent"},
+		">Decisa<":                 {Kind: "decision", Label: "decided"},
+		">Richiesta<":              {Kind: "request", Label: "waiting"},
+		"Richiesta di una persona": {Kind: "member_request", Label: "unsent"},
 	} {
 		input := demoInput(t)
 		view := input.Session.Items[0].Decisions[0]
@@ -115,6 +115,19 @@ func TestMinutes_SayDecidedOnlyOfTheGroupsDecision(t *testing.T) {
 		page := doctest.HTML(t, "it", minutesPage("it", input, false))
 		doctest.WantTexts(t, summary.Kind, page, want)
 		doctest.Want(t, summary.Kind+" is the group's", strings.Contains(page, "Ha deciso il gruppo"), summary.Kind == "decision")
+	}
+}
+
+func TestMinutes_OfEarlierVersionsKeepTheSending(t *testing.T) {
+	t.Parallel()
+
+	for _, tellsSending := range []bool{false, true} {
+		input := demoInput(t)
+		input.Session.MinutesFrame = &apiv1.MinutesFrame{TellsSending: tellsSending}
+		input.Session.Items[0].Decisions[0].Summary = &feedv1.Summary{Kind: "request", Label: "unsent"}
+
+		text := doctest.Markdown(t, buildMinutes("it", input))
+		doctest.Want(t, "minutes and annex say that it is unsent", strings.Contains(text, "Da mandare"), tellsSending)
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"tavolo/internal/outcometext"
-	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -43,23 +42,6 @@ func (b builder) outcomes(item *apiv1.ItemView) (outcomes []doc.Fact) {
 	return outcomes
 }
 
-// atClose returns an outcome as the meeting knew it, and who wrote down its answer or its sending.
-func (b builder) atClose(view *apiv1.DecisionView) (summary *feedv1.Summary, recordedBy string) {
-	for _, outcome := range b.input.Session.GetMinutesFrame().GetOutcomesAtClose() {
-		if outcome.Decision != view.Id {
-			continue
-		}
-		for _, step := range outcome.Steps {
-			if decision.IsAnswer(step.Step) || step.Step == eventv1.FollowUpStep_FOLLOW_UP_STEP_SENT && recordedBy == "" {
-				recordedBy = step.RecordedBy
-			}
-		}
-		return outcome.Summary, recordedBy
-	}
-
-	return view.Summary, requeststage.Writer(view.Request)
-}
-
 func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {
 	summary, recordedBy := b.atClose(view)
 	names := outcometext.Names{RecordedBy: b.shownName(recordedBy)}
@@ -68,7 +50,12 @@ func (b builder) outcomeWords(view *apiv1.DecisionView) outcometext.Words {
 	if quote := b.Quote(view.AskedBy, decisionWording(view)); len(quote) > 0 && quote[0].Verbatim {
 		names.AskedBy = b.shownName(view.AskedBy)
 	}
-	return b.OutcomeWords(cmp.Or(summary, &feedv1.Summary{State: feedv1.State(view)}), names)
+
+	words := b.OutcomeWords(cmp.Or(summary, &feedv1.Summary{State: feedv1.State(view)}), names)
+	if b.isOnlyAsked(summary) {
+		words.Label, words.Course = b.Say("page/minutes-request"), ""
+	}
+	return words
 }
 
 func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
@@ -92,7 +79,7 @@ func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
 	if voteKey != "" {
 		fact.Name = b.Say(voteKey)
 		summary, _ := b.atClose(view)
-		sentences = append(sentences, asSentence(b.LaterState(&apiv1.DecisionView{Summary: summary})))
+		sentences = append(sentences, asSentence(b.laterState(summary)))
 	}
 	sentences = append(sentences, words.Whose, words.Course, quoted(words.Reason), words.Result)
 	sentences = append(sentences, b.lateChangesOfOutcome(view))

@@ -3,7 +3,8 @@ package minutes
 import (
 	"slices"
 
-	"tavolo/pkg/domain/decision"
+	"tavolo/internal/outcometext"
+	"tavolo/internal/requeststage"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
@@ -31,6 +32,11 @@ func (b builder) panel() Panel {
 		panel.Rows = append(panel.Rows, doc.Row{Title: b.Say(titleKey), Href: b.path(page), Lines: []string{b.Say(whatKey)}})
 	}
 	if b.input.Reader.Facilitates && !b.groupHasEnded() {
+		var hasRequests bool
+		if panel.Unsent, hasRequests = b.unsentLetters(); hasRequests && panel.Unsent == nil {
+			href := doc.InitiativeAddress(b.input.Workspace, b.input.Initiative.GetInitiative().GetId(), "/letter")
+			panel.Rows = []doc.Row{{Title: b.Say("page/letters"), Href: href, Lines: []string{b.Say("page/letters-what")}}}
+		}
 		addRow("page/letterhead", "page/letterhead-what", "/minutes/letterhead")
 	}
 	addRow("page/annex", "page/annex-what", "/minutes/annex")
@@ -53,23 +59,37 @@ func (b builder) panel() Panel {
 	}
 	panel.Links = slices.Concat(panel.Links, b.missingSidesLinks(), b.reviewLinks())
 	panel.MoreLinks = append(panel.MoreLinks, b.formLinks()...)
-	panel.Unsent = b.unsentRequests()
 
 	return panel
 }
 
-func (b builder) unsentRequests() (links doc.Line) {
+// unsentLetters has one link for each addressee of the meeting's unsent requests.
+func (b builder) unsentLetters() (links doc.Line, hasRequests bool) {
+	var addressees []string
+	unsent := map[string][]*apiv1.DecisionView{}
 	for _, item := range b.current().GetItems() {
 		for _, view := range item.Decisions {
 			request := view.Summary.GetRequest()
-			isUnsent := view.Summary.GetLabel() == string(decision.LabelUnsent) && !request.GetDormant()
-			if isUnsent && !request.GetToOtherBody() && b.input.Reader.Facilitates && !b.groupHasEnded() {
-				href := doc.RequestAddress(b.input.Workspace, view.Id)
-				links = append(links, doc.Piece{Text: typed.Isolate(view.Summary.Wording), Href: href})
+			hasRequests = hasRequests || request != nil
+			if !requeststage.NeedsSending(view.Summary) {
+				continue
+			}
+
+			to := requeststage.Addressee(view.Id, request.ToOtherBody, request.Body)
+			if unsent[to] = append(unsent[to], view); len(unsent[to]) == 1 {
+				addressees = append(addressees, to)
 			}
 		}
 	}
-	return links
+
+	for _, to := range addressees {
+		first := unsent[to][0]
+		name := typed.Isolate(b.OutcomeWords(first.Summary, outcometext.Names{}).To)
+		links = append(links, doc.Piece{
+			Text: b.Say("page/letter-unsent", "n", len(unsent[to]), "to", name), Href: doc.RequestAddress(b.input.Workspace, first.Id),
+		})
+	}
+	return links, hasRequests
 }
 
 func (b builder) reviewLinks() (links doc.Line) {

@@ -43,7 +43,7 @@ type Panel struct {
 	Links, MoreLinks doc.Line
 	// Outside is the address of the copy for people outside the group, or "".
 	Outside string
-	// Unsent has a link for each request that the management has yet to get.
+	// Unsent has a link for each letter that has yet to be sent.
 	Unsent doc.Line
 	Rows   []doc.Row
 	Proof  []doc.Block

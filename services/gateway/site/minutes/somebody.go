@@ -50,7 +50,7 @@ func withSomebody(loc doc.Locale, view *apiv1.SessionView) *apiv1.SessionView {
 	if view.Session != nil {
 		fill(&view.Session.Title)
 	}
-	for _, task := range slices.Concat(view.Tasks, view.MinutesFrame.GetLaterTasks()) {
+	for _, task := range view.Tasks {
 		fill(&task.Text)
 	}
 	for _, item := range view.Items {

@@ -5,9 +5,9 @@ import (
 	"io"
 	"strings"
 
+	"tavolo/internal/cautiontext"
 	"tavolo/internal/paths"
 	"tavolo/internal/publiclist"
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/headlinetext"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -64,10 +64,8 @@ func (p *figuresPage) describe(loc doc.Locale, result *result, department *apiv1
 	p.FirstPage = newFirstPage(loc, result)
 	p.FirstPage.Period = loc.Say("page/public-all-years")
 	p.Basis, p.Path = writer.DescribeSample(result.Basis), pathLines(loc, writer, result.Path.GetAll())
-	for _, entry := range headlinetext.Shown(result.Cautions) {
-		if !result.tooFewAttended || !revealsRole(entry[0]) {
-			p.Cautions = append(p.Cautions, writer.DescribeEntry(entry))
-		}
+	for _, entry := range cautiontext.Shown(result.Headline) {
+		p.Cautions = append(p.Cautions, writer.DescribeEntry(entry))
 	}
 
 	limits := append([]string{loc.Say("page/blind-spots") + ":"}, writer.DescribeBlindSpots(result.Headline)...)
@@ -93,9 +91,4 @@ func pathLines(loc doc.Locale, writer headlinetext.Writer, steps []*apiv1.PathSt
 		lines = append(lines, line)
 	}
 	return lines
-}
-
-func revealsRole(caution *apiv1.Caution) bool {
-	code := evidence.CautionCode(caution.Code)
-	return code == evidence.NoRole || code == evidence.NotInvited || code == evidence.Fragile
 }

@@ -92,7 +92,8 @@ func newFirstPage(loc doc.Locale, result *result) *firstPage {
 
 		worded := matterRow{Row: writer.Row(row)}
 		if quote := latestQuote(row); quote != nil {
-			worded.Latest = doc.Line{{Text: writer.Quote(quote).Text, Href: doc.DecisionAddress(result.Workspace, quote.Decision)}}
+			address := doc.DecisionAddress(result.Workspace, quote.Decision)
+			worded.Latest = doc.Line{{Text: writer.Quote(quote).WithOutcome(), Href: address}}
 		}
 		page.Rows = append(page.Rows, worded)
 	}

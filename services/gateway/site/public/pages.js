@@ -9,7 +9,36 @@ for (const button of document.querySelectorAll("button[data-copy]")) {
   });
 }
 
-// The minutes and the invitation print themselves. The dialog waits for the font, and does not return with the page.
+// A letter has its link only once it is sent, but a browser copies only during the tap. So the clipboard gets a promise.
+// If that fails, the form is sent as without this script, and the next page has the text.
+const copies = document.querySelector("button[data-copies]");
+copies?.addEventListener("click", async (event) => {
+  event.preventDefault();
+  try {
+    const body = new URLSearchParams([...new FormData(copies.form), [copies.name, copies.value]]);
+    const sent = fetch(copies.form.action, { method: "POST", body });
+    const text = sent.then(async (receipt) => {
+      const message = await fetch(`${receipt.url}&as-text`);
+      if (!message.ok || !message.headers.get("Content-Type").startsWith("text/plain")) throw new Error("not sent");
+      return new Blob([await message.text()], { type: "text/plain" });
+    });
+    await Promise.all([text, navigator.clipboard.write([new ClipboardItem({ "text/plain": text })])]);
+    location.assign(`${(await sent).url}#copied`);
+  } catch {
+    copies.form.requestSubmit(copies);
+  }
+});
+
+// A filter applies as soon as it is chosen. Arrow keys choose each option that they pass, so they get the button back.
+for (const form of document.querySelectorAll("form[data-applies]")) {
+  const button = form.querySelector("button");
+  button.hidden = true;
+  form.addEventListener("keydown", (event) => { if (!["Tab", "Shift"].includes(event.key)) button.hidden = false; });
+  form.addEventListener("change", () => { if (button.hidden) form.requestSubmit(); });
+  addEventListener("pageshow", () => form.reset());
+}
+
+// Minutes, invitations and letters print themselves. The dialog waits for the font, and does not return with the page.
 document.querySelector("button[data-print]")?.addEventListener("click", () => print());
 if (document.querySelector("[data-prints]")) {
   const address = new URL(location);

@@ -1,63 +1,29 @@
 package report
 
 import (
-	"maps"
-	"net/url"
 	"strings"
 
 	"tavolo/internal/firstpagetext"
-	"tavolo/pkg/catalogue"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// addresses builds the links between the pages of a department or a territory, which keep the period and the filters.
-type addresses struct {
-	// workspace is empty for a territory. place is then its code, or empty for the country.
-	workspace, place string
-	query            url.Values
-}
+// addresses adds the links of a department's first page to those of its tabs.
+type addresses struct{ tabs.Links }
 
-func (a addresses) in(place string) addresses { return addresses{place: place, query: a.query} }
+// Requests returns the address of the list of requests to the management.
+func (a addresses) Requests() string { return a.With("of", "requests").Page(tabs.Decisions) }
 
-// with returns the addresses for a query with other parameters, given as names and values. "" removes a parameter.
-func (a addresses) with(pairs ...string) addresses {
-	query := url.Values{}
-	maps.Copy(query, a.query)
-	for i := 0; i < len(pairs); i += 2 {
-		query.Del(pairs[i])
-		if pairs[i+1] != "" {
-			query.Set(pairs[i], pairs[i+1])
-		}
-	}
-	return addresses{a.workspace, a.place, query}
-}
-
-func (a addresses) inYear(year int) addresses {
-	return a.with("from", doc.Itoa(year)+"-01-01", "to", doc.Itoa(year)+"-12-31")
-}
-
-func (a addresses) withQuery(path string) string {
-	return (&url.URL{Path: path, RawQuery: a.query.Encode()}).String()
-}
-
-// Page returns the address of a page below the first one, such as "/details".
-func (a addresses) Page(page string) string {
-	if a.workspace == "" {
-		return a.withQuery(strings.TrimSuffix("/territory/"+a.place, "/") + page)
-	}
-	return a.withQuery("/w/" + a.workspace + "/audit" + page)
-}
-
-// List returns the address of one of the lists in lists.go.
-func (a addresses) List(name string) string { return a.with(listParameter, name).Page("/list") }
+// Proposals returns the address of the list of the service users' proposals.
+func (a addresses) Proposals() string { return a.Page(proposalsPage) }
 
 // Decision returns the address of a decision, or "" without an id.
 func (a addresses) Decision(id string) string {
 	if id == "" {
 		return ""
 	}
-	return doc.DecisionAddress(a.workspace, id)
+	return doc.DecisionAddress(a.Workspace, id)
 }
 
 // Proposal returns the address of a proposal's decision, or else of its group's items.
@@ -76,19 +42,34 @@ func (a addresses) Step(step firstpagetext.Step) string {
 	case step.Decision != "":
 		return a.Decision(step.Decision)
 	}
-	return doc.InitiativeAddress(a.workspace, step.Initiative, string(doc.DecisionsTab))
+	return doc.InitiativeAddress(a.Workspace, step.Initiative, string(doc.DecisionsTab))
 }
 
 func (a addresses) items(item string) string {
 	group, _, _ := strings.Cut(item, ":")
-	return doc.InitiativeAddress(a.workspace, group, "/items")
+	return doc.InitiativeAddress(a.Workspace, group, "/items")
 }
 
 func (a addresses) visit(group string) string {
-	return doc.InitiativeAddress(a.workspace, group, "/visit")
+	return doc.InitiativeAddress(a.Workspace, group, "/visit")
 }
 
 func (a addresses) matter(matter eventv1.Matter) string {
-	_, code := catalogue.EnumCode(matter)
-	return a.List(code)
+	return a.With("matter", tabs.MatterCode(matter)).Page(tabs.Decisions)
+}
+
+func reportAddress(links tabs.Links) string {
+	return links.ForFiles().At(doc.WorkspaceAddress(links.Workspace, "/report"))
+}
+
+func cautionsAddress(links tabs.Links, extent string) string {
+	return links.With(cautionsParameter, extent).Page(tabs.Decisions) + "#cautions"
+}
+
+// table3Address drops the filters that Table 3 does not have.
+func table3Address(links tabs.Links) string {
+	if links.Workspace != "" {
+		links = links.With("ws", links.Workspace)
+	}
+	return links.Without(notInTable3...).Without("origin").With("place", links.Place).At(table3Path)
 }

@@ -21,7 +21,7 @@ type firstPage struct {
 	// Dated says on which day, and under which earlier rules, the record was read.
 	Dated   string
 	Matters *doc.Matters
-	// People says how many service users came.
+	// People says how many of those who came were service users.
 	People    string
 	Answers   firstpagetext.Answers
 	Proposals firstpagetext.Proposals
@@ -68,7 +68,7 @@ func (r report) peopleText() string {
 	if basis.GetDecisions() == 0 || basis.Users == nil {
 		return ""
 	}
-	return writer.DescribeUsers(basis)
+	return cmp.Or(r.firstPageWriter().Attendance(basis), writer.DescribeUsers(basis))
 }
 
 // maxPrintedVisits is the number of visits on a printed first page. An annex has all.

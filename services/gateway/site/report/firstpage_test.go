@@ -1,7 +1,6 @@
 package report
 
 import (
-	"net/url"
 	"strings"
 	"testing"
 
@@ -10,14 +9,14 @@ import (
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 )
 
 // departmentWith returns a department whose rows have parts of the given kinds, all with the same wording.
 func departmentWith(wording string, visits int, kinds ...string) Input {
-	quote := &apiv1.Quote{Decision: "csm:s:d1", Wording: wording, At: march}
+	quote := &apiv1.Quote{Decision: "csm:s:d1", Wording: wording, At: march, Label: "rejected"}
+	quote.Tally = &eventv1.Tally{For: 2, Against: 8}
 	page := &apiv1.FirstPage{
 		MatterAssumed: 4, LongestWaits: []*apiv1.Quote{quote, quote, quote},
 		Requests: &apiv1.RequestCounts{Sent: 17, Yes: 5, InPart: 3, No: 4, Waiting: 5, Done: 6},
@@ -31,6 +30,7 @@ func departmentWith(wording string, visits int, kinds ...string) Input {
 	}
 	for _, matter := range decision.Matters() {
 		row := &apiv1.MatterRow{Matter: matter, Word: kinds[0], Decisions: uint32(6 * len(kinds))}
+		row.Progress = &apiv1.RowProgress{InForce: 5, Done: 2}
 		for _, kind := range kinds {
 			part := &apiv1.RowPart{Kind: kind, Decisions: 6, Latest: []*apiv1.Quote{quote, quote}}
 			if kind == "decisive" || kind == "consultative" {
@@ -57,7 +57,7 @@ func TestPaperAndTerminalTellTheFirstPageOfTheScreen(t *testing.T) {
 	t.Parallel()
 
 	input := departmentWith("Open on Saturdays", 1, "consultative", "none")
-	screen := doctest.HTML(t, "en", report{"en", input}.screen(addresses{workspace: "dsm"}, nil))
+	screen := overviewHTML(t, report{"en", input}.overview())
 	paper, _, _ := strings.Cut(reportIn(t, "en", input), `<details class="rest"`)
 	word, _, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", input).Document), "\n---\n")
 	var terminal strings.Builder
@@ -66,7 +66,7 @@ func TestPaperAndTerminalTellTheFirstPageOfTheScreen(t *testing.T) {
 	for name, page := range map[string]string{"screen": screen, "paper": paper, "file": word, "terminal": terminal.String()} {
 		doctest.WantTexts(t, name, page, "gave opinions on the department", "answered 12 of 17", "4 confirmed by them",
 			"«Open on Saturdays»", "Paola Neri", "4 decisions state no matter", "14 different", "9 proposals: 3 passed",
-			"5 are still waiting", "Management: hear «Consulta»")
+			"5 are still waiting", "Management: hear «Consulta»", "(Rejected; 2 for, 8 against)", "Done: 2 of 5")
 		doctest.WantNoTexts(t, name, page, "half of the decisions", "approved minutes", "interval")
 		doctest.Want(t, name+" names a proposal", strings.Contains(page, "Two seats for us"), name == "screen")
 	}
@@ -95,28 +95,4 @@ func TestPaperKeepsTheVisitThatContradicts(t *testing.T) {
 	doctest.WantTexts(t, "first page", first, "6 March 2026", "9 March 2026", "all 4 visits")
 	doctest.WantNoTexts(t, "first page", first, "8 March 2026")
 	doctest.WantTexts(t, "annexes", annexes, "8 March 2026", "No software can know")
-}
-
-func TestScreenKeepsTheFiltersInItsLinks(t *testing.T) {
-	t.Parallel()
-
-	links := addresses{workspace: "dsm", query: url.Values{"who": {"users:broad"}}}.inYear(2025)
-	html := doctest.HTML(t, "en", report{"en", departmentWith("Open", 0, "decisive")}.screen(links, []int{2026, 2025}))
-	doctest.WantTexts(t, "screen", html, ">Year 2025</summary>",
-		`/w/dsm/audit?from=2026-01-01&amp;to=2026-12-31&amp;who=users%3Abroad"`,
-		`/w/dsm/audit/list?from=2025-01-01&amp;of=plans&amp;to=2025-12-31&amp;who=users%3Abroad"`, `"/w/dsm/i/csm/visit"`)
-}
-
-func TestPowerAndMarginNeedAVote(t *testing.T) {
-	t.Parallel()
-
-	input := sampleReport()
-	doctest.WantTexts(t, "with votes", reportIn(t, "en", input), doc.Locale("en").Say("page/strength-margin"))
-	input.Indicators = &apiv1.GetFiguresResponse{WithPower: 2}
-	doctest.WantTexts(t, "secret votes", reportIn(t, "en", input), doc.Locale("en").Say("page/strength-margin"))
-
-	for _, agreed := range input.Decisions {
-		agreed.Summary = &feedv1.Summary{Way: decision.WayAgreement}
-	}
-	doctest.WantNoTexts(t, "without votes", reportIn(t, "en", input), doc.Locale("en").Say("page/strength-margin"))
 }

@@ -19,7 +19,7 @@ const (
 )
 
 var layouts = []struct{ points, maxQuote int }{
-	{12, longQuote}, {11, longQuote}, {11, 100}, {10, longQuote}, {10, 60}, {9, 68}, {8, 60}, {8, 35},
+	{12, longQuote}, {11, longQuote}, {11, 100}, {10, longQuote}, {10, 60}, {9, 68}, {8, 60}, {8, 35}, {7, 35},
 }
 
 // fittedFirstPage returns the printed first page with the size of its type.
@@ -48,13 +48,14 @@ func (p firstPage) height(subtitle string, points float64) float64 {
 
 	matters := p.Matters
 	lines := text(subtitle+" · "+p.Dated, small, sheetWidth) + text(p.Department, large, sheetWidth) +
-		text(matters.Headline.String(), large, sheetWidth) + text(matters.Answers, 1.1, sheetWidth) + 2 + gap
+		text(matters.Headline.String(), large, sheetWidth) + text(matters.Answers, 1.1, sheetWidth) + 2 + gap +
+		text(matters.Headline.AnswersDue, 1.1, sheetWidth)
 	for _, row := range matters.Rows {
-		lines += 3
+		lines += 3 + text(row.Remarks(), 1.1, sheetWidth)
 		for _, count := range row.Counts {
 			var quotes float64
 			for _, quote := range count.Quotes {
-				quotes += text(quote.Text, 1, sheetWidth-18*points)
+				quotes += text(quote.WithOutcome(), 1, sheetWidth-18*points)
 			}
 			lines += max(1, quotes) + 0.1
 		}

@@ -1,8 +1,6 @@
 package report
 
 import (
-	"strings"
-
 	"google.golang.org/protobuf/proto"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -10,62 +8,59 @@ import (
 	"tavolo/services/gateway/site"
 )
 
-func loadHeadlines(r *site.Request, filter *apiv1.ListRoleLedgerRequest) (*apiv1.ListHeadlinesResponse, error) {
-	return rpc.ListHeadlines.Call(r.Context(), r.API, headlinesRequest(r, filter))
-}
+// Each request gets its own period, because the gateway changes it for an evaluator.
 
-func headlinesRequest(r *site.Request, filter *apiv1.ListRoleLedgerRequest) *apiv1.ListHeadlinesRequest {
+func headlinesRequest(filter *apiv1.ListRoleLedgerRequest) *apiv1.ListHeadlinesRequest {
 	return &apiv1.ListHeadlinesRequest{
-		Workspace: r.Workspace(), Period: proto.CloneOf(filter.Period), Initiative: filter.Initiative,
+		Workspace: filter.Workspace, Period: proto.CloneOf(filter.Period), Initiative: filter.Initiative,
 		Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
 	}
 }
 
-func rolesRequest(workspace string, filter *apiv1.ListRoleLedgerRequest) *apiv1.ListRolesRequest {
-	period := filter.Period
-	return &apiv1.ListRolesRequest{
-		Workspace: workspace, Who: period.Who, From: period.From, To: period.To, AsOf: period.AsOf, KnownAt: period.KnownAt,
-		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
-		Origin: period.Origin, LatestLabels: period.LatestLabels, EarlierRoles: period.EarlierRoles,
+func findingsRequest(filter *apiv1.ListRoleLedgerRequest) *apiv1.ListFindingsRequest {
+	return &apiv1.ListFindingsRequest{
+		Workspace: filter.Workspace, Period: proto.CloneOf(filter.Period), Initiative: filter.Initiative,
+		Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind, Counted: filter.Workspace == "",
 	}
 }
 
-func (in *Input) loadSpread(r *site.Request) error {
-	filter := in.Filter
-	personRoles, err := rpc.ListPersonRoles.Call(r.Context(), r.API, &apiv1.ListPersonRolesRequest{
-		Workspace: r.Workspace(), Period: filter.Period, SpreadOnly: true,
-		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
-	})
-	in.Spread = personRoles.GetSpread()
+func decisionsRequest(filter *apiv1.ListRoleLedgerRequest) *apiv1.ListEvaluatedDecisionsRequest {
+	return &apiv1.ListEvaluatedDecisionsRequest{
+		Workspace: filter.Workspace, Period: proto.CloneOf(filter.Period), Initiative: filter.Initiative,
+		Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
+	}
+}
+
+func (in *Input) loadHeadlines(r *site.Request, request *apiv1.ListHeadlinesRequest) error {
+	list, err := rpc.ListHeadlines.Call(r.Context(), r.API, request)
+	in.MainResults, in.Rules, in.AsOf, in.KnownAt = list, list.GetRules(), list.GetAsOf(), list.GetKnownAt()
+	in.Filter.Period.CaughtUp = false
 	return err
 }
 
-func itemsOfCautions(list *apiv1.ListHeadlinesResponse) (items []string) {
-	for _, mainResult := range list.Headlines {
-		for _, warning := range mainResult.Cautions {
-			items = append(items, warning.Items...)
-		}
+// loadCautions loads the headlines and the findings. For a department they name their cases.
+func (in *Input) loadCautions(r *site.Request) (err error) {
+	headlines, findings := headlinesRequest(in.Filter), findingsRequest(in.Filter)
+	if in.Filter.Workspace != "" {
+		headlines.NamedCases, findings.Latest, findings.WithQuestions = uint32(in.maxCases()), uint32(in.maxCases()), true
 	}
-	return items
+
+	if err := in.loadHeadlines(r, headlines); err != nil {
+		return err
+	}
+	in.findings, err = rpc.ListFindings.Call(r.Context(), r.API, findings)
+	return err
 }
 
-func loadItemTitles(r *site.Request, items []string) (map[string]string, error) {
-	groupIDs := map[string]bool{}
-	for _, id := range items {
-		groupID, _, _ := strings.Cut(id, ":") // an item's id starts with its group's id
-		groupIDs[groupID] = true
+// loadList returns the first page of decisions or, for whole lists, all pages as one.
+func (in *Input) loadList(
+	r *site.Request, request *apiv1.ListEvaluatedDecisionsRequest,
+) (*apiv1.ListEvaluatedDecisionsResponse, error) {
+	list, err := rpc.ListEvaluatedDecisions.Call(r.Context(), r.API, request)
+	for request.Page = 2; err == nil && in.hasWholeLists && request.Page <= list.Pages; request.Page++ {
+		var next *apiv1.ListEvaluatedDecisionsResponse
+		next, err = rpc.ListEvaluatedDecisions.Call(r.Context(), r.API, request)
+		list.Decisions = append(list.Decisions, next.GetDecisions()...)
 	}
-
-	titlesByItemID := map[string]string{}
-	for groupID := range groupIDs {
-		group, err := rpc.GetInitiative.Call(r.Context(), r.API, site.InitiativeRequest(r.Workspace(), groupID))
-		if err != nil {
-			return nil, err
-		}
-		for _, item := range group.Items {
-			titlesByItemID[item.Id] = item.Title
-		}
-	}
-
-	return titlesByItemID, nil
+	return list, err
 }

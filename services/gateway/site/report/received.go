@@ -1,10 +1,12 @@
 package report
 
 import (
-	"slices"
+	"cmp"
 
+	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
 )
 
 func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
@@ -15,17 +17,12 @@ func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
 		}
 
 		title := r.Say("page/territory-received", "n", len(departments))
-		blocks = append(blocks, doc.Block{Fold: &doc.Collapsible{
-			Title: title, Unprinted: title,
-			Blocks: []doc.Block{r.Paragraph("page/territory-received-what"), doc.Bullets(lines)},
-		}})
+		blocks = append(blocks, doc.NewSection("received", doc.Plain(title),
+			r.Paragraph("page/territory-received-what"), doc.Bullets(lines)))
 	}
 
 	if n := r.input.OmittedRemoteCount; n > 0 {
 		blocks = append(blocks, r.Note("page/territory-received-left-out", "n", n))
-	}
-	if n := r.remoteWithoutHeadline(); n > 0 {
-		blocks = append(blocks, r.Note("page/territory-received-in-part", "n", n))
 	}
 	return blocks
 }
@@ -34,14 +31,6 @@ func (r territoryReport) remoteDepartmentText(department *apiv1.ReceivedDepartme
 	name := department.Name
 	if department.Region != "" {
 		name += " (" + department.Region + ")"
-	}
-
-	// The first page has the roles by matter. A file of the earliest version has only this one role.
-	switch {
-	case department.SummaryOnly && department.Role != "":
-		name += ": " + r.Say("role/"+department.Role)
-	case department.SummaryOnly:
-		name += ": " + r.Say("page/territory-few")
 	}
 
 	text := r.Say("page/territory-received-one", "name", name, "day", r.Date(department.AsOf))
@@ -54,20 +43,16 @@ func (r territoryReport) remoteDepartmentText(department *apiv1.ReceivedDepartme
 	return text
 }
 
-func (r territoryReport) remoteWithoutHeadline() (n int) {
-	for _, department := range r.input.RemoteDepartments {
-		isOwn := func(headline *apiv1.Headline) bool { return headline.Workspace == department.Id }
-		if !slices.ContainsFunc(r.input.MainResults.GetHeadlines(), isOwn) {
-			n++
-		}
+func (r territoryReport) isRemote(id string) bool { return r.view(id).GetSignedAt() != nil }
+
+func (r territoryReport) departmentName(id string) string {
+	return export.DepartmentName(cmp.Or(r.view(id), &apiv1.WorkspaceView{Id: id}))
+}
+
+// departmentAddress leads to the report of a department on another server, because it has no tabs here.
+func (r territoryReport) departmentAddress(id string) string {
+	if r.isRemote(id) {
+		return reportAddress(r.input.links.InTerritory("").With("ws", id))
 	}
-	return n
-}
-
-func (r territoryReport) lacksCautions() bool {
-	return r.input.OmittedRemoteCount > 0 || r.remoteWithoutHeadline() > 0
-}
-
-func (r territoryReport) isRemote(id string) bool {
-	return slices.ContainsFunc(r.input.RemoteDepartments, func(d *apiv1.ReceivedDepartment) bool { return d.Id == id })
+	return r.input.links.InDepartment(id).Page(tabs.Overview)
 }

@@ -130,14 +130,11 @@ func (r territoryReport) loneDepartment(d firstpagetext.Department) (blocks []do
 	if row.Waits != "" {
 		blocks = append(blocks, doc.Facts(r.Fact("page/region-answers", row.Waits)))
 	}
-	if spread := r.textWriter(nil).DescribeSpread(r.headline().GetSpread()); spread != "" {
-		blocks = append(blocks, r.Paragraph("page/first-spread", "spread", spread))
-	}
 
 	var plans []doc.Line
 	for _, plan := range d.PublicPlans {
 		quote := writer.Quote(plan)
-		plans = append(plans, doc.Plain(quote.Text).Add(" ", doc.Piece{Text: quote.Day, Quiet: true}))
+		plans = append(plans, doc.Plain(quote.WithOutcome()).Add(" ", doc.Piece{Text: quote.Day, Quiet: true}))
 	}
 	return append(blocks, r.OptionalList("plans", "page/region-plans", plans)...)
 }

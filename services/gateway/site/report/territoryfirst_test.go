@@ -31,7 +31,7 @@ func TestTerritoryTellsOneFirstPageEverywhere(t *testing.T) {
 		LeftOut:   []*apiv1.ReceivedDepartment{{Id: "silent", Name: "Alba", AsOf: &timestamppb.Timestamp{}}},
 	}
 
-	screen := doctest.HTML(t, "en", newTerritoryReport("en", input).screen(addresses{place: input.Place}, nil))
+	screen := overviewHTML(t, newTerritoryReport("en", input).overview())
 	paper, _, _ := strings.Cut(doctest.HTML(t, "en", Territory("en", input)), `<details class="rest"`)
 	file, _, _ := strings.Cut(doctest.Markdown(t, Territory("en", input)), "\n---\n")
 	var terminal strings.Builder
@@ -45,21 +45,21 @@ func TestTerritoryTellsOneFirstPageEverywhere(t *testing.T) {
 		positions := []int{strings.Index(page, "coffee"), strings.Index(page, "Fermo"), strings.Index(page, "Zocca")}
 		doctest.Want(t, name+" sorts by name", slices.IsSorted(positions), true)
 	}
-	doctest.WantTexts(t, "screen", screen, "&lt;b&gt;coffee", `href="/w/Zocca/audit"`, `href="/territory/region/10/details"`)
+	doctest.WantTexts(t, "screen", screen, "&lt;b&gt;coffee", `href="/w/Zocca/audit"`)
 }
 
 func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
 	t.Parallel()
 
 	input := sampleTerritory()
-	input.Place, input.Departments, input.MainResults = "", nil, &apiv1.ListHeadlinesResponse{}
+	input.links.Place, input.Departments, input.MainResults = "", nil, &apiv1.ListHeadlinesResponse{}
 	for n := range 135 {
 		id := fmt.Sprint("DSM ", n)
 		input.Departments = append(input.Departments, &apiv1.WorkspaceView{Id: id, RegionCode: fmt.Sprintf("%02d", n%20+1)})
 		input.MainResults.Headlines = append(input.MainResults.Headlines, headlineOf(id, "consultative"))
 	}
 
-	screen := doctest.HTML(t, "en", newTerritoryReport("en", input).screen(addresses{}, nil))
+	screen := overviewHTML(t, newTerritoryReport("en", input).overview())
 	doctest.WantTexts(t, "screen", screen, "in 135 departments of 135", "Consultative: 7", `href="/territory/region/10"`, "DSM 134")
 	doctest.Want(t, "folded regions", strings.Count(screen, `<details><summary><span class="region-line">`), 20)
 	doctest.Want(t, "open regions on paper",
@@ -79,6 +79,6 @@ func TestReceivedDepartmentHasItsOwnFirstPage(t *testing.T) {
 	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 
 	page := doctest.HTML(t, "en", TerritoryFirstPage("en", input))
-	doctest.WantTexts(t, "report", page, "gave opinions on the department", "«Second plan»", "Of 20 service users, 6")
-	doctest.WantNoTexts(t, "report", page, "National survey")
+	doctest.WantTexts(t, "report", page, "gave opinions on the department", "«Second plan»")
+	doctest.WantNoTexts(t, "report", page, "National survey", "Of 20 service users")
 }

@@ -11,7 +11,6 @@ import (
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -21,24 +20,6 @@ func (r report) textWriter(department *apiv1.WorkspaceView) headlinetext.Writer 
 		titlesByGroupID[group.Id] = group.Title
 	}
 	return headlinetext.Writer{Language: string(r.Locale), Groups: titlesByGroupID}
-}
-
-func (r report) decisionAddress(id string) string {
-	return doc.DecisionAddress(r.input.Workspace.GetId(), id)
-}
-
-func (in *Input) indexQuestions() {
-	in.questionsByID = make(map[string]string, len(in.Decisions))
-	for _, decision := range in.Decisions {
-		in.questionsByID[doc.FullID(decision)] = feedv1.Wording(decision)
-	}
-}
-
-func (r report) question(id string) string { return cmp.Or(r.input.questionsByID[id], id) }
-
-func (r report) decisionLink(decision *apiv1.DecisionRoles) doc.Line {
-	id := doc.FullID(decision)
-	return doc.Line{{Text: cmp.Or(feedv1.Wording(decision), id), Href: r.decisionAddress(id)}}
 }
 
 func (r report) groupTitle(id string) string {
@@ -104,4 +85,57 @@ func (r report) regionName(code string) string {
 		return r.Say("page/territory-region-unknown")
 	}
 	return r.InLanguage(region.It, region.En)
+}
+
+func (r report) headline() *apiv1.Headline {
+	if headlines := r.input.MainResults.GetHeadlines(); len(headlines) == 1 {
+		return headlines[0]
+	}
+	return nil
+}
+
+// dateLines renders the date of the report's data, so that two printouts of the same report can be told apart.
+func (r report) dateLines() []doc.Block {
+	// The report is dated by the time up to which the event log was read (KnownAt), or else by its cut-off.
+	reportDay := r.Date(cmp.Or(r.input.KnownAt, r.input.AsOf))
+	blocks := []doc.Block{r.Note("page/report-date", "day", reportDay)}
+	if asOf := r.Date(r.input.AsOf); asOf != reportDay {
+		blocks[0] = r.Note("page/report-date-as-of", "day", reportDay, "as_of", asOf)
+	}
+
+	// LatestLabels reproduces figures under the earlier rules. These applied a group's most recent scope even to its
+	// older decisions. Tell the reader about that.
+	if period := r.input.Filter.GetPeriod(); period.GetLatestLabels() && period.GetKnownAt() != nil {
+		blocks = append(blocks, r.Notice("page/report-latest-labels"))
+	} else if period.GetEarlierRoles() && period.GetKnownAt() != nil {
+		blocks = append(blocks, r.Notice("page/report-earlier-roles"))
+	}
+	return blocks
+}
+
+func (r report) percent(share *apiv1.TableShare) string {
+	if share.GetPercent() == "" {
+		return "–"
+	}
+	return r.LocalizeDecimal(share.Percent) + "%"
+}
+
+func (r report) interval(interval *apiv1.TableInterval) string {
+	if interval == nil {
+		return "–"
+	}
+	return r.LocalizeDecimal(interval.Low) + "–" + r.LocalizeDecimal(interval.High) + "%"
+}
+
+func (r report) shareText(share *apiv1.TableShare) string {
+	return r.Say("page/share-of", "n", share.GetN(), "all", share.GetOf(), "percent", r.percent(share))
+}
+
+// joinLinks continues a sentence with some links.
+func joinLinks(links []doc.Piece) (line doc.Line) {
+	separator := " "
+	for _, link := range links {
+		line, separator = line.Add(separator, link), " · "
+	}
+	return line
 }

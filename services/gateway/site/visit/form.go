@@ -2,6 +2,7 @@ package visit
 
 import (
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -20,6 +21,9 @@ import (
 // The answers to a question, as the form sends them.
 const yes, no, notAsked = "yes", "no", "not-asked"
 
+// nothing is the answer that the list lacks no decision. The other answers to that question are matters.
+const nothing = "nothing"
+
 var answerTexts = map[string]string{yes: "page/visit-yes", no: "page/visit-no", notAsked: "page/visit-not-asked"}
 
 type form struct {
@@ -27,6 +31,7 @@ type form struct {
 	Today, Signed                     string
 	MinAsked, MaxAsked                int
 	Questions                         []question
+	Missing                           []forms.Option
 }
 
 type question struct {
@@ -43,7 +48,7 @@ func matterName(loc doc.Locale, matter eventv1.Matter) string {
 }
 
 func fieldNames() []string {
-	names := []string{"day", "asked", "without", "organisation", "withdraw"}
+	names := []string{"day", "asked", "missing", "organisation", "withdraw"}
 	for _, matter := range decision.Matters() {
 		names = append(names, fieldOf(matter))
 	}
@@ -58,32 +63,30 @@ func newForm(loc doc.Locale, values url.Values, evaluator string, today time.Tim
 		MinAsked: initiative.MinAsked, MaxAsked: initiative.MaxAsked,
 	}
 
-	ask := func(name, text string, answers ...string) {
-		q := question{Name: name, Text: text}
-		for _, answer := range answers {
-			q.Choices = append(q.Choices,
-				forms.Option{Value: answer, Text: loc.Say(answerTexts[answer]), Chosen: values.Get(name) == answer})
+	option := func(name, value, text string) forms.Option {
+		return forms.Option{Value: value, Text: text, Chosen: slices.Contains(values[name], value)}
+	}
+	f.Missing = []forms.Option{option("missing", nothing, loc.Say("page/visit-missing-nothing"))}
+	for _, matter := range decision.Matters() {
+		q := question{Name: fieldOf(matter), Text: matterName(loc, matter) + ". " + loc.Say("page/visit-was-so")}
+		for _, answer := range []string{yes, no, notAsked} {
+			q.Choices = append(q.Choices, option(q.Name, answer, loc.Say(answerTexts[answer])))
 		}
 		f.Questions = append(f.Questions, q)
+		f.Missing = append(f.Missing, option("missing", q.Name, matterName(loc, matter)))
 	}
-	for _, matter := range decision.Matters() {
-		ask(fieldOf(matter), matterName(loc, matter)+". "+loc.Say("page/visit-was-so"), yes, no, notAsked)
-	}
-	ask("without", loc.Say("page/visit-without"), yes, no)
 
 	return f
 }
 
-// readForm reports whether every question has an answer. The ledger checks the other fields.
-func readForm(values url.Values) (visit *commandv1.RecordVisit, isComplete bool) {
+// readForm returns the key of a text if a question lacks its answer. The ledger checks the other fields.
+func readForm(values url.Values) (visit *commandv1.RecordVisit, problemKey string) {
 	asked, _ := strconv.ParseUint(typed.Line(values.Get("asked")), 10, 32)
-	without := values.Get("without")
 	visit = &commandv1.RecordVisit{
-		Day: typed.Line(values.Get("day")), Asked: uint32(asked), DecidedWithoutThem: new(without == yes),
+		Day: typed.Line(values.Get("day")), Asked: uint32(asked), Missing: &eventv1.MissingDecisions{},
 		Organisation: rpc.ClearText(values.Get("organisation")),
 	}
 
-	isComplete = without == yes || without == no
 	for _, matter := range decision.Matters() {
 		switch values.Get(fieldOf(matter)) {
 		case yes:
@@ -92,18 +95,24 @@ func readForm(values url.Values) (visit *commandv1.RecordVisit, isComplete bool)
 			visit.Denied = append(visit.Denied, matter)
 		case notAsked:
 		default:
-			isComplete = false
+			return visit, "visit/answers"
+		}
+		if slices.Contains(values["missing"], fieldOf(matter)) {
+			visit.Missing.Matters = append(visit.Missing.Matters, matter)
 		}
 	}
 
-	return visit, isComplete
+	if slices.Contains(values["missing"], nothing) == (len(visit.Missing.Matters) > 0) {
+		return visit, "page/visit-missing-wrong"
+	}
+	return visit, ""
 }
 
 // answersKey is the same for a form that is sent again, and differs once an answer has changed.
 func answersKey(values url.Values) string {
 	answers := url.Values{}
 	for _, name := range fieldNames() {
-		answers.Set(name, values.Get(name))
+		answers[name] = values[name]
 	}
 	return answers.Encode()
 }
@@ -112,8 +121,8 @@ func answersKey(values url.Values) string {
 func retryPage(loc doc.Locale, values url.Values) forms.Page {
 	retry := forms.Form{Command: values.Get("command"), Button: loc.Say("page/send-again")}
 	for _, name := range fieldNames() {
-		if values.Has(name) {
-			field := forms.Field{Value: values.Get(name)}
+		for _, value := range values[name] {
+			field := forms.Field{Value: value}
 			retry.Details = append(retry.Details, forms.ExtraField{Name: name, Type: "hidden", Field: field})
 		}
 	}

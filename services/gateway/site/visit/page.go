@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"tavolo/internal/firstpagetext"
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
@@ -112,14 +113,15 @@ func ownVisits(loc doc.Locale, visits []*apiv1.VisitView, newFormID func() strin
 				matterName(loc, matter)+". "+loc.Say("page/visit-was-so")+" "+loc.Say(answerTexts[answer])+".")
 		}
 
-		withoutKey := "page/visit-own-not-without"
-		if visit.DecidedWithoutThem {
-			withoutKey = "page/visit-own-without"
+		if visit.Missing != nil {
+			lines = append(lines, firstpagetext.Writer{Language: string(loc)}.Missing(visit.Missing))
 		}
-		listed = append(listed, ownVisit{
-			Number: visit.Number, Day: loc.FormatDay(visit.Day), Command: newFormID(),
-			Lines: append(lines, loc.Say(withoutKey)),
-		})
+		if visit.DecidedWithoutThem {
+			lines = append(lines, loc.Say("page/visit-own-without"))
+		} else if visit.Missing == nil {
+			lines = append(lines, loc.Say("page/visit-own-not-without"))
+		}
+		listed = append(listed, ownVisit{Number: visit.Number, Day: loc.FormatDay(visit.Day), Command: newFormID(), Lines: lines})
 	}
 
 	return listed

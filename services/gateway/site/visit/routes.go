@@ -103,13 +103,13 @@ func submit(r *site.Request) error {
 	}
 
 	group := r.InitiativeOf(r.PathValue("initiative"))
-	visit, isComplete := readForm(sent)
+	visit, problemKey := readForm(sent)
 	visit.Workspace, visit.Initiative = group.Workspace, group.Initiative
 	command, done, refill := proto.Message(visit), recorded, sent
 	if sent.Has("withdraw") {
 		number, _ := strconv.ParseUint(sent.Get("withdraw"), 10, 32)
 		command = &commandv1.WithdrawVisit{Workspace: group.Workspace, Initiative: group.Initiative, Number: uint32(number)}
-		done, refill, isComplete = withdrawn, nil, true
+		done, refill, problemKey = withdrawn, nil, ""
 	}
 
 	showProblem := func(status int, problem string) error {
@@ -128,8 +128,8 @@ func submit(r *site.Request) error {
 	case !isValidID:
 		sent.Set("command", site.NewFormID())
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
-	case !isComplete:
-		return showProblem(http.StatusUnprocessableEntity, r.Say("visit/answers"))
+	case problemKey != "":
+		return showProblem(http.StatusUnprocessableEntity, r.Say(problemKey))
 	}
 
 	receipt, err := r.API.Command(r.Context(), command, commandID)

@@ -1,5 +1,6 @@
 // A request's way to the management and back, on pages without JavaScript. Giulia facilitates, and Franco is the director.
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
 import { photograph, plainReader } from "./screens.mjs";
@@ -23,7 +24,8 @@ const press = (name) => tab.getByRole("button", { name, exact: true }).click();
 const unfold = (name) => tab.locator("summary", { hasText: name }).click();
 const fieldsOf = (name) => tab.getByRole("group", { name }).first();
 const choose = (where, name) => where.getByRole("radio", { name, exact: true }).check();
-const requestPage = (id) => `/w/${workspace}/d/${group.session}:${id}/request`;
+const pageOf = (id) => `/w/${workspace}/d/${group.session}:${id}`;
+const settings = `/w/${workspace}/i/${initiative}/management`;
 const allRequests = `/w/${workspace}/i/${initiative}/requests`;
 
 async function visit(who, path) {
@@ -33,31 +35,34 @@ async function visit(who, path) {
   return text();
 }
 
+async function tell(id, step, words) {
+  await visit("giulia", `${pageOf(id)}/happened`);
+  await tab.getByRole("radio", { name: step }).check();
+  if (words) await tab.locator("textarea:visible").fill(words);
+  await press("Salva");
+}
+
 function record(method, id, wording, more) {
   const request = { workspace, decision: `${group.session}:${id}`, item: group.item, wording: { clear: wording } };
   return tavolo.call(`DecisionService/${method}`, { ...request, ...more });
 }
 const advise = (id, wording, more) => record("RecordAgreement", id, wording, { lastWord: "LAST_WORD_ADVICE", ...more });
 
-test("The facilitator sends one request by the group's link, and names who answers the rest", async () => {
+test("The facilitator sends a letter, and names who answers the rest", async () => {
   await advise("navetta", "Una navetta per Ada");
   await advise("domenica", "Il Centro aperto la domenica");
-  await visit("giulia", requestPage("navetta"));
-  await readable(group.contexts.giulia, tab.url(), "request-unsent");
-  await press("Crea il link per rispondere");
-  link = await tab.locator("#link").innerText();
-  assert.match(await visit(undefined, link), /Nessuna richiesta aspetta/);
+  await visit("giulia", `${pageOf("navetta")}/request`);
+  await press("Copia per un messaggio");
+  assert.match(await visit(undefined, (await text()).match(/http\S+/)[0]), /2 richieste aspettano/);
 
-  await visit("giulia", requestPage("navetta"));
-  await press("Sì, ho mandato la richiesta");
-  await press("Annulla questo passo");
-  await press("Sì, ho mandato la richiesta");
-  await readable(group.contexts.giulia, tab.url(), "request-waiting");
+  // Earlier versions made one link for all requests.
+  const linkHash = createHash("sha256").update("secret").digest("base64");
+  await tavolo.call("InitiativeService/NameManagement", { workspace, initiative, linkHash });
+  link = `/confirm/${workspace}/${initiative}/requests/secret`;
 
-  await visit("giulia", requestPage("domenica"));
-  await unfold("Chi risponde è nel gruppo");
-  await tab.locator("select[name=who]:visible").selectOption(group.of.franco);
-  await press("Manda la richiesta");
+  await visit("giulia", settings);
+  await tab.locator("select[name=who]").selectOption(group.of.franco);
+  await press("Salva");
   await record("RecordMemberRequest", "fontanella", "Una fontanella in giardino", { by: group.of.bruno });
   await advise("orari", "Quando riapre lo sportello?", { openQuestion: true });
   await advise("pensilina", "Una pensilina", { otherBody: { clear: "il Comune" } });
@@ -104,34 +109,29 @@ test("The director answers several requests at once, and loses nothing to an err
 });
 
 test("The management corrects an answer that was written down for it", async () => {
-  await visit("giulia", requestPage("orari"));
-  await choose(tab, "Ecco la risposta");
-  await tab.getByLabel("Il motivo, o le novità").fill("A marzo.");
-  await press("Salva la risposta");
-  assert.match(await visit("franco", allRequests), /Che cosa ha scritto il gruppo.*Giulia.* ha scritto.*A marzo/s);
+  await tell("orari", "La direzione ha risposto", "A marzo.");
+  assert.match(await visit("franco", allRequests), /Non aspettano più te.*Giulia.* ha scritto.*A marzo/s);
   await readable(group.contexts.franco, tab.url(), "answers-written");
 
   assert.doesNotMatch(await visit(undefined, link), /Giulia/);
-  await unfold("Correggi la risposta");
+  await fieldsOf("sportello").getByText("Correggi la risposta").click();
   await choose(tab, "Ecco la risposta");
-  await tab.getByRole("textbox").fill("Ad aprile.");
+  await tab.locator("textarea:visible").fill("Ad aprile.");
   await press("Invia la risposta");
-  assert.match(await visit("giulia", requestPage("orari")), /Ha risposto la direzione.*Ad aprile/s);
+  assert.match(await visit("giulia", pageOf("orari")), /La direzione risponde.*Ad aprile/s);
 
-  await unfold("Chiudi il link");
-  await press("Sì, chiudi il link");
+  await visit("giulia", settings);
+  await unfold("Link per tutte le richieste");
+  await press("Chiudi il link");
   assert.match(await visit(undefined, link), /non funziona/);
 });
 
 test("Between meetings the facilitator marks a request done, or stops waiting", async () => {
-  await visit("giulia", requestPage("fontanella"));
-  await press("Sì, è fatta");
-  assert.match(await text(), /Fatta il/);
+  await tell("fontanella", "È fatta");
+  assert.match(await text(), /Fatta/);
 
-  await visit("giulia", requestPage("pensilina"));
-  await press("È stata consegnata");
-  await unfold("Non aspettiamo più");
-  await press("Sì, smetti di aspettare");
-  await press("Annulla questo passo");
+  await tell("pensilina", "L'abbiamo consegnata");
+  await tell("pensilina", "Non aspettiamo più");
+  await tab.getByRole("button", { name: "Ritira" }).last().click();
   assert.match(await text(), /Aspetta il Comune/);
 });

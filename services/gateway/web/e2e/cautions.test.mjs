@@ -17,39 +17,17 @@ after(async () => {
   await tavolo?.end();
 });
 
-test("Table 3 shows an unconfirmed decisive role apart, except in an earlier citation", async () => {
-  const { secret } = await tavolo.call("AccountService/Invite", { workspace: department, grant: "GRANT_READ" });
-  const context = await browser.newContext();
-  await enterAs(context, tavolo.base, secret, "Rita");
-
-  const page = await open(context, tavolo.base, "/table3", "it");
-  await page.getByText("Di questi, non confermati: 1.").waitFor();
-  await inspect(page, "it");
-  await photograph(page, "table3-apart");
-
-  const now = new Date().toISOString();
-  await page.goto(`${tavolo.base}/table3?asOf=${now}&knownAt=${now}&figures=3`);
-  await page.getByText("La tavola 3 segue le regole precedenti").waitFor();
-  assert.equal(await page.getByText("non confermati").count(), 0);
-  await context.close();
-});
-
 test("An administrator answers a caution, and the report has the answer", async (t) => {
   const { secret } = await tavolo.call("AccountService/Invite", { workspace: department, grant: "GRANT_ADMINISTER" });
   const context = await browser.newContext({ viewport: { width: 360, height: 740 } });
   await enterAs(context, tavolo.base, secret, "Lia");
 
-  const page = await open(context, tavolo.base, `/w/${department}/audit/details`, "it");
-  const caution = page.locator(".cautions details").first();
-  await caution.locator("summary").click();
-  await caution.getByRole("link").first().waitFor();
-  await caution.getByLabel("La risposta del dipartimento").fill("Ne parliamo a marzo.");
-  await caution.getByRole("button", { name: "Salva la risposta" }).click();
-  await caution.locator("q", { hasText: "Ne parliamo a marzo." }).waitFor();
-  const discussed = page
-    .getByRole("region", { name: "Dalla proposta al risultato" })
-    .getByRole("row", { name: /^Discussi/ });
-  assert.match(await discussed.getByRole("cell").first().innerText(), /^0\s+\d+ fermi prima$/);
+  const page = await open(context, tavolo.base, `/w/${department}/audit/decisions`, "it");
+  await page.locator("#cautions summary").click();
+  await page.getByRole("link", { name: "Rispondi all'avvertenza" }).first().click();
+  await page.getByLabel("La risposta del dipartimento").fill("Ne parliamo a marzo.");
+  await page.getByRole("button", { name: "Salva la risposta" }).click();
+  await page.locator("#cautions").getByText("Ne parliamo a marzo.").waitFor();
   await settled(page);
   await inspect(page, "it", (text) => t.diagnostic(text));
   await photograph(page, "cautions");

@@ -1,6 +1,7 @@
 // What a group decides stays true afterwards: the wording, the management's last word, who is a member, and approved minutes.
 // One group lives through two meetings. Ada's phone has JavaScript; the other pages share one tab without it.
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
 import { photograph, plainReader, turn } from "./screens.mjs";
@@ -99,31 +100,27 @@ test("The ballot and the wall state rule and last word, and the director refuses
   await becomes(() => text(phone), /Rifiutata/);
 });
 
-test("A director without a seat confirms by a link, once", async () => {
+test("A director without a seat confirms by one request's link, until it is revoked", async () => {
   const vote = await openVote("orto", "Fare un orto?", { ratification: "RATIFICATION_MERIT" });
   await vote.cast("CHOICE_FOR");
   await vote.send("CloseVoting");
 
-  await visit("giulia", await homeLink("giulia", "Manda la richiesta"));
-  const onlyThis = () => tab.locator("form:has([value=confirm-link]) select").selectOption({ label: "Solo questa" });
-  await onlyThis();
-  await press("Crea il link per rispondere");
-  const old = await tab.locator("#own-link").innerText();
-  await tab.locator("summary", { hasText: "Crea un link nuovo" }).click();
-  await onlyThis();
-  await press("Crea un link nuovo");
-  const link = await tab.locator("#own-link").innerText();
-  await readable(group.contexts.giulia, tab.url().split("?")[0], "request");
-  await press("Sì, ho mandato la richiesta");
-
-  assert.match(await visit(undefined, old), /non funziona/);
+  await vote.send("RequestConfirmation", {
+    linkHash: createHash("sha256").update("secret").digest("base64"),
+    sent: true,
+  });
+  const link = `/confirm/${workspace}/${vote.decision}/secret`;
   const request = await visit(undefined, link);
   assert.match(request, /Fare un orto\?.*Risposta attesa entro (il |l')/s);
   assert.doesNotMatch(request, /Ada|Giulia|A favore 7/);
   await tab.getByRole("radio", { name: "Sì", exact: true }).check();
   await tab.getByLabel("Non c'è ancora un giorno").check();
   await press("Invia la risposta");
-  assert.doesNotMatch(await visit(undefined, link), /Invia la risposta/);
+
+  await visit("giulia", `${root}/i/${initiative}/management`);
+  await tab.getByText("Link per una richiesta: Fare un orto?").click();
+  await press("Chiudi il link");
+  assert.match(await visit(undefined, link), /non funziona/);
   assert.match(await visit("bruno", `${group.path}/minutes?all`), /Accolta\. Ha risposto la direzione/);
 });
 

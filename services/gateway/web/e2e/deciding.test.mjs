@@ -392,18 +392,20 @@ test("Whoever carries a decision out says what became of it", async () => {
   await press(card(lead, question), "Sì, chiudi il voto");
   const where = card(ada, question);
   await where.getByText("Si fa entro il 31 gennaio 2099.").waitFor();
-  await press(where, "Racconta che cosa ne è stato");
-  await becomes(() => where.getByRole("radio").count(), 2, "she can say that it is done, or why it is late");
-  await where.getByRole("radio", { name: "È fatta" }).check();
-  await press(where, "Registra");
+  const path = await where.getByRole("link", { name: "Vedi che cosa è successo" }).getAttribute("href");
+  const form = await group.at("ada", "it", `${path}/happened`, []);
+  assert.equal(await form.getByRole("radio").count(), 2, "she can say that it is done, or why it is late");
+  await form.getByRole("radio", { name: "È fatta" }).check();
+  await press(form, "Salva");
   await card(lead, question).locator(".came-out", { hasText: /Fatt[ao]/ }).waitFor();
 
-  const seen = { name: "Ho visto che è fatta" };
-  assert.equal(await where.getByRole("button", seen).count(), 0, "she has reported it herself");
-  const bruno = await group.at("bruno", "it", group.path, cards);
-  await card(bruno, question).getByRole("button", seen).click();
-  await where.getByText("Vista attuata").waitFor();
-  await bruno.close();
+  const seen = { name: "Sì, l'ho visto" };
+  await form.getByText("scritto da te").waitFor();
+  assert.equal(await form.getByRole("button", seen).count(), 0, "she has reported it herself");
+  const bruno = await group.at("bruno", "it", path, []);
+  await bruno.getByRole("button", seen).click();
+  await bruno.getByText("Vista attuata").waitFor();
+  await Promise.all([form.close(), bruno.close()]);
 });
 
 test("A request says on top that it is not sent yet, and then that the management refused it", async () => {

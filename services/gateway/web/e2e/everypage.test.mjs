@@ -47,6 +47,9 @@ const wildcards = {
   question: "q1",
   jointdocument: `${initiative}:regole`,
   passage: 1,
+  list: "region",
+  code: "08",
+  former: "ledger",
   version: 1,
   task: 1,
   data: "words",
@@ -61,7 +64,6 @@ const ofEvaluator = (visit) => ({ reader: "evaluator", whole, unfolds: true, ...
 const layoutOnly = (visit) => ({ reader: "evaluator", ...visit });
 const variant = (query) => ofEvaluator({ query, isVariant: true });
 const ownSetting = (part) => ({ reader: "member", part, query: `?show=${part}` });
-const withheld = (page) => page.getByText("Riservato: direbbe come hanno votato le persone.").count();
 
 // The visits to each route: `reader`, `query`, `whole`, `unfolds`, `next` and values of wildcards. A route that is not
 // listed gets one visit by a facilitator who administers the department.
@@ -78,6 +80,8 @@ const visits = {
   "/me": [ofMember(), ..."notices support devices data name side minutes research".split(" ").map(ownSetting)],
   "/news/{token}": [{ reader: "visitor", token: "spent", fails: true }],
   "/summaries/{token}": [{ reader: "visitor", token: "spent", fails: true }],
+  "/w/{workspace}/audit/people": [ofEvaluator()],
+  "/w/{workspace}/audit/people/{initiative}/{number}": [ofEvaluator({ number: 1 })],
   "/w/{workspace}/i/{initiative}": [mainPage(), {}],
   "/w/{workspace}/i/{initiative}/meetings": [{ whole }],
   "/w/{workspace}/i/{initiative}/decisions": [ofMember()],
@@ -133,7 +137,11 @@ const visits = {
   "/w/{workspace}/d/{decision}/change": [ofMember()],
   "/w/{workspace}/d/{decision}/codes": [{ decision: openVote }],
   "/w/{workspace}/d/{decision}/confirm": [ofMember({ decision: waiting })],
-  "/w/{workspace}/d/{decision}/request": [{ decision: waiting }],
+  "/w/{workspace}/d/{decision}/request": [{ decision: waiting, isAlias: true }],
+  "/w/{workspace}/d/{decision}/happened": [{ decision: waiting }],
+  "/w/{workspace}/d/{decision}/reason": [{ decision: waiting }],
+  "/w/{workspace}/i/{initiative}/letters/{letter}": [{ letter: "prima" }],
+  "/w/{workspace}/i/{initiative}/letters/{letter}/word": [{ letter: "prima", isAlias: true }],
   "/confirm/{workspace}/{decision}/{link}": [{ decision: waiting, link: secret, reader: "visitor" }],
   "/confirm/{workspace}/{initiative}/requests/{link}": [{ link: secret, reader: "visitor" }],
   "/w/{workspace}/q/{questionnaire}": [{}, { questionnaire: closedQuestions }],
@@ -149,35 +157,17 @@ const visits = {
     layoutOnly({ query: `?knownAt=${new Date().toISOString().slice(0, 10)}` }),
     variant(`?initiative=${initiative}`),
   ],
-  "/w/{workspace}/audit/list": ["plans", "requests", "proposals", "groups"].map((of) =>
-    ofEvaluator({ query: `?of=${of}` }),
-  ),
-  "/w/{workspace}/audit/{page}": [
-    ofEvaluator({ page: "details" }),
-    ofEvaluator({
-      page: "details",
-      query: `?initiative=${initiative}&knownAt=${new Date().toISOString().slice(0, 10)}`,
-    }),
-    ofEvaluator({ page: "ledger", query: "?persons=1", next: openProof }),
-    ofEvaluator({ page: "data" }),
-    ofEvaluator({ page: "compare", query: "?against=view" }),
-    ofEvaluator({ page: "strength", next: expectWithheld }),
-    ofEvaluator({ page: "findings" }),
-  ],
+  "/w/{workspace}/audit/decisions": [ofEvaluator({ unfolds: true }), layoutOnly({ query: "?of=requests" })],
+  "/w/{workspace}/audit/groups": [ofEvaluator()],
+  "/w/{workspace}/audit/data": [ofEvaluator()],
+  "/w/{workspace}/audit/changes": [ofEvaluator({ query: `?knownAt=${new Date().toISOString().slice(0, 10)}` })],
   "/table3": [ofEvaluator(), variant("?place=macro5/north_east")],
   "/territory": [ofEvaluator()],
-  "/territory/{list}/{code}": [ofEvaluator({ list: "region", code: "08" }), layoutOnly({ list: "region", code: "20" })],
-  "/territory/{place...}": [
-    ...["shares", "findings", "details"].map((place) => ofEvaluator({ place })),
-    // A department's page of strength, and the nation's details, have the same parts.
-    ...["strength", "region/08/details"].map((place) => ofEvaluator({ place, whole: false })),
-    layoutOnly({ place: "details", query: "?place=macro3/north" }),
-    ofEvaluator({ place: "departments", query: "?role=counted&scope=SCOPE_AREA" }),
-    layoutOnly({ place: "macro5/north_east/ledger", query: "?persons=1" }),
-  ],
-  "/w/{workspace}/report": [
-    { reader: "evaluator", whole, query: "?from=2026-01-01&to=2026-12-31", next: expectWithheld },
-  ],
+  "/territory/{list}/{code}": [ofEvaluator(), layoutOnly({ code: "20" })],
+  "/territory/departments": [ofEvaluator({ unfolds: true })],
+  "/territory/decisions": [ofEvaluator({ query: "?cautions=open" })],
+  "/territory/data": [{ whole }],
+  "/w/{workspace}/report": [{ reader: "evaluator", whole, query: "?from=2026-01-01&to=2026-12-31" }],
   "/report": [{ reader: "evaluator", whole, query: "?place=region/08" }],
   [unknown]: [ofMember({ fails: true })],
 };
@@ -270,6 +260,7 @@ async function addSubjects(giulia, lia, liasBrowser) {
   const linkHash = createHash("sha256").update(secret).digest("base64");
   await call("DecisionService/RequestConfirmation", { decision: waiting, linkHash, sent: true });
   await call("InitiativeService/NameManagement", { initiative, linkHash });
+  await call("InitiativeService/SendLetter", { initiative, letter: "prima", reminders: [waiting] });
   await holdVote(openVote, "Fare un orto?", { rule: { method: "METHOD_CONSENT" } }, false);
 
   await call("SessionService/PrepareSession", { session: planned, title: text("Il prossimo"), startsAt: inDays(9) });
@@ -303,17 +294,6 @@ async function addSubjects(giulia, lia, liasBrowser) {
   const written = { initiative, jointdocument, atLeastSequence: sequence };
   const { documents } = await call("JointDocumentService/ListJointDocuments", written);
   await call("JointDocumentService/PublishVersion", { jointdocument, change: documents[0].change });
-}
-
-async function expectWithheld(page) {
-  assert.ok((await withheld(page)) >= 2, "pivotality and margin");
-}
-
-async function openProof(page) {
-  await page.locator("button.why").first().click();
-  await page.locator(".answer tbody td").first().waitFor();
-  await page.locator(".answer").getByText("Non si mostra se un altro voto avrebbe cambiato l'esito").waitFor();
-  await tidy(page, "ledger, proof");
 }
 
 function pathOf(route, visit) {
@@ -360,7 +340,8 @@ async function checkStandard(page, route, visit) {
   assert.ok(!places.includes(heading) || namedAfterPlace.test(route), `"${heading}" names the place, not the page`);
   if (visit.isAlias || new URL(page.url()).pathname !== pathOf(route, { ...visit, query: "" })) return;
 
-  const name = `${kind}: ${heading}`;
+  // The tabs of an evaluation share their heading, so their titles must differ.
+  const name = (await page.locator(".evaluation").count()) > 0 ? title : `${kind}: ${heading}`;
   assert.equal(routeByName.get(name) ?? route, route, `two pages are called "${name}"`);
   routeByName.set(name, route);
 }
@@ -394,7 +375,7 @@ function chosenVisits() {
 
 test("Every page meets the standard of all screens", async (t) => {
   for (const { route, visit, i } of chosenVisits()) {
-    const name = `${route} ${visit.part ?? visit.page ?? visit.place ?? i}`;
+    const name = `${route} ${visit.part ?? i}`;
     await t.test(name, async () => {
       const page = pages[visit.reader ?? "facilitator"];
       for (const list of complaints) list.length = 0;

@@ -26,12 +26,9 @@ test("Without JavaScript, each row of a year leads to as many decisions as it ha
   const plain = await browser.newContext({ javaScriptEnabled: false, storageState: await evaluator.storageState() });
   const page = await plain.newPage();
   await page.goto(`${tavolo.base}${department}/audit?lang=it&role=none&from=`);
-  await page.locator("summary", { hasText: "Tutto il registro" }).click();
-  await page
-    .getByRole("link", { name: /^Anno \d/ })
-    .last()
-    .click();
-  await page.locator("summary", { hasText: /^Anno \d/ }).waitFor();
+  await page.getByRole("combobox", { name: "Periodo" }).selectOption({ index: 0 });
+  await page.getByRole("button", { name: "Mostra", exact: true }).click();
+  await page.waitForURL(/period=\d/);
 
   const rows = page.locator(".matter-row:has(.cells)");
   assert.ok((await rows.count()) > 0, "no row has a bar");
@@ -43,11 +40,8 @@ test("Without JavaScript, each row of a year leads to as many decisions as it ha
     await page.goBack();
   }
 
-  await page.getByRole("link", { name: "Gruppo per gruppo" }).click();
-  await page
-    .getByRole("link", { name: /^Visita «/ })
-    .first()
-    .waitFor();
+  await page.getByRole("link", { name: "Gruppi e anni" }).click();
+  await page.getByRole("link", { name: "La tua visita" }).first().waitFor();
   await plain.close();
 });
 

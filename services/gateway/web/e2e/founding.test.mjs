@@ -64,12 +64,15 @@ test("From the first link to a meeting of nine named members in at most 15 taps"
 
 test("Preparing saves by itself, and its next step is the invitation", async () => {
   await page.getByLabel("Luogo").fill("Giardino");
+  await page.getByLabel("Chi l'ha proposto?").selectOption({ label: "Ada" });
   for (const title of ["Turni in cucina", "Festa di primavera"]) {
     await page.getByLabel("Scrivi un altro punto").fill(title);
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: title }).waitFor();
     await page.locator("form:has(#propose-title) [aria-disabled=true]").waitFor({ state: "detached" });
   }
+  await page.getByText("Proposto da Ada").waitFor();
+  assert.equal((await meeting()).items[1].proposedBy, "", "the facilitator only typed the second item");
   await becomes(async () => (await meeting()).session.place, "Giardino");
   await page.getByText("Senza telefono: Ada, Bruno").waitFor();
   await tidy(page, "founding-prepare");
@@ -143,17 +146,13 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   await visit("/", lia);
   await lia.getByText("Non è ancora stata mandata").waitFor();
 
-  await page
-    .getByRole("link", { name: /Chi va in cucina\?/ })
-    .and(page.locator("[href$=request]"))
-    .first()
-    .click();
-  await press("Crea il link per rispondere");
+  await page.getByRole("link", { name: "Apri la lettera" }).click();
+  await page.getByRole("heading", { name: /Chi va in cucina\? – / }).waitFor();
   await look("request");
   const summary = async () => (await call("DecisionService/GetDecision", { decision })).summary;
   const { unsent, until: deadline } = await summary();
   assert.ok(unsent && !deadline, `got unsent ${unsent} and the deadline ${deadline}`);
-  await press("Sì, ho mandato la richiesta");
+  await press("Stampa");
   await lia.getByText(/Risposta attesa entro/).waitFor();
 });
 
@@ -220,7 +219,7 @@ test("An ended group is read-only and asks nothing, until it is reopened", async
     `${decision}/live`,
     ...["/meetings/new", "/past", "/people/new", "/questions/new", "/tasks/new"].map((page) => ids.group + page),
     ...["/approval", "/influence"].map((page) => ids.path + page),
-    ...["", "/change", "/request"].map((page) => decision + page),
+    ...["", "/change", "/request", "/happened"].map((page) => decision + page),
   ];
   for (const path of pages) {
     await visit(path, lia);

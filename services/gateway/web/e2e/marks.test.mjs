@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { foundCommittee, laptop, phone } from "./committee.mjs";
 import { activeItem, turnTo } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
-import { becomes, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { becomes, startBrowser, startTavolo } from "./tavolo.mjs";
 
 let tavolo, browser, committee;
 before(async () => {
@@ -116,24 +116,16 @@ test("Dismissing a full name in a planned title asks once more", async () => {
   await becomes(() => storedMarks(meeting), "Massimo Verdi=", "the title's mark");
 });
 
-test("A task outside the notebook and the reason of an answer have their line of names", async () => {
+test("The reason of an answer has its line of names", async () => {
   const { call, marta } = committee;
   const first = await committee.hold(["Sala"]);
   const decision = `${first.session}:d1`;
   const request = { decision, item: first.items[0], wording: { clear: "Una sala" }, lastWord: "LAST_WORD_ADVICE" };
   await call("DecisionService/RecordAgreement", request);
 
-  const page = await first.show(marta, laptop, `/w/${workspace}/d/${decision}/live`);
-  await press(page, "Aggiungi un impegno");
-  await page.getByLabel("Che cosa c'è da fare?").fill("Massimo 20 sedie");
-  await press(page, "«Massimo» è Massimo Verdi");
-  await choose(page, "Non è un nome");
-  await press(page, "Scrivi l'impegno");
-  await becomes(() => storedMarks(first), "Massimo=no", "the task's mark");
-
   await call("SessionService/CloseSession", { session: first.session });
   const second = await committee.hold(["Varie"]);
-  await page.goto(tavolo.base + second.path);
+  const page = await second.show(marta, laptop);
   const row = page.locator(".since li", { hasText: "Una sala" });
   await press(row, "Non ancora");
   await row.getByLabel("Ci sono novità?").fill("Lo chiede Mino");

@@ -129,8 +129,8 @@ test("The minutes have every note and outcome, and print on one page", async () 
     "Nessuno era contrario.",
     "Chiedere i prezzi del treno. Berto, entro il 19 febbraio 2099.",
     "Ne riparliamo al prossimo incontro.",
-    "Da mandare: Chiedere una navetta per il sabato.",
-    "Decisionale 2 volte, Consultivo 1 volta.",
+    "Richiesta: Chiedere una navetta per il sabato.",
+    "Decisionale 2 volte, Consultivo 1 volta sui servizi.",
   ]) {
     assert.ok(text.includes(wanted), `${wanted} in ${text}`);
   }

@@ -115,6 +115,40 @@ test("A decision is done when the task from its sheet is", async (t) => {
   assert.deepEqual([view.summary.label, view.tasks[1].text, view.tasks[1].others.length], ["decided", wording, 1]);
 });
 
+test("A guest's task belongs to the item's one decision, and stays in the minutes as agreed", async (t) => {
+  const { committee, meeting, page, sheet, press, row, begin } = await holdMeeting(t, "guest");
+  if (!(await page.locator("#here-add").isVisible())) await press("Mostra i nomi", page);
+  await page.locator("#here-add").click();
+  await page.getByRole("button", { name: "Un ospite" }).click();
+  await page.getByRole("textbox", { name: "Nome", exact: true }).fill("Elena Sarti");
+  await page.keyboard.press("Enter");
+  await begin("Compriamo le sedie.");
+  await press("Nessuno è contrario");
+
+  await press("Impegno", activeItem(page));
+  await sheet.getByLabel("Che cosa c'è da fare?").fill("Chiedere i prezzi");
+  await press("Elena Sarti");
+  await press("Scegli un giorno");
+  await sheet.getByLabel("Entro quando?").fill("2099-03-04");
+  await press("Scrivi l'impegno");
+  await row("Chiedere i prezzi").getByText("Elena Sarti").waitFor();
+  const { decision } = await until("the task", async () => (await meeting.view()).tasks?.[0]);
+
+  const read = async (path, { sequence }) => {
+    await page.goto(`${tavolo.base}${path}?at=${sequence}`);
+    return page.locator("main").innerText();
+  };
+  const its = { initiative: committee.initiative, number: 1 };
+  const minutes = `${meeting.path}/minutes`;
+  const agreed = await read(minutes, await committee.call("SessionService/CloseSession", { session: meeting.session }));
+  const done = await committee.call("InitiativeService/EndTask", { ...its, end: "TASK_END_DONE" });
+  assert.match(await read(`/w/${workspace}/d/${decision}`, done), /Fatta.*Elena Sarti/s);
+
+  await committee.call("InitiativeService/ChangeTask", { ...its, people: {}, due: "2099-05-06" });
+  const dropped = await committee.call("InitiativeService/EndTask", { ...its, end: "TASK_END_DROPPED" });
+  assert.equal(await read(minutes, dropped), agreed);
+});
+
 test("On a phone a request is sent, answered on the spot, and corrected", async (t) => {
   const notebook = await holdMeeting(t, "phone", { size: phone, lastWord: "LAST_WORD_MANAGEMENT" });
   const { page, sheet, press, choose, row, begin, look, recorded } = notebook;

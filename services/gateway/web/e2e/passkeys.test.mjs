@@ -6,7 +6,7 @@ import { inspectInItalian, photograph, turn } from "./screens.mjs";
 import { enterAs, holds, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const viewport = { width: 360, height: 740 },
-  inviting = `/w/${workspace}/audit/details`;
+  inviting = "/territory/data";
 let tavolo, browser, base;
 
 before(async () => {
@@ -56,11 +56,6 @@ async function administrator(name) {
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 
-async function inviteAnEvaluator(page) {
-  await button(page, "Invita chi valuta").click();
-  await button(page, "Crea l'invito").click();
-}
-
 test("A department that requires passkeys asks for one, and a copied cookie is not enough", async (t) => {
   const ada = await administrator("Ada"),
     page = await open(ada.context, base, "/me?show=devices", "it");
@@ -79,11 +74,10 @@ test("A department that requires passkeys asks for one, and a copied cookie is n
   const bruno = await administrator("Bruno"),
     his = await open(bruno.context, base, inviting, "it"),
     keysOf = await bruno.withKeys(his);
-  await his.getByText("Chi valuta questo dipartimento").click();
-  await inviteAnEvaluator(his);
+  await button(his, "Crea l'invito").click();
   await his.getByText("Per questo serve una passkey, e non c'è ancora.").waitFor();
   await button(his, "Crea una passkey").click();
-  await his.getByLabel("Link da mandare").waitFor();
+  await his.locator("#link").waitFor();
   const keys = await keysOf();
   assert.equal(keys.length, 1);
   await his.close();

@@ -148,7 +148,7 @@ test("A member's profile has her year and what became of her proposals", async (
   await send("CloseVoting");
 
   const phone = await group.at("ada", "it", "/me");
-  await becomes(() => text(phone), /Hai partecipato a 1 decisione.*In 1 hai deciso anche tu.*Il giardino\s+Decisa/s);
+  await becomes(() => text(phone), /In 1 hai deciso anche tu.*Il giardino\s+Decisa/s);
   await photograph(phone, "me");
   await follow("Vedi l'elenco", phone);
   await becomes(() => text(phone), /Fare un.aiuola.*Decisa/s);

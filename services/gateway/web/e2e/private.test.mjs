@@ -65,7 +65,7 @@ test("A wrong tap is corrected, and the next person cannot read the answers", as
   await askInPrivate(lead, { Anna: ["Faccio supporto tra pari", "Lavoro anche per il dipartimento", "No"] });
   await becomes(() => answersOf("Anna"), "psw employed, no to wording 4");
 
-  await follow(/Chiedi di nuovo a .?Anna/);
+  await follow(/Chiedi di nuovo ad .?Anna/);
   await becomes(() => text(lead), /2 di 4/);
   assert.equal(await chosen(lead), 0);
   await askInPrivate(lead, { Anna: ["Uso i servizi", "Sì"] });
@@ -159,7 +159,7 @@ test("Only the proposer reads that she had sent her apologies", async () => {
   for (const [name, address] of Object.entries(pages)) {
     await phone.goto(tavolo.base + address);
     await becomes(() => text(phone), /Hai proposto tu questo punto. Non eri all.incontro, e avevi avvisato/);
-    assert.doesNotMatch(await text(phone), /né un invito|mancava un voto/, name);
+    assert.doesNotMatch(await text(phone), /né un parere|mancava un voto/, name);
     await photograph(phone, `excused-${name}`);
   }
 

@@ -40,7 +40,7 @@ test("An evaluator adds another server's department, and finds it on every page"
   const [department] = (await sender.call("WorkspaceService/ListWorkspaces", {})).workspaces;
   const { file, words } = await downloadFigures(department);
 
-  const page = await open(await evaluatorIn(browser, region), region.base, "/territory", "it");
+  const page = await open(await evaluatorIn(browser, region), region.base, "/territory/data", "it");
   await page.getByRole("link", { name: "Dipartimenti su altri server" }).click();
   const oversized = { name: "dati.txt", mimeType: "text/plain", buffer: Buffer.alloc(5 << 20, "x") };
   await page.getByLabel("Il file firmato").setInputFiles(oversized);
@@ -58,12 +58,11 @@ test("An evaluator adds another server's department, and finds it on every page"
   const year = "?from=2025-01-01&to=2025-12-31";
   for (const [address, expected] of [
     [`${place}?from=2025-01-01&to=2025-06-30`, /Il suo file non ha dati per questa scelta/],
-    [`${place}/details?from=2025-01-01&to=2025-06-30`, /conta solo nei ruoli/],
+    [`${place}/departments?from=2025-01-01&to=2025-06-30`, /Il suo file non ha dati/],
     [`${place}/ledger${year}`, /Le decisioni di 1 dipartimento sono su un'altra macchina/],
-    [`${place}/shares${year}`, /trimestre/],
-    [`/territory/strength`, /Non si può sommare/],
+    [`${place}/shares${year}`, /File del/],
     [`/table3${year}`, /Conta anche 1 dipartimento/],
-    [`${place}/details${year}`, /Dipartimenti con avvertenze: 1 su 1/],
+    [`${place}/findings${year}`, /\d+ avvertenz[ae]/],
     [place + year, /File del/],
   ]) {
     await turn(page, address);

@@ -30,7 +30,7 @@ const isOfServer = () => document.body.matches(".page");
 export const unknown = "/somewhere"; // an address that leads nowhere
 
 // The screens of the client (src/route.ts). All other addresses are pages of the server.
-export const clientScreen = /^\/(|me|enter|somewhere|table3|following|territory(\/[^/]+\/[^/]+)?\/[^/]+|w\/[^/]+\/(audit\/(?!list).*|i\/[^/]+\/(settings.*|start|past|meetings\/new)|s\/[^/]+(\/projector)?|d\/[^/]+\/live))$/;
+export const clientScreen = /^\/(|me|enter|somewhere|following|w\/[^/]+\/(i\/[^/]+\/(settings.*|start|past|meetings\/new)|s\/[^/]+(\/projector)?|d\/[^/]+\/live))$/;
 
 // turn shows another screen on an open page, as a link does. Within the client that costs a fifth of opening a page.
 export async function turn(page, path) {
@@ -198,7 +198,7 @@ const disguised = () => {
     return bordered || seen(style.backgroundColor) || style.boxShadow.includes("inset");
   };
   return [...document.querySelectorAll("main :is(a[href]:not(.btn-primary, [download]), button)")]
-    .filter((e) => e.checkVisibility() && boxed(e) !== (e.localName === "button") && !e.matches(":is(.console, .item-head, .text-buttons, .sections, .invite) button, .as-text, .item [aria-pressed]"))
+    .filter((e) => e.checkVisibility() && boxed(e) !== (e.localName === "button") && !e.matches(":is(.console, .item-head, .text-buttons, .sections, .invite) button, .as-text, .item [aria-pressed], .group-tabs a, .region-map a"))
     .map((e) => `${e.localName}: ${e.textContent.trim()}`);
 };
 

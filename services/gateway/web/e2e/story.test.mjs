@@ -1,28 +1,28 @@
-// A group of nine from its founding to its end, played twice. Without any member's phone, the facilitators tap through
-// the screens. With nine phones, everybody sends their own requests directly.
+// The journey of a group of nine without phones, from an empty server to its evaluator and its end. It uses only the
+// screens and their defaults, and calls no method of the API. Each test continues the one before.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { agree, endMeeting, notesOf, openVote } from "./console.mjs";
-import { askInPrivate, found, handOver } from "./founding.mjs";
-import { turn } from "./screens.mjs";
-import { becomes, enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
+import { activeItem, agree, endMeeting, markPresent, notesOf, openVote } from "./console.mjs";
+import { askInPrivate, endGroup, found, handOver } from "./founding.mjs";
+import { inspect, photograph } from "./screens.mjs";
+import { becomes, open, startBrowser, startTavolo } from "./tavolo.mjs";
 
-const sideAnswers = { user: "Uso i servizi", family: "Sono un familiare", professional: "Lavoro nei servizi" };
-const sides = {
-  Ada: "user",
-  Bruno: "user",
-  Enzo: "user",
-  Franca: "user",
-  Giorgio: "family",
-  Hanna: "professional",
-  Irene: "family",
-  Luca: "professional",
-  Mino: "user",
+const [user, family, professional] = ["Uso i servizi", "Sono un familiare", "Lavoro nei servizi"];
+const answers = {
+  Marta: [professional, "Sì"],
+  Ada: [user, "Sì"],
+  Bruno: [user, "Sì"],
+  Enzo: [user, "Sì"],
+  Franca: [user, "Sì"],
+  Giorgio: [family, "Sì"],
+  Hanna: [professional, "Sì"],
+  Luca: [professional, "No"],
+  Mino: [user, "No"],
 };
-const names = Object.keys(sides);
-const against = ["Enzo", "Luca"];
+const members = Object.keys(answers).slice(1);
+const laptop = { width: 1280, height: 800 };
 
-let tavolo, browser;
+let tavolo, browser, marta, paola, director, ids;
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo({ demo: false }), startBrowser()]);
 });
@@ -32,27 +32,59 @@ after(async () => {
 });
 
 const press = (where, name) => where.getByRole("button", { name, exact: true }).click();
-const newLaptop = () => browser.newContext({ viewport: { width: 1280, height: 800 } });
+const follow = (where, name) => where.getByRole("link", { name }).first().click();
+const choose = (page, name) => page.getByRole("radio", { name }).check();
+const text = (page) => page.locator("main").innerText();
+const label = (page) => page.locator("main .status").first().innerText();
+const onNewLaptop = async (address) => open(await browser.newContext({ viewport: laptop }), address, "", "it");
 
-async function recordAnswers(lead, group) {
-  await lead.goto(tavolo.base + group);
-  await lead.getByRole("link", { name: "Chiedi in privato" }).click();
-  const answers = Object.entries({ ...sides, Marta: "professional" }).map(([name, side]) => [
-    name,
-    [sideAnswers[side], name === "Mino" ? "No" : "Sì"],
-  ]);
-  await askInPrivate(lead, Object.fromEntries(answers));
-  await lead.waitForURL((url) => url.pathname.endsWith("/people"));
+async function toGroup(page) {
+  await page.locator("a.brand").click();
+  await page.locator(`main a[href="${ids.group}"]`).first().click();
+}
+
+async function beginItem(title) {
+  await marta.getByLabel("Scrivi un altro punto").fill(title);
+  await marta.keyboard.press("Enter");
+  await notesOf(marta, title).waitFor();
+}
+
+async function startMeeting(title) {
+  await follow(marta, /^Incontri$/);
+  await follow(marta, "Nuovo incontro");
+  await marta.getByLabel("Titolo", { exact: true }).fill(title);
+  await press(marta, "Prepara l'incontro");
+  await press(marta, "Apri l'incontro");
+}
+
+async function request(wording) {
+  await press(activeItem(marta), "Siamo d'accordo");
+  await marta.getByLabel("Su che cosa?").fill(wording);
+  await choose(marta, "Lo chiediamo");
+  await choose(marta, "Un servizio");
+  await press(marta, "Nessuno è contrario");
+}
+
+async function openOutcome(wording) {
+  await follow(marta, /^Decisioni$/);
+  await follow(marta, wording);
+}
+
+async function tellWhatHappened(...choices) {
+  await follow(marta, "Scrivi che cosa è successo");
+  for (const name of choices) await choose(marta, name);
+  await press(marta, "Salva");
 }
 
 // signInByCard prints a member's card, with which she signs in on the centre's laptop.
-async function signInByCard(lead, { workspace, initiative, group }, name) {
-  const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
-  await lead.goto(`${tavolo.base}${group}/people/${participants.find((p) => p.name === name).participant}`);
-  await press(lead, "Stampa la sua tessera");
-  const words = await lead.locator(".card-words").innerText();
+async function signInByCard(name) {
+  await toGroup(marta);
+  await follow(marta, /^Persone$/);
+  await follow(marta, name);
+  await press(marta, "Stampa la sua tessera");
+  const words = await marta.locator(".card-words").innerText();
 
-  const page = await open(await newLaptop(), tavolo.base, "/enter", "it");
+  const page = await onNewLaptop(`${tavolo.base}/enter`);
   await page.locator("main summary").first().click();
   await page.locator("#words").fill(words.replaceAll("·", ""));
   await page.locator("form:has(#words) [type=submit]").click();
@@ -60,141 +92,146 @@ async function signInByCard(lead, { workspace, initiative, group }, name) {
   return page;
 }
 
-async function playWithoutPhones() {
-  const marta = await open(await newLaptop(), tavolo.link, "", "it");
-  const ids = await found(marta, { names, day: "now" });
-  const view = (session) => tavolo.call("SessionService/GetSession", { workspace: ids.workspace, session });
+async function look(t, page, name) {
+  await inspect(page, "it", (note) => t.diagnostic(note));
+  await photograph(page, name);
+  await page.setViewportSize(laptop);
+}
 
-  const begin = async (lead, session, item) => {
-    await press(lead, "Ci sono tutti");
-    await becomes(async () => (await view(session)).seats.filter((s) => !s.absent).length, names.length + 1);
-    await lead.getByLabel("Scrivi un altro punto").fill(item);
-    await lead.keyboard.press("Enter");
-    await notesOf(lead, item).waitFor();
-  };
-  const hold = async (lead, session, item) => {
-    const meeting = { workspace: ids.workspace, session };
-    await tavolo.callAs(lead.context(), "SessionService/PrepareSession", { ...meeting, title: { clear: "Incontro" } });
-    await turn(lead, `/w/${ids.workspace}/s/${session}`);
-    await press(lead, "Apri l'incontro");
-    await becomes(async () => (await view(session)).session.phase, "SESSION_PHASE_OPEN");
-    await begin(lead, session, item);
-  };
+test("A secretary founds a group of nine, and asks each in private", async () => {
+  marta = await onNewLaptop(tavolo.link);
+  ids = await found(marta, { names: members, day: "now" });
+  await toGroup(marta);
+  await follow(marta, "Chiedi in privato");
+  await askInPrivate(marta, answers);
+});
 
-  await recordAnswers(marta, ids.group);
-  await marta.goto(tavolo.base + ids.path);
-  await begin(marta, ids.session, "Gita di primavera");
+test("The group agrees, votes, asks and is told, in three meetings", async () => {
+  await toGroup(marta);
+  await marta.locator('main a[href*="/s/"]').first().click();
+  await press(marta, "Ci sono tutti");
+  await beginItem("Gita di primavera");
   await agree(marta, { wording: "Si va al lago." });
   await endMeeting(marta);
 
-  const second = `${ids.initiative}:s2`;
-  const phase = async () => (await view(second)).items[0].decisions?.[0].phase;
-  await hold(marta, second, "Navetta del sabato");
-  await openVote(marta, { question: "Chiedere una navetta?" });
-  await becomes(phase, "DECISION_PHASE_OPEN");
+  await startMeeting("Secondo incontro");
+  await press(marta, "Ci sono tutti");
+  await beginItem("La cassa comune");
+  await openVote(marta, { question: "Comprare un calcetto?" });
   await press(marta, "Per alzata di mano");
-  for (const name of against)
-    await marta.getByRole("group", { name, exact: true }).getByRole("radio", { name: "Contro" }).check();
+  for (const name of ["Enzo", "Luca"]) await choose(marta.getByRole("group", { name, exact: true }), "Contro");
   await press(marta, "Tutti a favore");
   await press(marta, "Registra e chiudi il voto");
-  await becomes(phase, "DECISION_PHASE_CLOSED");
+  await activeItem(marta).getByText("Decisa").first().waitFor();
   await endMeeting(marta);
 
-  const hanna = await signInByCard(marta, ids, "Hanna");
+  await startMeeting("Terzo incontro");
+  for (const name of members.filter((name) => name !== "Bruno")) await markPresent(marta, name);
+  await beginItem("Orari estivi");
+  await request("Aprire anche ad agosto.");
+  await press(activeItem(marta), "Ha deciso qualcun altro");
+  await marta.getByLabel("Che cosa è stato deciso?").fill("Il centro nord chiude.");
+  for (const name of [/^La direzione/, "No, ci ha solo informati", "I piani del dipartimento"])
+    await choose(marta, name);
+  await press(marta, "Scrivi la decisione");
+  await endMeeting(marta);
+});
+
+test("An invited evaluator reads each role by matter, and a reason within three taps", async (t) => {
+  await toGroup(marta);
+  await follow(marta, "Impostazioni");
+  await follow(marta, "Cambia: Chi facilita");
+  await marta.locator('main a[href$="/rights"]').click();
+  await press(marta, "Crea l'invito");
+  paola = await onNewLaptop(await marta.locator("#link").innerText());
+  await paola.getByLabel("Il tuo nome").fill("Paola");
+  await paola.keyboard.press("Enter");
+  await paola.getByLabel("Il tuo nome").waitFor({ state: "detached" });
+  await paola.locator("a.brand").click();
+
+  await paola.locator('main a[href$="/audit"]').first().click();
+  await follow(paola, /^Persone$/);
+  await becomes(() => text(paola), /Qui non ci sono tutti/);
+  const rows = await paola
+    .locator(".everyone tbody tr")
+    .evaluateAll((rows) =>
+      rows.map((row) => [...row.querySelectorAll("th, [role=img]")].map((cell) => cell.ariaLabel ?? cell.textContent)),
+    );
+  const present = ["Senza voce in 1", "Consultivo in 1", "Decisionale in 2"];
+  assert.deepEqual(rows, [
+    ["Persona 2 3 incontri su 3", ...present],
+    ["Persona 3 2 incontri su 3", "Assente in 1", "Assente in 1", "Decisionale in 2"],
+    ["Persona 4 3 incontri su 3", ...present],
+    ["Persona 5 3 incontri su 3", ...present],
+  ]);
+  await look(t, paola, "people");
+
+  await follow(paola, "Persona 4");
+  await becomes(() => text(paola), /ad agosto.*Consultivo\s+Ha preso parte alla richiesta, ma decide la direzione/s);
+  assert.doesNotMatch(await text(paola), new RegExp(Object.keys(answers).join("|")));
+  await look(t, paola, "person");
+
+  await follow(paola, /Prova.*calcetto/);
+  await becomes(() => text(paola), /Ha votato.*La regola di questa decisione.*Che cosa dice il registro/s);
+  await look(t, paola, "proof");
+});
+
+test("Two requests reach the director within three taps from the minutes", async (t) => {
+  await toGroup(marta);
+  await startMeeting("Quarto incontro");
+  await press(marta, "Ci sono tutti");
+  await beginItem("Gli spogliatoi");
+  await request("Riparare la doccia.");
+  await endMeeting(marta);
+
+  await follow(marta, "Apri la lettera");
+  await becomes(() => text(marta), /2 nuove richieste.*ad agosto.*la doccia/s);
+  await look(t, marta, "story-letter");
+  await press(marta, "Stampa");
+  director = await onNewLaptop(await marta.locator("#link").textContent());
+  await follow(marta, "Torna al verbale");
+  await becomes(() => text(director), /2 richieste aspettano la tua risposta/);
+});
+
+test("The director answers one wrongly, and corrects it", async () => {
+  const august = director.getByRole("group", { name: "ad agosto" });
+  await choose(august, /^No$/);
+  await august.getByRole("textbox", { name: "Perché no?" }).fill("Manca l'idraulico.");
+  await press(director, "Invia le risposte");
+  await becomes(() => text(director), /Rifiutata/);
+
+  await follow(director, "Correggi una risposta");
+  await august.getByText("Correggi la risposta").click();
+  await august.getByLabel("Ritira: ho sbagliato").check();
+  await choose(august, /^Sì$/);
+  await august.getByLabel("Non c'è ancora un giorno").check();
+  await press(director, "Invia la risposta");
+  await becomes(() => text(director), /Accolta/);
+
+  await openOutcome("ad agosto");
+  await becomes(() => label(marta), "Accolta");
+  assert.match(await text(marta), /dice no/);
+});
+
+test("The other is answered on paper, called done, and opened again", async (t) => {
+  await openOutcome("la doccia");
+  await tellWhatHappened("La direzione ha risposto", /^Sì$/);
+  await becomes(() => label(marta), "Accolta");
+  assert.match(await text(marta), /Riferito da/);
+
+  await tellWhatHappened(/^È fatta/);
+  await becomes(() => label(marta), "Fatta");
+  await tellWhatHappened("Non è ancora fatta");
+  await becomes(() => label(marta), "Accolta");
+  await look(t, marta, "story-history");
+});
+
+test("A member reads her own year in the same form, takes over and ends the group", async () => {
+  const hanna = await signInByCard("Hanna");
+  await hanna.goto(`${tavolo.base}/me`);
+  await follow(hanna, "Vedi l'elenco");
+  await becomes(() => text(hanna), /ad agosto.*Consultivo\s+Hai preso parte alla richiesta/s);
+
   await handOver(marta, ids.group, "Hanna");
-  await marta.close();
-  await hanna.reload();
-  await hold(hanna, `${ids.initiative}:s3`, "Orari estivi");
-  await press(hanna.locator(".console-stage"), "Siamo d'accordo");
-  await hanna.getByLabel("Su che cosa?").fill("Aprire anche ad agosto.");
-  await hanna.getByRole("radio", { name: "Lo chiediamo" }).check();
-  await hanna.getByRole("radio", { name: "Un servizio" }).check();
-  await press(hanna, "Nessuno è contrario");
-  await endMeeting(hanna);
-  const end = { workspace: ids.workspace, initiative: ids.initiative, reason: { clear: "Il lavoro è finito." } };
-  await tavolo.callAs(hanna.context(), "InitiativeService/EndInitiative", end);
-  return ids;
-}
-
-async function playWithPhones(workspace) {
-  const initiative = "telefoni";
-  const call = (method, request) => tavolo.call(method, { workspace, initiative, ...request });
-  await call("InitiativeService/OpenInitiative", { title: { clear: "Comitato con i telefoni" } });
-  await call("InitiativeService/SetStandingRule", {
-    rule: { method: "METHOD_AGREEMENT" },
-    lastWord: "LAST_WORD_GROUP",
-  });
-
-  const phones = {};
-  for (const [name, constituency] of Object.entries({ Marta: "professional", ...sides })) {
-    const grant = name === "Marta" ? "GRANT_FACILITATE" : "GRANT_TAKE_PART";
-    const { secret } = await call("AccountService/Invite", { grant });
-    const context = await browser.newContext();
-    const answers = { constituency, consentsGiven: ["name_in_minutes", "words_in_minutes"], consentsVersion: 3 };
-    const { account, memberships } = await enterAs(context, tavolo.base, secret, name, answers);
-    phones[name] = { context, account, participant: memberships[0].participant };
-  }
-  const send = (name, method, request) => tavolo.callAs(phones[name].context, method, { workspace, ...request });
-
-  const hold = async (lead, number, decide) => {
-    const [session, item] = [`${initiative}:s${number}`, `${initiative}:i${number}`];
-    await send(lead, "SessionService/PrepareSession", { session, title: { clear: "Incontro" } });
-    await send(lead, "SessionService/OpenSession", { session });
-    for (const [name, { participant }] of Object.entries(phones))
-      await send(name, "SessionService/SeatParticipants", { session, seats: [{ participant }] });
-    await send(lead, "ItemService/ProposeItem", { item, title: { clear: "Un punto" } });
-    await send(lead, "SessionService/SetAgenda", { session, items: [item] });
-    await decide(lead, `${session}:d1`, item);
-    await send(lead, "SessionService/CloseSession", { session });
-  };
-  const agreement = (clear, lastWord) => (lead, decision, item) =>
-    send(lead, "DecisionService/RecordAgreement", { decision, item, wording: { clear }, lastWord });
-  const vote = async (lead, decision, item) => {
-    const charter = { rule: { method: "METHOD_MAJORITY" }, ratification: "RATIFICATION_NONE" };
-    await send(lead, "DecisionService/PoseDecision", { decision, item, question: { clear: "Chiedere una navetta?" } });
-    await send(lead, "DecisionService/WriteCharter", { decision, charter, withGroupTerms: true });
-    await send(lead, "DecisionService/OpenVoting", { decision });
-    for (const [name, { participant }] of Object.entries(phones)) {
-      const choice = against.includes(name) ? "CHOICE_AGAINST" : "CHOICE_FOR";
-      await send(name, "DecisionService/CastBallots", { decision, ballots: [{ participant, choice }] });
-    }
-    await send(lead, "DecisionService/CloseVoting", { decision });
-  };
-
-  await hold("Marta", 1, agreement("Si va al lago.", "LAST_WORD_GROUP"));
-  await hold("Marta", 2, vote);
-  await send("Marta", "AccountService/SetGrant", {
-    initiative,
-    account: phones.Hanna.account,
-    grant: "GRANT_FACILITATE",
-  });
-  await hold("Hanna", 3, agreement("Aprire anche ad agosto.", "LAST_WORD_ADVICE"));
-  await send("Hanna", "InitiativeService/EndInitiative", { initiative, reason: { clear: "Il lavoro è finito." } });
-  return { workspace, initiative };
-}
-
-// rolesIn returns the outcome of each decision, with the role of the service users and of each member.
-async function rolesIn({ workspace, initiative }) {
-  const roles = {};
-  const { participants } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
-  for (const [name, who] of [["users", "users:strict"], ...participants.map((p) => [p.name, p.participant])]) {
-    const { decisions } = await tavolo.call("RoleService/ListRoles", { workspace, initiative, who });
-    roles[name] = decisions.map(({ outcome, roles: [{ role, reason }] }) => ({ outcome, role, reason }));
-  }
-  return roles;
-}
-
-async function usersForEvaluator({ workspace }) {
-  const { secret } = await tavolo.call("AccountService/Invite", { workspace, grant: "GRANT_READ" });
-  const context = await browser.newContext();
-  await enterAs(context, tavolo.base, secret, "Paola");
-  return (await tavolo.callAs(context, "RoleService/ListPersonRoles", { workspace })).users ?? [];
-}
-
-test("Nine members without phones have the same roles as nine with phones", { timeout: 600_000 }, async () => {
-  const group = await playWithoutPhones();
-  const recorded = await rolesIn(group);
-  assert.deepEqual(recorded.users.map(({ role }) => role).sort(), ["consultative", "decisive", "decisive"]);
-  assert.equal((await usersForEvaluator(group)).length, 4, "rows of five service users, of whom one said no");
-  assert.deepEqual(recorded, await rolesIn(await playWithPhones(group.workspace)));
+  await endGroup(hanna, ids.group, "Il lavoro è finito.");
 });

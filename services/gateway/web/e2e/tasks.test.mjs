@@ -201,20 +201,19 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   const folds = ["more", "tasks"],
     ada = await show("ada", group.path, folds),
     giulia = await show("giulia", group.path, folds);
-  await ada.getByRole("button", { name: "Aggiungi un impegno" }).click();
+  await ada.getByRole("link", { name: "Aggiungi un impegno" }).click();
   await ada.getByLabel("Che cosa c'è da fare?").fill("Telefonare al Comune <per la sala>");
-  await press(ada, "Scegli un giorno");
   await ada.getByLabel("Entro quando?").fill("2031-04-01");
   await photograph(ada, "task-form");
-  await ada.getByRole("button", { name: "Scrivi l'impegno" }).click();
+  await ada.getByRole("button", { name: "Salva" }).click();
   await ada.getByText("Lo fai tu · entro il 1 aprile 2031").waitFor();
 
   // The facilitator records a task for Bruno that he never accepted, and he returns it.
   await giulia.getByText("Telefonare al Comune <per la sala>").waitFor();
-  await giulia.getByRole("button", { name: "Aggiungi un impegno" }).click();
+  await giulia.getByRole("link", { name: "Aggiungi un impegno" }).click();
   await giulia.getByLabel("Che cosa c'è da fare?").fill("Portare le sedie");
-  await giulia.getByRole("dialog").getByRole("button", { name: "Bruno" }).click();
-  await giulia.getByRole("button", { name: "Scrivi l'impegno" }).click();
+  await giulia.getByRole("group").getByText("Bruno").last().click();
+  await giulia.getByRole("button", { name: "Salva" }).click();
   await photograph(giulia, "tasks-leader");
   const bruno = await show("bruno", group.path, folds);
   await bruno.getByRole("button", { name: "Non posso farlo" }).click();

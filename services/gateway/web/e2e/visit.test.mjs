@@ -26,13 +26,14 @@ test("An evaluator records a visit and withdraws it", async (t) => {
   await plain.getByRole("link", { name: "La visita di chi valuta" }).click();
   assert.equal(await plain.getByRole("radio", { checked: true }).count(), 0);
   await plain.getByLabel("Quante persone").fill("4");
-  for (const question of await plain.getByRole("group", { name: /È andata così|senza di loro/ }).all()) {
+  for (const question of await plain.getByRole("group", { name: /È andata così/ }).all()) {
     await question.getByLabel("Sì").check();
   }
+  await plain.getByLabel("Niente").check();
   await plain.getByLabel("Il tuo ente").fill("x".repeat(121));
   await plain.getByRole("button", { name: "Registra la visita" }).click();
   await plain.getByRole("alert").getByText("al massimo 120").waitFor();
-  assert.equal(await plain.getByRole("radio", { checked: true }).count(), 4);
+  assert.equal(await plain.getByRole("radio", { checked: true }).count(), 3);
 
   await plain.getByLabel("Il tuo ente").fill("Università di Verona");
   await plain.getByRole("button", { name: "Registra la visita" }).click();
@@ -46,7 +47,7 @@ test("An evaluator records a visit and withdraws it", async (t) => {
     await photograph(page, `visit-${language}`);
   }
   await page.emulateMedia({ media: "print" });
-  assert.match(await page.getByRole("main").innerText(), /Come chiedere.*È andata così\?.*senza di loro/s);
+  assert.match(await page.getByRole("main").innerText(), /Come chiedere.*È andata così\?.*Che cosa manca/s);
   assert.doesNotMatch(await page.getByRole("main").innerText(), /Il tuo ente|Le tue visite/);
   await photograph(page, "visit-paper");
 

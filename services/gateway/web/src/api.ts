@@ -11,19 +11,15 @@ import type { AskPasskeyRequestJson, ListPasskeysRequestJson, ListPasskeysRespon
 import type { GetBallotPapersRequestJson, GetBallotPapersResponseJson } from "./gen/tavolo/api/v1/blind_pb";
 import type { TakeBallotPaperJson, UnlockBoxJson } from "./gen/tavolo/command/v1/blind_pb";
 import type { GetGroupRequestJson, GetTitlesRequestJson, GroupTitlesJson, GroupViewJson, ListGroupMeetingsRequestJson, ListGroupMeetingsResponseJson } from "./gen/tavolo/api/v1/group_pb";
-import type { ListPersonRolesRequestJson, ListPersonRolesResponseJson } from "./gen/tavolo/api/v1/personroles_pb";
-import type { GetOwnMarkRequestJson, GetOwnMarkResponseJson, ListHeadlinesRequestJson, ListHeadlinesResponseJson } from "./gen/tavolo/api/v1/headline_pb";
-import type { AnswerCautionJson, MarkItemJson, PublishPlacesJson } from "./gen/tavolo/command/v1/headline_pb";
+import type { GetOwnMarkRequestJson, GetOwnMarkResponseJson } from "./gen/tavolo/api/v1/headline_pb";
+import type { MarkItemJson, PublishPlacesJson } from "./gen/tavolo/command/v1/headline_pb";
 import type { AskLoginRequestJson, AskLoginResponseJson, RemoveLoginRequestJson, UseLoginRequestJson } from "./gen/tavolo/api/v1/login_pb";
 import type { GetOwnYearRequestJson, OwnYearJson } from "./gen/tavolo/api/v1/ownyear_pb";
 import type { ResumeMembershipJson } from "./gen/tavolo/command/v1/commitments_pb";
 import type { CorrectAttendanceJson } from "./gen/tavolo/command/v1/attendance_pb";
 import type { PreviewMinutesRequestJson, PreviewMinutesResponseJson } from "./gen/tavolo/api/v1/preview_pb";
 import type { ReadDocumentRequestJson, ReadDocumentResponseJson } from "./gen/tavolo/api/v1/draft_pb";
-import type {
-  GetFiguresRequestJson, GetFiguresResponseJson, GetSignalsRequestJson, GetSignalsResponseJson, GetTable3RequestJson, GetTable3ResponseJson, ListFindingsRequestJson, ListFindingsResponseJson, ListRoleLedgerRequestJson,
-  CompareRolesRequestJson, CompareRolesResponseJson, CompareSharesRequestJson, CompareSharesResponseJson, ListRevisionsRequestJson, ListRevisionsResponseJson, ListRoleLedgerResponseJson, ListSharesRequestJson, ListSharesResponseJson, ListTrendsRequestJson, ListTrendsResponseJson,
-} from "./gen/tavolo/api/v1/evidence_pb";
+import type { GetSignalsRequestJson, GetSignalsResponseJson, CompareSharesRequestJson, CompareSharesResponseJson } from "./gen/tavolo/api/v1/evidence_pb";
 import type {
   AddWebhookRequestJson, CreateSubscriptionRequestJson, EnableWebhookRequestJson, EndWebhookRequestJson, EndWebhookResponseJson, ListDeadLettersRequestJson, ListSubscriptionsRequestJson, ListSubscriptionsResponseJson, ReplayDeadLettersRequestJson,
   RevokeSubscriptionRequestJson, SubscriptionMadeJson, TestWebhookRequestJson,
@@ -32,9 +28,7 @@ import type {
   DecisionViewJson, GetDecisionRequestJson, GetInitiativeRequestJson, GetOwnBallotsRequestJson, GetOwnBallotsResponseJson, GetSessionRequestJson, GetTutoringRequestJson, GetTutoringResponseJson, ImportMinutesRequestJson, InitiativeViewJson, ListContributionsRequestJson,
   ListContributionsResponseJson, ListWorkspacesRequestJson, ListWorkspacesResponseJson, SessionViewJson,
 } from "./gen/tavolo/api/v1/record_pb";
-import type {
-  PowerRequestJson, PowerResponseJson, ListRolesRequestJson, ListRolesResponseJson, SummariseRolesRequestJson, SummariseRolesResponseJson, WhyRequestJson, WhyResponseJson,
-} from "./gen/tavolo/api/v1/roles_pb";
+import type { PowerRequestJson, PowerResponseJson, ListRolesRequestJson, ListRolesResponseJson, WhyRequestJson, WhyResponseJson } from "./gen/tavolo/api/v1/roles_pb";
 import type { DeadLettersResponseJson, ReplayResponseJson, SubscriptionJson, WebhookAddedJson, WebhookJson, WebhookTestedJson } from "./gen/tavolo/feed/v1/subscription_pb";
 import type { ListProposalsRequestJson, ListVoteRulesRequestJson, ListVoteRulesResponseJson, ProposalsViewJson } from "./gen/tavolo/api/v1/console_pb";
 import type { ListQuestionnairesRequestJson, ListQuestionnairesResponseJson } from "./gen/tavolo/api/v1/asking_pb";
@@ -47,7 +41,6 @@ import type { GetHomeRequestJson, HomeViewJson } from "./gen/tavolo/api/v1/home_
 import type { ListOwnAgreementsRequestJson, ListOwnAgreementsResponseJson } from "./gen/tavolo/api/v1/agreement_pb";
 import type { AdoptMinutesJson } from "./gen/tavolo/command/v1/commitments_pb";
 import type { EndInitiativeJson, ReopenInitiativeJson } from "./gen/tavolo/command/v1/ending_pb";
-import type { InfluencePeriodClosedJson } from "./gen/tavolo/event/v1/influence_pb";
 import type * as command from "./gen/tavolo/command/v1/command_pb";
 import { heard } from "./clock";
 import { me } from "./me";
@@ -117,20 +110,10 @@ interface Questions {
   "ItemService/ListContributions": [ListContributionsRequestJson, ListContributionsResponseJson];
   "DecisionService/GetDecision": [GetDecisionRequestJson, DecisionViewJson];
   "QuestionnaireService/ListQuestionnaires": [ListQuestionnairesRequestJson, ListQuestionnairesResponseJson];
-  "RoleService/ListPersonRoles": [ListPersonRolesRequestJson, ListPersonRolesResponseJson];
   "RoleService/ListRoles": [ListRolesRequestJson, ListRolesResponseJson];
   "RoleService/Why": [WhyRequestJson, WhyResponseJson];
-  "EvidenceService/ListRoleLedger": [ListRoleLedgerRequestJson, ListRoleLedgerResponseJson];
-  "HeadlineService/ListHeadlines": [ListHeadlinesRequestJson, ListHeadlinesResponseJson];
   "HeadlineService/GetOwnMark": [GetOwnMarkRequestJson, GetOwnMarkResponseJson];
-  "EvidenceService/GetTable3": [GetTable3RequestJson, GetTable3ResponseJson];
-  "EvidenceService/ListFindings": [ListFindingsRequestJson, ListFindingsResponseJson];
-  "EvidenceService/GetFigures": [GetFiguresRequestJson, GetFiguresResponseJson];
-  "EvidenceService/ListTrends": [ListTrendsRequestJson, ListTrendsResponseJson];
-  "EvidenceService/ListShares": [ListSharesRequestJson, ListSharesResponseJson];
-  "EvidenceService/CompareRoles": [CompareRolesRequestJson, CompareRolesResponseJson];
   "EvidenceService/CompareShares": [CompareSharesRequestJson, CompareSharesResponseJson];
-  "EvidenceService/ListRevisions": [ListRevisionsRequestJson, ListRevisionsResponseJson];
   "FeedService/CreateSubscription": [CreateSubscriptionRequestJson, SubscriptionMadeJson];
   "FeedService/ListSubscriptions": [ListSubscriptionsRequestJson, ListSubscriptionsResponseJson];
   "FeedService/RevokeSubscription": [RevokeSubscriptionRequestJson, SubscriptionJson];
@@ -140,10 +123,8 @@ interface Questions {
   "FeedService/EndWebhook": [EndWebhookRequestJson, EndWebhookResponseJson];
   "FeedService/ListDeadLetters": [ListDeadLettersRequestJson, DeadLettersResponseJson];
   "FeedService/ReplayDeadLetters": [ReplayDeadLettersRequestJson, ReplayResponseJson];
-  "QuestionnaireService/ListInfluence": [{ workspace: string }, { periods?: { openedAt?: string; closesAt?: string; off?: boolean; result?: InfluencePeriodClosedJson }[] }];
   "QuestionnaireService/GetMeetingInfluence": [{ workspace: string; session: string }, { asksUntil?: string; role?: string }];
   "EvidenceService/GetSignals": [GetSignalsRequestJson, GetSignalsResponseJson];
-  "RoleService/SummariseRoles": [SummariseRolesRequestJson, SummariseRolesResponseJson];
 }
 export type Question = keyof Questions;
 export type Asks<Q extends Question> = Questions[Q][0];
@@ -220,7 +201,6 @@ export interface Commands {
   "ItemService/LinkAttachment": command.LinkAttachmentJson;
   "ItemService/RemoveAttachment": command.RemoveAttachmentJson;
   "HeadlineService/MarkItem": MarkItemJson;
-  "HeadlineService/AnswerCaution": AnswerCautionJson;
   "InitiativeService/PublishPlaces": PublishPlacesJson;
   "ItemService/RaiseHand": command.RaiseHandJson;
   "ItemService/LowerHand": command.LowerHandJson;

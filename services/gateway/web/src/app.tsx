@@ -90,10 +90,7 @@ function Screen() {
     case "past": return <Loaded key={`${who} ${r.id}`} file={screens.past}>{(m) => <m.Past workspace={r.workspace} id={r.id} />}</Loaded>;
     case "projector": return <Loaded key={`${who} ${r.id}`} file={screens.projector}>{(m) => <m.Projector workspace={r.workspace} id={r.id} />}</Loaded>;
     case "decision": return <Loaded key={`${who} ${r.id}`} file={screens.decision}>{(m) => <m.Decision workspace={r.workspace} id={r.id} />}</Loaded>;
-    case "audit": return <Loaded key={`${who} ${r.workspace} ${r.part}`} file={screens.audit}>{(m) => <m.Audit workspace={r.workspace} part={r.part} query={r.query} />}</Loaded>;
-    case "territory": return <Loaded key={`${who} ${r.place} ${r.part}`} file={screens.territory}>{(m) => <m.Territory place={r.place} part={r.part} query={r.query} />}</Loaded>;
     case "following": return <Loaded key={who} file={screens.following}>{(m) => <m.Following />}</Loaded>;
-    case "table3": return <Loaded key={who} file={screens.table3}>{(m) => <m.Table3 query={r.query} />}</Loaded>;
     default: return <Loaded file={screens.nowhere}>{(m) => <m.Nowhere />}</Loaded>;
   }
 }
@@ -110,9 +107,6 @@ const screens = {
   session: () => import("./screens/session"),
   projector: () => import("./screens/projector"),
   decision: () => import("./screens/decision"),
-  audit: () => withWords(import("./screens/audit"), "auditing"),
-  table3: () => withWords(import("./screens/table3"), "auditing"),
-  territory: () => withWords(import("./screens/territory"), "auditing"),
   following: () => withWords(import("./screens/following"), "following"),
   nowhere: () => import("./screens/nowhere"),
 };

@@ -7,11 +7,6 @@ export type Route =
   | { screen: "enter"; back: string | undefined }
   // past: a past meeting that is being written down. decision: its live ballot and acts.
   | { screen: ScreenOfGroup; workspace: string; id: string; part?: string | undefined }
-  // What evaluators read; the filters are in the query.
-  | { screen: "audit"; workspace: string; part: string; query: string }
-  | { screen: "table3"; query: string }
-  // A territory: macro5/centre, region/03, or "" for the nation.
-  | { screen: "territory"; place: string; part: string; query: string }
   | { screen: "following" }
   | { screen: "nowhere" };
 
@@ -26,15 +21,10 @@ export function read(path: string, query = ""): Route {
   if (path === "/") return { screen: "home" };
   if (path === "/me") return { screen: "me", ...Object.fromEntries([...new URLSearchParams(query)].filter(([name]) => name === "show" || name === "seat")) };
   if (path === "/enter") return { screen: "enter", back: ours(new URLSearchParams(query).get("back")) };
-  if (path === "/table3") return { screen: "table3", query };
   if (path === "/following") return { screen: "following" };
-  const territory = /^\/territory(?:\/((?:region\/(?:\d\d|unknown))|(?:(?!region\/)[a-z][a-z0-9_-]*\/[a-z][a-z0-9_-]*)))?\/(details|ledger|departments|shares|strength|findings)$/.exec(path);
-  if (territory) return { screen: "territory", place: territory[1] ?? "", part: territory[2] ?? "", query };
-  const audit = /^\/w\/([^/]+)\/audit\/(details|ledger|strength|findings|compare|data)$/.exec(path);
   const [, workspace = "", letter = "", id = "", below = "", part] = /^\/w\/([^/]+)\/([isd])\/([^/]+)(\/settings(?=\/)|.*)\/?(\w+)?$/.exec(path) ?? [];
   const screen = screensOfGroup[letter + below as keyof typeof screensOfGroup];
   try {
-    if (audit) return { screen: "audit", workspace: decodeURIComponent(audit[1] ?? ""), part: audit[2] ?? "", query };
     return screen ? { screen, workspace: decodeURIComponent(workspace), id: decodeURIComponent(id), ...part && { part } } : { screen: "nowhere" };
   } catch {
     return { screen: "nowhere" }; // not an encoding of anything
@@ -57,11 +47,8 @@ export const address = {
   past: (workspace: string, id: string): string => `/w/${part(workspace)}/i/${part(id)}/past`,
   session: (workspace: string, id: string): string => `/w/${part(workspace)}/s/${part(id)}`,
   projector: (workspace: string, id: string): string => `/w/${part(workspace)}/s/${part(id)}/projector`,
-  // page: "" (the first page, which the server renders), details, ledger, strength, findings or compare.
-  audit: (workspace: string, page = ""): string => `/w/${part(workspace)}/audit${page && `/${page}`}`,
-  table3: "/table3",
-  // place: "" (the nation), an area or a region; page: "" (the first page, which the server renders), details, departments, shares, ledger, strength or findings.
-  territory: (place = "", page = ""): string => ["/territory", place, page].filter(Boolean).join("/"),
+  audit: (workspace: string): string => `/w/${part(workspace)}/audit`,
+  territory: "/territory",
   following: "/following",
   decision: (workspace: string, id: string): string => `/w/${part(workspace)}/d/${part(id)}`,
   // Where people vote on a decision and act on it.
@@ -105,10 +92,4 @@ export function go(href: string, instead = false): void {
   moves.value++;
   route.value = here();
   scrollTo(0, 0);
-}
-
-// refine shows the same screen otherwise: there is a way back, and the reader stays where they are.
-export function refine(href: string): void {
-  history.pushState(null, "", href);
-  route.value = here();
 }

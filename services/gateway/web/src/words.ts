@@ -5,7 +5,6 @@
 import { signal } from "@preact/signals";
 import { own } from "./typed";
 import type attendance from "../../../../pkg/catalogue/it/web-attendance.json";
-import type auditing from "../../../../pkg/catalogue/it/web-auditing.json";
 import type behind from "../../../../pkg/catalogue/it/web-behind.json";
 import type blind from "../../../../pkg/catalogue/it/web-blind.json";
 import type charter from "../../../../pkg/catalogue/it/web-charter.json";
@@ -16,7 +15,6 @@ import type documents from "../../../../pkg/catalogue/it/web-documents.json";
 import type events from "../../../../pkg/catalogue/it/web-events.json";
 import type group from "../../../../pkg/catalogue/it/web-group.json";
 import type hands from "../../../../pkg/catalogue/it/web-hands.json";
-import type headline from "../../../../pkg/catalogue/it/web-headline.json";
 import type profile from "../../../../pkg/catalogue/it/web-profile.json";
 import type home from "../../../../pkg/catalogue/it/web-home.json";
 import type important from "../../../../pkg/catalogue/it/web-important.json";
@@ -52,7 +50,7 @@ export type Language = "it" | "en" | "it-x-facile";
 export const languages: readonly Language[] = ["it", "en", "it-x-facile"];
 
 type Code = keyof (typeof accountCodes & typeof decisionCodes & typeof eventCodes & typeof evidenceCodes & typeof labelCodes & typeof meetingCodes & typeof roleCodes & typeof surveyCodes & typeof systemCodes);
-export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof group | keyof typeof entering | keyof typeof forgetting | keyof typeof profile | keyof typeof preparing | keyof typeof meeting | keyof typeof notebook | keyof typeof vouching | keyof typeof behind | keyof typeof blind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof auditing | keyof typeof events | keyof typeof findings | keyof typeof hands | keyof typeof headline | keyof typeof important | keyof typeof inquiring | keyof typeof following | keyof typeof since | keyof typeof attendance | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof home | keyof typeof unsent | Code;
+export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof group | keyof typeof entering | keyof typeof forgetting | keyof typeof profile | keyof typeof preparing | keyof typeof meeting | keyof typeof notebook | keyof typeof vouching | keyof typeof behind | keyof typeof blind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof events | keyof typeof findings | keyof typeof hands | keyof typeof important | keyof typeof inquiring | keyof typeof following | keyof typeof since | keyof typeof attendance | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof home | keyof typeof unsent | Code;
 export type Arguments = Record<string, string | number>;
 export type Text = string | { one?: string; other: string };
 export type Texts = Record<string, Text>;
@@ -68,8 +66,8 @@ export const spoken = signal<{ language: Language; texts: Texts }>({ language: "
 
 // Parts of the words that come with the screens that say them. The others every screen may need.
 export type Part =
-  | "attendance" | "auditing" | "behind" | "blind" | "charter" | "choosing" | "comparing" | "documents" | "entering" | "events" | "findings" | "following" | "forgetting" | "group" | "home" | "inquiring" | "leading"
-  | "hands" | "headline" | "important" | "notebook" | "vouching" | "passkeys" | "past" | "preparing" | "profile" | "refusals" | "since" | "tasks" | "unsent";
+  | "attendance" | "behind" | "blind" | "charter" | "choosing" | "comparing" | "documents" | "entering" | "events" | "findings" | "following" | "forgetting" | "group" | "home" | "inquiring" | "leading"
+  | "hands" | "important" | "notebook" | "vouching" | "passkeys" | "past" | "preparing" | "profile" | "refusals" | "since" | "tasks" | "unsent";
 
 // The build sets wordsVersion, a hash of all words. With it the client can name their files itself: a list of them would weigh more than half a KB.
 declare const wordsVersion: string;
@@ -112,8 +110,8 @@ export async function speak(language: Language): Promise<void> {
   document.documentElement.lang = language;
 }
 
-// An argument, with the Italian article before it. That is elided before 8 and 11 ("l'8 marzo"), as in pkg/catalogue/text.go.
-const argument = /(\b(?:[Ii]|[Dd]?[Aa]|de)l )?\{\{\.([a-z_]+)\}\}/g;
+// An argument, with the Italian article before it. That is elided before 8 and 11 ("l'8 marzo"), and "a Anna" becomes "ad Anna", as in pkg/catalogue/text.go.
+const argument = /(\b(?:[Ii]|[Dd]?[Aa]|de)l | a )?\{\{\.([a-z_]+)\}\}/g;
 
 const elided = (article: string): string => article === "Il " ? "L'" : article.replace(/(il)? /, "l'");
 
@@ -130,6 +128,7 @@ export function render(text: Text, language: Language, args: Arguments = {}): st
   return form.replace(argument, (_, article = "", name: string) => {
     const value = args[name];
     const filled = value === undefined ? "…" : typeof value === "number" ? number(value, language) : own(value);
+    if (article === " a ") return (/^A(?!d)/.test(filled) ? " ad " : article) + filled;
     return (/^(8|11)\b/.test(filled) ? elided(article) : article) + filled;
   });
 }
@@ -182,9 +181,6 @@ export const list = (parts: string[]): string => new Intl.ListFormat(region(spok
 
 export const day = (moment: string): string =>
   new Intl.DateTimeFormat(region(spoken.value.language), { dateStyle: "long", timeZone: moment.length === 10 ? "UTC" : zone }).format(new Date(moment));
-
-// month is yyyy-mm.
-export const monthName = (month: string, how: Intl.DateTimeFormatOptions): string => italian(`${month}-15`, how);
 
 export const dayAndTime = (moment: string): string => italian(moment, { dateStyle: "long", timeStyle: "short" });
 // weekdayAndTime is how people agree on a day that is near.

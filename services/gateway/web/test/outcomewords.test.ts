@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { outcomeWords, sentences, stepWords } from "../src/parts/outcomewords";
+import { outcomeWords, sentences } from "../src/parts/outcomewords";
 import { type Language, spoken } from "../src/words";
 // @ts-expect-error: a plain script of the build
 import { wordsOf } from "../words.mjs";
@@ -18,10 +18,4 @@ test("Outcomes are worded as the server words them", () => {
     const words = outcomeWords(summary, names);
     assert.deepEqual({ label: words.label, tone: words.tone, sentences: sentences(words) }, want);
   }
-});
-
-test("A step is worded with its day", () => {
-  speak("it");
-  assert.equal(stepWords("FOLLOW_UP_STEP_YES", "2027-03-08"), "La risposta è sì. Si fa entro l'8 marzo 2027.");
-  assert.equal(stepWords(undefined), "");
 });

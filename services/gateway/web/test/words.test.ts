@@ -47,7 +47,7 @@ test("Every word of ours has a use, and every key in the source has a word", () 
 });
 
 test("The words of a part are said only where they have come along", () => {
-  const withThem: Record<string, RegExp> = { attendance: /^console\//, hands: /^sheets\/hands\.|^console\/outcomesheets\./, since: /^since\/|^console\/since\./, notebook: /^(console|editor|marks|sheets|past)\/|^deciding\/votekind\.|^meeting\/wallnotes\./, unsent: /^(copy|waiting)\/|^entering\/unsent\.|^console\/(ondevice|laternote)\./, vouching: /^meeting\/vouching\./, headline: /^auditing\/(path|perceived|personroles|headline|cautions|sentences)\./, important: /^meeting\/important\./, home: /^(home\/|screens\/home)/, blind: /^blind\//, refusals: /^(api|app|group\/end|deciding\/commonrules)\./, passkeys: /^entering\/(passkeys|login)\./, inquiring: /^deciding\/(inquiries|electorate)\./, behind: /^console\/|^(deciding\/decide|preparing\/(plan|prepare))\.|^(meeting\/(turnto|newcomer|agenda|previousagreements|around|behind|contribute|contributions|floor|kinds|minutes|previousminutes|pause|presence|talk)|deciding\/itemdecisions)\./, events: /^parts\/why\./, comparing: /^(auditing\/(compare|known|cite|map|received|sharetable)|entering\/kept)\./, findings: /^(auditing\/findings|parts\/(why|calculation))\./, auditing: /^(auditing\/|screens\/(audit|table3|territory))/, leading: /^console\/|^(parts\/same|preparing\/twice|meeting\/(leading|leader|forms|proposed))\./, tasks: /^(preparing\/texts|meeting\/(questions|perceived|tasks|lasttime|owntasks|summary))\./, documents: /^meeting\/documents\./, choosing: /^blind\/ballot\.|^deciding\/outcome\.|^choosing\//, past: /^(past\/|screens\/past)/, forgetting: /^(entering\/forgetting|screens\/me)\./, following: /^(following\/|screens\/following)/, charter: /^(meeting\/leftornever|deciding\/(markabsent|unstated|proxies|posed|ownvote|showofhands|askedagain|cancelled|notcounted|claim|wizard|wizardpeople|decide|commonrules|requestlinks|kindfields|power|lead|secondcall|secondcallplan|posed|after|seen|disputed?|rulenames|someone|hundred)|choosing\/(hands|begin|secretly))\./, entering: /^(home|profile)\/|^meeting\/yourballot\.|^(entering\/(admissions|known|merged)|deciding\/twice)\.|^(meeting\/(wording|forwhom|inminutes|writing|companion)|auditing\/readers|entering\/(icon|news|code|leaving|private|seat|whom|left|tutoring|wayback|return|device|login)|screens\/(home|enter|me|initiative)|preparing\/(takeseat|invite|manage|create))/, group: /^(group\/(?!access)|preparing\/(plan|whenandwhere)\.|home\/(founding|upkeep)\.)/, profile: /^(profile\/|screens\/me\.)/, preparing: /^(preparing\/|group\/|auditing\/readers|home\/(confirmend|departments|upkeep)|screens\/settings)/ };
+  const withThem: Record<string, RegExp> = { attendance: /^console\//, hands: /^sheets\/hands\.|^console\/outcomesheets\./, since: /^since\/|^console\/since\./, notebook: /^(console|editor|marks|sheets|past)\/|^deciding\/votekind\.|^meeting\/wallnotes\./, unsent: /^(copy|waiting)\/|^entering\/unsent\.|^console\/(ondevice|laternote)\./, vouching: /^meeting\/vouching\./, important: /^meeting\/important\./, home: /^(home\/|screens\/home)/, blind: /^blind\//, refusals: /^(api|app|group\/end|deciding\/commonrules)\./, passkeys: /^entering\/(passkeys|login)\./, inquiring: /^deciding\/(inquiries|electorate)\./, behind: /^console\/|^(deciding\/decide|preparing\/(plan|prepare))\.|^(meeting\/(turnto|newcomer|agenda|previousagreements|around|behind|contribute|contributions|floor|kinds|minutes|previousminutes|pause|presence|talk)|deciding\/itemdecisions)\./, events: /^parts\/why\./, comparing: /^entering\/kept\./, findings: /^parts\/(why|calculation)\./, leading: /^console\/|^(parts\/same|preparing\/twice|meeting\/(leading|leader|forms|proposed))\./, tasks: /^(preparing\/texts|meeting\/(questions|perceived|tasks|lasttime|owntasks|summary))\./, documents: /^meeting\/documents\./, choosing: /^blind\/ballot\.|^deciding\/outcome\.|^choosing\//, past: /^(past\/|screens\/past)/, forgetting: /^(entering\/forgetting|screens\/me)\./, following: /^(following\/|screens\/following)/, charter: /^(meeting\/leftornever|deciding\/(markabsent|unstated|proxies|posed|ownvote|showofhands|askedagain|cancelled|notcounted|claim|wizard|wizardpeople|decide|commonrules|requestlinks|kindfields|power|lead|secondcall|secondcallplan|posed|after|seen|disputed?|rulenames|someone|hundred)|choosing\/(hands|begin|secretly))\./, entering: /^(home|profile)\/|^meeting\/yourballot\.|^(entering\/(admissions|known|merged)|deciding\/twice)\.|^(meeting\/(wording|forwhom|inminutes|writing|companion)|entering\/(icon|news|code|leaving|private|seat|whom|left|tutoring|wayback|return|device|login)|screens\/(home|enter|me|initiative)|preparing\/(takeseat|invite|manage|create))/, group: /^(group\/(?!access)|preparing\/(plan|whenandwhere)\.|home\/(founding|upkeep)\.)/, profile: /^(profile\/|screens\/me\.)/, preparing: /^(preparing\/|group\/|home\/(confirmend|departments|upkeep)|screens\/settings)/ };
   const quoted = new Map(sources.map((file) => [file, new Set(read(file).split('"'))]));
   for (const part of partsApart as string[]) {
     for (const key of Object.keys(wordsApart("it", part))) for (const file of sources) {
@@ -99,14 +99,6 @@ test("Every code of the contract has a word in every language", () => {
     if (/^(workspace|task|document|dates?)_/.test(event!) || event === "participant_named" || event === "tutor_chosen") continue; // nothing of a role follows from these
     assert.ok(all.it![`event/${event}`], event);
   }
-});
-
-// Every finding of the record has its title and its sentence; the codes are those of package evidence.
-test("Every finding has words in every language", () => {
-  const text = readFileSync(join(root, "../../../pkg/domain/evidence/findings.go"), "utf8");
-  const codes = [...text.matchAll(/ Code = "(\w+)"/g)].map((m) => m[1]!.replaceAll("_", "-"));
-  assert.ok(codes.length >= 12, String(codes));
-  for (const code of codes) for (const l of languages) for (const end of ["", "-what"]) assert.ok(all[l]![`web/finding-${code}${end}`] && !shortKeys[`web/finding-${code}${end}`], `${code}${end} in ${l}`);
 });
 
 test("Built files have every word under its short key", async () => {
@@ -179,6 +171,10 @@ test("A count chooses the form, and a missing argument shows as an ellipsis", ()
   assert.equal(render(people, "it-x-facile", { n: 0 }), "0 persone");
   assert.equal(render(people, "it", { n: 12345 }), "12.345 persone");
   assert.equal(render("{{.who}} e {{.other}}", "it", { who: "Ada {{.other}}" }), "Ada {{.other}} e …");
+});
+
+test("Italian says ad Anna, but a Ada", () => {
+  assert.equal(render("Tocca a {{.who}} e a {{.other}}", "it", { who: "Anna", other: "Ada" }), "Tocca ad Anna e a Ada");
 });
 
 test("An Italian article is elided before 8 and 11", () => {

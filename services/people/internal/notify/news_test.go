@@ -347,7 +347,7 @@ func TestLongLastingNews_AreSentOnce(t *testing.T) {
 	f.waitForEmail(1)
 	f.requests.Store(&apiv1.ListOutcomesResponse{Outcomes: []*apiv1.ListedOutcome{{
 		Id: "csm-orari:s1:d2", Request: &apiv1.ConfirmationView{Confirmer: Pseudonym(ada)},
-		Summary: &feedv1.Summary{DecidedAt: inHours(-1), Request: &feedv1.RequestSummary{SentAt: inHours(-1)}},
+		Summary: &feedv1.Summary{Label: "waiting", DecidedAt: inHours(-1), Request: &feedv1.RequestSummary{SentAt: inHours(-1)}},
 	}}})
 	WantContains(t, "news", f.waitForEmail(2).text(t), "requests that wait for your answer")
 

@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -31,10 +32,10 @@ func requestNotices(
 
 	for _, outcome := range requests.GetOutcomes() {
 		summary, request, view := outcome.Summary, outcome.Summary.Request, outcome.Request
+		toldAt := cmp.Or(request.AnswerWrittenAt, request.AnsweredAt)
 		if !requeststage.IsAddressedTo(participant, outcome, requests.Management) {
-			if request.AnsweredAt != nil && (!request.WrittenDown || isSettled(request.AnsweredAt)) {
-				answered := recentNotice(noticeManagementAnswered, outcome.Id, request.AnsweredAt.AsTime(),
-					decisionPagePath(outcome.Id))
+			if toldAt != nil && (!request.WrittenDown || isSettled(toldAt)) {
+				answered := recentNotice(noticeManagementAnswered, outcome.Id, toldAt.AsTime(), decisionPagePath(outcome.Id))
 				notices = append(notices, answered.about(summary))
 			}
 			continue
@@ -57,7 +58,7 @@ func requestNotices(
 			addWritten(noticeSendingWritten, request.SentAt, view.GetSendingRecordedBy())
 		}
 		if requeststage.HasWrittenAnswer(summary) {
-			addWritten(noticeAnswerWritten, request.AnsweredAt, view.GetAnswerRecordedBy())
+			addWritten(noticeAnswerWritten, toldAt, view.GetAnswerRecordedBy())
 		}
 	}
 

@@ -68,7 +68,10 @@ func TestFacilitatorsAreRemindedOfUnsentRequests(t *testing.T) {
 
 	group := &apiv1.InitiativeView{}
 	for id, request := range map[string]*feedv1.RequestSummary{"new": {}, "old": {Dormant: true}, "sent": {SentAt: march(2)}} {
-		outcome := listedRequest(id, "request", "", request)
+		outcome := listedRequest(id, "request", "unsent", request)
+		if request.SentAt != nil {
+			outcome.Summary.Label = "waiting"
+		}
 		group.Decisions = append(group.Decisions, &apiv1.DecisionSummary{Id: outcome.Id, Summary: outcome.Summary})
 	}
 

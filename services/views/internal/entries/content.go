@@ -35,6 +35,9 @@ func (r *decisionSnapshot) buildEntry(workspaceID string, decrypt present.Decryp
 		OccurredAt: lastEvent.OccurredAt, RecordedAt: r.commit.RecordedAt, Page: feed.Page(workspaceID, r.decisionID),
 		Department: decrypt(r.department.Name), Group: decrypt(r.group.Title),
 	}
+	if writtenAt := lastEvent.GetActRecorded().GetWrittenAt(); writtenAt != nil { // Became has the step's own day
+		entry.OccurredAt = writtenAt
+	}
 	if r.isFirst() {
 		entry.Kind = feedv1.EntryKind_ENTRY_KIND_RECORDED
 	}
@@ -88,7 +91,7 @@ func (r *decisionSnapshot) addResult(entry *feedv1.Entry, decrypt present.Decryp
 }
 
 func (r *decisionSnapshot) addFollowUps(entry *feedv1.Entry) {
-	for _, followUp := range r.vote.Acts {
+	for _, followUp := range decision.StandingActs(r.vote) {
 		isPostponedVote := followUp.Kind == eventv1.ActKind_ACT_KIND_DEFERRED && !followUp.Late
 		isPublishedKind := projector.ActEntryKind(followUp.ActRecorded) != feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
 		if isPostponedVote || !isPublishedKind {

@@ -64,6 +64,9 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 		bus.Handle(query.ListFindings, store.WithReader(q.store, q.listFindings)),
 		bus.Handle(query.ListHeadlines, store.WithReader(q.store, q.listHeadlines)),
 		bus.Handle(query.ListPersonRoles, store.WithReader(q.store, q.listPersonRoles)),
+		bus.Handle(query.GetPeopleTable, store.WithReader(q.store, q.getPeopleTable)),
+		bus.Handle(query.ListEvaluatedDecisions, store.WithReader(q.store, q.listEvaluatedDecisions)),
+		bus.Handle(query.ListYears, store.WithReader(q.store, q.listYears)),
 		bus.Handle(query.GetOwnMark, store.AtSequence(q.store, getOwnMark)),
 		bus.Handle(query.PublicMeetings, store.WithWorkspace(q.store, nil, publicMeetings)),
 		bus.Handle(query.GetFigures, store.WithReader(q.store, q.getFigures)),
@@ -122,6 +125,10 @@ type selection struct {
 	onlyPublic bool
 	// readsSince is zero unless the facts that have not changed since then are left out.
 	readsSince time.Time
+	// years is zero unless the facts of other years are left out.
+	years yearSpan
+	// matter limits a first page to one row.
+	matter eventv1.Matter
 	// summaries are the departments whose signed files have version 1.
 	summaries []*region.Department
 	// leftOut are the departments whose signed files do not answer the request.

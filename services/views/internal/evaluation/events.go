@@ -149,7 +149,9 @@ func (c *eventCollector) addCommit(seq uint64, commit []byte) error {
 			if err := proto.Unmarshal(event.content, act); err != nil {
 				return err
 			}
-			addEvent(event.name, event.occurredAt, act.Kind)
+			if act.Kind != eventv1.ActKind_ACT_KIND_DOUBTED {
+				addEvent(event.name, event.occurredAt, act.Kind)
+			}
 		default:
 			addEvent(event.name, event.occurredAt, noAct)
 		}

@@ -33,6 +33,7 @@ func (q *Queries) listFindings(
 	resp := &apiv1.ListFindingsResponse{
 		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), ReceivedLeftOut: leftOut,
 	}
+	s.skipOtherYears()
 	factsPerDepartment, err := mapDepartments(ctx, s, s.departmentFacts)
 	if err != nil {
 		return nil, err

@@ -2,50 +2,56 @@ package evaluation
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/gaptext"
 	"tavolo/internal/italy"
+	"tavolo/internal/paths"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 )
 
 // firstPageCounts returns what a first page says without ids, wordings and names.
-func firstPageCounts(page *evidence.FirstPage) *apiv1.FirstPage {
+func (s *selection) firstPageCounts(page *evidence.FirstPage, path *apiv1.Path) *apiv1.FirstPage {
 	requests, proposals := page.Requests, page.Proposals
 	message := &apiv1.FirstPage{
 		MatterAssumed: uint32(page.MatterAssumed), MatterUnknown: uint32(page.MatterUnknown),
 		ToOtherBodies: uint32(page.ToOtherBodies), AnswersWithheld: page.AnswersWithheld,
 		Requests: &apiv1.RequestCounts{
 			Sent: uint32(requests.Sent()), Yes: uint32(requests.Yes), InPart: uint32(requests.InPart),
-			No: uint32(requests.No), QuestionsAnswered: uint32(requests.QuestionsAnswered),
+			No: uint32(requests.No), QuestionsAnswered: uint32(requests.QuestionsAnswered), PassedOn: uint32(requests.PassedOn),
 			Waiting: uint32(requests.Waiting), Unanswered: uint32(requests.Unanswered), Done: uint32(requests.Done),
 			Unsent: uint32(requests.Unsent),
 		},
 		Proposals: &apiv1.UsersProposals{
 			Raised: uint32(proposals.Raised), Passed: uint32(proposals.Passed), Failed: uint32(proposals.Failed),
+			AllItems:     paths.Raised(path.All),
+			Unattributed: paths.Raised(path.All) - paths.Raised(path.Users) - paths.Raised(path.Others),
 		},
 	}
 
-	for _, row := range page.Rows {
+	for i, row := range page.Rows {
 		message.Rows = append(message.Rows, rowMessage(row))
+		if s.onlyPublic {
+			message.Rows[i].PeersDecided = uint32(row.Peers.Public)
+		}
 	}
 	for _, wait := range page.LongestWaits {
 		message.LongestWaits = append(message.LongestWaits, &apiv1.Quote{At: timestamppb.New(wait.At)})
 	}
 	for _, visit := range page.Visits {
-		message.Visits = append(message.Visits, &apiv1.VisitView{
-			Day: italy.Day(visit.Day), Asked: proto.Uint32(visit.Asked), Confirmed: visit.Confirmed, Denied: visit.Denied,
-			DecidedWithoutThem: visit.DecidedWithoutThem,
-		})
+		message.Visits = append(message.Visits, visitMessage(visit))
 	}
 	for _, step := range page.NextSteps {
 		message.NextSteps = append(message.NextSteps, &apiv1.NextStep{Code: string(step.Code)})
@@ -53,9 +59,39 @@ func firstPageCounts(page *evidence.FirstPage) *apiv1.FirstPage {
 	return message
 }
 
+func visitMessage(visit evidence.Visit) *apiv1.VisitView {
+	message := &apiv1.VisitView{
+		Day: italy.Day(visit.Day), Asked: proto.Uint32(visit.Asked), Confirmed: visit.Confirmed, Denied: visit.Denied,
+	}
+	if visit.DecidedWithoutThem {
+		message.DecidedWithoutThem, message.WithoutThemRecorded = true, &visit.WithoutThemRecorded
+	}
+	if visit.AskedWhatIsMissing {
+		message.Missing = &eventv1.MissingDecisions{Matters: visit.Missing}
+	}
+	return message
+}
+
+func answersDueMessage(due evidence.AnswersDue) *apiv1.AnswersDue {
+	if due == (evidence.AnswersDue{}) {
+		return nil
+	}
+
+	message := &apiv1.AnswersDue{AwaitsCount: due.AwaitsCount, AwaitsAgreements: due.AwaitsAgreements}
+	if !due.From.IsZero() {
+		message.Day = italy.Day(due.From)
+	}
+	return message
+}
+
 func rowMessage(row evidence.MatterRow) *apiv1.MatterRow {
 	message := &apiv1.MatterRow{
 		Matter: row.Matter, Word: string(row.Word), Role: string(row.Roles.Median()), Decisions: uint32(row.Roles.Cases()),
+		PeersDecided: uint32(row.Peers.All), AnswersDue: answersDueMessage(row.AnswersDue),
+		Progress: &apiv1.RowProgress{
+			InForce: uint32(row.Progress.InForce), Done: uint32(row.Progress.Done),
+			Distant: uint32(row.Progress.Distant), LastDueYear: uint32(row.Progress.LastDueYear),
+		},
 	}
 	for _, part := range row.Parts {
 		partMessage := &apiv1.RowPart{Kind: string(part.Kind), Decisions: uint32(part.Decisions)}
@@ -68,7 +104,9 @@ func rowMessage(row evidence.MatterRow) *apiv1.MatterRow {
 }
 
 // addFirstPageWords completes the result of firstPageCounts for a request about one department.
-func addFirstPageWords(ctx context.Context, ws *store.Workspace, page *evidence.FirstPage, message *apiv1.FirstPage) error {
+func (s *selection) addFirstPageWords(
+	ctx context.Context, ws *store.Workspace, page *evidence.FirstPage, message *apiv1.FirstPage,
+) error {
 	var quotes []*apiv1.Quote
 	quote := func(q evidence.Quote) *apiv1.Quote {
 		quotes = append(quotes, &apiv1.Quote{Decision: q.Decision, At: timestamppb.New(q.At)})
@@ -95,7 +133,7 @@ func addFirstPageWords(ctx context.Context, ws *store.Workspace, page *evidence.
 		}
 	}
 
-	err := addWordings(ctx, ws, quotes)
+	err := errors.Join(addWordings(ctx, ws, quotes), addOutcomes(ctx, ws, quotes, s.asOf))
 	omitWaitingQuotes(message.Rows)
 	if err == nil {
 		err = signVisits(ctx, ws, message.Visits)
@@ -134,6 +172,27 @@ func addWordings(ctx context.Context, ws *store.Workspace, quotes []*apiv1.Quote
 			quote.Wording = wordings[quote.Decision]
 		}
 	})
+}
+
+// addOutcomes gives each quote the outcome that it had at asOf, which is the one that its row counts.
+func addOutcomes(ctx context.Context, ws *store.Workspace, quotes []*apiv1.Quote, asOf time.Time) error {
+	history := ws.AsOf(asOf)
+	for _, quote := range quotes {
+		then, thenErr := history.Find(ctx, aggregate.Decision, quote.Decision)
+		today, todayErr := ws.Current().Find(ctx, aggregate.Decision, quote.Decision)
+		if err := errors.Join(thenErr, todayErr); err != nil {
+			return err
+		}
+		if then == nil || today == nil || quote.Wording == gaptext.Waiting {
+			continue
+		}
+
+		quote.Label = string(then.Decision.Summary().At(asOf).Label)
+		if present.ReadableTally(ctx, ws.ID, today) != nil { // a correction also withholds the totals before it
+			quote.Tally = present.ReadableTally(ctx, ws.ID, then)
+		}
+	}
+	return nil
 }
 
 func signVisits(ctx context.Context, ws *store.Workspace, views []*apiv1.VisitView) error {

@@ -38,7 +38,7 @@ type departmentResult struct {
 func (q *Queries) listHeadlines(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListHeadlinesRequest,
 ) (*apiv1.ListHeadlinesResponse, error) {
-	if req.WithRows && req.Workspace == "" {
+	if (req.WithRows || req.Matter != 0 || req.NamedCases > 0) && req.Workspace == "" {
 		return nil, decider.Refuse("evidence/workspace-missing")
 	}
 
@@ -47,7 +47,8 @@ func (q *Queries) listHeadlines(
 		return nil, err
 	}
 
-	s.onlyPublic = req.OnlyPublic
+	s.onlyPublic, s.matter = req.OnlyPublic, req.Matter
+	s.skipOtherYears()
 	if req.FirstPageOnly && !s.from.IsZero() {
 		s.readsSince = s.from.Add(-longestMeeting)
 	}
@@ -66,7 +67,10 @@ func (q *Queries) listHeadlines(
 		ReceivedLeftOut: leftOut, LeftOut: s.leftOutMessages(),
 	}
 	var roles []evidence.QuarterRoles
-	for _, result := range departmentResults {
+	for i, result := range departmentResults {
+		if err := s.nameAllCases(ctx, s.departments[i].Workspace, result.apiResult.Cautions, req.NamedCases); err != nil {
+			return nil, err
+		}
 		if req.FirstPageOnly {
 			result.apiResult, result.roles = onlyFirstPage(result.apiResult), nil
 		} else if req.WithRows {
@@ -107,12 +111,12 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 		apiResult.Checks = append(apiResult.Checks, sensitivityCheckMessage(check))
 	}
 
-	firstPage := periodData.FirstPage(s.asOf)
-	apiResult.FirstPage = firstPageCounts(&firstPage)
+	firstPage := s.firstPage(facts, periodData)
+	apiResult.Path = pathMessage(&periodData.Path)
+	apiResult.FirstPage = s.firstPageCounts(&firstPage, apiResult.Path)
 
 	requestsOneDepartment := s.Workspace != ""
 	cautions := evidence.Cautions(periodData, sensitivityChecks)
-	apiResult.Path = pathMessage(&periodData.Path)
 	apiResult.BlindSpots = blindSpotMessages(evidence.BlindSpots(periodData, cautions))
 	for _, caution := range cautions {
 		apiResult.Cautions = append(apiResult.Cautions, cautionMessage(caution, requestsOneDepartment))
@@ -125,12 +129,22 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 			apiResult.Groups[id].Vouching = nil // no page shows it, and it would narrow down who answered
 		}
 		err = errors.Join(s.addRepliesToCautions(ctx, d, apiResult.Cautions),
-			addFirstPageWords(ctx, d.Workspace, &firstPage, apiResult.FirstPage))
+			s.addFirstPageWords(ctx, d.Workspace, &firstPage, apiResult.FirstPage))
 	} else {
-		err = presentAmongOthers(ctx, d.Workspace, apiResult, periodData.Votes)
+		err = s.presentAmongOthers(ctx, d.Workspace, apiResult, periodData.Votes)
 	}
 
 	return departmentResult{apiResult: apiResult, votesAndProposals: periodData, roles: periodData.RolesByQuarter()}, err
+}
+
+func (s *selection) firstPage(facts *evidence.Reading, ofAllMatters evidence.PeriodData) evidence.FirstPage {
+	if s.matter == 0 {
+		return ofAllMatters.FirstPage(s.asOf)
+	}
+
+	page := facts.OnMatter(s.matter).PeriodData(s.stakeholders, s.from, s.to, s.asOf).FirstPage(s.asOf)
+	page.Rows = slices.DeleteFunc(page.Rows, func(row evidence.MatterRow) bool { return row.Matter != s.matter })
+	return page
 }
 
 func onlyFirstPage(headline *apiv1.Headline) *apiv1.Headline {
@@ -178,7 +192,7 @@ func sampleSizeMessage(size evidence.Basis) *apiv1.Basis {
 		Decisions: uint32(size.Decisions), Meetings: uint32(size.Meetings), LeftOut: uint32(size.LeftOut),
 		Users: proto.Uint32(uint32(size.Users)), UsersIncomplete: size.UsersIncomplete, Groups: uint32(size.Groups),
 		HeldHere: uint32(size.HeldLive), WrittenLater: uint32(size.Decisions - size.HeldLive),
-		Vouching: vouchingMessage(size.Vouching),
+		Vouching: vouchingMessage(size.Vouching), People: proto.Uint32(uint32(size.People)),
 	}
 }
 

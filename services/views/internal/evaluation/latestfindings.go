@@ -38,7 +38,7 @@ func addQuestions(ctx context.Context, ws *store.Workspace, findings []*apiv1.Fi
 	if err != nil {
 		return err
 	}
-	isNotClosed := func(vote *aggregate.Aggregate) bool { return vote.Decision.Phase != decision.Closed }
+	isNotClosed := func(vote *aggregate.Aggregate) bool { return !decision.Counts(vote.Decision) }
 	votes = slices.DeleteFunc(votes, isNotClosed)
 
 	questionsByID := map[string]string{}

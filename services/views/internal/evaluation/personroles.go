@@ -45,10 +45,7 @@ func (q *Queries) listPersonRoles(
 		zone = time.UTC
 	}
 
-	counts, err := q.roles.CountByPerson(ctx, d.Workspace, &apiv1.ListRolesRequest{
-		Initiative: req.Initiative, Scope: req.Scope, Area: req.Area, Stage: req.Stage, Kind: req.Kind,
-		From: period.GetFrom(), To: period.GetTo(), Origin: period.GetOrigin(), LatestLabels: period.GetLatestLabels(),
-	}, s.asOf, zone)
+	counts, err := q.roles.CountByPerson(ctx, d.Workspace, s.rolesRequest(), s.asOf, zone)
 	if err != nil {
 		return nil, err
 	}

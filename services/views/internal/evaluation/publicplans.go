@@ -3,6 +3,7 @@ package evaluation
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -21,7 +22,9 @@ import (
 
 // presentAmongOthers turns a department's headline into its row of a territory: it gains the name and the public
 // wordings on plans, and keeps of its first page what a signed file would hold.
-func presentAmongOthers(ctx context.Context, ws *store.Workspace, headline *apiv1.Headline, votes []evidence.Vote) error {
+func (s *selection) presentAmongOthers(
+	ctx context.Context, ws *store.Workspace, headline *apiv1.Headline, votes []evidence.Vote,
+) error {
 	today := ws.Current() // a group that has stopped publishing is not quoted for earlier years either
 	settings, err := today.Get(ctx, aggregate.Workspace, ws.ID)
 	if err != nil {
@@ -34,24 +37,17 @@ func presentAmongOthers(ctx context.Context, ws *store.Workspace, headline *apiv
 		return err
 	}
 
-	now := today.Now()
-	return today.Decrypter().Build(audience.ForOutsiders(ctx), func(decrypt present.Decrypt) {
-		var quotes []*apiv1.Quote
-		for _, plan := range plans {
-			wording := present.SummaryWithoutSteps(plan.Decision, now, decrypt).Wording
-			quotes = append(quotes, &apiv1.Quote{Wording: wording, At: plan.at})
-		}
-		headline.Name, headline.PublicPlans = decrypt(settings.Workspace.Name), figurefiles.PublicPlans(quotes)
-	})
-}
+	ctx = audience.ForOutsiders(ctx)
+	if err := errors.Join(addWordings(ctx, today, plans), addOutcomes(ctx, ws, plans, s.asOf)); err != nil {
+		return err
+	}
 
-type publicPlan struct {
-	*aggregate.Aggregate
-	at *timestamppb.Timestamp
+	headline.PublicPlans = figurefiles.PublicPlans(plans)
+	return today.Decrypter().Build(ctx, func(decrypt present.Decrypt) { headline.Name = decrypt(settings.Workspace.Name) })
 }
 
 // latestPublicPlans returns the latest decisions on plans that the public list shows and no member has questioned.
-func latestPublicPlans(ctx context.Context, ws *store.Workspace, votes []evidence.Vote) (plans []publicPlan, err error) {
+func latestPublicPlans(ctx context.Context, ws *store.Workspace, votes []evidence.Vote) (plans []*apiv1.Quote, err error) {
 	groups, err := ws.ListAll(ctx, aggregate.Initiative)
 	if err != nil {
 		return nil, err
@@ -80,11 +76,8 @@ func latestPublicPlans(ctx context.Context, ws *store.Workspace, votes []evidenc
 			continue
 		}
 
-		state, err := ws.Get(ctx, aggregate.Decision, vote.Decision)
-		if err != nil {
-			return nil, err
-		}
-		if plans = append(plans, publicPlan{state, timestamppb.New(vote.ClosedAt)}); len(plans) == figurefiles.MaxPublicPlans {
+		plans = append(plans, &apiv1.Quote{Decision: vote.Decision, At: timestamppb.New(vote.ClosedAt)})
+		if len(plans) == figurefiles.MaxPublicPlans {
 			break
 		}
 	}

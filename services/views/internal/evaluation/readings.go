@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/citation"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -36,6 +37,7 @@ type initiativeFactsKey struct {
 	asOfMilli                 int64
 	forMembers                bool // without the decisions whose roles wait
 	readsSince                time.Time
+	years                     yearSpan
 }
 
 // cachedInitiativeFacts is a cache entry with the facts from which an initiative's statistics are computed. It is valid
@@ -54,6 +56,7 @@ type departmentFactsKey struct {
 	stage                     eventv1.Stage
 	onlyPublic, forMembers    bool
 	readsSince                time.Time
+	years                     yearSpan
 }
 
 // cachedDepartmentFacts is a cache entry with the facts from which a department's statistics are computed.
@@ -110,7 +113,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 			}
 		}
 
-		facts, err := s.initiativeFacts(ctx, d.Workspace, progress)
+		facts, err := s.factsOfYears(ctx, d.Workspace, progress)
 		if err != nil {
 			return nil, err
 		}
@@ -123,7 +126,7 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	}
 
 	cacheKey := departmentFactsKey{workspaceID: d.ID, initiativeID: s.Initiative,
-		scope: s.Scope, area: s.Area, stage: s.Stage, onlyPublic: s.onlyPublic, readsSince: s.readsSince}
+		scope: s.Scope, area: s.Area, stage: s.Stage, onlyPublic: s.onlyPublic, readsSince: s.readsSince, years: s.years}
 	_, cacheKey.forMembers = store.Member(ctx)
 	cached, isCached := s.queries.departmentCache.Get(cacheKey)
 	if !isCached || !slices.Equal(cached.inputs, factsPerInitiative) { // a changed initiative has a new pointer
@@ -135,19 +138,27 @@ func (s *selection) departmentFacts(ctx context.Context, d department) (*evidenc
 	if origin := s.Period.GetOrigin(); origin != apiv1.Origin_ORIGIN_UNSPECIFIED {
 		facts = facts.FilterByOrigin(origin == apiv1.Origin_ORIGIN_HELD_HERE)
 	}
+	if citation.BeforeFifthVersion(s.Period) {
+		facts = facts.BeforeFifthVersion()
+	}
 
 	return facts, nil
+}
+
+func (s *selection) initiativeKey(ctx context.Context, ws *store.Workspace, progress initiativeProgress) initiativeFactsKey {
+	cacheKey := initiativeFactsKey{workspaceID: ws.ID, initiativeID: progress.initiativeID, readsSince: s.readsSince}
+	_, cacheKey.forMembers = store.Member(ctx)
+	if progress.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
+		cacheKey.asOfMilli = s.asOf.UnixMilli()
+	}
+	return cacheKey
 }
 
 // The result is cached until the initiative gets a new commit.
 func (s *selection) initiativeFacts(
 	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
 ) (*evidence.Reading, error) {
-	cacheKey := initiativeFactsKey{workspaceID: ws.ID, initiativeID: progress.initiativeID, readsSince: s.readsSince}
-	_, cacheKey.forMembers = store.Member(ctx)
-	if progress.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
-		cacheKey.asOfMilli = s.asOf.UnixMilli()
-	}
+	cacheKey := s.initiativeKey(ctx, ws, progress)
 	if entry, cached := s.queries.initiativeCache.Get(cacheKey); cached && entry.lastCommitSeq == progress.seq {
 		return entry.facts, nil
 	}

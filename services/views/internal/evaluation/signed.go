@@ -68,6 +68,7 @@ func (d *signedDepartment) addSurveyFacts(facts *evidence.Department) {
 		facts.Met, facts.Tools = facts.Met || quarter.Met, facts.Tools || quarter.Tools
 		facts.Engages, facts.Unsaid = facts.Engages || quarter.Engages, facts.Unsaid || quarter.Unsaid
 		facts.Areas = append(facts.Areas, quarter.Areas...)
+		facts.AreaUnknown = facts.AreaUnknown || region.HasUnknownArea(quarter)
 	}
 	slices.Sort(facts.Areas)
 	facts.Areas = slices.Compact(facts.Areas)
@@ -84,6 +85,7 @@ func (d *signedDepartment) result() departmentResult {
 	headline := proto.CloneOf(d.Year.Headline)
 	headline.Workspace, headline.Direction = d.file.ID, trendMessage(evidence.DirectionOver(roles))
 	headline.Name, headline.Spread = d.file.Name, proto.CloneOf(d.Year.Spread)
+	region.CompleteVisits(headline.FirstPage, d.file.Detail.Views[0].Quarters)
 	return departmentResult{apiResult: headline, roles: roles}
 }
 
@@ -149,6 +151,7 @@ func sumBases(headlines []*apiv1.Headline) *apiv1.Basis {
 	}
 
 	message := sampleSizeMessage(sum)
+	message.People = nil
 	if isWithheld && sum.Users == 0 {
 		message.Users, message.UsersIncomplete = nil, false
 	}

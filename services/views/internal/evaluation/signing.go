@@ -180,7 +180,7 @@ func (s *selection) fillQuarter(
 
 	quarter.Tallies = signedTallies(lines, matters)
 	quarter.Met, quarter.Tools, quarter.Engages, quarter.Unsaid = survey.Met, survey.Tools, survey.Engages, survey.Unsaid
-	quarter.Areas = survey.Areas
+	quarter.Areas, quarter.AreaUnknown = survey.Areas, &survey.AreaUnknown
 	return existed || len(lines) > 0, nil
 }
 

@@ -64,6 +64,8 @@ func (q *Queries) getTable3(
 	table3 := evidence.Table3
 	if req.Period.GetEarlierRoles() || req.Period.GetLatestLabels() {
 		table3 = evidence.Table3BeforeThirdVersion
+	} else if citation.BeforeFifthVersion(req.Period) {
+		table3 = evidence.Table3BeforeFifthVersion
 	}
 	surveyTable, err := table3(departments, population, int(req.Least))
 	if err != nil {
@@ -114,20 +116,21 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 
 	// The table "facet" has one row per meeting.
 	meetingKindsQuery := sqlq.On(ctx, d.DB).Query(`SELECT DISTINCT f.kind, `+s.usersAttendedSQL()+`,
-			coalesce(g.area, 0) FROM facet f`+
+			coalesce(g.scope, 0), coalesce(g.area, 0) FROM facet f`+
 		tables.JoinClassification("f.initiative", "f.aggregate", s.usesLatestClassification())+`
 		WHERE f.opened_at > 0 AND f.opened_at BETWEEN ? AND ?`, firstMilli, lastMilli)
 	var kind eventv1.SessionKind
+	var scope eventv1.Scope
 	var area eventv1.Area
 	var usersAttended string
-	err = meetingKindsQuery.EachInto([]any{&kind, &usersAttended, &area}, func() error {
+	err = meetingKindsQuery.EachInto([]any{&kind, &usersAttended, &scope, &area}, func() error {
 		answers.Met = true
 		if kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
 			answers.Tools = true
 		}
 		switch usersAttended {
 		case "yes":
-			answers.Engages = true
+			answers.Engages, answers.AreaUnknown = true, answers.AreaUnknown || evidence.IsAreaUnknown(scope, area)
 		case "":
 			answers.Unsaid = true
 		}
@@ -169,7 +172,7 @@ func (s *selection) usersAttendedSQL() string {
 
 func surveyRowMessage(row *evidence.Row) *apiv1.Table3Row {
 	message := &apiv1.Table3Row{
-		Item: row.Item, Option: row.Option, Departments: row.Departments,
+		Item: row.Item, Option: row.Option, Departments: row.Departments, Answerable: row.Answerable(),
 		NotConfirmed: uint32(row.NotConfirmed), Questioned: uint32(row.Questioned),
 	}
 	if row.Evidenced != nil {

@@ -25,6 +25,8 @@ type groupPage struct {
 
 	// awaitsMyAnswer is true if a recent request to the management waits for the person.
 	awaitsMyAnswer bool
+	// addressees says whom each entry of a request to be sent goes to.
+	addressees map[*apiv1.HomeEntry]string
 
 	todos, news []*apiv1.HomeEntry
 	meetings    []*apiv1.HomeMeeting
@@ -40,7 +42,7 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 		return err
 	}
 
-	p := &groupPage{membership: member, now: member.ws.Now()}
+	p := &groupPage{membership: member, now: member.ws.Now(), addressees: map[*apiv1.HomeEntry]string{}}
 	if err := p.load(ctx); err != nil {
 		return err
 	}
@@ -82,7 +84,7 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 		}
 	})
 
-	view.Waiting = append(view.Waiting, p.todos...)
+	view.Waiting = append(view.Waiting, p.withOneEntryPerLetter()...)
 	view.News = append(view.News, p.news...)
 	view.Meetings = append(view.Meetings, p.meetings...)
 

@@ -24,10 +24,14 @@ func (p *groupPage) addRequest(agg *aggregate.Aggregate, stage *feedv1.Summary, 
 	}
 
 	if !p.isAddressee(request, stage) {
-		isStuck := isRecent && p.facilitates && (requeststage.NeedsSending(stage) || p.lacksAddressee(request, stage))
+		isUnreachable := p.lacksAddressee(request, stage) && p.group.Initiative.Letters.ByRequest(agg.ID) == nil
+		isStuck := isRecent && p.facilitates && (requeststage.NeedsSending(stage) || isUnreachable)
 		if isStuck {
 			deadline := vote.ClosedAt.Add(decision.SendWithin)
-			p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, titleOf(vote), deadline)
+			entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, titleOf(vote), deadline)
+			p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
+				p.addressees[entry] = requeststage.Addressee(agg.ID, vote.Charter.ToOtherBody, decrypt(vote.Ratifier))
+			})
 		}
 		return isStuck
 	}
@@ -47,13 +51,32 @@ func (p *groupPage) addRequest(agg *aggregate.Aggregate, stage *feedv1.Summary, 
 	return isWritten || isWaiting
 }
 
+// withOneEntryPerLetter returns the to-do entries with only the oldest request for each addressee, which has their
+// number. It needs the decrypted names of the bodies.
+func (p *groupPage) withOneEntryPerLetter() []*apiv1.HomeEntry {
+	oldest, counts := map[string]*apiv1.HomeEntry{}, map[string]uint32{}
+	for _, entry := range p.todos {
+		if addressee, isRequest := p.addressees[entry]; isRequest {
+			if counts[addressee]++; counts[addressee] == 1 || entry.At.AsTime().Before(oldest[addressee].At.AsTime()) {
+				oldest[addressee] = entry
+			}
+			oldest[addressee].Number = counts[addressee]
+		}
+	}
+
+	return slices.DeleteFunc(p.todos, func(entry *apiv1.HomeEntry) bool {
+		addressee, isRequest := p.addressees[entry]
+		return isRequest && entry != oldest[addressee]
+	})
+}
+
 func (p *groupPage) isAddressee(request *decision.Confirmation, stage *feedv1.Summary) bool {
 	isUsual := p.isMe(p.group.Initiative.Management.Participant) && requeststage.IsWithManagement(stage)
 	return isUsual || p.isMe(request.Confirmer)
 }
 
 func (p *groupPage) isNewsToMe(act *decision.Act) bool {
-	return !p.isMe(act.Actor.GetParticipant()) && p.isWithin(tables.FollowUpDisplayPeriod, act.At)
+	return !p.isMe(act.Actor.GetParticipant()) && p.isWithin(tables.FollowUpDisplayPeriod, act.Written())
 }
 
 // lacksAddressee reports whether the member who was to answer has left, or an older request never named anyone.

@@ -40,7 +40,7 @@ func TestRequestsReachThoseWhoSendAndAnswer(t *testing.T) {
 	viewstest.Equal(t, "for the management", entriesOf(server, "p1", takesPart),
 		[]string{"CONFIRMATION b 2", "WRITTEN_FOR_MANAGEMENT a 0", "DECIDED early 0"})
 	viewstest.Equal(t, "for a facilitator", entriesOf(server, "f1", facilitates),
-		[]string{"REQUEST early 0", "DECIDED a 0", "DECIDED c 0", "DECIDED b 0"})
+		[]string{"REQUEST early 1", "DECIDED a 0", "DECIDED c 0", "DECIDED b 0"})
 }
 
 func TestOlderOpinionHasNoEntry(t *testing.T) {

@@ -30,6 +30,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 		bus.Handle(query.PublicDecisions, store.WithReader(s, decisionLister{index}.listPublic)),
 		bus.Handle(query.FindEntries, store.WithReader(s, decisionLister{index}.findEntries)),
 		bus.Handle(query.ListOutcomes, store.AtSequence(s, listOutcomes)),
+		bus.Handle(query.Letters, store.AtSequence(s, listLetters)),
 		bus.Handle(query.ListGroupMeetings, store.AtSequence(s, listMeetings)),
 		bus.Handle(query.ListGroupItems, store.AtSequence(s, listItems)),
 		bus.Handle(query.ListGroupTasks, store.AtSequence(s, listTasks)),

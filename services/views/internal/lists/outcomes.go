@@ -30,13 +30,17 @@ func listOutcomes(
 		return nil, err
 	}
 
-	outcomes, err := selectOutcomes(ctx, ws, group.ID, int(min(req.Year, 9999)))
+	var outcomes []*aggregate.Aggregate
+	letter := group.Initiative.Letters.ByLink(req.LinkHash)
+	if letter != nil {
+		outcomes, err = aggregate.StandingRequests(letter.AllRequests(), ws.Loader(ctx))
+	} else {
+		outcomes, err = selectOutcomes(ctx, ws, group.ID, int(min(req.Year, 9999)))
+	}
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(outcomes, func(a, b *aggregate.Aggregate) int {
-		return cmp.Or(a.Decision.ClosedAt.Compare(b.Decision.ClosedAt), cmp.Compare(a.Decision.ClosedSeq, b.Decision.ClosedSeq))
-	})
+	slices.SortStableFunc(outcomes, oldestFirst)
 
 	reader := audience.From(ctx)
 	isInside := reader.IsInside(audience.Group{Workspace: ws.ID, Initiative: group.ID})
@@ -46,7 +50,7 @@ func listOutcomes(
 		}
 	}
 
-	resp, now := &apiv1.ListOutcomesResponse{Management: present.Management(group.Initiative)}, ws.Now()
+	resp, now := &apiv1.ListOutcomesResponse{Management: present.Management(group.Initiative), OfLetter: letter != nil}, ws.Now()
 	return resp, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		// The summary has the reason, if it may leave the group.
 		omitReason := func(decider.Words) string { return "" }
@@ -55,10 +59,15 @@ func listOutcomes(
 		for _, outcome := range outcomes {
 			resp.Outcomes = append(resp.Outcomes, &apiv1.ListedOutcome{
 				Id: outcome.ID, Summary: present.Summary(outcome.Decision, now, decrypt),
-				Request: present.Request(outcome.Decision, group.Initiative, omitReason),
+				Request:     present.Request(outcome.Decision, group.Initiative, omitReason),
+				Explanation: reasonFor(outcome, group.Initiative, decrypt),
 			})
 		}
 	})
+}
+
+func oldestFirst(a, b *aggregate.Aggregate) int {
+	return cmp.Or(a.Decision.ClosedAt.Compare(b.Decision.ClosedAt), cmp.Compare(a.Decision.ClosedSeq, b.Decision.ClosedSeq))
 }
 
 func selectOutcomes(ctx context.Context, ws *store.Workspace, groupID string, year int) ([]*aggregate.Aggregate, error) {
@@ -127,7 +136,7 @@ func releasedOutcomes(
 				return nil, err
 			}
 			if !meeting.IsReleased() {
-				vote.Acts[i].Words = decider.Words{}
+				vote.Acts[i].Words, vote.Acts[i].Body = decider.Words{}, decider.Words{}
 			}
 		}
 

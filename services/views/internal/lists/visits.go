@@ -31,6 +31,7 @@ func listOwnVisits(
 			view := &apiv1.VisitView{
 				Initiative: group.ID, Number: visit.Number, Day: italy.Day(visit.Day), Asked: &visit.Asked,
 				Confirmed: visit.Confirmed, Denied: visit.Denied, DecidedWithoutThem: visit.DecidedWithoutThem,
+				Missing: visit.Missing,
 			}
 			present.SignVisit(view, &visit, decrypt)
 			resp.Visits = append(resp.Visits, view)

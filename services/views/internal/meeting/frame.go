@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/present"
 	"tavolo/services/views/internal/store"
 )
@@ -23,6 +24,7 @@ type minutesFrame struct {
 	next                   *aggregate.Aggregate
 	groupNow               *initiative.State
 	laterTasks             []initiative.Task
+	tellsSending           bool
 }
 
 // readMinutesFrame also returns the workspace from which the rest of the minutes must be read.
@@ -51,6 +53,7 @@ func readMinutesFrame(
 	frame := &minutesFrame{
 		department: department.Workspace.Name, groupTitle: group.Initiative.Title, groupNow: groupNow.Initiative,
 		letterhead: group.Initiative.Letterhead, next: nextSession(meeting.Session, sessions, ws.Now()),
+		tellsSending: meeting.Session.Adoption.IsOfEarlierVersion,
 	}
 	if ws.ApprovalSeq() > 0 {
 		frame.laterTasks = changedTasks(id, group.Initiative.Tasks, groupNow.Initiative.Tasks)
@@ -81,9 +84,33 @@ func changedTasks(sessionID string, approved, current []initiative.Task) []initi
 		}
 		before := approved[task.Number-1]
 		isUnchanged := before.ChangedSeq == task.ChangedSeq && before.End == task.End &&
-			before.Participant == task.Participant
+			before.Participant == task.Participant && before.ChangedAt.Equal(task.ChangedAt)
 		return before.Session != sessionID || isUnchanged
 	})
+}
+
+// saysOnlyAgreed is false for a session that is not read for its minutes, and for minutes of an earlier version.
+func (f *minutesFrame) saysOnlyAgreed() bool { return f != nil && !f.tellsSending }
+
+// tasks returns those of the session as they are now, but for its minutes as they were agreed.
+func (r *sessionRecord) tasks() []initiative.Task {
+	tasks := meetingTasks(r.meeting, r.group.Initiative)
+	for i := range tasks {
+		if r.frame.saysOnlyAgreed() && tasks[i].Session == r.meeting.ID {
+			tasks[i] = tasks[i].AsAgreed()
+		}
+	}
+	return tasks
+}
+
+// agreedDue returns the latest day of the tasks that the session gave a decision, or "".
+func (r *sessionRecord) agreedDue(decisionID string) (due string) {
+	for _, task := range r.tasks() {
+		if task.Decision == decisionID && task.End != eventv1.TaskEnd_TASK_END_DROPPED {
+			due = max(due, task.Due)
+		}
+	}
+	return due
 }
 
 func (f *minutesFrame) view(decrypt present.Decrypt, now time.Time) *apiv1.MinutesFrame {
@@ -92,7 +119,7 @@ func (f *minutesFrame) view(decrypt present.Decrypt, now time.Time) *apiv1.Minut
 	}
 
 	view := &apiv1.MinutesFrame{
-		Department: decrypt(f.department), Initiative: decrypt(f.groupTitle),
+		Department: decrypt(f.department), Initiative: decrypt(f.groupTitle), TellsSending: f.tellsSending,
 		Letterhead: letterheadView(f.letterhead, decrypt), LaterTasks: present.Tasks(f.groupNow, f.laterTasks, decrypt),
 	}
 	if f.next != nil {

@@ -76,6 +76,9 @@ func textsOfSubject(
 	if part, _ := strconv.Atoi(id); kind == "letterhead" {
 		return []ownedText{{of: subject, words: group.Initiative.Letterhead.Text(eventv1.LetterheadPart(part))}}, nil
 	}
+	if kind == "request" {
+		return []ownedText{{of: subject, words: group.Initiative.Letters.Reasons[id]}}, nil
+	}
 
 	kinds := []aggregate.Kind{aggregate.Initiative, aggregate.Session, aggregate.Item, aggregate.Decision}
 	if !slices.Contains(kinds, aggregate.Kind(kind)) || tables.InitiativeID(id) != group.ID {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -31,8 +32,9 @@ type openPoint struct {
 	outcome *aggregate.Aggregate // nil for a task that stands alone
 	task    *initiative.Task
 	// due is the last day for the answer or the work, or empty.
-	due   string
-	since time.Time
+	due       string
+	since     time.Time
+	isDoubted bool
 }
 
 var openPointKinds = map[decision.Pending]apiv1.OpenPointKind{
@@ -64,7 +66,8 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 			continue
 		}
 
-		point := openPoint{kind: apiv1.OpenPointKind_OPEN_POINT_KIND_TASK, task: task, due: task.Due, since: task.TakenAt}
+		point := openPoint{kind: apiv1.OpenPointKind_OPEN_POINT_KIND_TASK, task: task, since: task.TakenAt}
+		point.due = r.knownTask(task).Due
 		if point.outcome, err = r.outcomeOfTask(ctx, ws, task); err != nil {
 			return err
 		}
@@ -74,7 +77,9 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 	for _, outcome := range outcomes {
 		vote := outcome.Decision
 		isReported := slices.ContainsFunc(vote.Acts, r.hasWrittenDown)
-		isDoneByTasks := hasTask[outcome.ID] && vote.Kind() == decision.KindDecision && !isReported
+		h := decision.HistoryOf(r.knownState(outcome))
+		isDoneByTasks := hasTask[outcome.ID] && vote.Kind() == decision.KindDecision && !isReported &&
+			!h.IsDoubted && h.Stage != history.CalledOff
 		if !strings.HasPrefix(outcome.ID, r.meeting.ID+":") && !isDoneByTasks {
 			r.openPoints = append(r.openPoints, r.outcomePoint(outcome))
 		}
@@ -87,8 +92,8 @@ func (r *sessionRecord) loadOpenPoints(ctx context.Context, ws *store.Workspace)
 	return nil
 }
 
-// earlierOutcomes returns what this meeting reported, the answers since the last meeting and, until the close, all that
-// is unfinished.
+// earlierOutcomes returns what this meeting reported, what was answered or called off since the last one and, until the
+// close, all that is unfinished.
 func (r *sessionRecord) earlierOutcomes(ctx context.Context, ws *store.Workspace) ([]*aggregate.Aggregate, error) {
 	meeting := r.meeting.Session
 	start := cmp.Or(meeting.OpenedAt, r.now)
@@ -108,7 +113,7 @@ func (r *sessionRecord) earlierOutcomes(ctx context.Context, ws *store.Workspace
 		unfinished, errs[1] = ws.LinkedDuring(ctx, tables.UnfinishedOutcomeToGroup, r.group.ID, from, endOfTime)
 	}
 	if meeting.Phase != session.Closed || meeting.HeldLive() {
-		answered, errs[2] = r.answeredSinceLastMeeting(ctx, ws, changed)
+		answered, errs[2] = r.newsSinceLastMeeting(ctx, ws, changed)
 	}
 
 	// A meeting that was left open does not ask about later ones.
@@ -122,8 +127,8 @@ func (r *sessionRecord) earlierOutcomes(ctx context.Context, ws *store.Workspace
 
 func (r *sessionRecord) hasWrittenDown(act decision.Act) bool { return act.InSession == r.meeting.ID }
 
-// answeredSinceLastMeeting also considers the outcomes in changed, which may have lost their link.
-func (r *sessionRecord) answeredSinceLastMeeting(
+// newsSinceLastMeeting also considers the outcomes in changed, which may have lost their link.
+func (r *sessionRecord) newsSinceLastMeeting(
 	ctx context.Context, ws *store.Workspace, changed []*aggregate.Aggregate,
 ) ([]*aggregate.Aggregate, error) {
 	start := cmp.Or(r.meeting.Session.OpenedAt, r.now)
@@ -144,16 +149,17 @@ func (r *sessionRecord) answeredSinceLastMeeting(
 	if r.meeting.Session.Phase == session.Closed {
 		until = r.meeting.Session.ClosedAt
 	}
-	answered, err := ws.LinkedDuring(ctx, tables.AnsweredRequestToGroup, r.group.ID, from, until)
+	answered, answeredErr := ws.LinkedDuring(ctx, tables.AnsweredRequestToGroup, r.group.ID, from, until)
+	calledOff, calledOffErr := ws.LinkedDuring(ctx, tables.CalledOffOutcomeToGroup, r.group.ID, from, until)
 
-	return slices.DeleteFunc(store.Union(answered, changed), func(outcome *aggregate.Aggregate) bool {
-		request := r.knownState(outcome).Request()
-		if request == nil || request.Answer == nil {
-			return true
-		}
-		isFromFile := request.Answer.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
-		return isFromFile || !request.Answer.At.After(from)
-	}), err
+	isNews := func(act *decision.Act) bool {
+		return act != nil && act.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_IMPORT && act.Written().After(from)
+	}
+	return slices.DeleteFunc(store.Union(answered, calledOff, changed), func(outcome *aggregate.Aggregate) bool {
+		vote := r.knownState(outcome)
+		h := decision.HistoryOf(vote)
+		return !(vote.Request() != nil && isNews(h.Answer) || h.Stage == history.CalledOff && isNews(h.Ending))
+	}), cmp.Or(answeredErr, calledOffErr)
 }
 
 // knownState returns an outcome as the meeting knows it, which does not change after the close.
@@ -162,6 +168,14 @@ func (r *sessionRecord) knownState(outcome *aggregate.Aggregate) *decision.State
 		return outcome.Decision
 	}
 	return outcome.Decision.AtClose(r.meeting.ID, r.meeting.Session.ClosedAt)
+}
+
+// knownTask returns an earlier task as the minutes of this meeting have it.
+func (r *sessionRecord) knownTask(task *initiative.Task) initiative.Task {
+	if meeting := r.meeting.Session; r.frame.saysOnlyAgreed() && meeting.Phase == session.Closed {
+		return task.AsReviewedIn(r.meeting.ID)
+	}
+	return *task
 }
 
 func (r *sessionRecord) outcomeOfTask(
@@ -181,6 +195,14 @@ func (r *sessionRecord) outcomeOfTask(
 func (r *sessionRecord) outcomePoint(outcome *aggregate.Aggregate) openPoint {
 	before := r.knownState(outcome).Before(r.meeting.ID)
 	point := openPoint{kind: openPointKinds[before.Pending()], outcome: outcome, since: before.ClosedAt}
+	switch before.Progress() {
+	case decision.LabelCalledOff:
+		point.kind = apiv1.OpenPointKind_OPEN_POINT_KIND_CALLED_OFF
+	case decision.LabelDone: // if a member doubts it, it is not late for that
+		point.isDoubted = decision.HistoryOf(before).IsDoubted
+		return point
+	}
+
 	switch before.Pending() {
 	case decision.AnswerPending:
 		point.due = before.Request().Due
@@ -202,7 +224,7 @@ func (p openPoint) urgency(start time.Time) int {
 	switch {
 	case p.isLate(start):
 		return 0
-	case !isWork, p.isLate(start.Add(dueSoon)):
+	case !isWork, p.isDoubted, p.isLate(start.Add(dueSoon)):
 		return 1
 	case p.due == "":
 		return 2
@@ -220,7 +242,7 @@ func (r *sessionRecord) openPointViews(decrypt present.Decrypt) (views []*apiv1.
 		view.Kind, view.Late = point.kind, point.isLate(cmp.Or(r.meeting.Session.OpenedAt, r.now))
 
 		if point.task != nil {
-			view.Task, view.Steps = present.Tasks(group, []initiative.Task{*point.task}, decrypt)[0], nil
+			view.Task, view.Steps = present.Tasks(group, []initiative.Task{r.knownTask(point.task)}, decrypt)[0], nil
 			if review := point.task.ReviewIn(r.meeting.ID); review.Step != 0 {
 				view.Steps = []*apiv1.ReportedStep{{Step: review.Step, RecordedBy: group.CanonicalID(review.By)}}
 			}
@@ -233,7 +255,11 @@ func (r *sessionRecord) openPointViews(decrypt present.Decrypt) (views []*apiv1.
 func (r *sessionRecord) outcomesAtClose(decrypt present.Decrypt) (views []*apiv1.OpenPoint) {
 	for _, outcome := range r.decisions {
 		if outcome.Decision.IsAdopted() && r.meeting.Session.Phase == session.Closed {
-			views = append(views, r.outcomeView(outcome, decrypt))
+			view := r.outcomeView(outcome, decrypt)
+			if r.frame.saysOnlyAgreed() && outcome.Decision.Kind() == decision.KindDecision {
+				view.Summary.Due = cmp.Or(r.agreedDue(outcome.ID), view.Summary.Due)
+			}
+			views = append(views, view)
 		}
 	}
 	return views

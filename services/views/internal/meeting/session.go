@@ -147,7 +147,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 		view.LateChanges = record.lateChangeViews(record.lateChanges, decrypt)
 		view.ChangesToApprove = record.lateChangeViews(record.changesToApprove, decrypt)
 		view.UsualRule = present.StandingRule(usualRule(group, cmp.Or(meeting.OpenedAt, now)), decrypt)
-		view.Tasks = present.Tasks(group, meetingTasks(record.meeting, group), decrypt)
+		view.Tasks = present.Tasks(group, record.tasks(), decrypt)
 		view.Documents, view.Dates = documentViews(meeting, group, decrypt), datesView(meeting, group, decrypt)
 		view.Themes = survey.Themes(meeting.Themes, decrypt)
 		view.AttendanceCorrections = attendanceCorrections(meeting, decrypt)
@@ -241,6 +241,11 @@ func (r *sessionRecord) minutesSequence() uint64 {
 	}
 	for _, vote := range r.decisions {
 		lastSeq = max(lastSeq, vote.Decision.MinutesSeq)
+		for _, act := range vote.Decision.Acts {
+			if act.FromTasks && r.meeting.Session.Adoption.IsOfEarlierVersion { // their annex printed it
+				lastSeq = max(lastSeq, act.Seq)
+			}
+		}
 	}
 
 	return lastSeq

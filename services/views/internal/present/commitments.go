@@ -60,6 +60,9 @@ func Request(vote *decision.State, group *initiative.State, decrypt Decrypt) *ap
 	view.AnswerRecordedBy = group.CanonicalID(view.AnswerRecordedBy)
 	view.SendingRecordedBy = group.CanonicalID(view.SendingRecordedBy)
 	view.Links = uint32(request.Links)
+	if h := decision.HistoryOf(vote); h.Reply() != nil {
+		view.AnswerSequence, view.ClosedToLinks = h.Reply().Seq, h.IsClosedToLinks
+	}
 	if request.Answer != nil {
 		view.Reason = decrypt(request.Answer.Words)
 	}

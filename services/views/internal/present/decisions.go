@@ -185,7 +185,7 @@ var followUpRanks = []apiv1.FollowUp{
 
 func followUp(vote *decision.State) apiv1.FollowUp {
 	rank := 0
-	for _, act := range vote.Acts {
+	for _, act := range decision.StandingActs(vote) {
 		rank = max(rank, slices.Index(followUpRanks, actFollowUp(vote, act.ActRecorded)))
 	}
 
@@ -203,7 +203,7 @@ func actFollowUp(vote *decision.State, act *eventv1.ActRecorded) apiv1.FollowUp 
 		return apiv1.FollowUp_FOLLOW_UP_EXPLAINED
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTED:
 		return apiv1.FollowUp_FOLLOW_UP_DONE
-	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED:
+	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_CALLED_OFF:
 		return apiv1.FollowUp_FOLLOW_UP_REFUSED
 	case eventv1.ActKind_ACT_KIND_REVERSED:
 		return apiv1.FollowUp_FOLLOW_UP_REVERSED

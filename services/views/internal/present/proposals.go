@@ -74,8 +74,9 @@ func reasonOfRefusal(vote *decision.State) (reason decider.Words) {
 	}
 
 	progress := vote.Progress()
-	for _, act := range vote.Acts {
+	for _, act := range decision.StandingActs(vote) {
 		if progress == decision.LabelRefused && act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT ||
+			progress == decision.LabelCalledOff && act.Kind == eventv1.ActKind_ACT_KIND_CALLED_OFF ||
 			progress == decision.LabelNotDone && act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED {
 			reason = act.Words
 		}

@@ -1,8 +1,11 @@
 package present
 
 import (
+	"slices"
 	"strings"
 
+	"tavolo/internal/history"
+	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -22,14 +25,18 @@ func SealedRequestTexts(vote *decision.State) (texts RequestTexts) {
 	if request == nil {
 		return texts
 	}
-	if vote.Charter.ToOtherBody {
+
+	h := decision.HistoryOf(vote)
+	if h.PassedOn != nil {
+		texts.Body = h.PassedOn.Body
+	} else if vote.Charter.ToOtherBody {
 		texts.Body = vote.Ratifier
 	}
 
-	for _, act := range vote.Acts {
-		isNews := request.Answer == nil && act.Kind == eventv1.ActKind_ACT_KIND_NOT_YET
-		isAnswer := request.Answer != nil && act.Number == request.Answer.Number
-		if act.ReasonMayLeave && (isNews || isAnswer) {
+	for _, act := range h.Standing {
+		isNews := h.Answer == nil && act.Kind == eventv1.ActKind_ACT_KIND_NOT_YET
+		isReply := h.Reply() != nil && act.Number == h.Reply().Number
+		if act.ReasonMayLeave && (isNews || isReply) {
 			texts.Reason = act.Words
 		}
 	}
@@ -56,6 +63,12 @@ func requestSummary(vote *decision.State) *feedv1.RequestSummary {
 	if answer := request.Answer; answer != nil {
 		summary.Answer = strings.ToLower(strings.TrimPrefix(vote.Step(*answer).String(), "FOLLOW_UP_STEP_"))
 		summary.AnsweredAt, summary.WrittenDown = Time(answer.At), answer.IsWrittenDown()
+		if italy.Day(answer.Written()) != italy.Day(answer.At) {
+			summary.AnswerWrittenAt = answer.WrittenAt
+		}
+	}
+	if passed := decision.HistoryOf(vote).PassedOn; passed != nil {
+		summary.PassedOnAt = Time(passed.At)
 	}
 	return summary
 }
@@ -80,12 +93,26 @@ func Management(group *initiative.State) *apiv1.ManagementView {
 // Acts returns the views of some of a decision's follow-ups.
 func Acts(vote *decision.State, acts []decision.Act, decrypt Decrypt) (views []*apiv1.ActView) {
 	for _, act := range acts {
-		views = append(views, &apiv1.ActView{
-			Act: act.ActRecorded, At: Time(act.At), Reason: decrypt(act.Words), Sequence: act.Seq, Step: vote.Step(act),
-		})
-		if !decision.IsObjection(act.Kind) {
-			views[len(views)-1].RecordedBy = act.Actor.GetParticipant()
+		if history.IsDoubt(act) {
+			continue
 		}
+
+		view := &apiv1.ActView{
+			Act: act.ActRecorded, At: Time(act.At), Reason: decrypt(act.Words), Sequence: act.Seq, Step: vote.Step(act),
+			OtherBody: decrypt(act.Body), Mistaken: act.Mistaken, CarriedOver: decision.IsCarriedOver(vote, act),
+			CanBeTakenBack: !act.ByLink() && slices.Contains(vote.Acts, act) && decision.CanBeTakenBack(vote, act),
+		}
+		if !decision.IsObjection(act.Kind) {
+			view.RecordedBy = act.Actor.GetParticipant()
+		}
+
+		switch isOfRequest := history.IsReply(act) || view.Step == history.StepSent || view.Step == history.StepNotYet; {
+		case isOfRequest && (act.ByLink() || act.WithLink):
+			view.Origin = apiv1.AnswerOrigin_ANSWER_ORIGIN_LINK
+		case isOfRequest && act.InPerson():
+			view.Origin = apiv1.AnswerOrigin_ANSWER_ORIGIN_IN_PERSON
+		}
+		views = append(views, view)
 	}
 	return views
 }

@@ -33,13 +33,18 @@ func WithTally(summary *feedv1.Summary, vote *decision.State) *feedv1.Summary {
 // StoredSummary converts a decision's status to an API message that can be stored: it has no decrypted text and does
 // not depend on the current time. CompleteSummary adds those parts later.
 func StoredSummary(vote *decision.State) *feedv1.Summary {
-	summary := vote.Summary()
-	return &feedv1.Summary{
+	summary, h := vote.Summary(), decision.HistoryOf(vote)
+	stored := &feedv1.Summary{
 		Amended: summary.Amendment.Sealed != nil, State: string(summary.Status), DecidedAt: Time(summary.DecidedAt),
 		WaitsFor: summary.WaitsFor, Until: summary.Until, Unsent: summary.Unsent, Way: summary.Way,
 		Kind: string(summary.Kind), Label: string(summary.Label), Due: summary.Due, DoneAt: Time(vote.DoneAt()),
 		Request: requestSummary(vote), Outside: outsideSummary(vote), Matter: vote.Charter.GetMatter(),
+		Doubted: h.IsDoubted,
 	}
+	if summary.Label == decision.LabelQuestioned {
+		stored.Stage = string(h.Stage)
+	}
+	return stored
 }
 
 // CompleteSummary adds the decrypted wording to a decision's stored summary, and marks it as late if a deadline has

@@ -38,7 +38,7 @@ func eventEffects(event *eventv1.Event) effects {
 		return highVolume | itemSummary
 
 	case *eventv1.Event_ItemProposed, *eventv1.Event_ItemAdmitted, *eventv1.Event_ItemRefused,
-		*eventv1.Event_ItemWithdrawn, *eventv1.Event_SourcesStated:
+		*eventv1.Event_ItemWithdrawn, *eventv1.Event_ItemDescribed, *eventv1.Event_SourcesStated:
 		return usual | itemSummary
 	case *eventv1.Event_SeatsMerged, *eventv1.Event_SeatsSplit:
 		return usual | turnout

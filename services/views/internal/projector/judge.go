@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/history"
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -187,7 +188,7 @@ func (d *outdatedDecision) computeRows() {
 	d.lastEventAt = d.lastRelevantEvent()
 	d.listing, d.err = present.NewListing(d.agg.ID, d.withAttendance).Encode()
 
-	if vote.Phase == decision.Closed {
+	if decision.Counts(vote) {
 		roleFacts := role.NewCase(vote, d.agendaItem.Item, d.meeting.Session, vote.ClosedAt)
 		roleFacts.Games = d.powerCache
 		// Hurried skips slow voting-power calculations, which would hold up the projection. Queries run them later.
@@ -249,24 +250,14 @@ func (d *outdatedDecision) lastRelevantEvent() int64 {
 
 // implementationDeadline returns when the implementation of an adopted decision becomes overdue, in unix ms. It returns
 // 0 if there is no due date, or if the decision was implemented, or if its implementation was refused or explained.
-func implementationDeadline(vote *decision.State) (due int64) {
-	if vote.Final() != eventv1.Outcome_OUTCOME_ADOPTED {
+func implementationDeadline(vote *decision.State) int64 {
+	h := decision.HistoryOf(vote)
+	deadline, err := decision.DueEnd(h.Due)
+	if err != nil || h.DueAct == nil || vote.Final() != eventv1.Outcome_OUTCOME_ADOPTED ||
+		slices.ContainsFunc(h.Standing, history.AccountsForDue) {
 		return 0
 	}
-
-	for _, act := range vote.Acts {
-		switch act.Kind {
-		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
-			if deadline, err := decision.DueEnd(act.Due); err == nil {
-				due = deadline.UnixMilli()
-			}
-		case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
-			eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
-			return 0
-		}
-	}
-
-	return due
+	return deadline.UnixMilli()
 }
 
 const upsertDecision = `INSERT INTO decision (
@@ -300,8 +291,13 @@ func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts r
 		newRoles.waits = aggregate.RolesWait(vote, d.meeting.Session)
 	}
 
+	phase := vote.Phase
+	if phase == decision.Closed && !decision.Counts(vote) { // its corrected wording counts instead
+		phase = decision.Struck
+	}
+
 	err = sqlq.On(ctx, b.tx).Exec(upsertDecision,
-		d.rowID, initiativeID, sessionID, localID, d.itemRowID, int(vote.Phase),
+		d.rowID, initiativeID, sessionID, localID, d.itemRowID, int(phase),
 		int32(vote.Final()), int32(vote.StatedOutcome),
 		newRoles.closedAt, d.lastEventAt, implementationDeadline(vote), newRoles.sessionKind,
 		int64(vote.FirstSeq), d.rulesVersion, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt),

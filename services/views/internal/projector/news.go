@@ -67,7 +67,8 @@ func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
 	// A deferral can precede the close of the vote. In that case, writeDecisionEntry drops the entry.
 	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE,
 		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
-		eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED, eventv1.ActKind_ACT_KIND_STOPPED_WAITING:
+		eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED, eventv1.ActKind_ACT_KIND_STOPPED_WAITING,
+		eventv1.ActKind_ACT_KIND_PASSED_ON, eventv1.ActKind_ACT_KIND_CALLED_OFF:
 		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
 	}
 
@@ -81,8 +82,9 @@ func isStep(commit *eventv1.Commit) bool {
 	isOtherFact := func(e *eventv1.Event) bool { return e.GetActRecorded() == nil && e.GetActTakenBack() == nil }
 	return !slices.ContainsFunc(commit.Events, isOtherFact) && slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool {
 		act := e.GetActRecorded()
-		return act == nil || act.InSession != "" || act.FromTasks || act.Kind == eventv1.ActKind_ACT_KIND_SENT ||
-			act.Kind == eventv1.ActKind_ACT_KIND_NOT_YET || act.Kind == eventv1.ActKind_ACT_KIND_STOPPED_WAITING
+		return act == nil || act.WrittenAt != nil || act.InSession != "" || act.FromTasks ||
+			act.Kind == eventv1.ActKind_ACT_KIND_SENT || act.Kind == eventv1.ActKind_ACT_KIND_NOT_YET ||
+			act.Kind == eventv1.ActKind_ACT_KIND_STOPPED_WAITING
 	})
 }
 
@@ -93,7 +95,7 @@ type publishedActs string
 func newPublishedActs(vote *decision.State) publishedActs {
 	request := vote.Request()
 	var words []string
-	for _, act := range vote.Acts {
+	for _, act := range decision.StandingActs(vote) {
 		stopsDormant := act.Kind == eventv1.ActKind_ACT_KIND_STOPPED_WAITING && request != nil && request.Dormant
 		if kind := ActEntryKind(act.ActRecorded); kind != noEntry && !stopsDormant {
 			words = append(words, fmt.Sprintf("%d/%d/%d", act.Seq, act.Kind, kind))

@@ -11,9 +11,11 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/italy"
+	"tavolo/internal/peopletable"
 	"tavolo/internal/personroles"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -63,8 +65,42 @@ func (q *Queries) getOwnYear(
 		return nil, err
 	}
 
-	resp.Proposals, err = ownProposals(ctx, ws, group.Initiative, ids, from, to)
+	items, err := ws.Linked(ctx, tables.ItemToProposer, ids...)
+	if err != nil {
+		return nil, err
+	}
+	if resp.Table, err = q.ownTable(ctx, ws, req, idsOf(items), from, to); err != nil {
+		return nil, err
+	}
+
+	resp.Proposals, err = ownProposals(ctx, ws, group.Initiative, items, from, to)
 	return resp, err
+}
+
+func (q *Queries) ownTable(
+	ctx context.Context, ws *store.Workspace, req *apiv1.GetOwnYearRequest, proposed []string, from, to time.Time,
+) (*apiv1.MarkTable, error) {
+	records, err := q.Records(ctx, ws, &apiv1.ListRolesRequest{
+		Initiative: req.Initiative, From: timestamppb.New(from), To: timestamppb.New(to),
+	}, ws.Reader.AsOf(nil))
+	if err != nil {
+		return nil, err
+	}
+
+	record := records[0]
+	for i := range record.Decisions {
+		d := &record.Decisions[i]
+		d.IsQuestioned = d.Vote.AnswersCounted.GetAnswers().GetAnyDenied()
+		d.IsWithheld = decision.CountsSides(d.Vote.Charter.GetRule()) && !knowsSide(ctx, record.Group, req.Participant)
+	}
+	return peopletable.Own(record, req.Participant, proposed), nil
+}
+
+func idsOf(aggregates []*aggregate.Aggregate) (ids []string) {
+	for _, a := range aggregates {
+		ids = append(ids, a.ID)
+	}
+	return ids
 }
 
 func addSummaries(ctx context.Context, ws *store.Workspace, group *initiative.State, own []*apiv1.OwnDecision) error {
@@ -112,18 +148,9 @@ func appendOwnDecisions(own []*apiv1.OwnDecision, decisions []*apiv1.DecisionRol
 }
 
 func ownProposals(
-	ctx context.Context, ws *store.Workspace, group *initiative.State, ids []string, from, to time.Time,
+	ctx context.Context, ws *store.Workspace, group *initiative.State, items []*aggregate.Aggregate, from, to time.Time,
 ) (proposals []*apiv1.OwnProposal, err error) {
-	items, err := ws.Linked(ctx, tables.ItemToProposer, ids...)
-	if err != nil {
-		return nil, err
-	}
-
-	var itemIDs []string
-	for _, proposed := range items {
-		itemIDs = append(itemIDs, proposed.ID)
-	}
-	decisions, err := ws.DecisionsOn(ctx, itemIDs...)
+	decisions, err := ws.DecisionsOn(ctx, idsOf(items)...)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/personroles"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
@@ -84,7 +85,7 @@ func (q *Queries) CountByPerson(
 
 	numbers := researchNumbers(counts.Groups)
 	for key, row := range rows {
-		row.Number = numbers[[2]string{row.Initiative, row.Participant}]
+		row.Number = numbers[row.Initiative][row.Participant]
 		row.Missed = decided[key.groupYear] - row.Decisive - row.Consultative - row.None - row.Other
 		if row.Number == 0 {
 			delete(rows, key)
@@ -112,20 +113,10 @@ func rolesByPerson(judgements []*apiv1.Judgement, group *initiative.State) map[s
 	return roles
 }
 
-// A person who joined twice stays out if they said no either time.
-func researchNumbers(groups map[string]*initiative.State) map[[2]string]uint32 {
-	numbers := map[[2]string]uint32{}
+func researchNumbers(groups map[string]*initiative.State) map[string]map[string]uint32 {
+	numbers := map[string]map[string]uint32{}
 	for id, group := range groups {
-		for i, member := range group.Members {
-			if !member.Refuses(initiative.Research) {
-				numbers[[2]string{id, member.Participant}] = uint32(i + 1)
-			}
-		}
-		for _, member := range group.Members {
-			if member.SaysNo(initiative.Research) {
-				delete(numbers, [2]string{id, group.CanonicalID(member.Participant)})
-			}
-		}
+		numbers[id] = audience.ResearchNumbers(group)
 	}
 	return numbers
 }

@@ -145,6 +145,7 @@ func decryptAndFilter(
 		}
 	}
 
+	inResearch := researchNumbers(groupsByID)
 	for _, d := range decisions {
 		d.Question = decrypter.Text(d.question)
 		present.CompleteSummary(d.Summary, d.question, d.amendment, d.rolesAsOf, decrypter.Text)
@@ -160,7 +161,7 @@ func decryptAndFilter(
 
 		d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool {
 			isPerson := j.Participant != ""
-			optedOut := req.ForResearch && isPerson && groupsByID[d.Initiative].Refuses(j.Participant, initiative.Research)
+			optedOut := req.ForResearch && isPerson && inResearch[d.Initiative][j.Participant] == 0
 			isNotRequested := req.Who != "" && req.Who != j.Who && req.Who != j.Participant
 			revealsSide := isPerson && d.countsSides && !knowsSide(ctx, groupsByID[d.Initiative], j.Participant)
 			return optedOut || isNotRequested || revealsSide

@@ -121,7 +121,7 @@ func (h *History) Find(ctx context.Context, kind aggregate.Kind, id string) (*ag
 // returns nil if the decision was not closed by h.AsOf.
 func (h *History) Case(ctx context.Context, decisionID string) (*role.Case, error) {
 	vote, err := h.Find(ctx, aggregate.Decision, decisionID)
-	if err != nil || vote == nil || vote.Decision.Phase != decision.Closed {
+	if err != nil || vote == nil || !decision.Counts(vote.Decision) {
 		return nil, err
 	}
 
@@ -159,7 +159,7 @@ func (h *History) ReportSummary(ctx context.Context, rowID int64, sessionID stri
 		return evidence.Part{}, nil
 	case agg.Kind != aggregate.Decision:
 		return projector.ReportSummary(agg.Aggregate, sessionID), nil
-	case agg.Decision.Phase != decision.Closed:
+	case !decision.Counts(agg.Decision):
 		return evidence.OfUndecided(agg.Aggregate), nil
 	}
 

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 
@@ -128,7 +129,7 @@ func (w *Workspace) sourceOf(
 	}
 	_, sessionID, _ := decision.Split(key.ID)
 	for _, act := range slices.Concat(vote.Decision.Acts, vote.Decision.CorrectedActs) {
-		if act.InSession != "" && act.Words.Commit == text.Commit {
+		if act.InSession != "" && cmp.Or(act.Words.Commit, act.Body.Commit) == text.Commit {
 			return w.sourceOfReport(ctx, source, act.InSession)
 		}
 	}

@@ -28,8 +28,9 @@ type EventFilter func(seq uint64, event *eventv1.Event) bool
 // Until returns a filter that selects the events that occurred at or before asOf.
 func Until(asOf time.Time) EventFilter {
 	return func(_ uint64, event *eventv1.Event) bool {
-		// An outcome that was taken back was a wrong tap, and never stood.
-		return !event.OccurredAt.AsTime().After(asOf) || event.GetDecisionStruck().GetTakenBack()
+		// An outcome or a step that was taken back was a wrong tap, and never stood.
+		return !event.OccurredAt.AsTime().After(asOf) || event.GetDecisionStruck().GetTakenBack() ||
+			event.GetActTakenBack().GetMistaken()
 	}
 }
 

@@ -3,6 +3,7 @@ package tables
 import (
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/item"
@@ -122,8 +123,8 @@ func PendingStepShownUntil(vote *decision.State) time.Time {
 func LastChange(vote *decision.State) time.Time {
 	lastChangeAt := vote.ClosedAt
 	for _, act := range vote.Acts {
-		if act.Kind != eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN {
-			lastChangeAt = latest(lastChangeAt, act.At)
+		if act.Kind != eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN && !history.IsDoubt(act) {
+			lastChangeAt = latest(lastChangeAt, act.Written())
 		}
 	}
 	return lastChangeAt

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/internal/italy"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -44,9 +45,11 @@ const (
 	DraftMinutesToGroup       Relation = "draft"      // a plenary session held in Tavolo whose minutes await approval
 	UnfinishedOutcomeToGroup  Relation = "unfinished" // see decision.Pending; Link.At is the time of its last step
 	OutcomeToReportingSession Relation = "reported"   // the session wrote down one of its steps
-	AnsweredRequestToGroup    Relation = "answered"   // Link.At is the time of an answer, also of a corrected one
+	AnsweredRequestToGroup    Relation = "answered"   // Link.At is when an answer was written, also a corrected one
+	CalledOffOutcomeToGroup   Relation = "calledoff"  // Link.At is when that was written
 	AdoptedOutcomeToGroup     Relation = "adopted"    // Link.At is the time of the outcome, as in the next relation
 	WaitingRequestToGroup     Relation = "waiting"
+	UnsentRequestToGroup      Relation = "unsent"    // also a dormant one
 	AbandonedRequestToGroup   Relation = "abandoned" // Link.At is when the group stopped waiting
 	CarriedOverRequestToGroup Relation = "carried"   // its wait is over; Link.At is each New Year's Day within the wait
 	PostponingSessionToItem   Relation = "postponed"
@@ -161,7 +164,7 @@ func Links(agg *aggregate.Aggregate) []Link {
 }
 
 func outcomeLinks(vote *decision.State, initiativeID string) []Link {
-	if !vote.IsAdopted() {
+	if !vote.IsAdopted() || decision.IsTakenOver(vote) {
 		return nil
 	}
 
@@ -169,13 +172,19 @@ func outcomeLinks(vote *decision.State, initiativeID string) []Link {
 	if vote.Pending() != decision.NothingPending {
 		lastStepAt := vote.ClosedAt.UnixMilli()
 		for _, act := range vote.Acts {
-			lastStepAt = max(lastStepAt, act.At.UnixMilli())
+			lastStepAt = max(lastStepAt, act.Written().UnixMilli())
 		}
 		links = append(links, Link{UnfinishedOutcomeToGroup, initiativeID, lastStepAt})
 	}
+	if vote.Progress() == decision.LabelUnsent {
+		links = append(links, Link{Relation: UnsentRequestToGroup, Target: initiativeID})
+	}
 	for _, act := range slices.Concat(vote.Acts, vote.CorrectedActs) {
 		if vote.Request() != nil && decision.IsAnswer(vote.Step(act)) {
-			links = append(links, Link{AnsweredRequestToGroup, initiativeID, act.At.UnixMilli()})
+			links = append(links, Link{AnsweredRequestToGroup, initiativeID, act.Written().UnixMilli()})
+		}
+		if vote.Step(act) == history.StepCalledOff {
+			links = append(links, Link{CalledOffOutcomeToGroup, initiativeID, act.Written().UnixMilli()})
 		}
 		if act.InSession != "" {
 			links = append(links, Link{Relation: OutcomeToReportingSession, Target: act.InSession})
@@ -193,10 +202,12 @@ func waitLinks(vote *decision.State, initiativeID string) []Link {
 		return nil
 	case request.Answer != nil:
 		end = Link{AnsweredRequestToGroup, initiativeID, request.Answer.At.UnixMilli()}
-	case vote.Progress() == decision.LabelWaiting:
+	case vote.Progress().Waits():
 		return []Link{{WaitingRequestToGroup, initiativeID, vote.ClosedAt.UnixMilli()}}
 	case vote.Progress() == decision.LabelUnanswered:
 		end = Link{AbandonedRequestToGroup, initiativeID, request.StoppedAt.UnixMilli()}
+	case vote.Progress() == decision.LabelNotDone, vote.Progress() == decision.LabelReversed: // it can still be answered
+		return []Link{{AbandonedRequestToGroup, initiativeID, decision.HistoryOf(vote).Ending.Written().UnixMilli()}}
 	default:
 		return nil
 	}

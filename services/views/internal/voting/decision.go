@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -104,6 +105,9 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 	if detail != Brief {
 		view.Sides, view.QuorumsNow = d.votersBySide(), d.quorumViews()
 		addHistory(view, counted, decrypt)
+		h := decision.HistoryOf(vote)
+		view.NextSteps = h.Next()
+		view.FewCanDoubt = h.Stage == history.Done && decision.FewCanDoubt(vote, d.group.SignedInMembers(), d.group.CanonicalID)
 	}
 
 	view.VotersWithheld = d.HidesSides() && vote.Phase == decision.Posed && decision.OnlySomeSidesVote(vote.Charter)

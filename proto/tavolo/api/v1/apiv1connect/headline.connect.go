@@ -39,6 +39,12 @@ const (
 	// HeadlineServiceListHeadlinesProcedure is the fully-qualified name of the HeadlineService's
 	// ListHeadlines RPC.
 	HeadlineServiceListHeadlinesProcedure = "/tavolo.api.v1.HeadlineService/ListHeadlines"
+	// HeadlineServiceListEvaluatedDecisionsProcedure is the fully-qualified name of the
+	// HeadlineService's ListEvaluatedDecisions RPC.
+	HeadlineServiceListEvaluatedDecisionsProcedure = "/tavolo.api.v1.HeadlineService/ListEvaluatedDecisions"
+	// HeadlineServiceListYearsProcedure is the fully-qualified name of the HeadlineService's ListYears
+	// RPC.
+	HeadlineServiceListYearsProcedure = "/tavolo.api.v1.HeadlineService/ListYears"
 	// HeadlineServiceAnswerCautionProcedure is the fully-qualified name of the HeadlineService's
 	// AnswerCaution RPC.
 	HeadlineServiceAnswerCautionProcedure = "/tavolo.api.v1.HeadlineService/AnswerCaution"
@@ -54,6 +60,10 @@ const (
 type HeadlineServiceClient interface {
 	// ListHeadlines returns the role of users in each department, with its basis, checks and cautions.
 	ListHeadlines(context.Context, *v1.ListHeadlinesRequest) (*v1.ListHeadlinesResponse, error)
+	// ListEvaluatedDecisions lists the decisions behind the first page, each with its outcome, matter and role.
+	ListEvaluatedDecisions(context.Context, *v1.ListEvaluatedDecisionsRequest) (*v1.ListEvaluatedDecisionsResponse, error)
+	// ListYears lists the calendar years in which decisions were taken.
+	ListYears(context.Context, *v1.ListYearsRequest) (*v1.ListYearsResponse, error)
 	// AnswerCaution records the department's answer to a caution.
 	AnswerCaution(context.Context, *v11.AnswerCaution) (*v11.Receipt, error)
 	// MarkItem marks an item as important to the caller, or takes the mark back.
@@ -77,6 +87,20 @@ func NewHeadlineServiceClient(httpClient connect.HTTPClient, baseURL string, opt
 			httpClient,
 			baseURL+HeadlineServiceListHeadlinesProcedure,
 			connect.WithSchema(headlineServiceMethods.ByName("ListHeadlines")),
+			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+			connect.WithClientOptions(opts...),
+		),
+		listEvaluatedDecisions: connect.NewClient[v1.ListEvaluatedDecisionsRequest, v1.ListEvaluatedDecisionsResponse](
+			httpClient,
+			baseURL+HeadlineServiceListEvaluatedDecisionsProcedure,
+			connect.WithSchema(headlineServiceMethods.ByName("ListEvaluatedDecisions")),
+			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+			connect.WithClientOptions(opts...),
+		),
+		listYears: connect.NewClient[v1.ListYearsRequest, v1.ListYearsResponse](
+			httpClient,
+			baseURL+HeadlineServiceListYearsProcedure,
+			connect.WithSchema(headlineServiceMethods.ByName("ListYears")),
 			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 			connect.WithClientOptions(opts...),
 		),
@@ -104,15 +128,35 @@ func NewHeadlineServiceClient(httpClient connect.HTTPClient, baseURL string, opt
 
 // headlineServiceClient implements HeadlineServiceClient.
 type headlineServiceClient struct {
-	listHeadlines *connect.Client[v1.ListHeadlinesRequest, v1.ListHeadlinesResponse]
-	answerCaution *connect.Client[v11.AnswerCaution, v11.Receipt]
-	markItem      *connect.Client[v11.MarkItem, v11.Receipt]
-	getOwnMark    *connect.Client[v1.GetOwnMarkRequest, v1.GetOwnMarkResponse]
+	listHeadlines          *connect.Client[v1.ListHeadlinesRequest, v1.ListHeadlinesResponse]
+	listEvaluatedDecisions *connect.Client[v1.ListEvaluatedDecisionsRequest, v1.ListEvaluatedDecisionsResponse]
+	listYears              *connect.Client[v1.ListYearsRequest, v1.ListYearsResponse]
+	answerCaution          *connect.Client[v11.AnswerCaution, v11.Receipt]
+	markItem               *connect.Client[v11.MarkItem, v11.Receipt]
+	getOwnMark             *connect.Client[v1.GetOwnMarkRequest, v1.GetOwnMarkResponse]
 }
 
 // ListHeadlines calls tavolo.api.v1.HeadlineService.ListHeadlines.
 func (c *headlineServiceClient) ListHeadlines(ctx context.Context, req *v1.ListHeadlinesRequest) (*v1.ListHeadlinesResponse, error) {
 	response, err := c.listHeadlines.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// ListEvaluatedDecisions calls tavolo.api.v1.HeadlineService.ListEvaluatedDecisions.
+func (c *headlineServiceClient) ListEvaluatedDecisions(ctx context.Context, req *v1.ListEvaluatedDecisionsRequest) (*v1.ListEvaluatedDecisionsResponse, error) {
+	response, err := c.listEvaluatedDecisions.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// ListYears calls tavolo.api.v1.HeadlineService.ListYears.
+func (c *headlineServiceClient) ListYears(ctx context.Context, req *v1.ListYearsRequest) (*v1.ListYearsResponse, error) {
+	response, err := c.listYears.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -150,6 +194,10 @@ func (c *headlineServiceClient) GetOwnMark(ctx context.Context, req *v1.GetOwnMa
 type HeadlineServiceHandler interface {
 	// ListHeadlines returns the role of users in each department, with its basis, checks and cautions.
 	ListHeadlines(context.Context, *v1.ListHeadlinesRequest) (*v1.ListHeadlinesResponse, error)
+	// ListEvaluatedDecisions lists the decisions behind the first page, each with its outcome, matter and role.
+	ListEvaluatedDecisions(context.Context, *v1.ListEvaluatedDecisionsRequest) (*v1.ListEvaluatedDecisionsResponse, error)
+	// ListYears lists the calendar years in which decisions were taken.
+	ListYears(context.Context, *v1.ListYearsRequest) (*v1.ListYearsResponse, error)
 	// AnswerCaution records the department's answer to a caution.
 	AnswerCaution(context.Context, *v11.AnswerCaution) (*v11.Receipt, error)
 	// MarkItem marks an item as important to the caller, or takes the mark back.
@@ -169,6 +217,20 @@ func NewHeadlineServiceHandler(svc HeadlineServiceHandler, opts ...connect.Handl
 		HeadlineServiceListHeadlinesProcedure,
 		svc.ListHeadlines,
 		connect.WithSchema(headlineServiceMethods.ByName("ListHeadlines")),
+		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+		connect.WithHandlerOptions(opts...),
+	)
+	headlineServiceListEvaluatedDecisionsHandler := connect.NewUnaryHandlerSimple(
+		HeadlineServiceListEvaluatedDecisionsProcedure,
+		svc.ListEvaluatedDecisions,
+		connect.WithSchema(headlineServiceMethods.ByName("ListEvaluatedDecisions")),
+		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+		connect.WithHandlerOptions(opts...),
+	)
+	headlineServiceListYearsHandler := connect.NewUnaryHandlerSimple(
+		HeadlineServiceListYearsProcedure,
+		svc.ListYears,
+		connect.WithSchema(headlineServiceMethods.ByName("ListYears")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
@@ -195,6 +257,10 @@ func NewHeadlineServiceHandler(svc HeadlineServiceHandler, opts ...connect.Handl
 		switch r.URL.Path {
 		case HeadlineServiceListHeadlinesProcedure:
 			headlineServiceListHeadlinesHandler.ServeHTTP(w, r)
+		case HeadlineServiceListEvaluatedDecisionsProcedure:
+			headlineServiceListEvaluatedDecisionsHandler.ServeHTTP(w, r)
+		case HeadlineServiceListYearsProcedure:
+			headlineServiceListYearsHandler.ServeHTTP(w, r)
 		case HeadlineServiceAnswerCautionProcedure:
 			headlineServiceAnswerCautionHandler.ServeHTTP(w, r)
 		case HeadlineServiceMarkItemProcedure:
@@ -212,6 +278,14 @@ type UnimplementedHeadlineServiceHandler struct{}
 
 func (UnimplementedHeadlineServiceHandler) ListHeadlines(context.Context, *v1.ListHeadlinesRequest) (*v1.ListHeadlinesResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.HeadlineService.ListHeadlines is not implemented"))
+}
+
+func (UnimplementedHeadlineServiceHandler) ListEvaluatedDecisions(context.Context, *v1.ListEvaluatedDecisionsRequest) (*v1.ListEvaluatedDecisionsResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.HeadlineService.ListEvaluatedDecisions is not implemented"))
+}
+
+func (UnimplementedHeadlineServiceHandler) ListYears(context.Context, *v1.ListYearsRequest) (*v1.ListYearsResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.HeadlineService.ListYears is not implemented"))
 }
 
 func (UnimplementedHeadlineServiceHandler) AnswerCaution(context.Context, *v11.AnswerCaution) (*v11.Receipt, error) {

@@ -146,6 +146,18 @@ const (
 	// InitiativeServiceWriteLetterheadProcedure is the fully-qualified name of the InitiativeService's
 	// WriteLetterhead RPC.
 	InitiativeServiceWriteLetterheadProcedure = "/tavolo.api.v1.InitiativeService/WriteLetterhead"
+	// InitiativeServiceExplainRequestProcedure is the fully-qualified name of the InitiativeService's
+	// ExplainRequest RPC.
+	InitiativeServiceExplainRequestProcedure = "/tavolo.api.v1.InitiativeService/ExplainRequest"
+	// InitiativeServiceSendLetterProcedure is the fully-qualified name of the InitiativeService's
+	// SendLetter RPC.
+	InitiativeServiceSendLetterProcedure = "/tavolo.api.v1.InitiativeService/SendLetter"
+	// InitiativeServiceTakeBackLetterProcedure is the fully-qualified name of the InitiativeService's
+	// TakeBackLetter RPC.
+	InitiativeServiceTakeBackLetterProcedure = "/tavolo.api.v1.InitiativeService/TakeBackLetter"
+	// InitiativeServiceRevokeLetterLinkProcedure is the fully-qualified name of the InitiativeService's
+	// RevokeLetterLink RPC.
+	InitiativeServiceRevokeLetterLinkProcedure = "/tavolo.api.v1.InitiativeService/RevokeLetterLink"
 	// InitiativeServiceNameManagementProcedure is the fully-qualified name of the InitiativeService's
 	// NameManagement RPC.
 	InitiativeServiceNameManagementProcedure = "/tavolo.api.v1.InitiativeService/NameManagement"
@@ -417,6 +429,12 @@ const (
 	// DecisionServiceRecordFollowUpProcedure is the fully-qualified name of the DecisionService's
 	// RecordFollowUp RPC.
 	DecisionServiceRecordFollowUpProcedure = "/tavolo.api.v1.DecisionService/RecordFollowUp"
+	// DecisionServiceTakeBackStepProcedure is the fully-qualified name of the DecisionService's
+	// TakeBackStep RPC.
+	DecisionServiceTakeBackStepProcedure = "/tavolo.api.v1.DecisionService/TakeBackStep"
+	// DecisionServiceDoubtOutcomeProcedure is the fully-qualified name of the DecisionService's
+	// DoubtOutcome RPC.
+	DecisionServiceDoubtOutcomeProcedure = "/tavolo.api.v1.DecisionService/DoubtOutcome"
 	// DecisionServiceRecordOutsideDecisionProcedure is the fully-qualified name of the
 	// DecisionService's RecordOutsideDecision RPC.
 	DecisionServiceRecordOutsideDecisionProcedure = "/tavolo.api.v1.DecisionService/RecordOutsideDecision"
@@ -489,6 +507,9 @@ const (
 	RoleServiceWhyProcedure = "/tavolo.api.v1.RoleService/Why"
 	// RoleServicePowerProcedure is the fully-qualified name of the RoleService's Power RPC.
 	RoleServicePowerProcedure = "/tavolo.api.v1.RoleService/Power"
+	// RoleServiceGetPeopleTableProcedure is the fully-qualified name of the RoleService's
+	// GetPeopleTable RPC.
+	RoleServiceGetPeopleTableProcedure = "/tavolo.api.v1.RoleService/GetPeopleTable"
 	// RoleServiceListPersonRolesProcedure is the fully-qualified name of the RoleService's
 	// ListPersonRoles RPC.
 	RoleServiceListPersonRolesProcedure = "/tavolo.api.v1.RoleService/ListPersonRoles"
@@ -959,6 +980,14 @@ type InitiativeServiceClient interface {
 	ReviewTask(context.Context, *v1.ReviewTask) (*v1.Receipt, error)
 	// WriteLetterhead sets the heading, the closing text or the signatures of the group's minutes.
 	WriteLetterhead(context.Context, *v1.WriteLetterhead) (*v1.Receipt, error)
+	// ExplainRequest gives the reason that a letter prints below a request.
+	ExplainRequest(context.Context, *v1.ExplainRequest) (*v1.Receipt, error)
+	// SendLetter sends several requests to one addressee.
+	SendLetter(context.Context, *v1.SendLetter) (*v1.Receipt, error)
+	// TakeBackLetter undoes SendLetter, until an answer arrives.
+	TakeBackLetter(context.Context, *v1.TakeBackLetter) (*v1.Receipt, error)
+	// RevokeLetterLink ends the links of a letter.
+	RevokeLetterLink(context.Context, *v1.RevokeLetterLink) (*v1.Receipt, error)
 	// NameManagement says who answers the group's requests for the management.
 	NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error)
 	// EndTask ends a task, or makes it unassigned again.
@@ -1117,6 +1146,30 @@ func NewInitiativeServiceClient(httpClient connect.HTTPClient, baseURL string, o
 			connect.WithSchema(initiativeServiceMethods.ByName("WriteLetterhead")),
 			connect.WithClientOptions(opts...),
 		),
+		explainRequest: connect.NewClient[v1.ExplainRequest, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceExplainRequestProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("ExplainRequest")),
+			connect.WithClientOptions(opts...),
+		),
+		sendLetter: connect.NewClient[v1.SendLetter, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceSendLetterProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("SendLetter")),
+			connect.WithClientOptions(opts...),
+		),
+		takeBackLetter: connect.NewClient[v1.TakeBackLetter, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceTakeBackLetterProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("TakeBackLetter")),
+			connect.WithClientOptions(opts...),
+		),
+		revokeLetterLink: connect.NewClient[v1.RevokeLetterLink, v1.Receipt](
+			httpClient,
+			baseURL+InitiativeServiceRevokeLetterLinkProcedure,
+			connect.WithSchema(initiativeServiceMethods.ByName("RevokeLetterLink")),
+			connect.WithClientOptions(opts...),
+		),
 		nameManagement: connect.NewClient[v1.NameManagement, v1.Receipt](
 			httpClient,
 			baseURL+InitiativeServiceNameManagementProcedure,
@@ -1201,6 +1254,10 @@ type initiativeServiceClient struct {
 	changeTask             *connect.Client[v1.ChangeTask, v1.Receipt]
 	reviewTask             *connect.Client[v1.ReviewTask, v1.Receipt]
 	writeLetterhead        *connect.Client[v1.WriteLetterhead, v1.Receipt]
+	explainRequest         *connect.Client[v1.ExplainRequest, v1.Receipt]
+	sendLetter             *connect.Client[v1.SendLetter, v1.Receipt]
+	takeBackLetter         *connect.Client[v1.TakeBackLetter, v1.Receipt]
+	revokeLetterLink       *connect.Client[v1.RevokeLetterLink, v1.Receipt]
 	nameManagement         *connect.Client[v1.NameManagement, v1.Receipt]
 	endTask                *connect.Client[v1.EndTask, v1.Receipt]
 	listWordings           *connect.Client[v11.ListWordingsRequest, v11.ListWordingsResponse]
@@ -1401,6 +1458,42 @@ func (c *initiativeServiceClient) WriteLetterhead(ctx context.Context, req *v1.W
 	return nil, err
 }
 
+// ExplainRequest calls tavolo.api.v1.InitiativeService.ExplainRequest.
+func (c *initiativeServiceClient) ExplainRequest(ctx context.Context, req *v1.ExplainRequest) (*v1.Receipt, error) {
+	response, err := c.explainRequest.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// SendLetter calls tavolo.api.v1.InitiativeService.SendLetter.
+func (c *initiativeServiceClient) SendLetter(ctx context.Context, req *v1.SendLetter) (*v1.Receipt, error) {
+	response, err := c.sendLetter.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// TakeBackLetter calls tavolo.api.v1.InitiativeService.TakeBackLetter.
+func (c *initiativeServiceClient) TakeBackLetter(ctx context.Context, req *v1.TakeBackLetter) (*v1.Receipt, error) {
+	response, err := c.takeBackLetter.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// RevokeLetterLink calls tavolo.api.v1.InitiativeService.RevokeLetterLink.
+func (c *initiativeServiceClient) RevokeLetterLink(ctx context.Context, req *v1.RevokeLetterLink) (*v1.Receipt, error) {
+	response, err := c.revokeLetterLink.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
 // NameManagement calls tavolo.api.v1.InitiativeService.NameManagement.
 func (c *initiativeServiceClient) NameManagement(ctx context.Context, req *v1.NameManagement) (*v1.Receipt, error) {
 	response, err := c.nameManagement.CallUnary(ctx, connect.NewRequest(req))
@@ -1526,6 +1619,14 @@ type InitiativeServiceHandler interface {
 	ReviewTask(context.Context, *v1.ReviewTask) (*v1.Receipt, error)
 	// WriteLetterhead sets the heading, the closing text or the signatures of the group's minutes.
 	WriteLetterhead(context.Context, *v1.WriteLetterhead) (*v1.Receipt, error)
+	// ExplainRequest gives the reason that a letter prints below a request.
+	ExplainRequest(context.Context, *v1.ExplainRequest) (*v1.Receipt, error)
+	// SendLetter sends several requests to one addressee.
+	SendLetter(context.Context, *v1.SendLetter) (*v1.Receipt, error)
+	// TakeBackLetter undoes SendLetter, until an answer arrives.
+	TakeBackLetter(context.Context, *v1.TakeBackLetter) (*v1.Receipt, error)
+	// RevokeLetterLink ends the links of a letter.
+	RevokeLetterLink(context.Context, *v1.RevokeLetterLink) (*v1.Receipt, error)
 	// NameManagement says who answers the group's requests for the management.
 	NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error)
 	// EndTask ends a task, or makes it unassigned again.
@@ -1680,6 +1781,30 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 		connect.WithSchema(initiativeServiceMethods.ByName("WriteLetterhead")),
 		connect.WithHandlerOptions(opts...),
 	)
+	initiativeServiceExplainRequestHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceExplainRequestProcedure,
+		svc.ExplainRequest,
+		connect.WithSchema(initiativeServiceMethods.ByName("ExplainRequest")),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceSendLetterHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceSendLetterProcedure,
+		svc.SendLetter,
+		connect.WithSchema(initiativeServiceMethods.ByName("SendLetter")),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceTakeBackLetterHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceTakeBackLetterProcedure,
+		svc.TakeBackLetter,
+		connect.WithSchema(initiativeServiceMethods.ByName("TakeBackLetter")),
+		connect.WithHandlerOptions(opts...),
+	)
+	initiativeServiceRevokeLetterLinkHandler := connect.NewUnaryHandlerSimple(
+		InitiativeServiceRevokeLetterLinkProcedure,
+		svc.RevokeLetterLink,
+		connect.WithSchema(initiativeServiceMethods.ByName("RevokeLetterLink")),
+		connect.WithHandlerOptions(opts...),
+	)
 	initiativeServiceNameManagementHandler := connect.NewUnaryHandlerSimple(
 		InitiativeServiceNameManagementProcedure,
 		svc.NameManagement,
@@ -1782,6 +1907,14 @@ func NewInitiativeServiceHandler(svc InitiativeServiceHandler, opts ...connect.H
 			initiativeServiceReviewTaskHandler.ServeHTTP(w, r)
 		case InitiativeServiceWriteLetterheadProcedure:
 			initiativeServiceWriteLetterheadHandler.ServeHTTP(w, r)
+		case InitiativeServiceExplainRequestProcedure:
+			initiativeServiceExplainRequestHandler.ServeHTTP(w, r)
+		case InitiativeServiceSendLetterProcedure:
+			initiativeServiceSendLetterHandler.ServeHTTP(w, r)
+		case InitiativeServiceTakeBackLetterProcedure:
+			initiativeServiceTakeBackLetterHandler.ServeHTTP(w, r)
+		case InitiativeServiceRevokeLetterLinkProcedure:
+			initiativeServiceRevokeLetterLinkHandler.ServeHTTP(w, r)
 		case InitiativeServiceNameManagementProcedure:
 			initiativeServiceNameManagementHandler.ServeHTTP(w, r)
 		case InitiativeServiceEndTaskProcedure:
@@ -1891,6 +2024,22 @@ func (UnimplementedInitiativeServiceHandler) ReviewTask(context.Context, *v1.Rev
 
 func (UnimplementedInitiativeServiceHandler) WriteLetterhead(context.Context, *v1.WriteLetterhead) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.WriteLetterhead is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) ExplainRequest(context.Context, *v1.ExplainRequest) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.ExplainRequest is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) SendLetter(context.Context, *v1.SendLetter) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.SendLetter is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) TakeBackLetter(context.Context, *v1.TakeBackLetter) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.TakeBackLetter is not implemented"))
+}
+
+func (UnimplementedInitiativeServiceHandler) RevokeLetterLink(context.Context, *v1.RevokeLetterLink) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.InitiativeService.RevokeLetterLink is not implemented"))
 }
 
 func (UnimplementedInitiativeServiceHandler) NameManagement(context.Context, *v1.NameManagement) (*v1.Receipt, error) {
@@ -4247,6 +4396,10 @@ type DecisionServiceClient interface {
 	RecordMemberRequest(context.Context, *v1.RecordMemberRequest) (*v1.Receipt, error)
 	// RecordFollowUp writes down what became of a request or a decision.
 	RecordFollowUp(context.Context, *v1.RecordFollowUp) (*v1.Receipt, error)
+	// TakeBackStep takes back a step that the caller wrote by mistake.
+	TakeBackStep(context.Context, *v1.TakeBackStep) (*v1.Receipt, error)
+	// DoubtOutcome says in secret that an outcome which was called done is not.
+	DoubtOutcome(context.Context, *v1.DoubtOutcome) (*v1.Receipt, error)
 	// RecordOutsideDecision records that someone outside the group decided.
 	RecordOutsideDecision(context.Context, *v1.RecordOutsideDecision) (*v1.Receipt, error)
 	// TakeBackOutcome undoes either of the two during the meeting.
@@ -4408,6 +4561,18 @@ func NewDecisionServiceClient(httpClient connect.HTTPClient, baseURL string, opt
 			connect.WithSchema(decisionServiceMethods.ByName("RecordFollowUp")),
 			connect.WithClientOptions(opts...),
 		),
+		takeBackStep: connect.NewClient[v1.TakeBackStep, v1.Receipt](
+			httpClient,
+			baseURL+DecisionServiceTakeBackStepProcedure,
+			connect.WithSchema(decisionServiceMethods.ByName("TakeBackStep")),
+			connect.WithClientOptions(opts...),
+		),
+		doubtOutcome: connect.NewClient[v1.DoubtOutcome, v1.Receipt](
+			httpClient,
+			baseURL+DecisionServiceDoubtOutcomeProcedure,
+			connect.WithSchema(decisionServiceMethods.ByName("DoubtOutcome")),
+			connect.WithClientOptions(opts...),
+		),
 		recordOutsideDecision: connect.NewClient[v1.RecordOutsideDecision, v1.Receipt](
 			httpClient,
 			baseURL+DecisionServiceRecordOutsideDecisionProcedure,
@@ -4565,6 +4730,8 @@ type decisionServiceClient struct {
 	recordAgreement       *connect.Client[v1.RecordAgreement, v1.Receipt]
 	recordMemberRequest   *connect.Client[v1.RecordMemberRequest, v1.Receipt]
 	recordFollowUp        *connect.Client[v1.RecordFollowUp, v1.Receipt]
+	takeBackStep          *connect.Client[v1.TakeBackStep, v1.Receipt]
+	doubtOutcome          *connect.Client[v1.DoubtOutcome, v1.Receipt]
 	recordOutsideDecision *connect.Client[v1.RecordOutsideDecision, v1.Receipt]
 	takeBackOutcome       *connect.Client[v1.TakeBackOutcome, v1.Receipt]
 	answerAgreement       *connect.Client[v1.AnswerAgreement, v1.Receipt]
@@ -4736,6 +4903,24 @@ func (c *decisionServiceClient) RecordMemberRequest(ctx context.Context, req *v1
 // RecordFollowUp calls tavolo.api.v1.DecisionService.RecordFollowUp.
 func (c *decisionServiceClient) RecordFollowUp(ctx context.Context, req *v1.RecordFollowUp) (*v1.Receipt, error) {
 	response, err := c.recordFollowUp.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// TakeBackStep calls tavolo.api.v1.DecisionService.TakeBackStep.
+func (c *decisionServiceClient) TakeBackStep(ctx context.Context, req *v1.TakeBackStep) (*v1.Receipt, error) {
+	response, err := c.takeBackStep.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// DoubtOutcome calls tavolo.api.v1.DecisionService.DoubtOutcome.
+func (c *decisionServiceClient) DoubtOutcome(ctx context.Context, req *v1.DoubtOutcome) (*v1.Receipt, error) {
+	response, err := c.doubtOutcome.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -4978,6 +5163,10 @@ type DecisionServiceHandler interface {
 	RecordMemberRequest(context.Context, *v1.RecordMemberRequest) (*v1.Receipt, error)
 	// RecordFollowUp writes down what became of a request or a decision.
 	RecordFollowUp(context.Context, *v1.RecordFollowUp) (*v1.Receipt, error)
+	// TakeBackStep takes back a step that the caller wrote by mistake.
+	TakeBackStep(context.Context, *v1.TakeBackStep) (*v1.Receipt, error)
+	// DoubtOutcome says in secret that an outcome which was called done is not.
+	DoubtOutcome(context.Context, *v1.DoubtOutcome) (*v1.Receipt, error)
 	// RecordOutsideDecision records that someone outside the group decided.
 	RecordOutsideDecision(context.Context, *v1.RecordOutsideDecision) (*v1.Receipt, error)
 	// TakeBackOutcome undoes either of the two during the meeting.
@@ -5133,6 +5322,18 @@ func NewDecisionServiceHandler(svc DecisionServiceHandler, opts ...connect.Handl
 		DecisionServiceRecordFollowUpProcedure,
 		svc.RecordFollowUp,
 		connect.WithSchema(decisionServiceMethods.ByName("RecordFollowUp")),
+		connect.WithHandlerOptions(opts...),
+	)
+	decisionServiceTakeBackStepHandler := connect.NewUnaryHandlerSimple(
+		DecisionServiceTakeBackStepProcedure,
+		svc.TakeBackStep,
+		connect.WithSchema(decisionServiceMethods.ByName("TakeBackStep")),
+		connect.WithHandlerOptions(opts...),
+	)
+	decisionServiceDoubtOutcomeHandler := connect.NewUnaryHandlerSimple(
+		DecisionServiceDoubtOutcomeProcedure,
+		svc.DoubtOutcome,
+		connect.WithSchema(decisionServiceMethods.ByName("DoubtOutcome")),
 		connect.WithHandlerOptions(opts...),
 	)
 	decisionServiceRecordOutsideDecisionHandler := connect.NewUnaryHandlerSimple(
@@ -5306,6 +5507,10 @@ func NewDecisionServiceHandler(svc DecisionServiceHandler, opts ...connect.Handl
 			decisionServiceRecordMemberRequestHandler.ServeHTTP(w, r)
 		case DecisionServiceRecordFollowUpProcedure:
 			decisionServiceRecordFollowUpHandler.ServeHTTP(w, r)
+		case DecisionServiceTakeBackStepProcedure:
+			decisionServiceTakeBackStepHandler.ServeHTTP(w, r)
+		case DecisionServiceDoubtOutcomeProcedure:
+			decisionServiceDoubtOutcomeHandler.ServeHTTP(w, r)
 		case DecisionServiceRecordOutsideDecisionProcedure:
 			decisionServiceRecordOutsideDecisionHandler.ServeHTTP(w, r)
 		case DecisionServiceTakeBackOutcomeProcedure:
@@ -5427,6 +5632,14 @@ func (UnimplementedDecisionServiceHandler) RecordFollowUp(context.Context, *v1.R
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.RecordFollowUp is not implemented"))
 }
 
+func (UnimplementedDecisionServiceHandler) TakeBackStep(context.Context, *v1.TakeBackStep) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.TakeBackStep is not implemented"))
+}
+
+func (UnimplementedDecisionServiceHandler) DoubtOutcome(context.Context, *v1.DoubtOutcome) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.DoubtOutcome is not implemented"))
+}
+
 func (UnimplementedDecisionServiceHandler) RecordOutsideDecision(context.Context, *v1.RecordOutsideDecision) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.DecisionService.RecordOutsideDecision is not implemented"))
 }
@@ -5523,6 +5736,8 @@ type RoleServiceClient interface {
 	Why(context.Context, *v11.WhyRequest) (*v11.WhyResponse, error)
 	// Power computes each voter's power under a rule, before the vote.
 	Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error)
+	// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
+	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
 	// ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
 	// SummariseRoles returns the median role over many decisions.
@@ -5561,6 +5776,13 @@ func NewRoleServiceClient(httpClient connect.HTTPClient, baseURL string, opts ..
 			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 			connect.WithClientOptions(opts...),
 		),
+		getPeopleTable: connect.NewClient[v11.GetPeopleTableRequest, v11.PeopleTable](
+			httpClient,
+			baseURL+RoleServiceGetPeopleTableProcedure,
+			connect.WithSchema(roleServiceMethods.ByName("GetPeopleTable")),
+			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+			connect.WithClientOptions(opts...),
+		),
 		listPersonRoles: connect.NewClient[v11.ListPersonRolesRequest, v11.ListPersonRolesResponse](
 			httpClient,
 			baseURL+RoleServiceListPersonRolesProcedure,
@@ -5583,6 +5805,7 @@ type roleServiceClient struct {
 	listRoles       *connect.Client[v11.ListRolesRequest, v11.ListRolesResponse]
 	why             *connect.Client[v11.WhyRequest, v11.WhyResponse]
 	power           *connect.Client[v11.PowerRequest, v11.PowerResponse]
+	getPeopleTable  *connect.Client[v11.GetPeopleTableRequest, v11.PeopleTable]
 	listPersonRoles *connect.Client[v11.ListPersonRolesRequest, v11.ListPersonRolesResponse]
 	summariseRoles  *connect.Client[v11.SummariseRolesRequest, v11.SummariseRolesResponse]
 }
@@ -5608,6 +5831,15 @@ func (c *roleServiceClient) Why(ctx context.Context, req *v11.WhyRequest) (*v11.
 // Power calls tavolo.api.v1.RoleService.Power.
 func (c *roleServiceClient) Power(ctx context.Context, req *v11.PowerRequest) (*v11.PowerResponse, error) {
 	response, err := c.power.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// GetPeopleTable calls tavolo.api.v1.RoleService.GetPeopleTable.
+func (c *roleServiceClient) GetPeopleTable(ctx context.Context, req *v11.GetPeopleTableRequest) (*v11.PeopleTable, error) {
+	response, err := c.getPeopleTable.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -5640,6 +5872,8 @@ type RoleServiceHandler interface {
 	Why(context.Context, *v11.WhyRequest) (*v11.WhyResponse, error)
 	// Power computes each voter's power under a rule, before the vote.
 	Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error)
+	// GetPeopleTable returns each service user's role in each decision, by matter. Ordinary members get no rows.
+	GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error)
 	// ListPersonRoles counts each person's roles in a department, and says how they are spread among service users.
 	ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error)
 	// SummariseRoles returns the median role over many decisions.
@@ -5674,6 +5908,13 @@ func NewRoleServiceHandler(svc RoleServiceHandler, opts ...connect.HandlerOption
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
+	roleServiceGetPeopleTableHandler := connect.NewUnaryHandlerSimple(
+		RoleServiceGetPeopleTableProcedure,
+		svc.GetPeopleTable,
+		connect.WithSchema(roleServiceMethods.ByName("GetPeopleTable")),
+		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
+		connect.WithHandlerOptions(opts...),
+	)
 	roleServiceListPersonRolesHandler := connect.NewUnaryHandlerSimple(
 		RoleServiceListPersonRolesProcedure,
 		svc.ListPersonRoles,
@@ -5696,6 +5937,8 @@ func NewRoleServiceHandler(svc RoleServiceHandler, opts ...connect.HandlerOption
 			roleServiceWhyHandler.ServeHTTP(w, r)
 		case RoleServicePowerProcedure:
 			roleServicePowerHandler.ServeHTTP(w, r)
+		case RoleServiceGetPeopleTableProcedure:
+			roleServiceGetPeopleTableHandler.ServeHTTP(w, r)
 		case RoleServiceListPersonRolesProcedure:
 			roleServiceListPersonRolesHandler.ServeHTTP(w, r)
 		case RoleServiceSummariseRolesProcedure:
@@ -5719,6 +5962,10 @@ func (UnimplementedRoleServiceHandler) Why(context.Context, *v11.WhyRequest) (*v
 
 func (UnimplementedRoleServiceHandler) Power(context.Context, *v11.PowerRequest) (*v11.PowerResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.RoleService.Power is not implemented"))
+}
+
+func (UnimplementedRoleServiceHandler) GetPeopleTable(context.Context, *v11.GetPeopleTableRequest) (*v11.PeopleTable, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.RoleService.GetPeopleTable is not implemented"))
 }
 
 func (UnimplementedRoleServiceHandler) ListPersonRoles(context.Context, *v11.ListPersonRolesRequest) (*v11.ListPersonRolesResponse, error) {

@@ -24,6 +24,12 @@ export const listed = ({ members, view }: Book): ParticipantViewJson[] => [
   ...(view.seats ?? []).filter((seat) => seat.present && !members.some((m) => m.participant === seat.participant)),
 ];
 
+// assignable are those who can be given a task: the members, and the guests of this meeting.
+export const assignable = (book: Book): ParticipantViewJson[] => [
+  ...listed(book).filter(({ participant }) => !book.view.guests?.some((guest) => guest.participant === participant)),
+  ...(book.view.guests ?? []).filter((guest) => !guest.forgotten),
+];
+
 const settlingIn = 10 * 60_000; // milliseconds
 
 const hasBegun = ({ notes, view }: Book): boolean =>

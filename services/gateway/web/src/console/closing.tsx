@@ -2,7 +2,6 @@
 import { useState } from "preact/hooks";
 import { ask, recordedIn, roomOf } from "../api";
 import { now } from "../clock";
-import { UnsentRequests } from "../deciding/unsentrequests";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { momentOf } from "../hours";
 import { runs } from "../me";
@@ -126,7 +125,6 @@ export function Closing({ book }: { book: Book }) {
         {refusedEntries(session).length > 0 && <p class="wrong">{t("web/closing-refused")}</p>}
       </div>
       <SidesOfRoom book={book} />
-      <UnsentRequests workspace={workspace} view={view} />
       {votes.questions}
       {nextMeeting && <p>{t("web/closing-next-is", { when: weekdayAndTime(nextMeeting.startsAt) })}</p>}
       {!nextMeeting && mayPlan && (

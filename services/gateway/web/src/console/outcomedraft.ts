@@ -181,7 +181,7 @@ function newTaskEntry(target: Target, text: string, assignment: Assignment): Ent
 
 export function dropTaskEntries({ workspace, initiative, session, isStandIn }: Target, dropped: TaskRef): Entry[] {
   const task = { workspace, initiative, ...taskRef(dropped) };
-  const drop: Entry = ["InitiativeService/EndTask", { ...task, end: "TASK_END_DROPPED" }, ""];
+  const drop: Entry = ["InitiativeService/EndTask", { ...task, end: "TASK_END_DROPPED", correctsMinutes: true }, ""];
   if (!isStandIn) return [drop];
 
   // EndTask names no meeting, so a stand-in sends it as a member, who cannot end the task of another.

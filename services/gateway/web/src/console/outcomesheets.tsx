@@ -19,7 +19,7 @@ import { WhoAndWhen } from "../sheets/task";
 import { newId } from "../uuid";
 import { type Key, t } from "../words";
 import { postpone, turnTo } from "./agenda";
-import { AttendanceChips, Everyone, isMarked, listed } from "./attendance";
+import { AttendanceChips, Everyone, assignable, isMarked, listed } from "./attendance";
 import { type Book, nextMeetingDay, presentIn } from "./book";
 import { write } from "./entries";
 import { notesId } from "./notes";
@@ -193,7 +193,7 @@ function Details({ book, id, draft, change }: DetailsProps) {
                 id={id}
                 value={task}
                 set={(task) => change({ task })}
-                people={listed(book)}
+                people={assignable(book)}
                 nextMeeting={nextMeeting}
               />
             )}

@@ -8,7 +8,7 @@ import { TaskSheet } from "../sheets/task";
 import { taskKey, taskRef } from "../since/rows";
 import { own } from "../typed";
 import { t } from "../words";
-import { listed } from "./attendance";
+import { assignable } from "./attendance";
 import { nextMeetingDay } from "./book";
 import { write } from "./entries";
 import { dropTaskEntries } from "./outcomedraft";
@@ -23,8 +23,10 @@ export function ItemTaskSheet(props: ItemSheetProps) {
   const [changed] = useState(() => book.view.tasks?.find((task) => taskKey(task) === tool.changes));
   const its = { workspace, initiative, ...taskRef(changed) };
   const nextMeeting = nextMeetingDay(book);
-  const [decision, setDecision] = useState(tool.belongsTo ?? "");
-  const outcomes = changed ? [] : decisionsOf(item).filter((d) => isAdopted(d.summary));
+  const outcomes = changed
+    ? []
+    : decisionsOf(item).filter((d) => isAdopted(d.summary) && d.summary?.label !== "replaced");
+  const [decision, setDecision] = useState(tool.belongsTo ?? (outcomes.length === 1 ? (outcomes[0]?.id ?? "") : ""));
 
   const add = (task: Task) => {
     const origin = { session, item: item.id ?? "", decision };
@@ -58,7 +60,7 @@ export function ItemTaskSheet(props: ItemSheetProps) {
     <TaskSheet
       id={fieldsId(props)}
       first={changed ? taskOf(changed) : { text: tool.wording ?? "", people: [], due: nextMeeting }}
-      people={listed(book)}
+      people={assignable(book)}
       nextMeeting={nextMeeting}
       more={belongsTo}
       save={changed ? change : add}

@@ -175,9 +175,7 @@ function ItemTool({ book, item, tool }: { book: Book; item: ItemViewJson; tool: 
     case "reword":
       return (
         <>
-          <Loaded file={itemForms}>
-            {(m) => <m.ChangeForm workspace={workspace} session={book.session} item={item} close={closeTool} />}
-          </Loaded>
+          <Loaded file={itemForms}>{(m) => <m.ChangeForm table={book} item={item} close={closeTool} />}</Loaded>
           {book.takesPart && <Loaded file={important}>{(m) => <m.Important here={book} item={item} />}</Loaded>}
         </>
       );

@@ -7,6 +7,7 @@ import * as rows from "../since/rows";
 const kindOfLabel: Record<string, OpenPointJson["kind"]> = {
   unsent: "OPEN_POINT_KIND_UNSENT",
   waiting: "OPEN_POINT_KIND_WAITING",
+  passed_on: "OPEN_POINT_KIND_WAITING",
   accepted: "OPEN_POINT_KIND_TO_DO",
   accepted_in_part: "OPEN_POINT_KIND_TO_DO",
 };

@@ -30,7 +30,7 @@ export function FollowUps({ workspace, initiative, view, mine, known = "", seque
   const all = people(shown.participants);
   const list = (shown.decisions ?? []).filter((d) => mine === undefined || d.implementer === mine).filter((d) => hasFollowUp(d) || d.contested);
   if (list.length === 0) return <Empty>{t("web/follow-none")}</Empty>;
-  const rank = (d: DecisionSummaryJson) => d.summary?.label === "overdue" ? 0 : d.summary?.waitsFor || /unsent|waiting/.test(d.summary?.label ?? "") ? 1 : 2;
+  const rank = (d: DecisionSummaryJson) => d.summary?.label === "overdue" ? 0 : d.summary?.waitsFor || /unsent|waiting|passed_on/.test(d.summary?.label ?? "") ? 1 : 2;
   return (
     <ul class="lines">
       {list.sort((a, b) => rank(a) - rank(b)).map((d) => (

@@ -1,8 +1,7 @@
-// Offers to send the requests of a meeting that have not left the group.
+// Leads to the letter with the requests of a meeting that have not left the group.
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
 import { Notice } from "../parts/form";
-import { asks } from "../parts/summary";
 import { address, initiativeOf } from "../route";
 import { t } from "../words";
 
@@ -17,15 +16,9 @@ export function UnsentRequests({ workspace, view }: { workspace: string; view: S
       <p>
         <strong>{t("web/requests-unsent", { n: unsent.length })}</strong>
       </p>
-      <ul class="plain-list">
-        {unsent.map((d) => (
-          <li key={d.id}>
-            <a href={`${address.decision(workspace, d.id ?? "")}/request`}>
-              {t("web/request-send", { what: asks(d) })}
-            </a>
-          </li>
-        ))}
-      </ul>
+      <a class="link" href={`${address.decision(workspace, unsent[0]?.id ?? "")}/request`}>
+        {t("web/letter-open")}
+      </a>
     </Notice>
   );
 }

@@ -26,8 +26,7 @@ export const Access = ({ group }: { group: Group }) => (
   </>
 );
 
-// Grants lists the rights for a whole department if initiative is empty.
-export function Grants({ workspace, initiative }: { workspace: string; initiative: string }) {
+function Grants({ workspace, initiative }: { workspace: string; initiative: string }) {
   const [changed, setChanged] = useState<GrantLineJson[]>();
   const asked = useAsked(`grants ${initiative}`, (signal) =>
     ask("AccountService/ListGrants", { workspace, initiative }, signal),

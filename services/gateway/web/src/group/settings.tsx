@@ -181,6 +181,7 @@ function More({ group }: Props) {
       <h2>{t("web/settings-more")}</h2>
       <ul class="rows">
         {!group.view.initiative?.endedAt && row(settingsAddress(group, "invitations"), "web/invitations")}
+        {row(`${address.initiative(group.workspace, group.initiative)}/management`, "web/settings-management")}
         {row(settingsAddress(group, "access"), "web/grants")}
         {row(settingsAddress(group, "duplicates"), "web/twice")}
         {administers && row(settingsAddress(group, "erasure"), "web/forget-other")}

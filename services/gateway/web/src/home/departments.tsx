@@ -38,7 +38,7 @@ export function Departments({ workspaces, reload }: { workspaces: WorkspaceViewJ
           <ul class="plain-list">
             {(readable.length > 0 || administers) && (
               <li>
-                <A href={address.territory()}>{t("web/territory-open")}</A>
+                <A href={address.territory}>{t("web/territory-open")}</A>
               </li>
             )}
             {runs && (

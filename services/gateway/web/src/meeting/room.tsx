@@ -39,7 +39,7 @@ export function useHere(workspace: string, view: SessionViewJson): Here {
       ? ask("InitiativeService/GetInitiative", { workspace, initiative, people }, signal)
       : Promise.resolve(undefined),
   );
-  const here = hereOf(workspace, view, asked.data?.participants),
+  const here = hereOf(workspace, view, [...(asked.data?.participants ?? []), ...(asked.data?.guests ?? [])]),
     lead = view.lead?.participant,
     leads = lead !== undefined && lead !== "" && lead === here.mine;
   useLayoutEffect(() => {

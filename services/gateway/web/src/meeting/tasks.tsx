@@ -1,21 +1,15 @@
-// The tasks of a group. Participants take tasks on themselves; the facilitator also records tasks for others, who can
-// return them.
-import { useState } from "preact/hooks";
+// The tasks of a group, as a meeting lists them. The notebook and a task's own page edit them.
 import { tell } from "../api";
 import { now } from "../clock";
-import type { DecisionViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { type FieldText, NamesLine } from "../marks/fields";
+import type { TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
 import { announce } from "../parts/announce";
 import { Button, Refused, useSending } from "../parts/form";
-import { Loaded } from "../parts/loaded";
-import { isMember, named, type People } from "../parts/people";
+import { named, type People } from "../parts/people";
 import { Empty } from "../parts/screen";
-import { changedFields, isLate, newTaskFields, peopleOf, type Task as TaskFields, taskOf } from "../parts/task";
-import { day, type Key, list, t, withWords } from "../words";
-
-const sheet = () => withWords(import("../sheets/task"), "notebook");
-const chips = () => withWords(import("../marks/fetchedchips"), "notebook");
+import { isLate, peopleOf } from "../parts/task";
+import { address } from "../route";
+import { day, type Key, list, t } from "../words";
 
 interface Props {
   workspace: string;
@@ -29,21 +23,19 @@ interface Props {
   leads: boolean;
   // Whether new tasks can be added here.
   adds: boolean;
-  // The decision or request that these tasks belong to.
-  of?: DecisionViewJson;
 }
 
 const ended = (task: TaskViewJson): boolean => task.end === "TASK_END_DONE" || task.end === "TASK_END_DROPPED";
 
 export function Tasks(props: Props) {
   const { tasks = [], mine, leads, adds } = props;
-  const [isAdding, setAdding] = useState(false);
+  const origin = new URLSearchParams({ session: props.session ?? "" });
   const open = tasks.filter((task) => !ended(task)),
     done = tasks.filter((task) => task.end === "TASK_END_DONE");
   const own = open.filter((task) => mine && peopleOf(task).includes(mine) && task.due);
   return (
     <>
-      {open.length === 0 && !props.of && <Empty>{t("web/tasks-none")}</Empty>}
+      {open.length === 0 && <Empty>{t("web/tasks-none")}</Empty>}
       {open.length > 0 && (
         <ul class="lines">
           {open.map((task) => (
@@ -73,20 +65,18 @@ export function Tasks(props: Props) {
       )}
       {adds && (mine || leads) && (
         <p>
-          <Button look="plain" onClick={() => setAdding(true)}>
+          <a class="link" href={`${address.initiative(props.workspace, props.initiative)}/tasks/new?${origin}`}>
             {t("web/task-add")}
-          </Button>
+          </a>
         </p>
       )}
-      {isAdding && <Editor {...props} close={() => setAdding(false)} />}
     </>
   );
 }
 
 function Task(props: Props & { task: TaskViewJson }) {
   const { task, workspace, initiative, all, mine, leads } = props,
-    sending = useSending(),
-    [changing, change] = useState(false);
+    sending = useSending();
   const its = { workspace, initiative, number: task.number ?? 0 },
     free = !task.participant,
     yours = mine !== undefined && peopleOf(task).includes(mine),
@@ -98,7 +88,7 @@ function Task(props: Props & { task: TaskViewJson }) {
       await put();
       announce({ key: says });
     });
-  const end = (how: "TASK_END_DONE" | "TASK_END_DROPPED" | "TASK_END_GIVEN_BACK", says: Key) =>
+  const end = (how: "TASK_END_DONE" | "TASK_END_GIVEN_BACK", says: Key) =>
     act(says, () => tell("InitiativeService/EndTask", { ...its, end: how }));
   return (
     <li class="task">
@@ -117,7 +107,6 @@ function Task(props: Props & { task: TaskViewJson }) {
           </>
         )}
       </span>
-      {changing && <Editor {...props} close={() => change(false)} />}
       <p class="buttons">
         {!over && free && mine && (
           <Button
@@ -141,78 +130,13 @@ function Task(props: Props & { task: TaskViewJson }) {
             {t("web/task-back")}
           </Button>
         )}
-        {!over && (yours || leads) && (
-          <Button look="plain" onClick={() => change(true)}>
+        {(yours || runs(workspace, initiative)) && (
+          <a class="link" href={`${address.initiative(workspace, initiative)}/tasks/${task.number}`}>
             {t("web/task-change")}
-          </Button>
-        )}
-        {!over && leads && (
-          <Button look="plain" onClick={() => end("TASK_END_DROPPED", "web/task-dropped-said")}>
-            {t("web/task-drop")}
-          </Button>
-        )}
-        {over && (yours || leads) && (
-          <Button
-            look="plain"
-            onClick={() =>
-              act("web/task-again-said", () =>
-                tell("InitiativeService/TakeTask", {
-                  ...its,
-                  participant: yours ? mine : (task.participant ?? ""),
-                  due: task.due ?? "",
-                }),
-              )
-            }
-          >
-            {t("web/task-again")}
-          </Button>
+          </a>
         )}
       </p>
       <Refused sending={sending} />
     </li>
-  );
-}
-
-function Editor(props: Props & { task?: TaskViewJson; close: () => void }) {
-  const { workspace, initiative, session = "", of, all, mine, leads, task, close } = props;
-  const blank = { text: of?.summary?.wording ?? "", people: !leads && mine ? [mine] : [], due: "" };
-
-  const add = (fields: TaskFields) => {
-    const origin = { session, decision: of?.id ?? "", item: (session && of?.item) || "" };
-    return tell("InitiativeService/TakeTask", { workspace, initiative, ...origin, ...newTaskFields(fields) });
-  };
-  const change = (now: TaskFields, was: TaskFields) => {
-    const fields = changedFields(was, now);
-    const asStandIn = leads && !runs(workspace, initiative) && { inSession: session };
-    const its = { workspace, initiative, number: task?.number ?? 0, ...asStandIn };
-    return fields && tell("InitiativeService/ChangeTask", { ...its, ...fields });
-  };
-  const save = async (now: TaskFields, was: TaskFields) => {
-    await (task ? change(now, was) : add(now));
-    announce({ key: "web/task-saved" });
-    close();
-  };
-
-  // Recorded marks come with a meeting's notebook. The server keeps those of any other task through a plain correction.
-  const hasNames = runs(workspace, initiative) && (!task || !!task.session);
-  const group = { workspace, initiative, session: task?.session || session || undefined };
-  const namesLine = (field: FieldText) =>
-    hasNames && <Loaded file={chips}>{(m) => <m.FetchedChips {...group} {...field} />}</Loaded>;
-
-  return (
-    <NamesLine.Provider value={namesLine}>
-      <Loaded file={sheet}>
-        {(m) => (
-          <m.TaskSheet
-            id={`task-${task?.number ?? of?.id ?? "new"}`}
-            first={task ? taskOf(task) : blank}
-            people={leads ? [...all.values()].filter(isMember) : []}
-            nextMeeting=""
-            save={save}
-            close={close}
-          />
-        )}
-      </Loaded>
-    </NamesLine.Provider>
   );
 }

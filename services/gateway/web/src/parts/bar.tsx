@@ -1,6 +1,5 @@
 // A bar of parts, and the same figures as a table beside it. The bar is a picture of the table, so it is hidden from who hears the screen.
 import { number, t } from "../words";
-import { RoleName } from "./badges";
 import { Head, Row, Table } from "./table";
 
 export interface Part {
@@ -8,9 +7,8 @@ export interface Part {
   value: number;
   // What is said of the value: a count as it is, seconds as minutes. The value itself when absent.
   said?: string;
-  // A role, which has its own look, or anything else, which needs a fill.
   look: string;
-  fill?: string;
+  fill: string;
 }
 
 // hundredths gives whole parts of a hundred that make a hundred together: what rounding down leaves over goes to those that it took most from, the first first.
@@ -31,7 +29,7 @@ export function Bar({ caption, of, parts, share = false }: { caption: string; of
       <Table narrow caption={caption} columns={share ? [...of, t("web/share")] : of}>
         {parts.map((p, i) => (
           <Row key={p.look}>
-            <Head>{p.fill ? <><svg class="swatch" viewBox="0 0 8 8" aria-hidden="true" focusable="false"><rect fill={p.fill} width="8" height="8" /></svg>{p.name}</> : <RoleName role={p.look} />}</Head>
+            <Head><svg class="swatch" viewBox="0 0 8 8" aria-hidden="true" focusable="false"><rect fill={p.fill} width="8" height="8" /></svg>{p.name}</Head>
             <td role="cell">{p.said ?? number(p.value)}</td>
             {share && <td role="cell">{all > 0 ? t("web/of-hundred", { n: shares[i] ?? 0 }) : t("web/none-yet")}</td>}
           </Row>

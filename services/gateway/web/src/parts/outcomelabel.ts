@@ -10,7 +10,7 @@ export interface OutcomeLabel {
 }
 
 const tones = {
-  wait: ["voting", "questioned", "unsent", "waiting"],
+  wait: ["voting", "questioned", "unsent", "waiting", "passed_on"],
   stop: ["refused", "reversed", "not_done", "overdue", "unanswered"],
   go: ["decided", "accepted", "accepted_in_part", "answered", "in_progress", "done"],
 };
@@ -28,6 +28,6 @@ export function outcomeLabel(summary: SummaryJson | undefined): OutcomeLabel {
   const { toOtherBody, body } = summary?.request ?? {};
 
   if (code === "waiting" && !toOtherBody) return { label: t("outcome/awaiting_management"), tone };
-  if (code === "waiting" && body) return { label: t("web/outcome-waits-for", { body }), tone };
+  if (/waiting|passed_on/.test(code) && body) return { label: t("web/outcome-waits-for", { body }), tone };
   return { label: code && t(`outcome/${code}` as Key), tone };
 }

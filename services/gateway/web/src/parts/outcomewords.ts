@@ -1,6 +1,5 @@
 // Words an outcome, also without a connection. It is the twin of internal/outcometext, with the same texts, and both
 // must pass that package's testdata/cases.json.
-import type { FollowUpStepJson } from "../gen/tavolo/event/v1/request_pb";
 import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { own } from "../typed";
 import { type Key, day, label, t } from "../words";
@@ -30,36 +29,23 @@ export function outcomeWords(summary: SummaryJson | undefined, names: Names = {}
   if (!summary || !isAdopted(summary)) return words;
 
   const reason = summary.request?.reason ?? "";
-  return { ...words, whose: whose(summary, names), course: course(summary, names), reason, result: result(summary) };
+  const { passedOnAt, body } = summary.request ?? {};
+  const passingOn = dated("web/outcome-passed-on", passedOnAt, { body: body || t("web/outcome-other-body") });
+  const wholeCourse = join(passingOn, course(summary, names));
+  return { ...words, whose: whose(summary, names), course: wholeCourse, reason, result: result(summary) };
 }
 
 // sentences returns everything but the label.
 export const sentences = ({ whose, course, reason, result }: OutcomeWords): string =>
   join(whose, course, reason && `«${own(reason)}»`, result);
 
-const stepKeys: Partial<Record<FollowUpStepJson, Key>> = {
-  FOLLOW_UP_STEP_SENT: "web/outcome-step-sent",
-  FOLLOW_UP_STEP_YES: "web/outcome-step-yes",
-  FOLLOW_UP_STEP_IN_PART: "web/outcome-step-in-part",
-  FOLLOW_UP_STEP_NO: "web/outcome-step-no",
-  FOLLOW_UP_STEP_ANSWERED: "web/outcome-step-answered",
-  FOLLOW_UP_STEP_NOT_YET: "web/outcome-step-not-yet",
-  FOLLOW_UP_STEP_STOPPED_WAITING: "web/outcome-step-stopped",
-  FOLLOW_UP_STEP_DONE: "web/outcome-step-done",
-};
-
-// stepWords words one step that a meeting wrote down. `due` is the day of a granted request.
-export function stepWords(step: FollowUpStepJson | undefined, due = ""): string {
-  const key = step && stepKeys[step];
-  return join(key && t(key), dated("web/outcome-due", due));
-}
-
 const join = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join(" ");
 
 const dated = (key: Key, at: string | undefined, more = {}): string => (at ? t(key, { day: day(at), ...more }) : "");
 
-const addressee = ({ request }: SummaryJson): string =>
-  request?.toOtherBody ? request.body || t("web/outcome-other-body") : t("web/outcome-management");
+// Once a request is passed on, `body` names those who have it now.
+const addressee = ({ request: { toOtherBody, passedOnAt, body } = {} }: SummaryJson): string =>
+  toOtherBody ? (!passedOnAt && body) || t("web/outcome-other-body") : t("web/outcome-management");
 
 export function whose(summary: SummaryJson, { askedBy }: Names = {}): string {
   const isQuestion = summary.request?.openQuestion;
@@ -93,6 +79,8 @@ function course(summary: SummaryJson, { recordedBy }: Names): string {
   const { answer, answeredAt, writtenDown, stoppedAt, handedOver, sentAt, answerDue } = summary.request ?? {};
   const people = { name: recordedBy || t("web/outcome-the-group"), to: addressee(summary) };
 
+  const written = summary.request?.answerWrittenAt;
+  if (written) return dated("web/outcome-answer-reported", answeredAt, { ...people, written: day(written) });
   if (answer) return dated(writtenDown ? "web/outcome-answer-written" : "web/outcome-answer-given", answeredAt, people);
   if (stoppedAt) return dated("web/outcome-stopped", stoppedAt);
   if (labelCode(summary) === "unsent") return t("web/outcome-unsent");
@@ -106,6 +94,7 @@ const canBeOverdue = ["in_progress", "accepted_in_part", "accepted", "decided_by
 
 function result(summary: SummaryJson): string {
   const code = labelCode(summary);
+  if (summary.doubted) return join(dated("web/outcome-done", summary.doneAt), t("web/outcome-doubted"));
   if (code === "done") return dated("web/outcome-done", summary.doneAt);
   if (code === "overdue") return dated("web/outcome-overdue", summary.due);
   return canBeOverdue.includes(code) ? dated("web/outcome-due", summary.due) : "";

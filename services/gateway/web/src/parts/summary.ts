@@ -27,7 +27,7 @@ export const hasAgreements = (view: SessionViewJson | undefined): boolean =>
     item.decisions?.some((d) => (d.summary?.way || d.showOfHands) && d.phase === "DECISION_PHASE_CLOSED"),
   );
 
-// hasOwnAnswer reports whether those who were asked have answered themselves. Such an answer is final.
+// hasOwnAnswer reports whether those who were asked have answered themselves. The notebook cannot change that.
 export const hasOwnAnswer = ({ summary }: Summarized): boolean =>
   Boolean(summary?.request?.answer && !summary.request.writtenDown);
 

@@ -2,10 +2,8 @@
 // table any more to some screen readers; the column's name is shown in each card and hidden from them, who hear it already.
 import type { ComponentChildren } from "preact";
 
-export function Table({ caption, titled = false, columns, narrow = false, children }: {
+export function Table({ caption, columns, narrow = false, children }: {
   caption: string;
-  // The heading above says the same: the name of the table is then only for who hears it.
-  titled?: boolean;
   columns: string[];
   // It is narrow enough for every screen: never laid out as cards.
   narrow?: boolean;
@@ -13,7 +11,7 @@ export function Table({ caption, titled = false, columns, narrow = false, childr
 }) {
   return (
     <table role="table" class={narrow ? "table" : "table cards"}>
-      <caption class={titled ? "visually-hidden" : undefined}>{caption}</caption>
+      <caption>{caption}</caption>
       <thead role="rowgroup">
         <tr role="row">{columns.map((c) => <th key={c} role="columnheader" scope="col">{c}</th>)}</tr>
       </thead>
@@ -24,11 +22,6 @@ export function Table({ caption, titled = false, columns, narrow = false, childr
 
 export function Row({ class: name, children }: { class?: string | undefined; children: ComponentChildren }) {
   return <tr role="row" class={name}>{children}</tr>;
-}
-
-// GroupHead names the rows below it.
-export function GroupHead({ columns, children }: { columns: number; children: ComponentChildren }) {
-  return <tr role="row" class="group"><th role="rowheader" scope="rowgroup" colSpan={columns}>{children}</th></tr>;
 }
 
 // Head is the cell that names the row.

@@ -2,7 +2,7 @@
 import { ask, useAsked } from "../api";
 import type { ObstacleJson, ProofJson, WhyResponseJson } from "../gen/tavolo/api/v1/roles_pb";
 import { own } from "../typed";
-import { type Key, dayAndTime, has, label, spoken, t, withWords } from "../words";
+import { type Key, dayAndTime, has, label, t, withWords } from "../words";
 import { Loaded } from "./loaded";
 import { Loading, Problem } from "./screen";
 import { sentence, whyRole } from "./sentence";
@@ -10,51 +10,45 @@ import { Cell, Head, Row, Table } from "./table";
 
 const calculation = () => import("./calculation");
 
-export function Why({ workspace, decision, sequence, who, then, withCodes = false }: {
+export function Why({ workspace, decision, sequence, who }: {
   workspace: string;
   decision: string;
   sequence: string;
   who: string;
-  // The record as it stood and as it was known then. Undefined: now.
-  then?: { asOf?: string; knownAt?: string } | undefined;
-  // Adds the numbers of the role rules and the names of the events in the contract, which only evaluators need.
-  withCodes?: boolean;
 }) {
-  const asked = useAsked(`${decision} ${who} ${sequence}`, (signal) => withWords(ask("RoleService/Why", { workspace, decision, who, atLeastSequence: sequence, ...then }, signal), "events", "findings"));
+  const asked = useAsked(`${decision} ${who} ${sequence}`, (signal) => withWords(ask("RoleService/Why", { workspace, decision, who, atLeastSequence: sequence }, signal), "events", "findings"));
   if (asked.problem) return <Problem asked={asked} />;
-  return asked.data ? <Answer a={asked.data} withCodes={withCodes} /> : <Loading />;
+  return asked.data ? <Answer a={asked.data} /> : <Loading />;
 }
 
-const ruleId = (rule = 0) => t("web/rule-id", { rule: String(rule) });
-
-function Answer({ a, withCodes }: { a: WhyResponseJson; withCodes: boolean }) {
+function Answer({ a }: { a: WhyResponseJson }) {
   const j = a.judgement ?? {};
   return (
     <div class="answer">
-      <p>{withCodes && <strong class="rule-id">{ruleId(j.rule)}</strong>} {whyRole(j.reason, a.undecided)}</p>
+      <p>{whyRole(j.reason, a.undecided)}</p>
       {a.call === 2 && <p>{t("outcome_reason/second_call")}.</p>}
       {j.roleAtDecision && j.roleAtDecision !== j.role && <p>{t("why/at-decision", { role: t(`role/${j.roleAtDecision}` as Key) })}</p>}
       {a.standingRule && <p>{t("web/rule-standing-source", { source: own(a.standingRule.source ?? "") })}</p>}
-      <Obstacles list={a.obstacles ?? []} free={a.decisiveWithout ?? false} withCodes={withCodes} />
+      <Obstacles list={a.obstacles ?? []} free={a.decisiveWithout ?? false} />
       <Loaded file={calculation}>{(m) => <m.Calculation a={a} />}</Loaded>
       {j.pivotalWithheld && <p>{t("web/pivotal-withheld")}</p>}
-      <Proof a={a} withCodes={withCodes} />
+      <Proof a={a} />
     </div>
   );
 }
 
-function Obstacles({ list, free, withCodes }: { list: ObstacleJson[]; free: boolean; withCodes: boolean }) {
+function Obstacles({ list, free }: { list: ObstacleJson[]; free: boolean }) {
   if (list.length === 0) return null;
   return (
     <>
       <p class="mb-1">{t("why/in-the-way")}</p>
-      <ul>{list.map((o) => <li key={`${o.rule} ${o.remedy}`}>{withCodes && ruleId(o.rule)} {sentence("remedy", o.remedy)}</li>)}</ul>
+      <ul>{list.map((o) => <li key={`${o.rule} ${o.remedy}`}>{sentence("remedy", o.remedy)}</li>)}</ul>
       {free && <p>{t("why/otherwise-decisive")}</p>}
     </>
   );
 }
 
-function Proof({ a, withCodes }: { a: WhyResponseJson; withCodes: boolean }) {
+function Proof({ a }: { a: WhyResponseJson }) {
   const columns = [t("web/sequence"), t("web/event"), t("web/when")];
   if ((a.proof ?? []).length === 0) return <p>{t("web/no-proof")}</p>;
   return (
@@ -62,7 +56,7 @@ function Proof({ a, withCodes }: { a: WhyResponseJson; withCodes: boolean }) {
       {(a.proof ?? []).map((p) => (
         <Row key={p.sequence}>
           <Head>{p.sequence}</Head>
-          <Cell of={columns[1]!}>{(p.events ?? []).map((e) => <span key={e} class="d-block">{eventName(e)} {withCodes && code(e)}</span>)}{(p.ballots ?? []).map((o) => <span key={o} class="note d-block">{label("ballot_origin", o)}</span>)}</Cell>
+          <Cell of={columns[1]!}>{(p.events ?? []).map((e) => <span key={e} class="d-block">{eventName(e)}</span>)}{(p.ballots ?? []).map((o) => <span key={o} class="note d-block">{label("ballot_origin", o)}</span>)}</Cell>
           <Cell of={columns[2]!}>{p.occurredAt && dayAndTime(p.occurredAt)}{later(p) && <span class="note d-block">{t("web/proof-recorded", { when: dayAndTime(p.recordedAt ?? "") })}</span>}</Cell>
         </Row>
       ))}
@@ -73,11 +67,8 @@ function Proof({ a, withCodes }: { a: WhyResponseJson; withCodes: boolean }) {
 // later tells whether something was recorded more than an hour after it happened, as old minutes and corrections are.
 const later = (p: ProofJson): boolean => Date.parse(p.recordedAt ?? "") - Date.parse(p.occurredAt ?? "") > 3_600_000;
 
-// code is the name of the contract, for whoever looks an event up; it stands beside the words, and in easy Italian only where there are none.
-const code = (name: string) => (spoken.value.language === "it-x-facile" && eventName(name) ? undefined : <code>{name}</code>);
-
 // eventName says an event in words, by its name in the contract.
-export function eventName(name: string): string {
+function eventName(name: string): string {
   const key = `event/${name}`;
   return has(key) ? t(key) : "";
 }

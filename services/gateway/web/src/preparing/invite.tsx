@@ -6,7 +6,7 @@ import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { type Grant, may } from "../me";
 import { announce } from "../parts/announce";
 import { copy } from "../parts/copy";
-import { Button, Choice, Field, Form, Refused, Select, useSending } from "../parts/form";
+import { Button, Choice, Form, Refused, Select, useSending } from "../parts/form";
 import { Empty, Loading, Problem } from "../parts/screen";
 import { type Key, dayAndTime, t } from "../words";
 import { Fold } from "./fold";
@@ -15,20 +15,19 @@ export const mayWords: Record<string, Key> = {
   GRANT_READ: "web/may-read", GRANT_TAKE_PART: "web/may-take-part", GRANT_FACILITATE: "web/may-facilitate", GRANT_ADMINISTER: "web/may-administer",
 };
 
-// evaluators: into a whole department, to read roles and figures of all its groups; also: into these departments too.
-interface Of { workspace: string; initiative: string; view: InitiativeViewJson; evaluators?: boolean; also?: string[] }
+interface Of { workspace: string; initiative: string; view: InitiativeViewJson }
 
 // invitesToGroup reports whether the facilitator came by the link on the tab of people.
 const invitesToGroup = (): boolean => location.hash === "#invite";
 
-export function Invitations({ workspace, initiative, view, evaluators = false, also = [] }: Of) {
+export function Invitations({ workspace, initiative, view }: Of) {
   const [turn, next] = useState(0), [made, setMade] = useState<InvitationMadeJson | undefined>(undefined);
   const asked = useAsked(`invitations ${initiative} ${turn}`, (signal) => ask("AccountService/ListInvitations", { workspace, initiative }, signal));
   return (
     <>
-      {made ? <Poster made={made} title={view.initiative?.title ?? ""} evaluators={evaluators} close={() => setMade(undefined)} /> : (
-        <Fold id="invite" look="main" opened={invitesToGroup() && turn === 0} label={t(evaluators ? "web/invite-evaluator" : "web/invite")}>
-          {(close) => <Invite workspace={workspace} initiative={initiative} view={view} evaluators={evaluators} also={also} cancel={close} done={(m) => { setMade(m); next(turn + 1); }} />}
+      {made ? <Poster made={made} title={view.initiative?.title ?? ""} close={() => setMade(undefined)} /> : (
+        <Fold id="invite" look="main" opened={invitesToGroup() && turn === 0} label={t("web/invite")}>
+          {(close) => <Invite workspace={workspace} initiative={initiative} view={view} cancel={close} done={(m) => { setMade(m); next(turn + 1); }} />}
         </Fold>
       )}
       <h2 class="h6">{t("web/invitations-held")}</h2>
@@ -37,29 +36,19 @@ export function Invitations({ workspace, initiative, view, evaluators = false, a
   );
 }
 
-// inAYear is the last day that is suggested for the right of an evaluator.
-function inAYear(): string {
-  const day = new Date();
-  day.setFullYear(day.getFullYear() + 1);
-  return day.toISOString().slice(0, 10);
-}
-
-function Invite({ workspace, initiative, view, evaluators = false, also = [], cancel, done }: Of & { cancel: () => void; done: (made: InvitationMadeJson) => void }) {
+function Invite({ workspace, initiative, view, cancel, done }: Of & { cancel: () => void; done: (made: InvitationMadeJson) => void }) {
   const sessions = (view.sessions ?? []).filter((s) => s.phase !== "SESSION_PHASE_CLOSED" && s.phase !== "SESSION_PHASE_CALLED_OFF");
   // Who is invited while one meeting is ahead goes straight to it.
-  const [session, setSession] = useState(!evaluators && !invitesToGroup() && sessions.length === 1 ? sessions[0]?.id ?? "" : ""), [grant, setGrant] = useState<string>(evaluators ? "GRANT_READ" : "GRANT_TAKE_PART"), [hours, setHours] = useState("168");
-  const [until, setUntil] = useState(inAYear), rightEndsAt = evaluators && until ? new Date(`${until}T23:59:59`).toISOString() : undefined;
+  const [session, setSession] = useState(!invitesToGroup() && sessions.length === 1 ? sessions[0]?.id ?? "" : ""), [grant, setGrant] = useState<string>("GRANT_TAKE_PART"), [hours, setHours] = useState("168");
   const offered: [Grant, Key][] = [["GRANT_TAKE_PART", "web/invite-take-part"], ["GRANT_READ", "web/invite-read"], ["GRANT_FACILITATE", "web/invite-facilitate"]];
   return (
-    <Form action={t("web/invite-make")} label={t("web/invite")} cancel={cancel} check={() => evaluators && !until ? { "invite-until": { key: "web/invite-until-missing" } } : {}}
-      send={async () => done(await ask("AccountService/Invite", { workspace, initiative, session, grant: grant as Grant, hours: session ? 0 : Number(hours), ...also.length > 0 && { also }, ...rightEndsAt && { rightEndsAt } }))}>
+    <Form action={t("web/invite-make")} label={t("web/invite")} cancel={cancel}
+      send={async () => done(await ask("AccountService/Invite", { workspace, initiative, session, grant: grant as Grant, hours: session ? 0 : Number(hours) }))}>
       {sessions.length > 0 && (
         <Select id="invite-session" label={t("web/invite-to")} value={session} set={setSession}
           options={[{ value: "", label: t("web/invite-to-all") }, ...sessions.map((s) => ({ value: s.id ?? "", label: s.title || s.id || "" }))]} />
       )}
-      {evaluators ? <p>{t("web/may-evaluate")}</p>
-        : <Choice id="invite-grant" label={t("web/invite-may")} value={grant} set={setGrant} options={offered.map(([value, says]) => ({ value, label: t(says), hint: t(mayWords[value]!) }))} />}
-      {evaluators && <Field id="invite-until" type="date" label={t("web/invite-until")} value={until} set={setUntil} />}
+      <Choice id="invite-grant" label={t("web/invite-may")} value={grant} set={setGrant} options={offered.map(([value, says]) => ({ value, label: t(says), hint: t(mayWords[value]!) }))} />
       {session ? <p>{t("web/holds-meeting")}</p> : <Select id="invite-hours" label={t("web/invite-holds")} value={hours} set={setHours} options={[
         { value: "4", label: t("web/invite-hours-few") }, { value: "24", label: t("web/invite-hours-day") }, { value: "168", label: t("web/invite-hours-week") }, { value: "720", label: t("web/invite-hours-month") },
       ]} />}
@@ -81,14 +70,14 @@ export function InviteHere({ workspace, initiative, session, title }: { workspac
 }
 
 // Poster is a new invitation, on the screen and on paper.
-function Poster({ made, title, evaluators = false, close }: { made: InvitationMadeJson; title: string; evaluators?: boolean; close: () => void }) {
+function Poster({ made, title, close }: { made: InvitationMadeJson; title: string; close: () => void }) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), []);
   const code = made.code ?? "";
   return (
     <article class="block poster">
       <h2 ref={heading} tabIndex={-1}>{t("web/poster-title", { title })}</h2>
-      <p class="poster-what">{t(evaluators ? "web/may-evaluate" : "web/poster-what")}</p>
+      <p class="poster-what">{t("web/poster-what")}</p>
       <div class="poster-ways">
         <img class="qr" alt={t("web/poster-qr")} src={`data:image/svg+xml;charset=utf-8,${encodeURIComponent(made.qrSvg ?? "")}`} />
         <div>
@@ -123,7 +112,7 @@ function Held({ list, workspace, initiative, view, changed }: Of & { list: Invit
     announce({ key: "web/invitation-ended" });
     changed();
   });
-  const to = (i: InvitationJson) => (view.sessions ?? []).find((s) => s.id === i.session)?.title || t(initiative ? "web/invite-to-all" : "web/invite-to-department");
+  const to = (i: InvitationJson) => (view.sessions ?? []).find((s) => s.id === i.session)?.title || t("web/invite-to-all");
   return (
     <>
       <ul class="lines">
@@ -133,7 +122,7 @@ function Held({ list, workspace, initiative, view, changed }: Of & { list: Invit
             <li key={i.id} class="with-button">
               <div>
                 <strong>{to(i)}</strong>
-                <span class="under d-block">{t(!initiative && String(i.grant) === "GRANT_READ" ? "web/may-evaluate" : mayWords[String(i.grant)] ?? "web/may-read")}</span>
+                <span class="under d-block">{t(mayWords[String(i.grant)] ?? "web/may-read")}</span>
                 <span class="under d-block">{until} {t("web/entered-n", { n: i.used ?? 0 })}</span>
               </div>
               {may(String(i.grant) as Grant, workspace, initiative) && <Button look="away" name={`${t("web/invitation-end")}: ${to(i)}. ${until}`} onClick={() => end(i)}>{t("web/invitation-end")}</Button>}

@@ -12,6 +12,7 @@ import { named } from "../parts/people";
 import { titleOf } from "../parts/summary";
 import { day, label, t } from "../words";
 import { Fold } from "./fold";
+import { Proposer } from "./proposer";
 import type { Table } from "./table";
 
 export const minutesWrong = (id: string, minutes: string): Problems => Number(minutes) >= 0 && Number(minutes) <= 1440 ? {} : { [id]: { key: "web/minutes-wrong" } };
@@ -131,16 +132,17 @@ export function Words({ id, title, setTitle, minutes, setMinutes, purpose, setPu
 function Change({ item, table }: { item: ItemViewJson; table: Table }) {
   return (
     <Fold id={`change-${item.id}`} label={t("web/change")} name={t("web/change-of", { title: item.title ?? "" })}>
-      {(close) => <ChangeForm workspace={table.workspace} session={table.session} item={item} close={close} />}
+      {(close) => <ChangeForm table={table} item={item} close={close} />}
     </Fold>
   );
 }
 
-export function ChangeForm({ workspace, session, item, close }: { workspace: string; session: string; item: ItemViewJson; close: () => void }) {
+export function ChangeForm({ table, item, close }: { table: Pick<Table, "workspace" | "initiative" | "session" | "all">; item: ItemViewJson; close: () => void }) {
   const [title, setTitle] = useState(item.title ?? ""), [purpose, setPurpose] = useState<string>(purposes.find((p) => p === item.purpose) ?? ""), [minutes, setMinutes] = useState(item.minutes ? String(item.minutes) : ""), id = `changed-${item.id}`;
+  const [proposedBy, setProposedBy] = useState(item.proposedBy ?? ""), { workspace, session } = table;
   const check = (): Problems => ({ ...!title.trim() && { [`${id}-title`]: { key: "web/item-missing" } as const }, ...minutesWrong(`${id}-minutes`, minutes) });
   const send = async () => {
-    await tell("ItemService/DescribeItem", { workspace, inSession: session, item: item.id ?? "", title: textOf(title.trim()), minutes: Number(minutes) || 0, ...purpose && { purpose: purpose as ItemPurposeJson }, ...item.proposedBy && { proposedBy: item.proposedBy } });
+    await tell("ItemService/DescribeItem", { workspace, inSession: session, item: item.id ?? "", title: textOf(title.trim()), minutes: Number(minutes) || 0, ...purpose && { purpose: purpose as ItemPurposeJson }, proposedBy });
     announce({ key: "web/saved" });
     close();
   };
@@ -148,6 +150,7 @@ export function ChangeForm({ workspace, session, item, close }: { workspace: str
     <Form action={t("web/save")} label={t("web/change-of", { title: item.title ?? "" })} cancel={close} check={check} send={send}>
       <p class="hint">{t("web/change-keeps")}</p>
       <Words id={id} title={title} setTitle={setTitle} minutes={minutes} setMinutes={setMinutes} purpose={purpose} setPurpose={setPurpose} />
+      <Proposer id={id} table={table} value={proposedBy} set={setProposedBy} />
     </Form>
   );
 }

@@ -12,29 +12,32 @@ import { people } from "../parts/people";
 import { newId } from "../uuid";
 import { t } from "../words";
 import { Words, minutesWrong } from "./item";
+import { Proposer } from "./proposer";
 import type { Table } from "./table";
 
 interface Props {
-  table: Table | Pick<Table, "workspace" | "initiative" | "mine">;
+  table: Table;
   // Puts the form in a closed section. Only the first value counts, so that the form does not close while it is used.
   folded?: boolean;
-  // Asks only for the title, as the last line of the agenda.
+  // Asks only for the title and the proposer, as the last line of the agenda.
   inLine?: boolean;
 }
 
 // Propose is the form for new items. In a session, those of a facilitator go on the agenda without being accepted,
-// also if they are sent late. A facilitator without a seat is not named as the proposer.
+// also if they are sent late. She often types what others raised, so she names the proposer, or no one.
 export function Propose({ table, folded = false, inLine = false }: Props) {
   const [isFolded] = useState(() => folded && !keptDraft(fieldKey("propose-title")));
   const [title, setTitle] = useState(""),
     [purpose, setPurpose] = useState(""),
     [minutes, setMinutes] = useState(""),
+    [proposer, setProposer] = useState(""),
     kept = useRef({ title: "", item: "" }),
     about = `propose:${table.initiative}`;
   const propose = async () => {
     const words = title.trim();
     if (kept.current.title !== words) kept.current = { title: words, item: `${table.initiative}:${newId("a")}` };
     const { item } = kept.current;
+    const proposedBy = table.facilitates ? proposer : table.mine;
     const arrived = await send(
       "ItemService/ProposeItem",
       {
@@ -43,7 +46,7 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
         title: textOf(words),
         minutes: Number(minutes) || 0,
         ...(purpose && { purpose: purpose as ItemPurposeJson }),
-        ...(table.mine && { proposedBy: table.mine }),
+        ...(proposedBy && { proposedBy }),
       },
       about,
       words,
@@ -52,7 +55,8 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
     setTitle((now) => since(title, now));
     setMinutes((now) => (now === minutes ? "" : now));
     setPurpose("");
-    if ("session" in table && table.facilitates) await admitOwn(table, item);
+    setProposer((now) => (now === proposer ? "" : now));
+    if (table.facilitates) await admitOwn(table, item);
     if (!arrived) return;
     announce({ key: "web/proposed", with: { title: words } });
   };
@@ -60,10 +64,12 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
     ...(!title.trim() && { "propose-title": { key: "web/item-missing" } as const }),
     ...minutesWrong("propose-minutes", minutes),
   });
+  const whose = table.facilitates && <Proposer id="propose" table={table} value={proposer} set={setProposer} />;
   const form = inLine ? (
     <Form action={t("web/plan-add")} label={t("web/propose")} check={check} send={propose} goesOn>
       <Field id="propose-title" label={t("web/plan-another")} value={title} set={setTitle} max={400} />
       <FieldNames field="propose-title" text={title} />
+      {whose}
     </Form>
   ) : (
     <Form action={t("web/propose-send")} label={t("web/propose")} check={check} send={propose} goesOn>
@@ -77,6 +83,7 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
         setPurpose={setPurpose}
         folded={!isFolded}
       />
+      {whose}
     </Form>
   );
 
@@ -95,7 +102,7 @@ export function Propose({ table, folded = false, inLine = false }: Props) {
   );
 }
 
-// admitOwn accepts a facilitator's own proposal. Without a connection, the outbox accepts it later, and the
+// admitOwn accepts an item that a facilitator typed. Without a connection, the outbox accepts it later, and the
 // agenda follows if the page is still there.
 async function admitOwn({ workspace, initiative, session }: Table, item: string) {
   const about = `admit:${initiative}`,

@@ -1,6 +1,7 @@
 // The person's own part in one group's decisions of this year, and what became of their proposals.
 import { ask, useAsked } from "../api";
-import type { OwnDecisionJson, OwnProposalJson } from "../gen/tavolo/api/v1/ownyear_pb";
+import type { MarkCountJson } from "../gen/tavolo/api/v1/marks_pb";
+import type { OwnProposalJson } from "../gen/tavolo/api/v1/ownyear_pb";
 import { outcomeWords, sentences } from "../parts/outcomewords";
 import { Loading, Problem } from "../parts/screen";
 import { address } from "../route";
@@ -8,13 +9,20 @@ import { own } from "../typed";
 import { type Key, day, t } from "../words";
 import type { Seat } from "./seats";
 
-const roles: [string, Key][] = [
-  ["decisive", "web/year-decisive"],
-  ["consultative", "web/year-consultative"],
-  ["none", "web/year-none"],
-  ["other", "web/year-other"],
-  ["questioned", "web/year-questioned"],
-];
+const matters: Record<string, Key> = {
+  MATTER_PLANS: "web/year-plans",
+  MATTER_SERVICE: "web/year-service",
+  MATTER_GROUP: "web/year-group",
+};
+
+const kinds: Record<string, Key> = {
+  decisive: "web/year-decisive",
+  consultative: "web/year-consultative",
+  left_out: "web/year-left-out",
+  did_not_vote: "web/year-did-not-vote",
+  absent: "web/year-absent",
+  questioned: "web/year-questioned",
+};
 
 // The states of a proposal without a decision.
 const itemStates: Record<string, Key> = {
@@ -28,7 +36,10 @@ export function OwnYear({ seat, groupTitle }: { seat: Seat; groupTitle: string |
   if (asked.problem) return <Problem asked={asked} />;
   if (!asked.data) return <Loading />;
 
-  const { year = 0, decisions = [], proposals = [] } = asked.data;
+  const { year = 0, table, proposals = [] } = asked.data;
+  const parts = (table?.columns ?? [])
+    .map(({ matter }, i) => ({ matter: matter ?? "", counts: table?.people?.[0]?.cells?.[i]?.counts ?? [] }))
+    .filter(({ counts }) => counts.length > 0);
   const group = address.initiative(seat.workspace, seat.initiative);
   const yearPage = `${group}/people/${seat.participant}/year`;
   return (
@@ -37,22 +48,13 @@ export function OwnYear({ seat, groupTitle }: { seat: Seat; groupTitle: string |
         <h2>
           {t("web/year")} {groupTitle && <span class="small d-block">{own(groupTitle)}</span>}
         </h2>
-        <p class="lead">
-          {decisions.length > 0 ? t("web/year-decisions", { n: decisions.length }) : t("web/year-nothing")}
-        </p>
-        {decisions.length > 0 && (
-          <>
-            <RoleBar decisions={decisions} />
-            <a class="link" href={yearPage}>
-              {t("web/year-see")}
-            </a>
-          </>
-        )}
-        {decisions.length === 0 && (
-          <a class="link" href={`${yearPage}?year=${year - 1}`}>
-            {t("web/year-before")}
-          </a>
-        )}
+        {parts.map((part) => (
+          <MatterCounts key={part.matter} {...part} />
+        ))}
+        {parts.length === 0 && <p class="lead">{t("web/year-nothing")}</p>}
+        <a class="link" href={parts.length > 0 ? yearPage : `${yearPage}?year=${year - 1}`}>
+          {t(parts.length > 0 ? "web/year-see" : "web/year-before")}
+        </a>
       </section>
       {proposals.length > 0 && (
         <section>
@@ -72,24 +74,14 @@ export function OwnYear({ seat, groupTitle }: { seat: Seat; groupTitle: string |
   );
 }
 
-// A member who denied an agreement must not read that they decided it.
-const kindOf = ({ role, summary }: OwnDecisionJson) => (summary?.label === "questioned" ? "questioned" : role);
-
-function RoleBar({ decisions }: { decisions: OwnDecisionJson[] }) {
-  const counts = roles
-    .map(([role, text]) => ({ role, text, n: decisions.filter((decision) => kindOf(decision) === role).length }))
-    .filter(({ n }) => n > 0);
+function MatterCounts({ matter, counts }: { matter: string; counts: MarkCountJson[] }) {
   return (
     <div>
-      <div class="chart d-flex" aria-hidden="true">
-        {counts.map(({ role, n }) => (
-          <span key={role} class={role} style={{ flexGrow: n }} />
-        ))}
-      </div>
-      <p class="apart">
-        {counts.map(({ role, text, n }) => (
-          <span key={role} class={`role-name ${role}`}>
-            {t(text, { n })}
+      <h3>{t(matters[matter] ?? "web/year-no-matter")}</h3>
+      <p>
+        {counts.map(({ kind = "", decisions = 0 }) => (
+          <span key={kind} class={`role-sign round ${kind === "left_out" ? "none" : kind}`}>
+            {t(kinds[kind] ?? "web/year-other", { n: decisions })}
           </span>
         ))}
       </p>

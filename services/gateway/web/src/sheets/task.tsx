@@ -11,7 +11,7 @@ import { Dialog } from "./dialog";
 import { type SheetProps, TakeBack, maxWording } from "./outcome";
 
 interface Offers {
-  // Those who can be given the task. Empty for a member, who takes one on only herself.
+  // Those who can be given the task.
   people: ParticipantViewJson[];
   // The day of the next meeting. Empty: not known.
   nextMeeting: string;

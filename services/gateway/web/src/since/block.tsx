@@ -125,12 +125,17 @@ function aboutOutcome(point: OpenPointJson, isDenied: boolean): string {
   if (!summary) return "";
   if (!rows.awaitsAnswer(point)) {
     const { label, course, reason, result } = outcomeWords(summary);
-    return sentences(!late && !isDenied && `${label}.`, course, reason && `«${own(reason)}»`, result);
+    return sentences(
+      !late && !isDenied && !summary.doubted && `${label}.`,
+      course,
+      reason && `«${own(reason)}»`,
+      result,
+    );
   }
 
-  const { toOtherBody, body, reason: news } = summary.request ?? {};
+  const { toOtherBody, passedOnAt, body, reason: news } = summary.request ?? {};
   const toOthers = body ? t("web/since-what-answer", { body }) : t("web/since-what-others");
-  const question = toOtherBody ? toOthers : t("web/since-what-management");
+  const question = toOtherBody || passedOnAt ? toOthers : t("web/since-what-management");
   const isUnsent = kind === "OPEN_POINT_KIND_UNSENT" && rows.stepsOf(point).every(({ step }) => step === rows.notYet);
   return sentences(
     summary.decidedAt && t("web/since-asked", { day: day(summary.decidedAt) }),

@@ -29,7 +29,7 @@ export declare type ConfirmationViewJson = {
   due?: string;
 
   /**
-   * When the management first answered. Unset: it has not.
+   * When the answer that stands was given. Unset: there is none.
    *
    * @generated from field: google.protobuf.Timestamp answered_at = 3;
    */
@@ -90,6 +90,20 @@ export declare type ConfirmationViewJson = {
    * @generated from field: string sending_recorded_by = 801;
    */
   sendingRecordedBy?: string;
+
+  /**
+   * ActView.sequence of the answer that stands or, without one, of the passing on. 0: there is neither.
+   *
+   * @generated from field: uint64 answer_sequence = 1001;
+   */
+  answerSequence?: string;
+
+  /**
+   * Those who were asked have answered signed in, so no link can answer any more.
+   *
+   * @generated from field: bool closed_to_links = 1002;
+   */
+  closedToLinks?: boolean;
 };
 
 /**

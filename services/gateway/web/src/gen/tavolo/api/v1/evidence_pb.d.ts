@@ -118,6 +118,15 @@ export declare type EvidencePeriodJson = {
   daysInUtc?: boolean;
 
   /**
+   * Table 3 reads an unknown area as "no", and a confirmed decision keeps the finding entered_by_staff. This reproduces
+   * figures that were cited under version 4 of their rules. before_matters implies it. Without effect if known_at is
+   * unset.
+   *
+   * @generated from field: bool before_fifth_version = 870;
+   */
+  beforeFifthVersion?: boolean;
+
+  /**
    * Derives the roles as before roles/3. This reproduces figures that were cited under version 2 of their rules.
    * latest_labels implies it. Without effect if known_at is unset.
    *
@@ -356,7 +365,8 @@ export declare type LedgerRowJson = {
   key?: string;
 
   /**
-   * The median role: of decisions up to the workspace level, of departments above it.
+   * The median role: of decisions up to the workspace level, of departments above it. Over many decisions it adds
+   * matters together: Headline.first_page.rows[].word, from ListHeadlines, replaces it.
    *
    * @generated from field: string role = 2;
    */
@@ -984,6 +994,14 @@ export declare type Table3RowJson = {
    * @generated from field: uint32 questioned = 851;
    */
   questioned?: number;
+
+  /**
+   * The record of at least one department answers this row, so that it can be compared with the survey. No record
+   * answers the item extent or the option do_not_know.
+   *
+   * @generated from field: bool answerable = 870;
+   */
+  answerable?: boolean;
 };
 
 /**
@@ -1235,7 +1253,8 @@ export declare type FindingViewJson = {
    * unlogged_decision (a participant reported a decision that is not in the record), closed_early (the vote was closed
    * before its announced time), reply_missing (the group has not replied to the respondents of a questionnaire for more
    * than 30 days), answer_late (the management did not answer by its last day), people_removed (another person ended
-   * a membership in the seven days before the vote), request_unsent (the request to the management was not sent within
+   * a membership in the seven days before the vote), answer_changed (an answer was changed or taken back),
+   * request_unsent (the request to the management was not sent within
    * 30 days), side_changed (a voter's stated constituency was replaced in the 48 hours before the vote),
    * attendance_corrected (after the session was closed).
    *

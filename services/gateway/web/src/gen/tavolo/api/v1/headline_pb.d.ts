@@ -7,12 +7,12 @@
 import type { BallotSpanJson, EvidencePeriodJson, ReceivedDepartmentJson, ShareDifferenceJson, TableShareJson } from "./evidence_pb";
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { SessionKindJson } from "../../event/v1/session_pb";
+import type { MatterJson } from "../../event/v1/decision_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { BlindSpotJson, PathJson } from "./path_pb";
 import type { FirstPageJson, QuoteJson } from "./firstpage_pb";
 import type { SpreadJson } from "./personroles_pb";
 import type { OriginJson } from "./roles_pb";
-import type { MatterJson } from "../../event/v1/decision_pb";
 import type { ListPageJson } from "./group_pb";
 
 /**
@@ -91,6 +91,21 @@ export declare type ListHeadlinesRequestJson = {
    * @generated from field: bool first_page_only = 850;
    */
   firstPageOnly?: boolean;
+
+  /**
+   * Only with a workspace: the first page has only this matter's row, requests and things to do. The rest of the
+   * headline still covers all matters. Unset: all.
+   *
+   * @generated from field: tavolo.event.v1.Matter matter = 9;
+   */
+  matter?: MatterJson;
+
+  /**
+   * Only with a workspace: fills Caution.wordings for this many decisions, and as many items, of each caution.
+   *
+   * @generated from field: uint32 named_cases = 10;
+   */
+  namedCases?: number;
 };
 
 /**
@@ -185,7 +200,8 @@ export declare type HeadlineJson = {
   workspace?: string;
 
   /**
-   * The median role and the number of decisions by role.
+   * The median role and the number of decisions by role. It adds all matters together, so no page shows it:
+   * `first_page.rows[].word` replaces it.
    *
    * @generated from field: tavolo.api.v1.RoleCount roles = 2;
    */
@@ -407,6 +423,13 @@ export declare type BasisJson = {
    * @generated from field: tavolo.api.v1.Vouching vouching = 100;
    */
   vouching?: VouchingJson;
+
+  /**
+   * Number of different people of all sides, counted like `users`. Absent: withheld, or a sum over departments.
+   *
+   * @generated from field: optional uint32 people = 870;
+   */
+  people?: number;
 };
 
 /**
@@ -565,6 +588,13 @@ export declare type CautionJson = {
    * @generated from field: bool inconclusive = 166;
    */
   inconclusive?: boolean;
+
+  /**
+   * Only with named_cases: the wordings of the first of its decisions, and the titles of the first of its items, by id.
+   *
+   * @generated from field: map<string, string> wordings = 11;
+   */
+  wordings?: { [key: string]: string };
 };
 
 /**
@@ -958,6 +988,26 @@ export declare const HeadlineService: GenService<{
     methodKind: "unary";
     input: typeof ListHeadlinesRequestSchema;
     output: typeof ListHeadlinesResponseSchema;
+  },
+  /**
+   * ListEvaluatedDecisions lists the decisions behind the first page, each with its outcome, matter and role.
+   *
+   * @generated from rpc tavolo.api.v1.HeadlineService.ListEvaluatedDecisions
+   */
+  listEvaluatedDecisions: {
+    methodKind: "unary";
+    input: typeof ListEvaluatedDecisionsRequestSchema;
+    output: typeof ListEvaluatedDecisionsResponseSchema;
+  },
+  /**
+   * ListYears lists the calendar years in which decisions were taken.
+   *
+   * @generated from rpc tavolo.api.v1.HeadlineService.ListYears
+   */
+  listYears: {
+    methodKind: "unary";
+    input: typeof ListYearsRequestSchema;
+    output: typeof ListYearsResponseSchema;
   },
   /**
    * AnswerCaution records the department's answer to a caution.

@@ -4,6 +4,7 @@
 // @generated from file tavolo/api/v1/ownyear.proto (package tavolo.api.v1, syntax proto3)
 /* eslint-disable */
 
+import type { MarkTableJson } from "./marks_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { SummaryJson } from "../../feed/v1/summary_pb";
 
@@ -69,6 +70,13 @@ export declare type OwnYearJson = {
    * @generated from field: repeated tavolo.api.v1.OwnProposal proposals = 3;
    */
   proposals?: OwnProposalJson[];
+
+  /**
+   * All decisions of the year by matter, with one row for the participant. Screens show this instead of `decisions`.
+   *
+   * @generated from field: tavolo.api.v1.MarkTable table = 4;
+   */
+  table?: MarkTableJson;
 };
 
 /**

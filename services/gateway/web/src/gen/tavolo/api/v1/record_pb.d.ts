@@ -8,7 +8,7 @@ import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { AreaJson, ConsentStatedJson, ScopeJson, StageJson, TaskEndJson } from "../../event/v1/initiative_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotOriginJson, CharterJson, ChoiceJson, DisputeEndJson, ElectorJson, LastWordJson, MatterJson, OutcomeJson, OutcomeReasonJson, RatificationJson, RoundJson, RuleJson, SelectionJson, TallyJson, TellingJson } from "../../event/v1/decision_pb";
 import type { CircleFormJson, DocumentKindJson, OfficeJson, SessionKindJson } from "../../event/v1/session_pb";
-import type { ConfirmationViewJson, MembershipEndViewJson, MinutesViewJson } from "./commitments_pb";
+import type { AnswerOriginJson, ConfirmationViewJson, MembershipEndViewJson, MinutesViewJson } from "./commitments_pb";
 import type { AnswerSourceJson, AttendanceCorrectionJson } from "./person_pb";
 import type { PreviousAgreementJson } from "./agreement_pb";
 import type { ThemesViewJson } from "./themes_pb";
@@ -18,9 +18,9 @@ import type { ContributionKindJson, ItemPurposeJson, ReplyJson } from "../../eve
 import type { QuestionnaireViewJson } from "./asking_pb";
 import type { AgreementAnswersJson } from "../../event/v1/agreement_pb";
 import type { SummaryJson } from "../../feed/v1/summary_pb";
+import type { FollowUpStepJson } from "../../event/v1/request_pb";
 import type { CapacityJson } from "../../event/v1/commit_pb";
 import type { BlindViewJson } from "./blind_pb";
-import type { FollowUpStepJson } from "../../event/v1/request_pb";
 
 /**
  * ListWorkspacesRequest asks for the workspaces that the caller may read.
@@ -1290,6 +1290,13 @@ export declare type MinutesFrameJson = {
    * @generated from field: tavolo.api.v1.Letterhead letterhead = 910;
    */
   letterhead?: LetterheadJson;
+
+  /**
+   * An earlier version approved the minutes, so they also say whether a request was sent.
+   *
+   * @generated from field: bool tells_sending = 1100;
+   */
+  tellsSending?: boolean;
 };
 
 /**
@@ -3006,6 +3013,20 @@ export declare type DecisionViewJson = {
    * @generated from field: bool awaits_sides = 951;
    */
   awaitsSides?: boolean;
+
+  /**
+   * The steps of RecordFollowUp that make sense now.
+   *
+   * @generated from field: repeated tavolo.event.v1.FollowUpStep next_steps = 1001;
+   */
+  nextSteps?: FollowUpStepJson[];
+
+  /**
+   * It is called done, and so few members could doubt it that others may guess who did.
+   *
+   * @generated from field: bool few_can_doubt = 1002;
+   */
+  fewCanDoubt?: boolean;
 };
 
 /**
@@ -3888,6 +3909,41 @@ export declare type ActViewJson = {
    * @generated from field: tavolo.event.v1.FollowUpStep step = 801;
    */
   step?: FollowUpStepJson;
+
+  /**
+   * The body to which the request was passed on, or that blocked or reversed the outcome.
+   *
+   * @generated from field: string other_body = 1001;
+   */
+  otherBody?: string;
+
+  /**
+   * Only for a step of a request that those who were asked gave themselves: in person, or by a link.
+   *
+   * @generated from field: tavolo.api.v1.AnswerOrigin origin = 1002;
+   */
+  origin?: AnswerOriginJson;
+
+  /**
+   * It was taken back as a mistake.
+   *
+   * @generated from field: bool mistaken = 1003;
+   */
+  mistaken?: boolean;
+
+  /**
+   * It was written about the wording whose place this outcome has taken.
+   *
+   * @generated from field: bool carried_over = 1004;
+   */
+  carriedOver?: boolean;
+
+  /**
+   * The participant in `recorded_by`, or else a facilitator without a pseudonym, can take it back with TakeBackStep.
+   *
+   * @generated from field: bool can_be_taken_back = 1005;
+   */
+  canBeTakenBack?: boolean;
 };
 
 /**

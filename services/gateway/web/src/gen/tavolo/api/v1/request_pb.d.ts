@@ -112,6 +112,13 @@ export declare type ListOutcomesRequestJson = {
    * @generated from field: uint32 year = 4;
    */
   year?: number;
+
+  /**
+   * SHA-256 of the secret with which the reader came. If a letter has this link, only its requests are listed.
+   *
+   * @generated from field: bytes link_hash = 1100;
+   */
+  linkHash?: string;
 };
 
 /**
@@ -133,6 +140,13 @@ export declare type ListOutcomesResponseJson = {
    * @generated from field: tavolo.api.v1.ManagementView management = 2;
    */
   management?: ManagementViewJson;
+
+  /**
+   * A letter has the link of the request.
+   *
+   * @generated from field: bool of_letter = 1100;
+   */
+  ofLetter?: boolean;
 };
 
 /**
@@ -147,6 +161,13 @@ export declare type ListedOutcomeJson = {
    * @generated from field: string id = 1;
    */
   id?: string;
+
+  /**
+   * The group's reason for a request. Empty: there is none.
+   *
+   * @generated from field: string explanation = 1100;
+   */
+  explanation?: string;
 
   /**
    * Its wording and state.
@@ -169,5 +190,5 @@ export declare type ListedOutcomeJson = {
  *
  * @generated from enum tavolo.api.v1.OpenPointKind
  */
-export declare type OpenPointKindJson = "OPEN_POINT_KIND_UNSPECIFIED" | "OPEN_POINT_KIND_UNSENT" | "OPEN_POINT_KIND_WAITING" | "OPEN_POINT_KIND_TO_DO" | "OPEN_POINT_KIND_TASK" | "OPEN_POINT_KIND_ANSWERED";
+export declare type OpenPointKindJson = "OPEN_POINT_KIND_UNSPECIFIED" | "OPEN_POINT_KIND_UNSENT" | "OPEN_POINT_KIND_WAITING" | "OPEN_POINT_KIND_TO_DO" | "OPEN_POINT_KIND_TASK" | "OPEN_POINT_KIND_ANSWERED" | "OPEN_POINT_KIND_CALLED_OFF";
 

@@ -1099,7 +1099,8 @@ export declare type RoleSummaryJson = {
   who?: string;
 
   /**
-   * The median role: the highest one that the users had in at least half of the decisions.
+   * The median role: the highest one that the users had in at least half of the decisions. It adds all matters
+   * together: Headline.first_page.rows[].word, from ListHeadlines, replaces it.
    *
    * @generated from field: string role = 2;
    */

@@ -19,8 +19,9 @@ import type { CreateJointDocumentJson, MovePassageJson, PublishVersionJson, Remo
 import type { CloseInfluencePeriodJson, DrawnInfluenceJson, OpenInfluencePeriodJson, SubmitInfluenceJson, SwitchInfluenceJson } from "./influence_pb";
 import type { StateSourcesJson } from "./source_pb";
 import type { AdoptMinutesJson, AnswerConfirmationJson, EndMembershipJson, NoteMissedDeadlineJson, RequestConfirmationJson, ResumeMembershipJson } from "./commitments_pb";
-import type { ChangeTaskJson, NameManagementJson, RecordFollowUpJson, RecordMemberRequestJson, ReviewTaskJson } from "./request_pb";
+import type { ChangeTaskJson, DoubtOutcomeJson, NameManagementJson, RecordFollowUpJson, RecordMemberRequestJson, ReviewTaskJson, TakeBackStepJson } from "./request_pb";
 import type { WriteLetterheadJson } from "./letterhead_pb";
+import type { ExplainRequestJson, RevokeLetterLinkJson, SendLetterJson, TakeBackLetterJson } from "./letter_pb";
 import type { RecordVisitJson, WithdrawVisitJson } from "./visit_pb";
 import type { EndInitiativeJson, ReopenInitiativeJson } from "./ending_pb";
 import type { ActRecordedJson, AdviceGivenJson, BallotCastJson, BallotClaimJson, BoxJson, CharterJson, ChoiceJson, ElectorJson, LastWordJson, OutcomeJson, RoundJson, RuleJson, SelectionJson, TallyReportedJson } from "../../event/v1/decision_pb";
@@ -1204,6 +1205,20 @@ export declare type CommandJson = {
   recordFollowUp?: RecordFollowUpJson;
 
   /**
+   * Takes back a step of an outcome.
+   *
+   * @generated from field: tavolo.command.v1.TakeBackStep take_back_step = 1001;
+   */
+  takeBackStep?: TakeBackStepJson;
+
+  /**
+   * Doubts in secret that an outcome is done.
+   *
+   * @generated from field: tavolo.command.v1.DoubtOutcome doubt_outcome = 1002;
+   */
+  doubtOutcome?: DoubtOutcomeJson;
+
+  /**
    * See NameManagement.
    *
    * @generated from field: tavolo.command.v1.NameManagement name_management = 803;
@@ -1216,6 +1231,34 @@ export declare type CommandJson = {
    * @generated from field: tavolo.command.v1.WriteLetterhead write_letterhead = 910;
    */
   writeLetterhead?: WriteLetterheadJson;
+
+  /**
+   * See ExplainRequest.
+   *
+   * @generated from field: tavolo.command.v1.ExplainRequest explain_request = 1100;
+   */
+  explainRequest?: ExplainRequestJson;
+
+  /**
+   * See SendLetter.
+   *
+   * @generated from field: tavolo.command.v1.SendLetter send_letter = 1101;
+   */
+  sendLetter?: SendLetterJson;
+
+  /**
+   * See TakeBackLetter.
+   *
+   * @generated from field: tavolo.command.v1.TakeBackLetter take_back_letter = 1102;
+   */
+  takeBackLetter?: TakeBackLetterJson;
+
+  /**
+   * See RevokeLetterLink.
+   *
+   * @generated from field: tavolo.command.v1.RevokeLetterLink revoke_letter_link = 1103;
+   */
+  revokeLetterLink?: RevokeLetterLinkJson;
 
   /**
    * See ChangeTask.
@@ -4867,6 +4910,13 @@ export declare type EndTaskJson = {
    * @generated from field: string taken_in = 940;
    */
   takenIn?: string;
+
+  /**
+   * The task is dropped because its meeting never agreed on it, so the draft minutes lose it too. Only for facilitators.
+   *
+   * @generated from field: bool corrects_minutes = 1100;
+   */
+  correctsMinutes?: boolean;
 };
 
 /**

@@ -112,6 +112,21 @@ export declare type AnswerConfirmationJson = {
    * @generated from field: string due = 801;
    */
   due?: string;
+
+  /**
+   * Only with FOLLOW_UP_STEP_PASSED_ON, which needs no reason: the body that decides.
+   *
+   * @generated from field: tavolo.command.v1.Text other_body = 1001;
+   */
+  otherBody?: TextJson;
+
+  /**
+   * ConfirmationView.answer_sequence, as the sender has read it. The answer then follows that one, but a link never
+   * replaces an answer that was given signed in. 0: it corrects an answer that was written down, and no other.
+   *
+   * @generated from field: uint64 after_answer = 1002;
+   */
+  afterAnswer?: string;
 };
 
 /**

@@ -127,7 +127,7 @@ export declare type RecordFollowUpJson = {
   reason?: TextJson;
 
   /**
-   * Only with yes and in part: the last day for carrying it out, as yyyy-mm-dd. Empty: not fixed.
+   * Only with yes, in part and a promise: the last day for carrying it out, as yyyy-mm-dd. Empty: not fixed.
    *
    * @generated from field: string due = 6;
    */
@@ -139,6 +139,99 @@ export declare type RecordFollowUpJson = {
    * @generated from field: bool undo = 7;
    */
   undo?: boolean;
+
+  /**
+   * The day on which it happened, as yyyy-mm-dd, from the outcome's day until today. Empty: now.
+   *
+   * @generated from field: string day = 8;
+   */
+  day?: string;
+
+  /**
+   * The body to which the request was passed on, or that blocked or reversed the outcome.
+   *
+   * @generated from field: tavolo.command.v1.Text other_body = 9;
+   */
+  otherBody?: TextJson;
+
+  /**
+   * In place of `other_body`: pseudonym of the member who blocked or reversed the outcome.
+   *
+   * @generated from field: string by = 10;
+   */
+  by?: string;
+
+  /**
+   * ConfirmationView.answer_sequence, as the sender has read it. An answer then follows that one, which stays in the
+   * history. 0: it corrects an answer that was written down, and yields to the management's own.
+   *
+   * @generated from field: uint64 after_answer = 11;
+   */
+  afterAnswer?: string;
+};
+
+/**
+ * TakeBackStep takes back a step that was a mistake. It stays in the history, and counts for nothing. Only its writer
+ * can, except that those who were asked can also take back an answer that others gave for them.
+ *
+ * @generated from message tavolo.command.v1.TakeBackStep
+ */
+export declare type TakeBackStepJson = {
+  /**
+   * Id of the workspace.
+   *
+   * @generated from field: string workspace = 1;
+   */
+  workspace?: string;
+
+  /**
+   * Full id of the decision.
+   *
+   * @generated from field: string decision = 2;
+   */
+  decision?: string;
+
+  /**
+   * ActView.sequence of the step.
+   *
+   * @generated from field: uint64 sequence = 3;
+   */
+  sequence?: string;
+
+  /**
+   * See AnswerConfirmation.
+   *
+   * @generated from field: string link = 4;
+   */
+  link?: string;
+};
+
+/**
+ * DoubtOutcome says in secret that an outcome which was called done is not. The group's next meeting is asked.
+ *
+ * @generated from message tavolo.command.v1.DoubtOutcome
+ */
+export declare type DoubtOutcomeJson = {
+  /**
+   * Id of the workspace.
+   *
+   * @generated from field: string workspace = 1;
+   */
+  workspace?: string;
+
+  /**
+   * Full id of the decision.
+   *
+   * @generated from field: string decision = 2;
+   */
+  decision?: string;
+
+  /**
+   * Pseudonym of the caller. The gateway rejects any other one, and the log does not store it.
+   *
+   * @generated from field: string participant = 3;
+   */
+  participant?: string;
 };
 
 /**
@@ -226,7 +319,8 @@ export declare type ChangeTaskJson = {
   due?: string;
 
   /**
-   * Full id of the session in which the change is made. A stand-in must name it.
+   * Full id of the session in which the change is made. A stand-in must name it. Once the task's own session has
+   * closed, only a change that names it corrects its draft minutes.
    *
    * @generated from field: string in_session = 7;
    */

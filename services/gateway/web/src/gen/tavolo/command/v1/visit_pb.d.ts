@@ -6,6 +6,7 @@
 
 import type { MatterJson } from "../../event/v1/decision_pb";
 import type { TextJson } from "./text_pb";
+import type { MissingDecisionsJson } from "../../event/v1/visit_pb";
 
 /**
  * RecordVisit records what service users told an evaluator. She can record one visit to a group for each day.
@@ -56,7 +57,7 @@ export declare type RecordVisitJson = {
   denied?: MatterJson[];
 
   /**
-   * They said that something important was decided without them. Required.
+   * They said that something important was decided without them. Required without `missing`, which replaces it.
    *
    * @generated from field: optional bool decided_without_them = 7;
    */
@@ -70,7 +71,7 @@ export declare type RecordVisitJson = {
   organisation?: TextJson;
 
   /**
-   * Pseudonym of the evaluator's account. The gateway sets it, and the fields below.
+   * Pseudonym of the evaluator's account. The gateway sets it, and the next four fields.
    *
    * @generated from field: string by = 9;
    */
@@ -103,6 +104,13 @@ export declare type RecordVisitJson = {
    * @generated from field: bool right_given_by_operator = 13;
    */
   rightGivenByOperator?: boolean;
+
+  /**
+   * What they said is missing from the list of decisions. Absent: they were not asked.
+   *
+   * @generated from field: tavolo.event.v1.MissingDecisions missing = 14;
+   */
+  missing?: MissingDecisionsJson;
 };
 
 /**

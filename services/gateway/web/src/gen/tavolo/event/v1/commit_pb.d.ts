@@ -25,6 +25,7 @@ import type { InfluencePeriodClosedJson, InfluencePeriodOpenedJson, InfluenceSwi
 import type { SourcesStatedJson } from "./source_pb";
 import type { ActTakenBackJson, ManagementNamedJson, MemberAskedJson, TaskReviewedJson } from "./request_pb";
 import type { LetterheadWrittenJson } from "./letterhead_pb";
+import type { LetterLinkedJson, LetterLinkRevokedJson, LetterSentJson, LetterTakenBackJson, RequestExplainedJson } from "./letter_pb";
 import type { VisitRecordedJson, VisitWithdrawnJson } from "./visit_pb";
 import type { InitiativeEndedJson, InitiativeReopenedJson } from "./ending_pb";
 
@@ -1340,6 +1341,13 @@ export declare type EventJson = {
   actTakenBack?: ActTakenBackJson;
 
   /**
+   * A corrected wording took over a step.
+   *
+   * @generated from field: tavolo.event.v1.ActCarriedOver act_carried_over = 1001;
+   */
+  actCarriedOver?: ActCarriedOverJson;
+
+  /**
    * See ManagementNamed.
    *
    * @generated from field: tavolo.event.v1.ManagementNamed management_named = 803;
@@ -1352,6 +1360,41 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.LetterheadWritten letterhead_written = 910;
    */
   letterheadWritten?: LetterheadWrittenJson;
+
+  /**
+   * See RequestExplained.
+   *
+   * @generated from field: tavolo.event.v1.RequestExplained request_explained = 1100;
+   */
+  requestExplained?: RequestExplainedJson;
+
+  /**
+   * See LetterSent.
+   *
+   * @generated from field: tavolo.event.v1.LetterSent letter_sent = 1101;
+   */
+  letterSent?: LetterSentJson;
+
+  /**
+   * See LetterLinked.
+   *
+   * @generated from field: tavolo.event.v1.LetterLinked letter_linked = 1102;
+   */
+  letterLinked?: LetterLinkedJson;
+
+  /**
+   * See LetterLinkRevoked.
+   *
+   * @generated from field: tavolo.event.v1.LetterLinkRevoked letter_link_revoked = 1103;
+   */
+  letterLinkRevoked?: LetterLinkRevokedJson;
+
+  /**
+   * See LetterTakenBack.
+   *
+   * @generated from field: tavolo.event.v1.LetterTakenBack letter_taken_back = 1104;
+   */
+  letterTakenBack?: LetterTakenBackJson;
 
   /**
    * See TaskReviewed.
@@ -1429,6 +1472,48 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.WorkingGroupsAssigned working_groups_assigned = 407;
    */
   workingGroupsAssigned?: WorkingGroupsAssignedJson;
+};
+
+/**
+ * ActCarriedOver gives a corrected wording a step of the outcome whose place it takes. It is dated like that step.
+ *
+ * @generated from message tavolo.event.v1.ActCarriedOver
+ */
+export declare type ActCarriedOverJson = {
+  /**
+   * The step, without its texts.
+   *
+   * @generated from field: tavolo.event.v1.ActRecorded act = 1;
+   */
+  act?: ActRecordedJson;
+
+  /**
+   * Sequence number of the commit that first recorded it.
+   *
+   * @generated from field: uint64 sequence = 2;
+   */
+  sequence?: string;
+
+  /**
+   * Who recorded it.
+   *
+   * @generated from field: tavolo.event.v1.Actor actor = 3;
+   */
+  actor?: ActorJson;
+
+  /**
+   * Id of the commit that holds its texts. Empty: it has none.
+   *
+   * @generated from field: string texts_in = 4;
+   */
+  textsIn?: string;
+
+  /**
+   * An encoded ActRecorded with only the encrypted texts. They belong to that commit, and are erased with its keys.
+   *
+   * @generated from field: bytes sealed_texts = 5;
+   */
+  sealedTexts?: string;
 };
 
 /**

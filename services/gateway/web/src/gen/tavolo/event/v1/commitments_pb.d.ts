@@ -92,6 +92,14 @@ export declare type MinutesAdoptedJson = {
    * @generated from field: repeated string unread_answers = 940;
    */
   unreadAnswers?: string[];
+
+  /**
+   * The minutes say only what the meeting agreed. Those that earlier versions approved also say whether a request was
+   * sent, and keep these words.
+   *
+   * @generated from field: bool only_agreed = 1100;
+   */
+  onlyAgreed?: boolean;
 };
 
 /**

@@ -748,6 +748,28 @@ export declare type ActRecordedJson = {
    * @generated from field: uint64 first_recorded = 805;
    */
   firstRecorded?: string;
+
+  /**
+   * When the step was written, which can be later than its own day. Of such a step and those before it, the latest
+   * stands. Unset: it comes from RecordAct, from tasks or from an earlier version. RecordAct sets it only in imports.
+   *
+   * @generated from field: google.protobuf.Timestamp written_at = 1001;
+   */
+  writtenAt?: TimestampJson;
+
+  /**
+   * The body to which the request was passed on, or that stopped or reversed the outcome. RecordAct does not set it.
+   *
+   * @generated from field: tavolo.event.v1.Sealed ratifier = 1002;
+   */
+  ratifier?: SealedJson;
+
+  /**
+   * A member gave the answer only as the holder of a link. RecordAct does not set it.
+   *
+   * @generated from field: bool with_link = 1003;
+   */
+  withLink?: boolean;
 };
 
 /**
@@ -2029,7 +2051,7 @@ export declare type OutcomeReasonJson = "OUTCOME_REASON_UNSPECIFIED" | "OUTCOME_
  *
  * @generated from enum tavolo.event.v1.ActKind
  */
-export declare type ActKindJson = "ACT_KIND_UNSPECIFIED" | "ACT_KIND_FINAL_ACT" | "ACT_KIND_DEFERRED" | "ACT_KIND_OBJECTION_RAISED" | "ACT_KIND_OBJECTION_INTEGRATED" | "ACT_KIND_OBJECTION_WITHDRAWN" | "ACT_KIND_OBJECTION_DISMISSED" | "ACT_KIND_REVERSED" | "ACT_KIND_IMPLEMENTATION_DUE" | "ACT_KIND_IMPLEMENTED" | "ACT_KIND_IMPLEMENTATION_REFUSED" | "ACT_KIND_IMPLEMENTATION_EXPLAINED" | "ACT_KIND_IMPLEMENTATION_SEEN" | "ACT_KIND_SENT" | "ACT_KIND_NOT_YET" | "ACT_KIND_STOPPED_WAITING";
+export declare type ActKindJson = "ACT_KIND_UNSPECIFIED" | "ACT_KIND_FINAL_ACT" | "ACT_KIND_DEFERRED" | "ACT_KIND_OBJECTION_RAISED" | "ACT_KIND_OBJECTION_INTEGRATED" | "ACT_KIND_OBJECTION_WITHDRAWN" | "ACT_KIND_OBJECTION_DISMISSED" | "ACT_KIND_REVERSED" | "ACT_KIND_IMPLEMENTATION_DUE" | "ACT_KIND_IMPLEMENTED" | "ACT_KIND_IMPLEMENTATION_REFUSED" | "ACT_KIND_IMPLEMENTATION_EXPLAINED" | "ACT_KIND_IMPLEMENTATION_SEEN" | "ACT_KIND_SENT" | "ACT_KIND_NOT_YET" | "ACT_KIND_STOPPED_WAITING" | "ACT_KIND_PASSED_ON" | "ACT_KIND_BEGUN" | "ACT_KIND_CALLED_OFF" | "ACT_KIND_DOUBTED";
 
 /**
  * Round is one step of a decision by consent.

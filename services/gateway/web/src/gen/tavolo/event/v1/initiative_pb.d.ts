@@ -578,6 +578,13 @@ export declare type TaskTakenJson = {
    * @generated from field: bool keeps_end = 802;
    */
   keepsEnd?: boolean;
+
+  /**
+   * It happened after the task's meeting, whose minutes keep the task as it was agreed.
+   *
+   * @generated from field: bool after_meeting = 1100;
+   */
+  afterMeeting?: boolean;
 };
 
 /**
@@ -613,6 +620,13 @@ export declare type TaskEndedJson = {
    * @generated from field: bool taken_back = 900;
    */
   takenBack?: boolean;
+
+  /**
+   * It happened after the task's meeting, whose minutes keep the task as it was agreed.
+   *
+   * @generated from field: bool after_meeting = 1100;
+   */
+  afterMeeting?: boolean;
 };
 
 /**

@@ -53,6 +53,13 @@ export declare type ActTakenBackJson = {
    * @generated from field: bool corrected = 3;
    */
   corrected?: boolean;
+
+  /**
+   * Only with `corrected`: it was a mistake, and counts on no day.
+   *
+   * @generated from field: bool mistaken = 4;
+   */
+  mistaken?: boolean;
 };
 
 /**
@@ -110,5 +117,5 @@ export declare type TaskReviewedJson = {
  *
  * @generated from enum tavolo.event.v1.FollowUpStep
  */
-export declare type FollowUpStepJson = "FOLLOW_UP_STEP_UNSPECIFIED" | "FOLLOW_UP_STEP_SENT" | "FOLLOW_UP_STEP_YES" | "FOLLOW_UP_STEP_IN_PART" | "FOLLOW_UP_STEP_NO" | "FOLLOW_UP_STEP_ANSWERED" | "FOLLOW_UP_STEP_NOT_YET" | "FOLLOW_UP_STEP_STOPPED_WAITING" | "FOLLOW_UP_STEP_DONE" | "FOLLOW_UP_STEP_ASKED_AGAIN";
+export declare type FollowUpStepJson = "FOLLOW_UP_STEP_UNSPECIFIED" | "FOLLOW_UP_STEP_SENT" | "FOLLOW_UP_STEP_YES" | "FOLLOW_UP_STEP_IN_PART" | "FOLLOW_UP_STEP_NO" | "FOLLOW_UP_STEP_ANSWERED" | "FOLLOW_UP_STEP_NOT_YET" | "FOLLOW_UP_STEP_STOPPED_WAITING" | "FOLLOW_UP_STEP_DONE" | "FOLLOW_UP_STEP_ASKED_AGAIN" | "FOLLOW_UP_STEP_PASSED_ON" | "FOLLOW_UP_STEP_BEGUN" | "FOLLOW_UP_STEP_DELAYED" | "FOLLOW_UP_STEP_PROMISED" | "FOLLOW_UP_STEP_CALLED_OFF" | "FOLLOW_UP_STEP_BLOCKED" | "FOLLOW_UP_STEP_REVERSED" | "FOLLOW_UP_STEP_REPLACED" | "FOLLOW_UP_STEP_FOLLOWED";
 

@@ -49,7 +49,7 @@ export declare type VisitRecordedJson = {
   denied?: MatterJson[];
 
   /**
-   * They said that something important was decided without them.
+   * They said that something important was decided without them. With `missing`, false means that they were not asked.
    *
    * @generated from field: bool decided_without_them = 6;
    */
@@ -89,6 +89,28 @@ export declare type VisitRecordedJson = {
    * @generated from field: bool right_given_by_operator = 11;
    */
   rightGivenByOperator?: boolean;
+
+  /**
+   * What they said is missing from the list of decisions. Absent: they were not asked.
+   *
+   * @generated from field: tavolo.event.v1.MissingDecisions missing = 12;
+   */
+  missing?: MissingDecisionsJson;
+};
+
+/**
+ * MissingDecisions is what service users miss in the list of their group's decisions. It has no words, because the
+ * department could tell from them who spoke.
+ *
+ * @generated from message tavolo.event.v1.MissingDecisions
+ */
+export declare type MissingDecisionsJson = {
+  /**
+   * The matters on which an important decision is missing. Empty: nothing is missing.
+   *
+   * @generated from field: repeated tavolo.event.v1.Matter matters = 1;
+   */
+  matters?: MatterJson[];
 };
 
 /**

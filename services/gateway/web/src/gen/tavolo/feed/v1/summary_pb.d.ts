@@ -96,7 +96,7 @@ export declare type SummaryJson = {
   /**
    * The one label that screens show, as a stable code: preparing, voting, no_decision, rejected, replaced, questioned,
    * refused, reversed, not_done, unsent, waiting, unanswered, answered, done, overdue, in_progress, accepted,
-   * accepted_in_part, decided_by_others, decided, struck.
+   * accepted_in_part, decided_by_others, decided, struck, passed_on (to another body), called_off (by the group).
    *
    * @generated from field: string label = 801;
    */
@@ -136,6 +136,20 @@ export declare type SummaryJson = {
    * @generated from field: tavolo.event.v1.Matter matter = 850;
    */
   matter?: MatterJson;
+
+  /**
+   * Only with the label questioned: the label that the outcome would have otherwise, apart from overdue.
+   *
+   * @generated from field: string stage = 1001;
+   */
+  stage?: string;
+
+  /**
+   * It is called done, and a member doubts that.
+   *
+   * @generated from field: bool doubted = 1002;
+   */
+  doubted?: boolean;
 };
 
 /**
@@ -152,7 +166,7 @@ export declare type RequestSummaryJson = {
   toOtherBody?: boolean;
 
   /**
-   * The name of that body. Empty: the management, or the name is not included.
+   * The name of that body, or of the one to which it was passed on. Empty: the management, or the name is not included.
    *
    * @generated from field: string body = 2;
    */
@@ -227,6 +241,20 @@ export declare type RequestSummaryJson = {
    * @generated from field: bool handed_over = 12;
    */
   handedOver?: boolean;
+
+  /**
+   * When it was passed on to another body, which then gives the answer. Unset: it was not.
+   *
+   * @generated from field: google.protobuf.Timestamp passed_on_at = 1001;
+   */
+  passedOnAt?: TimestampJson;
+
+  /**
+   * When the answer was written down. Unset: at `answered_at`.
+   *
+   * @generated from field: google.protobuf.Timestamp answer_written_at = 1002;
+   */
+  answerWrittenAt?: TimestampJson;
 };
 
 /**

@@ -1,0 +1,48 @@
+package firstpagetext
+
+import (
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Attendance says how many of the people who came were service users. It returns "" unless both numbers are known.
+func (w Writer) Attendance(basis *apiv1.Basis) string {
+	if basis.GetPeople() == 0 || basis.Users == nil || basis.UsersIncomplete && *basis.Users == 0 {
+		return ""
+	}
+
+	key := "page/first-people"
+	if basis.UsersIncomplete {
+		key = "page/first-people-at-least"
+	}
+	sentence := capitalized(w.say(key, "who", w.subject(), "users", *basis.Users, "all", *basis.People))
+	if basis.Groups > 1 {
+		sentence += " " + w.say("page/first-people-by-group")
+	}
+	return sentence
+}
+
+func (w Writer) subject() string {
+	if w.Broad {
+		return w.say("page/first-users-broad")
+	}
+	return w.say("page/first-users")
+}
+
+// onlyPeersDecided reports whether peer support workers had the decisive role that the row's word denies service users.
+func onlyPeersDecided(row *apiv1.MatterRow) bool {
+	return (row.Word == "none" || row.Word == "consultative") && row.PeersDecided > 0 && 2*row.PeersDecided >= row.Decisions
+}
+
+func (w Writer) peersSentence(rows []*apiv1.MatterRow) string {
+	var matters []eventv1.Matter
+	for _, row := range rows {
+		if onlyPeersDecided(row) {
+			matters = append(matters, row.Matter)
+		}
+	}
+	if len(matters) == 0 {
+		return ""
+	}
+	return w.say("page/first-says-peers", "on", w.onMatters(matters))
+}

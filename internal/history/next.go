@@ -1,0 +1,42 @@
+package history
+
+// Next returns the steps that the group can sensibly write down now.
+func (h History) Next() (steps []Step) {
+	offer := func(fits bool, offered ...Step) {
+		if fits {
+			steps = append(steps, offered...)
+		}
+	}
+
+	terms, stage := h.terms, h.Stage
+	if !terms.IsAdopted || first(h.Standing, HasSuccessor) != nil {
+		offer(terms.IsRejected && !stage.HasEnded(), StepReversed)
+		return steps
+	}
+
+	if terms.ExpectsAnswer && !stage.IsGivenUp() {
+		offer(stage == Unsent, StepSent)
+		offer(terms.IsQuestion, StepAnswered)
+		offer(!terms.IsQuestion, StepYes, StepNo)
+		offer(!terms.IsQuestion && !terms.IsOwn, StepInPart)
+		offer(!terms.IsOwn && stage != Done, StepPassedOn)
+		offer(stage.LacksAnswer(), StepNotYet)
+		offer(stage.LacksAnswer() && stage != Unanswered, StepStoppedWaiting)
+	}
+
+	offer(stage == Done, StepNotYet)
+	offer(terms.MayHaveFollowed && h.Answer == nil, StepFollowed)
+	if !h.IsGranted() || terms.IsQuestion {
+		return steps
+	}
+
+	offer(stage != Done || h.IsDoubted, StepDone)
+	offer(stage != Done && stage != InProgress, StepBegun)
+	offer(stage.IsToBeDone() && h.Due != "", StepDelayed)
+	offer(stage.IsToBeDone() && !terms.IsOwn, StepPromised)
+	offer(!terms.IsOutside && stage != Done && stage != CalledOff, StepCalledOff)
+	offer(!terms.IsOutside && stage != Replaced, StepReplaced)
+	offer(stage != Done && stage != Blocked, StepBlocked)
+	offer(stage != Reversed, StepReversed)
+	return steps
+}

@@ -1,0 +1,144 @@
+// Package peopletable marks each person's part in each decision of a group. Pages, files, the terminal and the API all
+// show its result (docs/rules/roles.md, "The table of people").
+package peopletable
+
+import (
+	"slices"
+
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/role"
+	"tavolo/pkg/domain/session"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// Record is what one group recorded in a period.
+type Record struct {
+	ID, Title string
+	Group     *initiative.State
+	// Meetings began in the period. They include no working group, which is part of another meeting.
+	Meetings []*session.State
+	// Decisions are in the order in which they closed.
+	Decisions []Decision
+}
+
+// Decision is a closed decision. Its judgements name people by their pseudonyms.
+type Decision struct {
+	ID         string
+	Matter     eventv1.Matter
+	Summary    *feedv1.Summary
+	Judgements []*apiv1.Judgement
+	Vote       *decision.State
+	Meeting    *session.State
+	// Plenary is the meeting of which Meeting is a working group, or nil.
+	Plenary      *session.State
+	IsQuestioned bool
+	// IsWithheld is true if the reader gets no one's mark.
+	IsWithheld bool
+}
+
+// OfUsers returns a row for each service user who has a number, and whether others are or may be missing.
+func OfUsers(record Record, view decision.UserView, numbers map[string]uint32) (_ *apiv1.MarkTable, isIncomplete bool) {
+	table, columns := record.layOut(func(d *Decision) bool { return !d.pointsAtObjector() })
+	isIncomplete = slices.ContainsFunc(record.Decisions, func(d Decision) bool { return hasUnnamed(d.Meeting, view) })
+
+	for _, p := range record.people() {
+		isUser := func(d *Decision) bool { return view.Includes(p.sideIn(d)) }
+		mayBeUser := func(d *Decision) bool { return p.sideIn(d) == decision.Capacity{} }
+		switch wasUser := p.belongedAtAny(record.Decisions, isUser); {
+		case p.OrganisationKind() != "":
+		case wasUser && numbers[p.Participant] > 0:
+			row := p.row(record.Meetings, columns, func(d *Decision) *apiv1.RoleMark {
+				switch {
+				case !isUser(d):
+					return &apiv1.RoleMark{}
+				case d.IsQuestioned:
+					return questioned()
+				}
+				return p.mark(d)
+			})
+			row.Number = numbers[p.Participant]
+			table.People = append(table.People, row)
+		case wasUser, p.belongedAtAny(record.Decisions, mayBeUser):
+			isIncomplete = true
+		}
+	}
+
+	return table, isIncomplete
+}
+
+// Own returns the one row of a member of any side. proposed has the full ids of the items that they proposed.
+func Own(record Record, participant string, proposed []string) *apiv1.MarkTable {
+	table, columns := record.layOut(func(*Decision) bool { return true })
+
+	for _, p := range record.people() {
+		if p.Participant != record.Group.CanonicalID(participant) {
+			continue
+		}
+
+		table.People = append(table.People, p.row(record.Meetings, columns, func(d *Decision) *apiv1.RoleMark {
+			mark := p.mark(d)
+			if d.IsQuestioned && mark.Kind != Absent {
+				mark = questioned()
+			}
+			mark.Proposed = slices.Contains(proposed, d.Vote.Item)
+			mark.Excused = mark.Reason == NotAtMeeting && p.seats[d.Meeting] != nil && p.seats[d.Meeting].Excused
+			return mark
+		}))
+	}
+
+	return table
+}
+
+func (r Record) layOut(mayMark func(*Decision) bool) (table *apiv1.MarkTable, columns [][]*Decision) {
+	table = &apiv1.MarkTable{Initiative: r.ID, Title: r.Title}
+	byMatter := map[eventv1.Matter][]*Decision{}
+	for i := range r.Decisions {
+		if d := &r.Decisions[i]; d.IsWithheld || d.decidedNothing() || !mayMark(d) {
+			table.Unmarked++
+		} else {
+			byMatter[d.Matter] = append(byMatter[d.Matter], d)
+		}
+	}
+
+	for _, matter := range append(decision.Matters(), eventv1.Matter_MATTER_UNSPECIFIED) {
+		column := &apiv1.MarkColumn{Matter: matter}
+		for _, d := range byMatter[matter] {
+			column.Decisions = append(column.Decisions, &apiv1.MarkedDecision{Id: d.ID, Summary: d.Summary})
+		}
+		if len(column.Decisions) > 0 {
+			table.Columns, columns = append(table.Columns, column), append(columns, byMatter[matter])
+		}
+	}
+	return table, columns
+}
+
+func (d *Decision) decidedNothing() bool {
+	return decision.Status(d.Summary.GetState()) == decision.StatusNoDecision
+}
+
+// pointsAtObjector reports whether objectors would have another mark than the rest: because an objection was set
+// aside, or because the record shows of no one else that they took part.
+func (d *Decision) pointsAtObjector() bool {
+	objectors := map[string]bool{}
+	for _, act := range d.Vote.Acts {
+		if decision.IsObjection(act.Kind) && act.Objector != "" {
+			objectors[act.Objector] = true
+		}
+	}
+
+	othersTookPart := len(d.Vote.ReportedTotals().GetTookPart()) > len(objectors)
+	for voter := range d.Vote.Ballots {
+		othersTookPart = othersTookPart || !objectors[voter]
+	}
+	isDismissed := func(j *apiv1.Judgement) bool { return role.Reason(j.Reason) == role.ObjectionDismissed }
+	return len(objectors) > 0 && !othersTookPart || slices.ContainsFunc(d.Judgements, isDismissed)
+}
+
+func hasUnnamed(meeting *session.State, view decision.UserView) bool {
+	return slices.ContainsFunc(append([]string{""}, view.Sides()...), func(side string) bool {
+		return meeting.Unnamed[side] > 0
+	})
+}

@@ -1,0 +1,223 @@
+// Package peopletext words the table of people for pages and the terminal. Its sentences tell no gender.
+package peopletext
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"tavolo/internal/outcometext"
+	"tavolo/internal/peopletable"
+	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+// Writer words a table in one language.
+type Writer struct {
+	Language string
+	// IsOwn addresses the person as "you".
+	IsOwn bool
+}
+
+func (w Writer) say(key string, pairs ...any) string {
+	texts := make([]string, len(pairs))
+	for i, value := range pairs {
+		texts[i] = fmt.Sprint(value)
+	}
+	return catalogue.Pages.Say(w.Language, key, texts...)
+}
+
+// about says something about the person. A sentence in which the person does not occur has no form for "you".
+func (w Writer) about(code string, pairs ...any) string {
+	if w.IsOwn && catalogue.Pages.Has("page/part-you-"+code) {
+		return w.say("page/part-you-"+code, pairs...)
+	}
+	return w.say("page/part-they-"+code, pairs...)
+}
+
+var wordKeys = map[string]string{
+	peopletable.Decisive: "role/decisive", peopletable.Consultative: "role/consultative", peopletable.Other: "role/other",
+	peopletable.LeftOut: "page/mark-left-out", peopletable.DidNotVote: "page/mark-did-not-vote",
+	peopletable.Absent: "page/mark-absent", peopletable.Questioned: "page/first-word-questioned",
+}
+
+// Word names a kind of mark.
+func (w Writer) Word(kind string) string { return w.say(wordKeys[kind]) }
+
+// Name returns "Person" and the number.
+func (w Writer) Name(person *apiv1.MarkRow) string {
+	return w.say("page/marks-person", "n", person.Number)
+}
+
+// Attendance returns a text such as "6 of 8 meetings", or "" if no meeting has an attendance list.
+func (w Writer) Attendance(person *apiv1.MarkRow) string {
+	if person.Meetings == 0 {
+		return ""
+	}
+	return w.say("page/marks-attended", "n", person.Attended, "all", person.Meetings)
+}
+
+// CameTo is Attendance as a sentence.
+func (w Writer) CameTo(person *apiv1.MarkRow) string {
+	if person.Meetings == 0 {
+		return ""
+	}
+	return w.about("came", "meetings", w.Attendance(person))
+}
+
+// Title names the matter of a column.
+func (w Writer) Title(matter eventv1.Matter) string {
+	return cmp.Or(outcometext.MatterHeading(w.Language, matter), w.say("page/marks-no-matter"))
+}
+
+// LargestFirst returns the counts of a cell in the order in which texts state them.
+func LargestFirst(cell *apiv1.MarkCell) []*apiv1.MarkCount {
+	return slices.SortedStableFunc(slices.Values(cell.GetCounts()), func(a, b *apiv1.MarkCount) int {
+		return cmp.Compare(b.Decisions, a.Decisions)
+	})
+}
+
+// Counts returns texts such as "Decisive in 4", the largest first.
+func (w Writer) Counts(cell *apiv1.MarkCell) (counts []string) {
+	for _, count := range LargestFirst(cell) {
+		counts = append(counts, w.say("page/marks-count", "word", w.Word(count.Kind), "n", count.Decisions))
+	}
+	return counts
+}
+
+// Basis is what the marks on one matter rest on. Only Decisions is always set.
+type Basis struct {
+	Decisions string
+	// Confirmed is the first page's total, and ShortConfirmed the same for a phone.
+	Confirmed, ShortConfirmed string
+	// Doubt is the first page's word if that is "Not confirmed" or "Questioned".
+	Doubt string
+}
+
+func (b Basis) String() string { return join(". ", join(", ", b.Decisions, b.Confirmed), b.Doubt) }
+
+// Basis words a group's marked decisions on a matter. Without a group, it says only how many they are.
+func (w Writer) Basis(table *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, matter eventv1.Matter, marked int) Basis {
+	basis, row := Basis{Decisions: w.say("page/basis-decisions", "n", marked)}, rowOn(group.GetRows(), matter)
+	if marked == 0 {
+		return basis
+	}
+
+	var confirmed uint32
+	for _, part := range row.GetParts() {
+		confirmed += part.GetConfirmed()
+	}
+	switch {
+	case !slices.ContainsFunc(row.GetParts(), func(part *apiv1.RowPart) bool { return part.Confirmed != nil }):
+	case confirmed == 0:
+		basis.Confirmed, basis.ShortConfirmed = w.say("page/first-unconfirmed"), w.say("page/first-unconfirmed")
+	case int(row.Decisions) != marked: // a total of fewer decisions would tell which were confirmed
+		basis.Confirmed = w.say("page/marks-confirmed-of", "n", confirmed, "all", row.Decisions)
+		basis.ShortConfirmed = basis.Confirmed
+	default:
+		basis.Confirmed = w.say("page/marks-confirmed", "n", confirmed)
+		basis.ShortConfirmed = w.say("page/marks-confirmed-short", "n", confirmed)
+	}
+
+	if evidence.RowWord(row.GetWord()) == evidence.WordTooFew {
+		row = rowOn(table.GetRows(), matter)
+	}
+	basis.Doubt = w.doubt(row)
+	return basis
+}
+
+func (w Writer) doubt(row *apiv1.MatterRow) string {
+	switch evidence.RowWord(row.GetWord()) {
+	case evidence.WordNotConfirmed:
+		return w.say("page/first-word-not-confirmed")
+	case evidence.WordQuestioned:
+		return w.say("page/first-word-questioned")
+	}
+	return ""
+}
+
+func rowOn(rows []*apiv1.MatterRow, matter eventv1.Matter) *apiv1.MatterRow {
+	for _, row := range rows {
+		if row.Matter == matter {
+			return row
+		}
+	}
+	return nil
+}
+
+// Reason says in one sentence why a person has a mark. Their own year first says if they proposed the item.
+func (w Writer) Reason(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
+	reason := w.about(reasonCode(mark, summary))
+	if mark.Excused {
+		reason = w.say("page/own-excused")
+	}
+	if mark.Proposed {
+		return w.say("page/own-proposed") + " " + reason
+	}
+	return reason
+}
+
+// reasonCode tells apart what the rules give one reason.
+func reasonCode(mark *apiv1.RoleMark, summary *feedv1.Summary) string {
+	reason, outside := role.Reason(mark.Reason), summary.GetOutside()
+	isRequest := reason == role.NeedsRatification ||
+		reason == role.AdviceGiven && decision.Kind(summary.GetKind()) == decision.KindRequest
+	switch {
+	case mark.Kind == peopletable.DidNotVote:
+		return string(role.Absent)
+	case isRequest && summary.GetRequest().GetToOtherBody():
+		return "asked_others"
+	case isRequest:
+		return string(role.NeedsRatification)
+	case outside == nil || reason != role.AdviceGiven && reason != role.InformedOnly:
+		return mark.Reason
+	case outside.ByManagement:
+		return mark.Reason + "-management"
+	}
+	return mark.Reason + "-others"
+}
+
+// Unmarked counts the decisions of a table that have no marks. It is "" if there are none.
+func (w Writer) Unmarked(table *apiv1.MarkTable) string {
+	if table.GetUnmarked() == 0 {
+		return ""
+	}
+	return w.say("page/marks-unmarked", "n", table.Unmarked) + " " + w.about("unmarked")
+}
+
+// Note is a remark on who is in a table.
+type Note struct{ Title, Text string }
+
+// Notes says whether people are missing or were not asked. Without any row, the first note says so, in words that do not
+// depend on what anyone answered.
+func (w Writer) Notes(table *apiv1.PeopleTable) (notes []Note) {
+	add := func(applies bool, titleKey, textKey string) {
+		if applies {
+			notes = append(notes, Note{w.say(titleKey), w.say(textKey)})
+		}
+	}
+
+	hasRows, isAnyUnasked := len(table.Groups) > 0, false
+	for _, group := range table.Groups {
+		isAnyUnasked = isAnyUnasked || slices.ContainsFunc(group.Table.People, (*apiv1.MarkRow).GetNotAsked)
+	}
+
+	add(table.Withheld, "page/marks-withheld", "page/marks-withheld-why")
+	add(!table.Withheld && table.Decisions == 0, "page/marks-nothing", "page/marks-nothing-why")
+	add(!table.Withheld && table.Decisions > 0 && !hasRows, "page/marks-empty", "page/marks-empty-why")
+	add(hasRows && table.Incomplete, "page/marks-incomplete", "page/marks-incomplete-why")
+	add(hasRows && !table.Incomplete, "page/marks-complete", "page/marks-complete-why")
+	add(isAnyUnasked, "page/marks-unasked", "page/marks-unasked-why")
+	add(len(table.Groups) > 1, "page/marks-numbers", "page/marks-numbers-why")
+	return notes
+}
+
+func join(separator string, texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), separator)
+}

@@ -1,0 +1,185 @@
+package aggregate_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"tavolo/internal/history"
+	"tavolo/internal/italy"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/role"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+)
+
+// This file restates docs/rules/requests.md without the fold. Each check returns what is wrong, or "".
+
+func differs[T comparable](what string, got, want T) string {
+	if got == want {
+		return ""
+	}
+	return fmt.Sprintf("%s = %v, want %v", what, got, want)
+}
+
+func (d *drawing) checkStage() string {
+	vote := d.decision(d.id)
+	isNew := func(a decision.Act) bool { return a.WrittenAt != nil }
+	steps := slices.DeleteFunc(slices.Clone(vote.Acts), func(a decision.Act) bool { return a.FromTasks || history.IsDoubt(a) })
+
+	switch {
+	case !slices.ContainsFunc(steps, isNew) && vote.Phase == decision.Closed:
+		return differs("released state", vote.Summary().Status, releasedStatus(vote))
+	case len(steps) == 0 || !isNew(steps[len(steps)-1]):
+		return ""
+	}
+
+	got := d.history(d.id).Stage
+	if want := latestStages(vote); !slices.Contains(want, got) {
+		return fmt.Sprintf("stage = %s, want one of %v", got, want)
+	}
+	return ""
+}
+
+// releasedStatus is the rule of version 1.1.0, which asked what had ever happened.
+func releasedStatus(vote *decision.State) decision.Status {
+	had, lastAnswer := map[history.Step]bool{}, history.Step(0)
+	for _, act := range vote.Acts {
+		step := history.Terms{ExpectsAnswer: true}.Step(act.ActRecorded)
+		if had[step] = true; history.Answers(step) {
+			lastAnswer = step
+		}
+	}
+
+	switch {
+	case had[history.StepReplaced], had[history.StepAskedAgain]:
+		return decision.StatusReplaced
+	case lastAnswer == no && !had[yes] && decision.ExpectsAnswer(vote.Charter):
+		return decision.StatusRefused
+	case lastAnswer == no, had[history.StepReversed]:
+		return decision.StatusReversed
+	case had[history.StepBlocked]:
+		return decision.StatusNotDone
+	case decision.NeedsConfirmation(vote.Charter) && !had[yes]:
+		return decision.StatusAwaitingManagement
+	case had[carriedOut]:
+		return decision.StatusDone
+	case had[history.StepDelayed]:
+		return decision.StatusInProgress
+	}
+	return decision.StatusAdopted
+}
+
+var stageOfProgress = map[history.Step]history.Stage{
+	carriedOut: history.Done, history.StepBegun: history.InProgress, history.StepCalledOff: history.CalledOff,
+	history.StepReplaced: history.Replaced, history.StepBlocked: history.Blocked, history.StepReversed: history.Reversed,
+}
+
+// latestFacts returns the latest reply and the latest progress.
+func latestFacts(vote *decision.State) (reply history.Step, progress history.Stage) {
+	terms := history.Terms{ExpectsAnswer: vote.Request() != nil, IsQuestion: vote.Charter.OpenQuestion}
+	byDay := func(a, b decision.Act) int { return strings.Compare(italy.Day(a.At), italy.Day(b.At)) }
+
+	for _, act := range slices.SortedStableFunc(slices.Values(vote.Acts), byDay) {
+		switch step := terms.Step(act.ActRecorded); {
+		case step == history.StepAskedAgain:
+			return reply, history.Replaced
+		case history.Replies(step):
+			if reply = step; progress == history.Blocked || progress == history.Reversed {
+				progress = ""
+			}
+		case step == notYet && progress == history.Done && act.IsWrittenDown():
+			progress = ""
+		case !act.FromTasks || !progress.HasEnded():
+			progress = cmp.Or(stageOfProgress[step], progress)
+		}
+	}
+	return reply, progress
+}
+
+// latestStages returns the stages that the two facts allow.
+func latestStages(vote *decision.State) []history.Stage {
+	switch reply, progress := latestFacts(vote); {
+	case reply == no && progress != history.Replaced:
+		return []history.Stage{history.Refused}
+	case progress.HasEnded():
+		return []history.Stage{progress}
+	case reply == history.StepPassedOn:
+		return []history.Stage{history.PassedOn, history.Unanswered}
+	case reply == 0 && vote.Request() != nil: // RecordAct can call advice done without an answer
+		return []history.Stage{history.Unsent, history.Waiting, history.Unanswered, progress}
+	case progress != "":
+		return []history.Stage{progress}
+	case reply == 0:
+		return []history.Stage{history.Decided, history.DecidedByOthers, history.InProgress}
+	default:
+		granted := map[history.Step]history.Stage{yes: history.Accepted, inPart: history.AcceptedInPart}
+		return []history.Stage{cmp.Or(granted[reply], history.Answered), history.InProgress}
+	}
+}
+
+func (d *drawing) checkRole() string {
+	vote := d.decision(d.id)
+	isReleased := func(a decision.Act) bool { return a.WrittenAt == nil && !a.FromTasks }
+	if vote.Phase != decision.Closed || vote.Corrections > 0 || slices.ContainsFunc(vote.Acts, isReleased) {
+		return ""
+	}
+
+	want := role.Consultative
+	if _, progress := latestFacts(vote); vote.Kind() == decision.KindDecision && progress != history.Blocked &&
+		progress != history.Reversed {
+		want = role.Decisive
+	}
+	got, _ := role.JudgeOf(d.roleCase(d.id), "u2")
+	return differs("role", got.Role, want)
+}
+
+func (d *drawing) checkWhoAnswers(before *decision.State, cmd *commandv1.Command) string {
+	was := decision.HistoryOf(before).Answer
+	if was == nil || was.IsWrittenDown() {
+		return ""
+	}
+
+	hasLink := cmd.GetAnswerConfirmation().GetLink()+cmd.GetTakeBackStep().GetLink() != ""
+	step := cmd.GetRecordFollowUp()
+	hasNotRead := history.Replies(step.GetStep()) && !step.Undo && step.AfterAnswer == 0
+	if is := d.history(d.id).Answer; (hasLink && was.By == "d1" || hasNotRead) && (is == nil || is.Seq != was.Seq) {
+		return "the management's own answer was replaced by a link, or by a group that had not read it"
+	}
+	return ""
+}
+
+// checkTakingBack tries on a copy that a step of the form has its own day, and that its writer can undo all its effects.
+func (d *drawing) checkTakingBack(before *decision.State, step *commandv1.RecordFollowUp) string {
+	if step.GetDay() == "" {
+		return ""
+	}
+
+	vote := d.decision(d.id).Clone()
+	act := vote.Acts[len(before.Acts)]
+	_, events, err := d.decide(d.byGroup(&commandv1.TakeBackStep{Workspace: "dsm", Decision: d.id, Sequence: act.Seq}))
+	for _, event := range events {
+		decision.Evolve(vote, decider.Fact{Event: event})
+	}
+
+	return cmp.Or(differs("refusal to take back", err, nil), differs("day", italy.Day(act.At), step.Day),
+		differs("summary after taking back", vote.Summary(), before.Summary()),
+		differs("visible steps that were taken back", len(vote.CorrectedActs), len(before.CorrectedActs)+1))
+}
+
+func (d *drawing) checkSuccessor(before *decision.State, old *aggregate.Aggregate, id string) string {
+	group, _ := d.load(aggregate.Key{Kind: aggregate.Initiative, ID: "csm"})
+	problem := differs("tasks of the old wording", len(group.Initiative.TasksOf(old.ID)), 0)
+	if before.Corrections > 0 { // the file may have changed its kind
+		return problem
+	}
+
+	was, is := decision.HistoryOf(before), d.history(id)
+	if was.Stage == history.Unsent { // the new wording may reach a member who was named since
+		is.Stage = was.Stage
+	}
+	return cmp.Or(problem, differs("stage of the new wording", is.Stage, was.Stage),
+		differs("the old wording counts", decision.Counts(old.Decision), before.IsDenied()))
+}

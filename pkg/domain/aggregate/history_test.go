@@ -1,0 +1,112 @@
+package aggregate_test
+
+import (
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/history"
+	"tavolo/internal/italy"
+	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/role"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+)
+
+func (e evening) history(id string) history.History { return decision.HistoryOf(e.decision(id)) }
+
+func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupDecides))
+	blocked := report("", history.StepBlocked)
+	e.try(t, blocked).Refused("decision/step-without-body")
+	blocked.By = "d1"
+	e.must(blocked)
+	e.wantRole("u1", role.Consultative, role.ImplementationRefused)
+
+	e.must(report("", history.StepCalledOff))
+	e.wantRole("u1", role.Decisive, role.Agreed)
+	if got := e.roleCase(d1).Version(); got != role.LatestVersion {
+		t.Errorf("version of the rules = %s, want %s", got, role.LatestVersion)
+	}
+
+	e.try(t, byMember("u1", takeBackLast)).Refused("decision/step-of-another")
+	e.must(takeBackLast)
+	e.wantLabel(decision.LabelNotDone)
+}
+
+func TestDoubtAsksTheNextMeeting(t *testing.T) {
+	t.Parallel()
+	doubt := byMember("", &commandv1.DoubtOutcome{Workspace: "dsm", Decision: d1, Participant: "u1"})
+	for step, want := range map[history.Step]history.Stage{carriedOut: history.Done, notYet: history.Decided} {
+		e := eveningWith(t, agreement(groupDecides))
+		e.try(t, doubt).Refused("decision/seen-before-done")
+		e.must(report("", carriedOut), doubt, doubt)
+		if vote := e.decision(d1); len(vote.Acts) != 2 || vote.Pending() != decision.ImplementationPending {
+			t.Errorf("got %d acts and pending %d, want one doubt that the meeting is asked about", len(vote.Acts), vote.Pending())
+		}
+
+		e.beginSecondMeeting()
+		e.must(report("csm:s2", step))
+		if h := e.history(d1); h.Stage != want || h.IsDoubted {
+			t.Errorf("after %v: stage %s, doubted %t; want %s without a doubt", step, h.Stage, h.IsDoubted, want)
+		}
+	}
+}
+
+func TestLinkCorrectsOnlyAnswersWithoutAnAccount(t *testing.T) {
+	t.Parallel()
+	management := groupLink("secret")
+	management.Participant = new("d1")
+	e := eveningWith(t, management)
+	later := func(sender, link string) *commandv1.Command {
+		reply := answer(true, nil, link)
+		reply.AfterAnswer = e.history(d1).Answer.Seq
+		return byMember(sender, reply)
+	}
+
+	e.must(agreement(managementDecides), byLink(no, "secret"))
+	e.must(later("", "secret"))
+	e.wantLabel(decision.LabelAccepted)
+
+	e.must(later("d1", ""))
+	e.try(t, later("", "secret")).Refused("decision/answered-signed-in")
+	e.try(t, later("p1", "secret")).Refused("decision/answered-signed-in")
+}
+
+func TestStepNeedsAPossibleDayAndItsDetails(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupAdvises))
+	answerOn := func(day int) *commandv1.Command {
+		step := report("", yes)
+		step.Day = italy.Day(decidertest.Now.AddDate(0, 0, day))
+		return hoursAgo(-70*24, step)
+	}
+
+	e.try(t, answerOn(-1)).Refused("decision/step-day")
+	e.try(t, answerOn(72)).Refused("decision/step-day")
+	e.try(t, report("", history.StepBegun)).Refused("decision/step-does-not-fit")
+	e.try(t, report("", history.StepDelayed)).Refused("decision/delay-without-reason")
+	e.must(answerOn(6), &commandv1.NameManagement{Workspace: "dsm", Initiative: "csm", Participant: new("p1")})
+	e.try(t, answerOn(5)).Refused("decision/day-of-addressee")
+}
+
+func TestCorrectedWordingTakesOverAndGivesBack(t *testing.T) {
+	t.Parallel()
+	granted := report("csm:s1", yes)
+	granted.Reason = reason
+	e := closedEvening(t, agreement(groupAdvises), report("csm:s1", handedOver), granted, taskOfDecision(""))
+	successor := agreement(groupAdvises)
+	successor.Decision, successor.InPlaceOf = d2, d1
+	e.must(successor)
+
+	if was, is := e.history(d1).Answer.Words, e.history(d2).Answer.Words; was.Commit != is.Commit || !proto.Equal(was.Sealed, is.Sealed) {
+		t.Errorf("reason of the answer = %v, want %v", is, was)
+	}
+
+	e.must(&commandv1.TakeBackOutcome{Workspace: "dsm", Decision: d2})
+	e.wantLabel(decision.LabelAccepted)
+	if task := e.task(1); task.Decision != d1 || !task.Open() || !decision.Counts(e.decision(d1)) {
+		t.Errorf("task = %+v, want it open and with the first wording, which counts again", task)
+	}
+}

@@ -1,0 +1,81 @@
+package decision
+
+import (
+	"slices"
+
+	"tavolo/internal/history"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file hands a decision's acts to package history.
+
+// Act is something that was recorded about a decision, such as an objection, an answer or its implementation.
+type Act = history.Act
+
+// HistoryOf returns what has come of a decision. Its stage means something only if the decision was adopted.
+func HistoryOf(s *State) history.History { return history.Fold(termsOf(s), s.Acts) }
+
+// StandingActs returns the acts that no later step has overtaken. The caller must not modify the result.
+func StandingActs(s *State) []Act {
+	if len(s.Acts) == 0 {
+		return nil
+	}
+	return history.Standing(termsOf(s), s.Acts)
+}
+
+func termsOf(s *State) history.Terms {
+	charter, kind := s.Charter, s.Kind()
+
+	// Older records cannot say that a link was sent, and imported minutes not that anyone was asked.
+	isPresumedSent := !charter.GetConfirmFromSending() && NeedsConfirmation(charter) &&
+		(s.isImported || s.confirmationEdits.Links > 0)
+
+	return history.Terms{
+		IsAdopted: s.IsAdopted(), IsRejected: s.Final() == eventv1.Outcome_OUTCOME_REJECTED,
+		IsOwn: kind == KindDecision, IsOutside: kind == KindOutside,
+		ExpectsAnswer: ExpectsAnswer(charter), NeedsYes: NeedsConfirmation(charter), IsQuestion: charter.GetOpenQuestion(),
+		IsSent:          charter.GetConfirmer() != "" || !s.confirmationEdits.SentAt.IsZero() || isPresumedSent,
+		MayHaveFollowed: !ExpectsAnswer(charter) && charter.GetFollowed() == 0 && s.WasHeard(),
+		Owner:           charter.GetImplementer(), Due: charter.GetDue(),
+	}
+}
+
+// IsAnswer reports whether a step answers a request.
+func IsAnswer(step eventv1.FollowUpStep) bool { return history.Answers(step) }
+
+// Step returns the step that an act records, or 0 if it is none, such as an objection or the day of an answer.
+// An act of RecordAct has only a step that was released with it, because approved minutes word it by that.
+func (s *State) Step(a Act) eventv1.FollowUpStep {
+	terms := history.Terms{
+		ExpectsAnswer: ExpectsAnswer(s.Charter) || a.WrittenAt == nil, IsQuestion: s.Charter.GetOpenQuestion(),
+	}
+	step := terms.Step(a.ActRecorded)
+	if a.WrittenAt == nil && !isMeetingStep(step) || history.AnswerOf(s.Acts, a) != nil {
+		return eventv1.FollowUpStep_FOLLOW_UP_STEP_UNSPECIFIED
+	}
+	return step
+}
+
+// isMeetingStep reports whether "Since last time" has a step. These were released first.
+func isMeetingStep(step history.Step) bool { return step <= history.StepAskedAgain }
+
+// Before returns the state without the steps that a session wrote down.
+func (s *State) Before(sessionID string) *State {
+	return without(s, func(a Act) bool { return a.InSession == sessionID })
+}
+
+func without(s *State, matches func(Act) bool) *State {
+	rest := *s
+	rest.Acts = slices.DeleteFunc(slices.Clone(s.Acts), matches)
+	return &rest
+}
+
+// DueOf returns the due date that was recorded together with an answer, or "".
+func (s *State) DueOf(answer Act) string {
+	for _, act := range s.Acts {
+		if act.Seq == answer.Seq && act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE && answer.SameAsOutcome {
+			return act.Due
+		}
+	}
+	return ""
+}

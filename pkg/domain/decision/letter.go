@@ -1,0 +1,48 @@
+package decision
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// This file says what a letter does to one request (docs/rules/letters.md).
+
+// AnswerDueIfSent returns the last day for the answer to a request that a letter of this moment has, or "".
+func AnswerDueIfSent(s *State, at time.Time) string {
+	if request := s.Request(); !request.Unsent || request.Due != "" {
+		return request.Due
+	}
+	return at.UTC().AddDate(0, 0, int(cmp.Or(s.Charter.ConfirmWithinDays, DefaultConfirmDays))).Format(time.DateOnly)
+}
+
+// SendByLetter returns the step that sends an unsent request. If its terms fix no day for the answer, the step has
+// one, which so ends with the letter.
+func SendByLetter(s *State, at time.Time) proto.Message {
+	sending := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_SENT, WrittenAt: timestamppb.New(at)}
+	if s.Charter.ConfirmWithinDays == 0 {
+		sending.Due = AnswerDueIfSent(s, at)
+	}
+	return sending
+}
+
+// TakeBackSending returns the facts that undo SendByLetter. A sending of another time stays.
+func TakeBackSending(s *State, sentAt time.Time) []proto.Message {
+	sending := s.Request().Sending
+	if sending == nil || !sending.At.Equal(sentAt) {
+		return nil
+	}
+	return []proto.Message{&eventv1.ActTakenBack{Sequence: sending.Seq, Kind: sending.Kind}}
+}
+
+// HasReplySince reports whether a request was answered or passed on, or its addressee has said anything since a time.
+func HasReplySince(s *State, since time.Time) bool {
+	history := HistoryOf(s)
+	return history.Answer != nil || history.PassedOn != nil ||
+		slices.ContainsFunc(s.Acts, func(a Act) bool { return !a.IsWrittenDown() && !a.At.Before(since) })
+}

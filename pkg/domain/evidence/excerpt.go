@@ -1,0 +1,90 @@
+package evidence
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// During returns the facts that PeriodData and Findings need for any period between from and to, so that their cost
+// does not grow with other years. Each end is zero or the start of an Italian year, because bands span a year.
+func (facts *Reading) During(from, to time.Time) *Reading {
+	excerpt := *facts
+	excerpt.decisions = filter(facts.decisions, func(d *decisionFacts) bool {
+		return inPeriod(d.closedAt, from, to) || d.request.waits()
+	})
+	excerpt.items = filter(facts.items, func(i *itemFacts) bool { return inPeriod(i.proposedAt, from, to) })
+	excerpt.advice = filter(facts.advice, func(a *adviceFacts) bool { return inPeriod(a.At, from, to) })
+
+	isNeeded := facts.meetingsWithNewcomers()
+	for i := range excerpt.decisions {
+		isNeeded[excerpt.decisions[i].sessionID()] = true
+	}
+	excerpt.sessions = filter(facts.sessions, func(s *sessionFacts) bool {
+		return isNeeded[s.id] || inPeriod(s.openedAt, from, to)
+	})
+	return &excerpt
+}
+
+// meetingsWithNewcomers returns the meetings from which allNewcomersShare learns who had come before.
+func (facts *Reading) meetingsWithNewcomers() map[string]bool {
+	isFirst := map[string]bool{}
+	for definition := range userDefinitions {
+		firstMeetings := map[string]*sessionFacts{}
+		for i := range facts.sessions {
+			meeting := &facts.sessions[i]
+			if slices.Contains(oneOffKinds, meeting.kind) {
+				continue
+			}
+			for _, user := range meeting.attendance[definition].Users {
+				if first := cmp.Or(firstMeetings[user], meeting); !first.openedAt.Before(meeting.openedAt) {
+					firstMeetings[user] = meeting
+				}
+			}
+		}
+
+		for _, meeting := range firstMeetings {
+			isFirst[meeting.id] = true
+		}
+	}
+	return isFirst
+}
+
+// OnMatter keeps the decisions on one matter. Items and meetings have no matter, so they all stay.
+func (facts *Reading) OnMatter(matter eventv1.Matter) *Reading {
+	excerpt := *facts
+	excerpt.decisions = filter(facts.decisions, func(d *decisionFacts) bool { return d.matter == matter })
+	return &excerpt
+}
+
+// ListedVote is a decision in a list.
+type ListedVote struct {
+	Vote
+	// Kind is one of PartKinds. It is empty if the role counts in no figure, or if a later outcome takes its place.
+	Kind RowWord
+	// IsRequest is true for a request or an opinion to the management, and IsWaiting until that is answered.
+	IsRequest, IsWaiting bool
+}
+
+// List returns the decisions that PeriodData has as Votes.
+func (facts *Reading) List(whoCountsAsUser string, from, to, asOf time.Time) []ListedVote {
+	list := make([]ListedVote, 0, len(facts.decisions))
+	for i := range facts.decisions {
+		d := &facts.decisions[i]
+		if d.userInfluence.get(whoCountsAsUser).role == "" || !inPeriod(d.closedAt, from, to) {
+			continue
+		}
+
+		listed := ListedVote{
+			Vote:      d.asVote(whoCountsAsUser, facts.openFindings(d), asOf),
+			IsRequest: d.request != noRequest, IsWaiting: d.request.waits(),
+		}
+		if listed.CountsInRoleStats() && !listed.isReplaced {
+			listed.Kind = listed.partKind()
+		}
+		list = append(list, listed)
+	}
+	return list
+}

@@ -1,0 +1,95 @@
+package decisions
+
+import (
+	"maps"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/italy"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
+)
+
+func loadHappenedForm(r *site.Request, sent url.Values) (happenedForm, error) {
+	view, group, err := loadDecision(r)
+	if err != nil {
+		return happenedForm{}, err
+	}
+
+	viewer, err := site.LoadViewer(r)
+	return happenedForm{
+		Builder: Builder{People: doc.NewGroupPeople(r.Locale(), group.GetParticipants()), Decision: view},
+		viewer:  viewer, group: group, today: italy.Day(time.Now()), sent: sent,
+	}, err
+}
+
+func showHappened(r *site.Request) error {
+	form, err := loadHappenedForm(r, nil)
+	if err != nil {
+		return err
+	}
+
+	page := form.page(site.NewFormID(), "")
+	if form.group.GetInitiative().GetEndedAt() != nil {
+		page.Cards = nil
+	}
+	return r.Show(http.StatusOK, page)
+}
+
+func recordHappened(r *site.Request) error {
+	sent, err := r.ReadForm(site.TextForm)
+	if err != nil {
+		return err
+	}
+	form, err := loadHappenedForm(r, sent)
+	if err != nil {
+		return err
+	}
+
+	formID, filledIn := sent.Get("command"), maps.Clone(sent)
+	filledIn.Del("after") // it changes if the step was recorded, and only the response was lost
+	commandID, isValid := forms.CommandID(formID, form.Decision.Id, filledIn.Encode())
+	if !isValid {
+		return r.Show(http.StatusUnprocessableEntity, form.page(site.NewFormID(), r.Say("page/stale")))
+	}
+
+	command, lack := form.command()
+	if tapped := form.tappedCommand(); tapped != nil {
+		command = tapped
+	} else if lack != "" {
+		return r.Show(http.StatusUnprocessableEntity, form.page(formID, r.Say(lack)))
+	}
+
+	receipt, err := r.API.Command(r.Context(), command, commandID)
+	switch {
+	case err == nil:
+		return r.RedirectAfter(receipt, decisionPath(form.viewer.Workspace, form.Decision.Id))
+	case !sent.Has("step"):
+		return err
+	case r.IsTemporary(err):
+		return r.OfferRetry(r.Refusal(err), form.page(formID, r.Say("page/unsent-what")))
+	}
+	return r.ShowFormError(err, 0, func(status int, problem string) error { return r.Show(status, form.page(formID, problem)) })
+}
+
+// tappedCommand returns the command of a button on the decision's page, or nil.
+func (f happenedForm) tappedCommand() proto.Message {
+	workspace, id := f.viewer.Workspace, f.Decision.Id
+	if sequence, err := strconv.ParseUint(f.sent.Get("take-back"), 10, 64); err == nil {
+		return &commandv1.TakeBackStep{Workspace: workspace, Decision: id, Sequence: sequence}
+	}
+
+	switch f.sent.Get("seen") {
+	case "yes":
+		return seenCommand(f.viewer, id)
+	case "no":
+		return &commandv1.DoubtOutcome{Workspace: workspace, Decision: id, Participant: f.viewer.Me}
+	}
+	return nil
+}

@@ -1,0 +1,187 @@
+package decisions
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"tavolo/internal/history"
+	"tavolo/internal/outcometext"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file words the steps that followed a decision, in the order of package history.
+
+// datedSteps is a decision's acts as the fold takes them. An act's Number is its index in views.
+type datedSteps struct {
+	terms history.Terms
+	views []*apiv1.ActView
+	acts  []history.Act
+}
+
+func newDatedSteps(view *apiv1.DecisionView) datedSteps {
+	steps := datedSteps{
+		terms: history.Terms{ExpectsAnswer: view.Request != nil, IsQuestion: view.Charter.GetOpenQuestion()},
+		views: slices.Concat(view.CorrectedActs, view.Acts),
+	}
+	slices.SortStableFunc(steps.views, func(a, b *apiv1.ActView) int { return cmp.Compare(a.Sequence, b.Sequence) })
+
+	for i, act := range steps.views {
+		if act.Act != nil && !decision.IsObjection(act.Act.Kind) {
+			steps.acts = append(steps.acts, history.Act{ActRecorded: act.Act, At: act.At.AsTime(), Seq: act.Sequence, Number: i})
+		}
+	}
+	return steps
+}
+
+// dueOf returns the day that came with an answer, or "".
+func (s datedSteps) dueOf(answer history.Act) string {
+	for _, act := range s.acts {
+		if of := history.AnswerOf(s.acts, act); of != nil && of.Number == answer.Number {
+			return act.Due
+		}
+	}
+	return ""
+}
+
+// isToldElsewhere is true of a day that the answer, the tasks or the terms already show.
+func (s datedSteps) isToldElsewhere(act history.Act, closedAt time.Time) bool {
+	isBareDay := s.terms.Step(act.ActRecorded) == history.StepPromised && s.views[act.Number].Reason == ""
+	return isBareDay && (act.FromTasks || act.WrittenAt == nil && act.At.Equal(closedAt) ||
+		act.Owner == "" && history.AnswerOf(s.acts, act) != nil)
+}
+
+func (b Builder) followUpSteps() (lines []timelineStep) {
+	view, steps := b.Decision, newDatedSteps(b.Decision)
+	history.Sort(steps.acts)
+
+	isSending := func(act *apiv1.ActView) bool { return act.Step == history.StepSent }
+	if sentAt := view.Request.GetSentAt(); sentAt != nil && view.Request.Confirmer+view.Charter.GetConfirmer() != "" &&
+		!slices.ContainsFunc(view.Acts, isSending) { // it reached a member by itself
+		lines = append(lines, datedStep(b.stepTitle(&apiv1.ActView{}, history.StepSent, "", false), doc.Plain(b.Date(sentAt))))
+	}
+
+	asked := b.speaker(view.Charter.GetToOtherBody(), view.Ratifier)
+	speaker, isGranted, hasReply := asked, view.Request == nil, false
+	for _, act := range steps.acts {
+		if steps.isToldElsewhere(act, view.ClosedAt.AsTime()) {
+			continue
+		}
+
+		actView, step := steps.views[act.Number], steps.terms.Step(act.ActRecorded)
+		who := speaker
+		if actView.Origin != 0 {
+			who = asked
+		}
+		line := b.stepLine(actView, step, b.stepTitle(actView, step, who, isGranted), cmp.Or(act.Due, steps.dueOf(act)))
+
+		if history.Replies(step) && line.Struck == "" {
+			if deadline, err := decision.DueEnd(view.Request.GetDue()); err == nil && !hasReply && !act.At.Before(deadline) {
+				line.Details = append(line.Details, b.Plain("page/answer-overdue", "day", b.FormatDay(view.Request.Due)))
+			}
+			speaker, isGranted, hasReply = who, history.Grants(step), true
+			if step == history.StepPassedOn {
+				speaker = b.speaker(true, actView.OtherBody)
+			}
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// speaker names those who answer, as the subject of a sentence.
+func (b Builder) speaker(isOtherBody bool, name string) string {
+	if isOtherBody {
+		return cmp.Or(typed.Isolate(name), b.Say("page/step-other-body"))
+	}
+	return b.Say("page/step-management")
+}
+
+var replyKeys = map[history.Step]string{
+	history.StepYes: "page/step-says-yes", history.StepInPart: "page/step-says-in-part", history.StepNo: "page/step-says-no",
+	history.StepAnswered: "page/step-says-answer", history.StepPassedOn: "page/step-passes-on",
+}
+
+func (b Builder) stepTitle(act *apiv1.ActView, step history.Step, speaker string, isGranted bool) string {
+	switch {
+	case history.Replies(step):
+		return b.Say(replyKeys[step], "who", speaker, "body", b.speaker(true, act.OtherBody))
+	case step == history.StepSent && act.Origin != 0:
+		return b.Say("page/step-arrived")
+	case step == history.StepSent && !b.Decision.Charter.GetToOtherBody():
+		return b.Say("page/step-sent")
+	case step == history.StepNotYet && isGranted:
+		return b.Say("page/step-not-done")
+	case step == history.StepNotYet:
+		return b.Say("page/step-no-answer")
+	case step == history.StepDone:
+		return outcometext.Label(string(b.Locale), decision.LabelDone) + "."
+	case step == history.StepAskedAgain && act.Act.InSession == doc.SessionOf(b.Decision.Id):
+		return b.Say("page/step-reworded")
+	case step == 0:
+		return b.Label(act.Act.Kind) + "."
+	}
+	return outcometext.Step(string(b.Locale), step, "")
+}
+
+func (b Builder) stepLine(act *apiv1.ActView, step history.Step, title, due string) timelineStep {
+	line := timelineStep{When: doc.Plain(b.Date(act.At)), Title: title, Words: b.Quote(act.Act.By, act.Reason)}
+	note := func(applies bool, text string) {
+		if applies {
+			line.Details = append(line.Details, doc.Plain(text))
+		}
+	}
+	if b.Anonymous && act.Act.ReasonMayLeave && act.Reason != "" {
+		line.Words = doc.UserText(act.Reason)
+	}
+	if due != "" {
+		line.Title += " " + doc.PlainText(b.ownerAndDeadline(act.Act.Owner, due))
+	}
+
+	writer, writtenOn := b.knownName(act.RecordedBy), b.Date(cmp.Or(act.Act.WrittenAt, act.At))
+	isReader := act.RecordedBy == b.reader && (b.reader != "" || b.facilitates)
+	switch {
+	case act.Act.FromTasks:
+		note(true, b.Say("page/step-by-tasks"))
+	case act.Origin == apiv1.AnswerOrigin_ANSWER_ORIGIN_LINK:
+		note(true, b.Say("page/answer-by-link", "who", b.addresseeLabel(act.Act.By)))
+	case act.Origin != 0:
+		note(true, b.Say("page/answer-in-person", "who", b.addresseeLabel(act.Act.By)))
+	case history.Replies(step):
+		note(writer != "", b.Say("page/step-reported-by", "who", writer, "day", writtenOn))
+		note(writer == "", b.Say("page/step-reported", "day", writtenOn))
+	default:
+		if isReader && writer != "" {
+			line.When = line.When.Add(" · " + b.Say("page/step-written-by-you"))
+		} else if writer != "" {
+			line.When = line.When.Add(" · " + b.Say("page/step-written-by", "who", writer))
+		}
+		actor := cmp.Or(typed.Isolate(act.OtherBody), b.knownName(act.Act.By))
+		note(actor != "" && (actor != writer || history.NamesOthers(step)), b.Say("page/act-by", "who", actor))
+		note(writtenOn != b.Date(act.At), b.Say("page/step-written-on", "day", writtenOn))
+	}
+	note(act.CarriedOver, b.Say("page/step-carried-over"))
+
+	switch {
+	case act.Mistaken:
+		line.Struck, line.Words = b.Say("page/step-taken-back"), nil
+	case slices.Contains(b.Decision.CorrectedActs, act):
+		line.Struck = b.Say("page/step-corrected-later")
+	case act.CanBeTakenBack && isReader && b.mayWrite:
+		line.TakeBack = act.Sequence
+	}
+	return line
+}
+
+// hasVouched reports whether a member called the outcome done or has seen it, since it was last opened again.
+func hasVouched(view *apiv1.DecisionView, member string) bool {
+	steps := newDatedSteps(&apiv1.DecisionView{Acts: view.Acts, Request: view.Request, Charter: view.Charter})
+	return slices.ContainsFunc(history.Standing(steps.terms, steps.acts), func(act history.Act) bool {
+		isWitness := act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTED || act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN
+		return isWitness && act.By == member
+	})
+}

@@ -1,0 +1,62 @@
+package doc
+
+import "strings"
+
+// Letter asks for answers, and has room for them. Its page, its Word file and its plain text say the same.
+type Letter struct {
+	Heading     []Line
+	Title, Date string
+	Opening     []Line
+	Requests    []LetterRequest
+	Signatures  []Line
+	// Closing says how the answers get back.
+	Closing string
+	// Strip is nil for a letter without a link.
+	Strip *LinkStrip
+}
+
+// LetterRequest is one request of a Letter.
+type LetterRequest struct {
+	ID, Title, Note, Reason string
+	// Slip has the rows in which the reader writes the answer.
+	Slip [][]SlipField
+}
+
+// SlipField is a label with a box before it, a line after it, or both.
+type SlipField struct {
+	Label           string
+	HasBox, HasLine bool
+}
+
+// LinkStrip is cut off before a Letter goes back, so that its link stays with the reader.
+type LinkStrip struct {
+	Title, Address, Note, Cut string
+	// QR is a PNG of the address, and QRName its text for screen readers.
+	QR     []byte
+	QRName string
+}
+
+// Message returns the letter as plain text, without what only paper needs.
+func (l Letter) Message() string {
+	var paragraphs []string
+	add := func(lines ...string) {
+		paragraphs = append(paragraphs, strings.TrimSpace(strings.Join(lines, "\n")))
+	}
+	plain := func(lines []Line) (texts []string) {
+		for _, line := range lines {
+			texts = append(texts, PlainText(line))
+		}
+		return texts
+	}
+
+	add(plain(l.Heading)...)
+	add(l.Title, l.Date)
+	add(plain(l.Opening)...)
+	for _, request := range l.Requests {
+		add(request.Title, request.Note, request.Reason)
+	}
+	if l.Strip != nil {
+		add(l.Strip.Title, l.Strip.Address, l.Strip.Note)
+	}
+	return strings.Join(paragraphs, "\n\n")
+}

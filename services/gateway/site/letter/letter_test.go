@@ -1,0 +1,75 @@
+package letter
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+)
+
+func testRecord() record {
+	now := time.Date(2027, time.January, 12, 9, 0, 0, 0, time.UTC)
+	earlier := timestamppb.New(now.AddDate(0, -2, 0))
+	request := func(id, due string, terms *feedv1.RequestSummary) *apiv1.RequestInLetter {
+		summary := &feedv1.Summary{Wording: id, Kind: "request", Label: "unsent", Request: terms, DecidedAt: earlier}
+		if terms.SentAt != nil {
+			summary.Label = "waiting"
+		}
+		return &apiv1.RequestInLetter{Id: id, ItemTitle: "Hours", AnswerDue: due, Reminder: terms.SentAt != nil, Summary: summary}
+	}
+
+	return record{LettersResponse: &apiv1.LettersResponse{
+		Now: timestamppb.New(now), Department: "Valleverde", Letters: []*apiv1.LetterView{{Requests: []string{"late", "sent"}}},
+		Requests: []*apiv1.RequestInLetter{
+			request("dormant", "2027-02-11", &feedv1.RequestSummary{Dormant: true}),
+			request("late", "2027-01-11", &feedv1.RequestSummary{SentAt: earlier}),
+			request("sent", "2027-01-12", &feedv1.RequestSummary{SentAt: earlier}),
+			request("handed", "2027-01-12", &feedv1.RequestSummary{SentAt: earlier}),
+			request("new", "2027-02-11", &feedv1.RequestSummary{}),
+			request("question", "2027-01-19", &feedv1.RequestSummary{OpenQuestion: true}),
+			request("bus", "2027-02-11", &feedv1.RequestSummary{ToOtherBody: true, Body: "the Town"}),
+			request("bench", "2027-02-11", &feedv1.RequestSummary{ToOtherBody: true, Body: "The town "}),
+			request("doctor", "2027-02-11", &feedv1.RequestSummary{ToOtherBody: true, Body: "Dr […]"}),
+			request("other", "2027-02-11", &feedv1.RequestSummary{ToOtherBody: true, Body: "Dr […]"}),
+		},
+	}}
+}
+
+func TestLetterHasOneAddresseesRequests(t *testing.T) {
+	for _, c := range []struct{ from, ticked, want string }{
+		{"", "", "new question late"},
+		{"dormant", "", "new question late"},
+		{"new", "dormant handed sent bus", "dormant new question late handed"},
+		{"bench", "", "bus bench"},
+		{"doctor", "", "doctor"},
+	} {
+		var ids []string
+		for _, request := range testRecord().selectFor(c.from, strings.Fields(c.ticked)).included {
+			ids = append(ids, request.Id)
+		}
+		if got := strings.Join(ids, " "); got != c.want {
+			t.Errorf("letter from %q with %q ticked has %q, want %q", c.from, c.ticked, got, c.want)
+		}
+	}
+}
+
+func TestLetterGivesEachRequestItsDayAndSlip(t *testing.T) {
+	rec := testRecord()
+	letter := writer{"en", rec.Now.AsTime()}.letter(rec, &apiv1.LetterView{}, rec.selectFor("", nil).included)
+
+	var hasBoxes []bool
+	for i, day := range []string{"11 February 2027", "19 January 2027", "was due by 11 January 2027"} {
+		if note := letter.Requests[i].Note; !strings.Contains(note, day) {
+			t.Errorf("note %d = %q, want %q in it", i, note, day)
+		}
+		hasBoxes = append(hasBoxes, letter.Requests[i].Slip[0][0].HasBox)
+	}
+	if diff := cmp.Diff([]bool{true, false, true}, hasBoxes); diff != "" {
+		t.Errorf("slips with boxes (-want +got):\n%s", diff)
+	}
+}

@@ -1,0 +1,191 @@
+package letter
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file words a letter.
+
+// addressee is a letter or the summary of a request.
+type addressee interface {
+	GetToOtherBody() bool
+	GetBody() string
+}
+
+func addressLine(loc doc.Locale, to addressee) string {
+	if !to.GetToOtherBody() {
+		return loc.Say("page/letter-to-management")
+	}
+	return loc.Say("page/letter-to", "body", typed.Isolate(cmp.Or(to.GetBody(), loc.Say("page/outcome-other-body"))))
+}
+
+func title(loc doc.Locale, to addressee, newRequests, reminders int) string {
+	if newRequests == 0 && reminders > 0 {
+		return addressLine(loc, to) + ": " + loc.Say("page/letter-title-reminders", "n", reminders)
+	}
+	return addressLine(loc, to) + ": " + loc.Say("page/letter-title", "n", newRequests)
+}
+
+func splitReminders(requests []*apiv1.RequestInLetter) (newRequests, reminders []*apiv1.RequestInLetter) {
+	for _, request := range requests {
+		if request.Reminder {
+			reminders = append(reminders, request)
+		} else {
+			newRequests = append(newRequests, request)
+		}
+	}
+	return newRequests, reminders
+}
+
+type writer struct {
+	doc.Locale
+	date time.Time
+}
+
+func (w writer) letter(rec record, to addressee, requests []*apiv1.RequestInLetter) *doc.Letter {
+	newRequests, reminders := splitReminders(requests)
+	letter := &doc.Letter{
+		Heading: heading(rec), Title: title(w.Locale, to, len(newRequests), len(reminders)), Date: w.Day(w.date),
+		Signatures: w.Lines("page/letter-answer-date", "page/letter-signature"), Closing: w.Say("page/letter-return"),
+	}
+
+	// What all new requests share stands once, in the opening.
+	meetingDay, due := shared(newRequests, w.meetingDay), shared(newRequests, w.comingDue)
+	letter.Opening = []doc.Line{w.greeting(to, len(newRequests), meetingDay), w.plea(due)}
+
+	for i, request := range newRequests {
+		notes := []string{w.item(request)}
+		if meetingDay == "" {
+			notes = append(notes, w.Say("page/letter-meeting", "day", w.meetingDay(request)))
+		}
+		if own := w.comingDue(request); own != due {
+			notes = append(notes, w.Say("page/outcome-answer-due", "day", own))
+		}
+		letter.Requests = append(letter.Requests, w.request(doc.Itoa(i+1)+".", request, notes))
+	}
+	for _, request := range reminders {
+		letter.Requests = append(letter.Requests, w.request(w.Say("page/letter-reminder"), request, w.wait(request)))
+	}
+	return letter
+}
+
+// heading is the names of the group and its department, until the group writes its own.
+func heading(rec record) (lines []doc.Line) {
+	own := strings.TrimSpace(rec.group.GetLetterhead().GetHeading())
+	for line := range strings.Lines(cmp.Or(own, rec.group.GetInitiative().GetTitle()+"\n"+rec.Department)) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, doc.Line{{Text: line, Verbatim: true, Strong: lines == nil}})
+		}
+	}
+	return lines
+}
+
+func shared(requests []*apiv1.RequestInLetter, text func(*apiv1.RequestInLetter) string) string {
+	differs := func(request *apiv1.RequestInLetter) bool { return text(request) != text(requests[0]) }
+	if len(requests) == 0 || slices.ContainsFunc(requests, differs) {
+		return ""
+	}
+	return text(requests[0])
+}
+
+func (w writer) meetingDay(request *apiv1.RequestInLetter) string {
+	return w.Date(request.Summary.GetDecidedAt())
+}
+
+// comingDue is empty for a day that has passed. The time of an older request runs from its meeting.
+func (w writer) comingDue(request *apiv1.RequestInLetter) string {
+	if deadline, err := decision.DueEnd(request.AnswerDue); err != nil || !w.date.Before(deadline) {
+		return ""
+	}
+	return w.FormatDay(request.AnswerDue)
+}
+
+func (w writer) greeting(to addressee, newRequests int, meetingDay string) doc.Line {
+	dear := w.Say("page/letter-dear-management")
+	if to.GetToOtherBody() {
+		dear = w.Say("page/letter-dear")
+	}
+
+	switch {
+	case newRequests == 0:
+		return w.Plain("page/letter-opening-reminders", "dear", dear)
+	case newRequests == 1:
+		return w.Plain("page/letter-opening-one", "dear", dear, "day", meetingDay)
+	case meetingDay == "":
+		return w.Plain("page/letter-opening-meetings", "dear", dear)
+	}
+	return w.Plain("page/letter-opening", "dear", dear, "day", meetingDay)
+}
+
+func (w writer) plea(due string) doc.Line {
+	line := w.Plain("page/letter-please")
+	if due != "" {
+		line = line.Add(" ", doc.Strong(w.Say("page/task-due", "day", due))...)
+	}
+	return line.Add(". " + w.Say("page/letter-thanks"))
+}
+
+func (w writer) item(request *apiv1.RequestInLetter) string {
+	if request.ItemTitle == "" {
+		return ""
+	}
+	return w.Say("page/letter-item", "title", typed.Isolate(request.ItemTitle))
+}
+
+func (w writer) wait(request *apiv1.RequestInLetter) []string {
+	notes := []string{w.Say("page/letter-meeting", "day", w.meetingDay(request))}
+	if sentAt := request.Summary.GetRequest().GetSentAt(); sentAt != nil {
+		notes[0] = w.Say("page/letter-sent-on", "day", w.Date(sentAt)) + "."
+	}
+
+	if due := w.comingDue(request); due != "" {
+		return append(notes, w.Say("page/outcome-answer-due", "day", due))
+	}
+	if request.AnswerDue != "" {
+		return append(notes, w.Say("page/letter-was-due", "day", w.FormatDay(request.AnswerDue)))
+	}
+	return notes
+}
+
+func (w writer) request(prefix string, request *apiv1.RequestInLetter, notes []string) doc.LetterRequest {
+	wording := typed.Isolate(request.Summary.GetWording())
+	if len(request.Chosen) > 0 {
+		wording += " – " + typed.Isolate(w.List(request.Chosen))
+	}
+	if request.Summary.GetKind() == string(decision.KindMemberRequest) {
+		notes = append(notes, w.Say("page/letter-one-member"))
+	}
+
+	return doc.LetterRequest{
+		ID: request.Id, Title: prefix + " " + wording, Note: strings.TrimSpace(strings.Join(notes, " ")),
+		Reason: request.Reason, Slip: w.slip(request.Summary),
+	}
+}
+
+func (w writer) slip(summary *feedv1.Summary) [][]doc.SlipField {
+	box := func(key string) doc.SlipField { return doc.SlipField{Label: w.Say(key), HasBox: true} }
+	line := func(key string) doc.SlipField { return doc.SlipField{Label: w.Say(key), HasLine: true} }
+	blank := doc.SlipField{HasLine: true}
+
+	switch {
+	case summary.GetRequest().GetOpenQuestion():
+		return [][]doc.SlipField{{line("page/letter-answer")}, {blank}, {blank}}
+	case summary.GetKind() == string(decision.KindDecision): // a check of legality is passed or not
+		return [][]doc.SlipField{{box("page/confirm-yes"), box("page/confirm-no")}, {line("page/confirm-reason-no")}, {blank}}
+	}
+
+	passedOn := doc.SlipField{Label: w.Say("page/letter-passed-on"), HasBox: true, HasLine: true}
+	return [][]doc.SlipField{
+		{box("page/confirm-yes"), box("page/confirm-in-part"), box("page/confirm-no"), passedOn},
+		{line("page/letter-why")}, {blank, line("page/letter-by-when")},
+	}
+}

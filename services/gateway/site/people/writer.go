@@ -1,0 +1,25 @@
+package people
+
+import (
+	"embed"
+
+	"tavolo/internal/peopletext"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/web"
+)
+
+//go:embed *.html
+var templates embed.FS
+
+// styled gives a page the style sheet of this package, which would slow down every other page.
+type styled struct{}
+
+func (styled) Style() string { return web.PeopleStyle() }
+
+// writer builds this package's pages in one language.
+type writer struct {
+	doc.Locale
+	words peopletext.Writer
+}
+
+func newWriter(loc doc.Locale) writer { return writer{loc, peopletext.Writer{Language: string(loc)}} }

@@ -1,0 +1,131 @@
+package people
+
+import (
+	"io"
+	"net/url"
+
+	"tavolo/internal/peopletext"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
+)
+
+var yearTemplate = tabs.NewTemplate(templates, "year.html")
+
+// unfolded is how many of a matter's latest decisions are shown at once.
+const unfolded = 10
+
+// Year is the page with one person's role in each decision of one group.
+type Year struct {
+	styled
+	Title, Lead string
+	Headline    []peopletext.Sentence
+	Matters     []matterPart
+	Notes       []string
+
+	// Period and Notices are the filters of the tab People.
+	Period  *tabs.Form
+	Notices []doc.Line
+	crumbs  []doc.Link
+
+	// Proposals and OtherYears belong to a member's own year.
+	Proposals  []doc.Row
+	OtherYears doc.Line
+}
+
+type matterPart struct {
+	Title           string
+	Basis           peopletext.Basis
+	Counts          []string
+	Earlier, Latest []decisionRow
+}
+
+type decisionRow struct {
+	Day, Wording, Totals, Reason string
+	Href, Proof                  string
+	Status                       *doc.Status
+	Mark                         tabs.Mark
+}
+
+// Render implements doc.Page.
+func (y Year) Render(w io.Writer, frame doc.Frame) error {
+	if y.crumbs != nil {
+		frame.Trail = doc.Trail{Crumbs: y.crumbs}
+	}
+	return frame.Write(w, yearTemplate, doc.Head{Title: y.Title, Script: true}, y)
+}
+
+// OwnYear returns a member's own year, without the proposals.
+func OwnYear(loc doc.Locale, workspace string, own *apiv1.OwnYear) Year {
+	w := newWriter(loc)
+	w.words.IsOwn = true
+
+	var page Year
+	for _, person := range own.Table.GetPeople() {
+		page = w.year(&apiv1.PeopleTable{Workspace: workspace}, &apiv1.PeopleOfGroup{Table: own.Table}, person, nil)
+	}
+	if len(page.Matters) == 0 {
+		page.Headline = []peopletext.Sentence{{Claim: loc.Say("page/year-nothing")}}
+	}
+
+	page.Title = loc.Say("page/year-own", "year", own.Year)
+	return page
+}
+
+func (w writer) personYear(all *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, person *apiv1.MarkRow, links tabs.Links) Year {
+	page := w.year(all, group, person, proofQuery(links.Query, person))
+
+	seatKey := "page/marks-seat"
+	if links.Query.Get("who") == evidence.Broad {
+		seatKey = "page/marks-seat-broad"
+	}
+	page.Title, page.Lead = w.words.Name(person), w.Say(seatKey, "group", groupTitle(group.Table))+" "+page.Lead
+	if person.NotAsked {
+		page.Notes = append(page.Notes, w.Say("page/marks-unasked-person"))
+	}
+	return page
+}
+
+func (w writer) year(all *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, person *apiv1.MarkRow, proof url.Values) Year {
+	page := Year{Lead: w.words.CameTo(person), Headline: w.words.PersonHeadline(group.Table, person, group.Rows)}
+	if unmarked := w.words.Unmarked(group.Table); unmarked != "" {
+		page.Notes = []string{unmarked}
+	}
+
+	for i, column := range group.Table.Columns {
+		var rows []decisionRow
+		for j, mark := range person.Cells[i].Marks {
+			if mark.Kind != "" {
+				rows = append(rows, w.decisionRow(all.Workspace, column.Decisions[j], mark, proof))
+			}
+		}
+
+		if folded := max(0, len(rows)-unfolded); len(rows) > 0 {
+			page.Matters = append(page.Matters, matterPart{
+				Title: w.words.Title(column.Matter), Basis: w.words.Basis(all, group, column.Matter, len(rows)),
+				Counts: w.words.Counts(person.Cells[i]), Earlier: rows[:folded], Latest: rows[folded:],
+			})
+		}
+	}
+	return page
+}
+
+func (w writer) decisionRow(workspace string, d *apiv1.MarkedDecision, mark *apiv1.RoleMark, proof url.Values) decisionRow {
+	row := decisionRow{
+		Day: w.ShortDate(d.Summary.GetDecidedAt()), Wording: w.Say("page/year-no-title"), Status: w.Outcome(d.Summary),
+		Mark: w.mark(mark.Kind), Reason: w.words.Reason(mark, d.Summary),
+		Href: doc.DecisionAddress(workspace, d.Id), Proof: proofAddress(workspace, d.Id, proof),
+	}
+	if wording := d.Summary.GetWording(); wording != "" {
+		row.Wording = "«" + typed.Isolate(wording) + "»"
+	}
+	if tally := d.Summary.GetTally(); tally != nil {
+		row.Totals = w.Say("page/first-tally", "for", tally.For, "against", tally.Against)
+		if tally.Abstain > 0 {
+			row.Totals += ", " + w.Say("page/first-tally-abstained", "n", tally.Abstain)
+		}
+	}
+	return row
+}

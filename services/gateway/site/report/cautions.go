@@ -1,0 +1,217 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"tavolo/internal/cautiontext"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file makes one list of a department's cautions, findings and blind spots.
+
+// cautionsParameter unfolds the list in the tab Decisions, with the latest cases of each entry or with all.
+const cautionsParameter, openCautions, allCases = "cautions", "open", "all"
+
+func (in *Input) maxCases() int {
+	if in.hasWholeLists {
+		return math.MaxInt32
+	}
+	return 3
+}
+
+// sameAsFinding has the finding whose cases a caution sums up, so that the list says it once.
+var sameAsFinding = map[string]evidence.Code{
+	"not_carried_out": evidence.NotCarriedOut, "unrecorded": evidence.UnloggedDecision,
+	"unanswered": evidence.AdviceUnanswered, "side_changed": evidence.SideChanged,
+}
+
+type cautionLinks struct {
+	allCases  string
+	mayAnswer bool
+}
+
+// cases are the decisions or items behind an entry. total also counts those that were not loaded.
+type cases struct {
+	named []doc.Piece
+	total int
+}
+
+func (r report) cautions(links cautionLinks) doc.Collapsible {
+	headline, writer := r.headline(), r.textWriter(r.input.Workspace)
+	byFinding := r.casesByFinding()
+
+	var lines []doc.Line
+	for _, entry := range cautiontext.Shown(headline) {
+		line := doc.Strong(writer.EntryName(entry) + ".")
+		for _, caution := range entry {
+			behind, finding := r.casesOf(caution), cmp.Or(sameAsFinding[caution.Code], evidence.Code(caution.Subject))
+			if behind.total == 0 {
+				behind = byFinding[finding]
+			}
+			delete(byFinding, finding)
+			line = slices.Concat(line.Add(" "+writer.DescribeWarning(caution)), r.caseLinks(behind, links), r.answer(caution, links))
+		}
+		lines = append(lines, line)
+	}
+
+	for _, code := range evidence.Codes {
+		if behind, isFound := byFinding[code]; isFound {
+			lines = append(lines, append(r.Plain("finding/"+string(code)), r.caseLinks(behind, links)...))
+		}
+	}
+
+	var unknown doc.Line
+	if sentences := writer.DescribeBlindSpots(headline); len(sentences) > 0 {
+		unknown = doc.Plain(strings.Join(sentences, " "))
+		for _, caution := range headline.Cautions {
+			if caution.Inconclusive {
+				unknown = append(unknown, r.answer(caution, links)...)
+			}
+		}
+	}
+	return r.cautionList(lines, unknown, r.replacements()...)
+}
+
+// cautionList ends the entries with what the record cannot tell, which is not counted as a caution.
+func (r report) cautionList(entries []doc.Line, unknown doc.Line, details ...doc.Block) doc.Collapsible {
+	list := doc.Collapsible{Title: r.Say("page/cautions-n", "n", len(entries))}
+	closing := r.Note("page/cautions-what")
+	if len(entries) == 0 {
+		list.Title, closing = r.Say("page/cautions"), doc.Note(r.textWriter(nil).NoCautions(r.input.MainResults.GetHeadlines()...))
+		if unknown != nil {
+			list.Title, closing = r.Say("page/blind-spots"), r.Note("page/cautions-none-found")
+		}
+	}
+
+	if unknown != nil {
+		entries = append(entries, doc.Strong(r.Say("page/blind-spots")+":").Add(" ", unknown...))
+	}
+	if len(entries) > 0 {
+		list.Blocks = append([]doc.Block{doc.Bullets(entries)}, details...)
+	}
+	if n := r.input.findings.GetWordingErasures(); n > 0 {
+		list.Blocks = append(list.Blocks, r.Paragraph("page/report-erasures", "n", n))
+	}
+	list.Blocks = append(list.Blocks, closing)
+	return list
+}
+
+func (r report) decisionLink(id, wording string) doc.Piece {
+	return doc.Piece{Text: r.quote(wording), Href: addresses{r.input.links}.Decision(id)}
+}
+
+func (r report) casesOf(caution *apiv1.Caution) cases {
+	behind := cases{total: len(caution.Decisions) + len(caution.Items)}
+	for _, id := range caution.Decisions {
+		behind.named = append(behind.named, r.decisionLink(id, caution.Wordings[id]))
+	}
+	for _, id := range caution.Items {
+		behind.named = append(behind.named, doc.Piece{Text: r.quote(caution.Wordings[id]), Href: addresses{r.input.links}.items(id)})
+	}
+	return behind
+}
+
+func (r report) casesByFinding() map[evidence.Code]cases {
+	totals := map[string]int{}
+	for _, count := range r.input.findings.GetCounts() {
+		totals[count.Code] = int(count.N)
+	}
+
+	byCode := map[evidence.Code]cases{}
+	for _, finding := range slices.Backward(r.input.findings.GetFindings()) {
+		named := append(byCode[evidence.Code(finding.Code)].named, r.findingLink(finding))
+		byCode[evidence.Code(finding.Code)] = cases{named, max(len(named), totals[finding.Code])}
+	}
+	return byCode
+}
+
+// findingPages has the page of a group that shows a finding without a decision.
+var findingPages = map[evidence.Code]string{
+	evidence.UnloggedDecision: "/unlogged", evidence.AdviceUnanswered: "/items", evidence.ReplyMissing: questionnairesPage,
+	evidence.AttendanceCorrected: string(doc.MeetingsTab),
+}
+
+func (r report) findingLink(finding *apiv1.FindingView) doc.Piece {
+	link := doc.Piece{
+		Text: typed.Isolate(r.groupTitle(finding.Initiative)) + ", " + r.ShortDate(finding.At),
+		Href: doc.InitiativeAddress(r.input.links.Workspace, finding.Initiative, findingPages[evidence.Code(finding.Code)]),
+	}
+	if finding.ScopeBefore != finding.ScopeAfter {
+		link.Text += ": " + cmp.Or(r.Label(finding.ScopeBefore), "–") + " → " + cmp.Or(r.Label(finding.ScopeAfter), "–")
+	}
+
+	if n := len(finding.Decisions); n > 0 {
+		latest := finding.Decisions[n-1]
+		link.Href = addresses{r.input.links}.Decision(latest)
+		if wording := finding.Questions[latest]; wording != "" { // a cancelled vote has none
+			link.Text = r.quote(wording)
+		}
+	}
+	return link
+}
+
+func (r report) caseLinks(behind cases, links cautionLinks) (line doc.Line) {
+	named := behind.named[:min(len(behind.named), r.input.maxCases())]
+	line = joinLinks(named)
+	if more := behind.total - len(named); more > 0 {
+		line = line.Add(" ", doc.Piece{Text: r.Say("page/cautions-more", "n", more), Href: links.allCases})
+	}
+	if len(named) < behind.total {
+		line = line.Add(".")
+	}
+	return line
+}
+
+func (r report) answer(caution *apiv1.Caution, links cautionLinks) (line doc.Line) {
+	if caution.AnsweredAt != nil {
+		line = line.Add(" ", doc.Strong(r.Say("page/caution-answer", "day", r.Date(caution.AnsweredAt)))...)
+		line = line.Add(" ", doc.UserText(caution.Answer)...)
+	}
+	if links.mayAnswer {
+		form := r.input.links.With("caution", cautionKey(caution)).Page(answerPage)
+		line = line.Add(" ", r.Link("page/caution-do-answer", form))
+	}
+	return line
+}
+
+// replacements says who replaced the rule or the votes of a closed decision, why, and what that did to the role.
+func (r report) replacements() (blocks []doc.Block) {
+	for _, finding := range r.input.findings.GetFindings() {
+		change := finding.Replacement
+		if change == nil || len(finding.Decisions) == 0 {
+			continue
+		}
+
+		author := r.Say("page/report-replaced-operator")
+		switch {
+		case change.By > 0:
+			author = r.Say("page/report-replaced-person", "n", change.By)
+		case change.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
+			author = r.Say("page/report-replaced-import")
+		}
+		reason := r.Say("page/report-replaced-why", "reason", cmp.Or(change.Reason, r.Say("page/inquiry-gone")))
+		if change.WithoutReason {
+			reason = r.Say("page/report-replaced-no-reason")
+		}
+
+		for _, roles := range change.Roles {
+			if roles.Who == r.input.Who {
+				blocks = append(blocks, r.Paragraph("page/report-replaced", "question", finding.Questions[finding.Decisions[0]],
+					"before", r.Say("role/"+roles.Before), "after", r.Say("role/"+roles.After),
+					"when", r.Moment(change.RecordedAt), "by", author, "reason", reason))
+			}
+		}
+	}
+	return blocks
+}
+
+func cautionKey(caution *apiv1.Caution) string {
+	return strings.TrimSuffix(caution.Code+"-"+caution.Subject, "-")
+}

@@ -1,0 +1,88 @@
+package report
+
+import (
+	"slices"
+
+	"tavolo/internal/alphabet"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/files"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
+)
+
+// groupsPerPage is small, because each group takes a query.
+const groupsPerPage = 12
+
+// showGroups shows the three rows of page 1 for each year and for each group.
+func showGroups(s *tabs.Selection) error {
+	r := newReport(s)
+	years := r.mattersTable("page/first-summary-caption", "page/report-period", s.Matters())
+	groups := r.mattersTable("page/first-summary-caption", "page/first-group", s.Matters())
+
+	var drawn []*apiv1.MatterRow
+	add := func(table *doc.Table, name string, links tabs.Links) error {
+		page, err := loadFirstPage(s, links)
+		drawn = append(drawn, r.addMatters(table, doc.Line{{Text: name, Href: links.Page(tabs.Overview)}}, page, s.Matters())...)
+		return err
+	}
+
+	listed, pager := onPage(s.URL, selectedGroups(s), groupsPerPage)
+	for _, group := range listed {
+		if err := add(groups, r.groupTitle(group.Id), s.Links.With("initiative", group.Id)); err != nil {
+			return err
+		}
+		if s.Caller().Evaluates(s.InitiativeOf(group.Id)) {
+			name := &groups.Rows[len(groups.Rows)-1][0]
+			*name = name.Add(" ", r.Link("page/first-visit-column", addresses{s.Links}.visit(group.Id)))
+		}
+	}
+	for _, year := range comparedYears(s.Years, r.input.From, r.input.To) {
+		if err := add(years, doc.Itoa(year), s.Links.InYear(year)); err != nil {
+			return err
+		}
+	}
+
+	byYear := []doc.Block{r.tableOrEmpty(years)}
+	if len(years.Rows) < len(s.Years) {
+		allYears := s.Links.With("from", "", "to", "", "period", tabs.WholeRecord).Page(tabs.Groups) + "#years"
+		byYear = append(byYear, doc.Block{Link: new(r.Link("page/group-all-years", allYears))})
+	}
+	first := newSheet(r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)))
+	second := newSheet(r.Section("years", "page/first-by-year", byYear...))
+	first.Pager, second.Key = pager, r.firstPageWriter().Key(drawn...)
+	return s.ShowTab(tabs.Groups, groupsTemplate, []sheet{first, second})
+}
+
+var groupsTemplate = tabs.NewTemplate(templates, "sheet.html", "groups.html")
+
+func selectedGroups(s *tabs.Selection) []*apiv1.InitiativeSummary {
+	groups := slices.DeleteFunc(slices.Clone(s.Department.Initiatives), func(group *apiv1.InitiativeSummary) bool {
+		return s.Filter.Initiative != "" && group.Id != s.Filter.Initiative
+	})
+	slices.SortFunc(groups, func(a, b *apiv1.InitiativeSummary) int { return alphabet.Compare(a.Title, b.Title) })
+	return groups
+}
+
+// comparedYears keeps the years of the period, and the one before it. Days and years compare as texts.
+func comparedYears(years []int, from, to string) []int {
+	return slices.DeleteFunc(slices.Clone(years), func(year int) bool {
+		return doc.Itoa(year+2) < from || to != "" && doc.Itoa(year) > to
+	})
+}
+
+func loadFirstPage(s *tabs.Selection, links tabs.Links) (*apiv1.FirstPage, error) {
+	narrowed := *s
+	narrowed.Links = links
+	filter, err := files.ParseExportRequest(narrowed.FileRequest())
+	if err != nil {
+		return nil, err
+	}
+
+	filter.Period.CaughtUp = false // the frame has waited
+	list, err := rpc.ListHeadlines.Call(s.Context(), s.API, headlinesRequest(filter))
+	if err != nil || len(list.Headlines) == 0 {
+		return nil, err
+	}
+	return list.Headlines[0].FirstPage, nil
+}

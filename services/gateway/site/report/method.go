@@ -1,0 +1,24 @@
+package report
+
+import (
+	"slices"
+
+	"tavolo/services/gateway/site/doc"
+)
+
+// method is the same in the tab Data and in the report. more continues its list.
+func (r report) method(more ...doc.Line) doc.Block {
+	lines := slices.Concat(r.Lines("page/report-method-role", "page/first-method-rows"), more,
+		r.Lines("page/first-method-confirmed", "page/first-method-unknowable", "page/report-method-limits"))
+
+	in := r.input
+	return r.Section("method", "page/report-method", doc.Bullets(lines), doc.Facts(
+		r.Fact("page/report-region", in.Workspace.GetRegion()), r.Fact("page/report-whose", r.Users(in.Who)),
+		r.Fact("page/report-as-of", r.Moment(in.AsOf)), r.Fact("page/report-known-at", r.Moment(in.KnownAt)),
+		r.rulesFact(),
+	))
+}
+
+func (r report) rulesFact() doc.Fact {
+	return r.FactLines("page/report-rules", doc.OptionalLine(doc.Line{{Text: r.input.Rules, Code: true}}))
+}

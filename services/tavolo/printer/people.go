@@ -1,0 +1,69 @@
+package printer
+
+import (
+	"cmp"
+	"io"
+	"strings"
+
+	"tavolo/internal/peopletext"
+	"tavolo/pkg/export"
+	"tavolo/pkg/typed"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/terminal"
+)
+
+// People writes the table of people. format is "table", "csv" or "json"; JSON has one document for each department.
+func People(w io.Writer, format string, departments []*apiv1.PeopleTable) error {
+	if format == "csv" {
+		return export.CSV{}.Write(w, export.MarksTable(departments))
+	}
+	if format == "table" && len(departments) == 0 {
+		printSentence(w, "cli/no-decisions")
+	}
+
+	for _, department := range departments {
+		var err error
+		if format == "json" {
+			err = WriteMessage(w, department)
+		} else {
+			err = printPeople(w, department)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func printPeople(w io.Writer, department *apiv1.PeopleTable) error {
+	words, out := peopletext.Writer{Language: terminal.Language()}, terminal.NewTable(w)
+	printRow(out, department.Workspace)
+	for _, sentence := range words.Headline(department) {
+		printRow(out, sentence.String())
+	}
+
+	for _, group := range department.Groups {
+		table := group.Table
+		printRow(out, "\n"+typed.Isolate(typed.Line(cmp.Or(table.Title, table.Initiative))))
+		for _, column := range table.Columns {
+			printRow(out, "  "+words.Title(column.Matter), words.Basis(department, group, column.Matter, len(column.Decisions)).String())
+		}
+		if unmarked := words.Unmarked(table); unmarked != "" {
+			printRow(out, "  "+unmarked)
+		}
+
+		for _, person := range table.People {
+			printRow(out, "\n  "+strings.TrimSuffix(words.Name(person)+", "+words.Attendance(person), ", "))
+			for i, column := range table.Columns {
+				printRow(out, "    "+words.Title(column.Matter), cmp.Or(strings.Join(words.Counts(person.Cells[i]), ", "), "-"))
+			}
+		}
+	}
+
+	printRow(out)
+	for _, note := range words.Notes(department) {
+		printRow(out, note.Title+". "+note.Text)
+	}
+	printRow(out)
+	return out.Flush()
+}

@@ -1,0 +1,184 @@
+package evaluation
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/search"
+	"tavolo/services/views/internal/store"
+)
+
+const decisionsPerPage = 50
+
+type listedDecision struct {
+	*evidence.ListedVote
+	ws *store.Workspace
+}
+
+func (q *Queries) listEvaluatedDecisions(
+	ctx context.Context, reader *store.Reader, req *apiv1.ListEvaluatedDecisionsRequest,
+) (*apiv1.ListEvaluatedDecisionsResponse, error) {
+	filter := toLedgerRequest(req)
+	filter.Session, filter.Role = req.Session, req.Role
+	s, err := q.selectForUsers(ctx, reader, filter)
+	if err != nil {
+		return nil, err
+	}
+	s.skipOtherYears()
+
+	resp := &apiv1.ListEvaluatedDecisionsResponse{}
+	if resp.ReceivedLeftOut, err = s.addReceived(needs{decisions: true}); err != nil {
+		return nil, err
+	}
+	byDepartment, err := mapDepartments(ctx, s, func(ctx context.Context, d department) ([]listedDecision, error) {
+		return s.matchingDecisions(ctx, d, req)
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	all := slices.Concat(byDepartment...)
+	slices.SortFunc(all, func(a, b listedDecision) int {
+		return cmp.Or(b.ClosedAt.Compare(a.ClosedAt), cmp.Compare(a.ws.ID, b.ws.ID), cmp.Compare(b.Decision, a.Decision))
+	})
+	for _, d := range all {
+		if d.Effect == evidence.EffectDone {
+			resp.Done++
+		}
+		if d.IsWaiting {
+			resp.Waiting++
+		}
+	}
+
+	resp.Total = uint32(len(all))
+	resp.Pages = max(1, (resp.Total+decisionsPerPage-1)/decisionsPerPage)
+	resp.Page = min(max(req.Page, 1), resp.Pages)
+	resp.Decisions, err = s.describeDecisions(ctx, paginate(all, (resp.Page-1)*decisionsPerPage, decisionsPerPage))
+	return resp, err
+}
+
+func (s *selection) matchingDecisions(
+	ctx context.Context, d department, req *apiv1.ListEvaluatedDecisionsRequest,
+) (matching []listedDecision, err error) {
+	facts, err := s.departmentFacts(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+
+	votes := facts.List(s.stakeholders, s.from, s.to, s.asOf)
+	for i := range votes {
+		v := &votes[i]
+		if passesFilter(req.Matter, v.Row()) && passesFilter(s.Session, v.Session) &&
+			passesFilter(req.OnlyRequests, v.IsRequest) && s.passesRoleFilter(v.Role, v.CountsInRoleStats()) {
+			matching = append(matching, listedDecision{v, d.Workspace})
+		}
+	}
+	if strings.TrimSpace(req.Words) == "" || len(matching) == 0 {
+		return matching, nil
+	}
+
+	hasWords, err := s.findWords(ctx, d, req.Words)
+	return slices.DeleteFunc(matching, func(d listedDecision) bool { return !hasWords[d.Decision] }), err
+}
+
+// findWords searches the wordings as the reader gets them, so that no search finds a name that is hidden from her.
+func (s *selection) findWords(ctx context.Context, d department, words string) (map[string]bool, error) {
+	list, err := s.queries.roles.List(ctx, s.reader, &apiv1.ListRolesRequest{
+		Workspace: d.ID, Initiative: s.Initiative, Who: s.stakeholders,
+		From: s.Period.GetFrom(), To: s.Period.GetTo(), AsOf: timestamppb.New(s.asOf),
+	})
+
+	hasWords, matches := map[string]bool{}, search.Matcher(words)
+	for _, d := range list.GetDecisions() {
+		text := d.Summary.GetWording() + "\n" + strings.Join(d.WinnerTitles, "\n")
+		hasWords[d.Initiative+":"+d.Session+":"+d.Id] = matches(text)
+	}
+	return hasWords, err
+}
+
+func (s *selection) describeDecisions(ctx context.Context, page []listedDecision) ([]*apiv1.EvaluatedDecision, error) {
+	idsByDepartment := map[*store.Workspace][]string{}
+	for _, d := range page {
+		idsByDepartment[d.ws] = append(idsByDepartment[d.ws], d.Decision)
+	}
+
+	described := make([]*apiv1.EvaluatedDecision, len(page))
+	for ws, ids := range idsByDepartment {
+		states, err := s.decisionStates(ctx, ws, ids)
+		if err != nil {
+			return nil, err
+		}
+		hasTotals, err := readableToday(ctx, ws, ids)
+		if err != nil {
+			return nil, err
+		}
+
+		err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+			for i, d := range page {
+				if d.ws == ws && states[d.Decision] != nil {
+					described[i] = s.describeDecision(d, states[d.Decision].Decision, decrypt)
+					if hasTotals[d.Decision] {
+						described[i].Decision.Summary.Tally = present.ReadableTally(ctx, ws.ID, states[d.Decision])
+					}
+				}
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return slices.DeleteFunc(described, func(d *apiv1.EvaluatedDecision) bool { return d == nil }), nil
+}
+
+// readableToday says whose totals the reader may read today. A correction also withholds the totals before it.
+func readableToday(ctx context.Context, ws *store.Workspace, ids []string) (map[string]bool, error) {
+	states, err := ws.Current().FindAll(ctx, aggregate.Decision, ids...)
+	isReadable := map[string]bool{}
+	for _, state := range states {
+		isReadable[state.ID] = present.ReadableTally(ctx, ws.ID, state) != nil
+	}
+	return isReadable, err
+}
+
+// decisionStates returns decisions as they stood at s.asOf, by id.
+func (s *selection) decisionStates(
+	ctx context.Context, ws *store.Workspace, ids []string,
+) (states map[string]*aggregate.Aggregate, err error) {
+	states = map[string]*aggregate.Aggregate{}
+	if s.Period.GetAsOf() == nil {
+		current, err := ws.FindAll(ctx, aggregate.Decision, ids...)
+		for _, state := range current {
+			states[state.ID] = state
+		}
+		return states, err
+	}
+
+	history := ws.AsOf(s.asOf)
+	for _, id := range ids {
+		if states[id], err = history.Find(ctx, aggregate.Decision, id); err != nil {
+			return nil, err
+		}
+	}
+	return states, nil
+}
+
+func (s *selection) describeDecision(d listedDecision, vote *decision.State, decrypt present.Decrypt) *apiv1.EvaluatedDecision {
+	message := &apiv1.DecisionRoles{
+		Workspace: d.ws.ID, Initiative: d.Initiative, Session: strings.TrimPrefix(d.Session, d.Initiative+":"),
+		Id: strings.TrimPrefix(d.Decision, d.Session+":"), ClosedAt: timestamppb.New(d.ClosedAt), Matter: d.Matter,
+		Outcome: vote.Final(), Options: uint32(len(vote.Options)), Winners: present.Winners(vote), Tied: vote.Tied,
+		Summary: present.SummaryWithoutSteps(vote, s.asOf, decrypt), Origin: present.Origin(d.HeldLive),
+		Roles: []*apiv1.Judgement{{Who: s.stakeholders, Role: string(d.Role), Reason: string(d.Reason)}},
+	}
+	message.WinnerTitles, message.TiedTitles = present.SealedTitles(vote).Decrypt(len(message.Winners), decrypt)
+	return &apiv1.EvaluatedDecision{Decision: message, Kind: string(d.Kind)}
+}

@@ -1,0 +1,114 @@
+package evaluation
+
+import (
+	"context"
+	"slices"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/audience"
+	"tavolo/internal/peopletable"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/initiative"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/store"
+)
+
+func (q *Queries) getPeopleTable(
+	ctx context.Context, reader *store.Reader, req *apiv1.GetPeopleTableRequest,
+) (*apiv1.PeopleTable, error) {
+	if req.Workspace == "" {
+		return nil, decider.Refuse("evidence/workspace-missing")
+	}
+
+	s, err := q.selectForUsers(ctx, reader, toLedgerRequest(req))
+	if err != nil {
+		return nil, err
+	}
+	resp := &apiv1.PeopleTable{
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Workspace: req.Workspace,
+	}
+	if len(s.departments) == 0 || !reader.Store.Has(req.Workspace) {
+		return resp, nil
+	}
+
+	d, selected := s.departments[0], s.rolesRequest()
+	selected.Matter = req.Matter
+	records, err := q.roles.Records(ctx, d.Workspace, selected, s.asOf)
+	if err != nil {
+		return nil, err
+	}
+
+	s.skipOtherYears()
+	facts, err := s.departmentFacts(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+
+	data := facts.PeriodData(s.stakeholders, s.from, s.to, s.asOf)
+	resp.Rows = s.matterRows(data)
+	for _, record := range records {
+		if err := s.addPeople(ctx, resp, d, record, data); err != nil {
+			return nil, err
+		}
+	}
+	return resp, nil
+}
+
+func (s *selection) addPeople(
+	ctx context.Context, resp *apiv1.PeopleTable, d department, record peopletable.Record, data evidence.PeriodData,
+) error {
+	today, err := d.Current().Get(ctx, aggregate.Initiative, record.ID)
+	if err != nil {
+		return err
+	}
+
+	data.Votes = slices.DeleteFunc(slices.Clone(data.Votes), func(v evidence.Vote) bool { return v.Initiative != record.ID })
+	record.Decisions = withDenials(record.Decisions, data.Votes)
+	table, isIncomplete := peopletable.OfUsers(record, decision.UserView(s.stakeholders),
+		audience.ResearchNumbers(today.Initiative))
+	for _, row := range table.People {
+		row.NotAsked = !today.Initiative.Members[row.Number-1].Gives(initiative.Research)
+	}
+
+	resp.Decisions += uint32(len(record.Decisions))
+	resp.Incomplete = resp.Incomplete || isIncomplete
+	if len(table.People) > 0 {
+		resp.Groups = append(resp.Groups, &apiv1.PeopleOfGroup{Table: table, Rows: s.matterRows(data)})
+	}
+	return nil
+}
+
+// withDenials treats denied agreements as the first page does. It drops a decision that was taken back between the
+// reading of the two lists.
+func withDenials(decisions []peopletable.Decision, votes []evidence.Vote) (standing []peopletable.Decision) {
+	byID := map[string]*evidence.Vote{}
+	for i := range votes {
+		byID[votes[i].Decision] = &votes[i]
+	}
+
+	for _, d := range decisions {
+		if vote := byID[d.ID]; vote != nil && !vote.IsReplaced() {
+			d.IsQuestioned, d.IsWithheld = vote.Questioned, !vote.MayBeNamed()
+			standing = append(standing, d)
+		}
+	}
+	return standing
+}
+
+func (s *selection) matterRows(data evidence.PeriodData) (rows []*apiv1.MatterRow) {
+	for _, row := range data.FirstPage(s.asOf).Rows {
+		rows = append(rows, rowMessage(row))
+	}
+	return rows
+}
+
+func (s *selection) rolesRequest() *apiv1.ListRolesRequest {
+	return &apiv1.ListRolesRequest{
+		Initiative: s.Initiative, Scope: s.Scope, Area: s.Area, Stage: s.Stage, Kind: s.Kind, From: s.Period.GetFrom(),
+		To: s.Period.GetTo(), Origin: s.Period.GetOrigin(), LatestLabels: s.Period.GetLatestLabels(),
+	}
+}

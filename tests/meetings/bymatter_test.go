@@ -1,0 +1,176 @@
+package meetings
+
+import (
+	"io"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/net/html"
+
+	"tavolo/pkg/sample"
+	"tavolo/services/gateway"
+	"tavolo/services/gateway/site"
+	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/benchhost"
+	. "tavolo/tests/systemtest"
+)
+
+// Each page of the routing table is read by each kind of reader. Wherever it names a role, the same sentence, row,
+// column or heading must name a matter or a single decision, unless it only explains the word.
+func TestNoPageAddsMattersIntoOneRole(t *testing.T) {
+	t.Parallel()
+
+	history := sample.History{Years: 1, Groups: 2, Seed: 1, LastYear: time.Now().Year() - 1}
+	department, err := bench.OpenDepartment(t.Context(), benchhost.Program{Version: Version},
+		filepath.Join(t.TempDir(), "data"), history, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = department.Close() }()
+	resources, err := department.Resources()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	read := func(route, query string) (found []string) {
+		i := slices.IndexFunc(resources, func(r bench.Resource) bool { return r.Name == route })
+		pages, err := department.ReadPage(t.Context(), resources[i], query)
+		if err != nil || len(pages) == 0 {
+			t.Errorf("%s: got %d readers and error %v, want a page", route, len(pages), err)
+		}
+		for _, page := range pages {
+			found = append(found, rolesWithoutMatter(page)...)
+		}
+		return slices.Compact(slices.Sorted(slices.Values(found)))
+	}
+
+	for _, route := range gateway.PageRoutes(true) {
+		isPage := route.Get != nil && route.Kind != site.FileRoute && route.Kind != site.AssetRoute
+		if !isPage || strings.Contains(route.Path, "{decision}") {
+			continue
+		}
+		for _, query := range append([]string{""}, furtherViews[route.Path]...) {
+			if found := read(route.Path, query); len(found) > 0 {
+				t.Errorf("%s%s has roles without a matter: %.160q", route.Path, query, found[:min(len(found), 5)])
+			}
+		}
+	}
+
+	cited := "&figures=3&knownAt=" + time.Now().UTC().Format(time.RFC3339)
+	if len(read("/w/{workspace}/audit", cited)) == 0 {
+		t.Error("found no role of all decisions in an earlier citation, want the search to find it there")
+	}
+}
+
+// furtherViews has the parameters under which a page shows more roles.
+var furtherViews = map[string][]string{
+	"/w/{workspace}/i/{initiative}/roles": {"&year=all"}, "/territory": {"&matter=group"},
+	"/w/{workspace}/audit/changes": {"&knownAt=" + time.Now().UTC().Format(time.RFC3339)},
+	"/report":                      {"&departments=" + sample.HistoryWorkspace},
+}
+
+var (
+	roleWord   = regexp.MustCompile(`(?i)\b(decisive|consultative|no role|decided too|median role)\b`)
+	matterWord = regexp.MustCompile(`(?i)\b(plans|planning|(on |^)(the )?services|activities|no matter|other decisions)\b`)
+	// definition matches the keys and the sentences that say what a role means.
+	definition = regexp.MustCompile(`^(Decisive|Consultative) ?: \D|” means |"Decisive" needs confirming`)
+)
+
+// rolesInOneVote is a heading that the annex of the minutes repeats under each vote.
+const rolesInOneVote = "The role of each side"
+
+func rolesWithoutMatter(page string) (found []string) {
+	root, _ := html.Parse(strings.NewReader(page)) // reading a string cannot fail
+	heading := ""
+	for node := range root.Descendants() {
+		if isElement(node, "h1", "h2", "h3", "h4") {
+			heading = nodeText(node)
+		}
+		if node.Type != html.TextNode || !roleWord.MatchString(node.Data) || heading == rolesInOneVote {
+			continue
+		}
+
+		statement := closest(node, "p", "li", "td", "th", "dd", "h2", "summary", "label", "button", "body")
+		labels := append(tableLabels(statement), nodeText(statement), heading)
+		if !slices.ContainsFunc(labels, matterWord.MatchString) && !isAboutOneDecision(statement) && !explains(statement) {
+			found = append(found, heading+": "+nodeText(statement))
+		}
+	}
+	return found
+}
+
+func explains(statement *html.Node) bool {
+	isAnswer := isElement(statement, "label", "button")
+	return isAnswer || strings.Contains(attribute(statement, "class"), "key") || definition.MatchString(nodeText(statement))
+}
+
+// isAboutOneDecision reports whether the smallest row or block around a statement that leads to any decision leads to one.
+func isAboutOneDecision(statement *html.Node) bool {
+	for node := statement; node != nil && !isElement(node, "main", "section"); node = node.Parent {
+		decisions := map[string]bool{}
+		for inner := range node.Descendants() {
+			if _, address, isDecision := strings.Cut(attribute(inner, "href"), "/d/"); isDecision {
+				decisions[strings.Split(address, "/")[0]] = true
+			}
+		}
+		if len(decisions) > 0 {
+			return len(decisions) == 1
+		}
+	}
+	return false
+}
+
+// tableLabels returns the caption and the column's heading for a statement in a table.
+func tableLabels(statement *html.Node) (labels []string) {
+	column := func(cell *html.Node) (n int) {
+		for ; cell != nil; cell = cell.PrevSibling {
+			if isElement(cell, "td", "th") {
+				n++
+			}
+		}
+		return n
+	}
+
+	cell := closest(statement, "td", "th")
+	if cell == nil {
+		return nil
+	}
+	for node := range closest(cell, "table").Descendants() {
+		if isElement(node, "caption") || attribute(node, "scope") == "col" && column(node) == column(cell) {
+			labels = append(labels, nodeText(node))
+		}
+	}
+	return labels
+}
+
+func isElement(node *html.Node, names ...string) bool {
+	return node.Type == html.ElementNode && slices.Contains(names, node.Data)
+}
+
+func closest(node *html.Node, names ...string) *html.Node {
+	for node != nil && !isElement(node, names...) {
+		node = node.Parent
+	}
+	return node
+}
+
+func attribute(node *html.Node, name string) string {
+	if i := slices.IndexFunc(node.Attr, func(a html.Attribute) bool { return a.Key == name }); i >= 0 {
+		return node.Attr[i].Val
+	}
+	return ""
+}
+
+func nodeText(node *html.Node) string {
+	var words []string
+	for inner := range node.Descendants() {
+		if inner.Type == html.TextNode {
+			words = append(words, strings.Fields(inner.Data)...)
+		}
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,110 @@
+package meetings
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
+)
+
+const (
+	departmentPage = "/w/" + DSM + "/audit"
+	publicPage     = "/public/" + DSM
+)
+
+// publicPlans records a public group of ten, of whom size sit for side and the others are professionals. It votes on a
+// professional's plan for each number of votes in favour.
+func publicPlans(t *testing.T, side string, size int, votesFor ...int) (operator, stranger *Browser) {
+	t.Helper()
+
+	var file strings.Builder
+	fmt.Fprintf(&file, "format: tavolo-minutes/1\ndepartment: {id: %s}\ninitiative: {id: %s}\n", DSM, Orari)
+	file.WriteString("session: {id: s1, opened_at: 2026-03-05T16:00:00Z, closed_at: 2026-03-05T18:00:00Z}\nparticipants:\n")
+	for n := range 10 {
+		if n == size {
+			side = "professional"
+		}
+		fmt.Fprintf(&file, "  - {id: m%d, constituency: %s}\n", n, side)
+	}
+
+	file.WriteString("items:\n")
+	for i, inFavour := range votesFor {
+		fmt.Fprintf(&file, "  - id: i%[1]d\n    proposed_by: m9\n    decision:\n      id: d%[1]d\n      question: Plan %[1]d\n", i)
+		file.WriteString("      charter: {matter: plans, rule: {method: majority}}\n      electorate:\n")
+		for n := range 10 {
+			ballot := map[bool]string{true: "for", false: "against"}[n < inFavour]
+			fmt.Fprintf(&file, "        - {participant: m%d, standing: binding_vote, ballot: %s}\n", n, ballot)
+		}
+	}
+
+	server := StartServer(t, node.Options{})
+	operator = server.Operator()
+	MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "a.yaml", File: []byte(file.String())})
+	MustCallAs[commandv1.Receipt](operator, &commandv1.SetPublication{Workspace: DSM, Initiative: Orari, Public: true})
+	return operator, server.Browser()
+}
+
+func TestQuotationsHaveOutcomesAndReadableTotals(t *testing.T) {
+	t.Parallel()
+
+	const rejected = "(Rejected; 2 for, 8 against)"
+	operator, stranger := publicPlans(t, "user", 3, 10, 2)
+	eva := operator.Evaluator("Eva")
+
+	operator.ExpectPage(departmentPage, nil, http.StatusOK, rejected, "(Decided; 10 for, 0 against)")
+	eva.ExpectPage(departmentPage, nil, http.StatusOK, rejected, "(Decided)", "!10 for", "Done: 0 of 1",
+		"Service users were 3 of 10 people.", "No item of 2 is recorded as theirs.")
+	eva.ExpectPage("/territory", nil, http.StatusOK, rejected, "Done: 0 of 1")
+	stranger.ExpectPage(publicPage, nil, http.StatusOK, rejected, "Done: 0 of 1", "!of 10 people", "!as theirs")
+}
+
+func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {
+	t.Parallel()
+
+	const peersDecided = "peer support workers decided"
+	for peers, inPublic := range map[int]string{4: "!" + peersDecided, 5: peersDecided} {
+		operator, stranger := publicPlans(t, "psw", peers, 10, 10, 10)
+		eva := operator.Evaluator("Eva")
+
+		eva.ExpectPage(departmentPage, nil, http.StatusOK, "had no say", peersDecided+" with the others", "In 3 decisions")
+		eva.ExpectPage("/territory", nil, http.StatusOK, "had no say", peersDecided+" on plans")
+		for _, reader := range []*Browser{stranger, operator} {
+			reader.ExpectPage(publicPage, nil, http.StatusOK, "had no say", inPublic, "!10 for, 0")
+		}
+	}
+}
+
+func TestFacilitatorProposesOnlyForWhomSheNames(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	for _, c := range []struct{ sender, named, want string }{{"Marta", "", ""}, {"Marta", "Ada", "Ada"}, {"Mino", "Ada", "Mino"}} {
+		form := url.Values{"command": {NewID()}, "do": {"item-propose"}, "text": {"Panchine"}, "initial": {e.ids[c.named]}}
+		e.devices[c.sender].ExpectPage(groupAddress+"/items/new", form, http.StatusOK, "Panchine")
+
+		list := MustCallAs[apiv1.ListGroupItemsResponse](e.operator, &apiv1.ListGroupItemsRequest{Workspace: DSM, Initiative: Orari})
+		if got := list.Items[0].Item.ProposedBy; got != e.ids[c.want] {
+			t.Errorf("%s names %q: the proposer is %q, want %q", c.sender, c.named, got, c.want)
+		}
+	}
+}
+
+func TestProposerWhoIsNamedLaterCounts(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	before := firstPage(e.operator, nil).Proposals
+	e.send(e.devices["Marta"], &commandv1.DescribeItem{
+		Workspace: DSM, Item: coffeeItem, Title: ClearText("Caffè"), ProposedBy: e.ids["Ada"], InSession: notedSession,
+	})
+
+	if after := firstPage(e.operator, nil).Proposals; after.Raised != before.Raised+1 || after.Unattributed != 0 {
+		t.Errorf("proposals = %v, want one more by service users than %v", after, before)
+	}
+}

@@ -1,0 +1,89 @@
+package meetings
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	. "tavolo/tests/systemtest"
+)
+
+func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	people := e.holdUnevenMeeting()
+	evaluator := e.operator.Evaluator("Eva")
+	request := &apiv1.GetPeopleTableRequest{Workspace: DSM, Initiative: Orari, Period: &apiv1.EvidencePeriod{CaughtUp: true}}
+	const tab, file = "/w/" + DSM + "/audit/people", "/v1/workspaces/" + DSM + "/export/marks.csv?initiative=" + Orari
+	expectRows := func(who string, reader *Browser, want int) (table *apiv1.PeopleTable) {
+		t.Helper()
+		table = MustCallAs[apiv1.PeopleTable](reader, request)
+		inAPI := 0
+		for _, group := range table.Groups {
+			inAPI += len(group.Table.People)
+		}
+		onPage := strings.Count(reader.ExpectPage(tab+"?initiative="+Orari, nil, http.StatusOK), tab+"/"+Orari+"/")
+		inFile := strings.Count(reader.ExpectPage(file, nil, http.StatusOK), ",plans,")
+		if inAPI != want || onPage != want || inFile != want {
+			t.Errorf("%s reads %d people in the API, %d on the page and %d in the file, want %d", who, inAPI, onPage, inFile, want)
+		}
+		return table
+	}
+
+	expectRows("a facilitator", e.devices["Marta"], 15)
+	expectRows("a member", e.devices["Ada"], 0)
+	before := expectRows("an evaluator", evaluator, 15)
+	first := before.Groups[0].Table.People[0]
+	year, proof := fmt.Sprint(tab, "/", Orari, "/"), "/w/"+DSM+"/d/"+agreementID(0)+"/why?person="
+	for page, forMember := range map[string]int{year: http.StatusForbidden, proof: http.StatusNotFound} {
+		evaluator.ExpectPage(fmt.Sprint(page, first.Number), nil, http.StatusOK, "Was there when the group agreed")
+		e.devices["Ada"].ExpectPage(fmt.Sprint(page, first.Number), nil, forMember)
+	}
+
+	evaluator.ExpectPage("/w/"+DSM+"/d/"+agreementID(0), nil, http.StatusOK, fmt.Sprint(proof, first.Number))
+
+	// One person refuses, one turns out to be her, and two others are one.
+	e.send(e.operator, refuseResearch(people[14]))
+	for kept, second := range map[string]string{first.Participant: people[14], people[2]: people[15]} {
+		MustCallAs[apiv1.MergeSeatsResponse](e.operator,
+			&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: kept, With: second})
+	}
+	merged := expectRows("an evaluator", evaluator, 12).Groups[0].Table.People[0]
+	ExpectCode(t, "the merged person's first mark", merged.Cells[1].Marks[0].Kind, "decisive")
+
+	request.Period = &apiv1.EvidencePeriod{AsOf: before.AsOf, KnownAt: before.KnownAt}
+	for _, group := range MustCallAs[apiv1.PeopleTable](evaluator, request).Groups {
+		for _, person := range group.Table.People {
+			if person.Participant == first.Participant || person.Participant == people[14] {
+				t.Errorf("the earlier record has person %d, want no one who refuses today", person.Number)
+			}
+		}
+	}
+
+	for _, page := range []string{year, proof} {
+		refused := evaluator.ExpectPage(fmt.Sprint(page, first.Number), nil, http.StatusNotFound)
+		unknown := evaluator.ExpectPage(page+"999", nil, http.StatusNotFound)
+		ExpectCode(t, "a refused number", textOf(parsePage(refused)), textOf(parsePage(unknown)))
+	}
+	why := &apiv1.WhyRequest{Workspace: DSM, Decision: agreementID(3), Who: first.Participant}
+	ExpectCode(t, "the role of a person who refuses", evaluator.Call(why, &apiv1.WhyResponse{}), "role/not-judged")
+}
+
+func TestPeopleTable_MarksNoDenialAmongFew(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	consent := refuseResearch(e.ids["Ada"])
+	consent.Consents[0].Participant, consent.Consents[0].Given = e.ids["Ada"], true
+	e.send(e.devices["Ada"], consent)
+	e.agree(0)
+	e.agree(1)
+	e.answer(1, false, "Piero")
+	e.openNextMeeting(2)
+
+	e.operator.Evaluator("Eva").ExpectPage("/w/"+DSM+"/audit/people?initiative="+Orari, nil, http.StatusOK,
+		`aria-label="Decisive in 1"`, "1 more decision has no mark.")
+}
