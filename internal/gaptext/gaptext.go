@@ -77,14 +77,14 @@ func Option(lang, title string) string {
 func Translate(response protoreflect.Message, lang func() string) {
 	response.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		switch kind := field.Kind(); {
-		case field.FullName() == "tavolo.api.v1.Caution.wordings":
-			value.Map().Range(func(key protoreflect.MapKey, wording protoreflect.Value) bool {
-				if translated, changed := translateValue(field.MapValue(), wording, lang); changed {
+		case kind != protoreflect.MessageKind && kind != protoreflect.StringKind:
+		case field.IsMap():
+			value.Map().Range(func(key protoreflect.MapKey, entry protoreflect.Value) bool {
+				if translated, changed := translateValue(field.MapValue(), entry, lang); changed {
 					value.Map().Set(key, translated)
 				}
 				return true
 			})
-		case field.IsMap() || kind != protoreflect.MessageKind && kind != protoreflect.StringKind:
 		case field.IsList():
 			for i, list := 0, value.List(); i < list.Len(); i++ {
 				if translated, changed := translateValue(field, list.Get(i), lang); changed {
