@@ -21,9 +21,11 @@ var volatileFields = []string{"asOf", "next"}
 
 // correctedResults matches, for a folder, the released results that the changelog names as wrong. The department in
 // "phones" has no decision on planning, and Table 3 counted it as the answer "Other". It also has a decision that
-// still waits for the management, and was counted as due later.
+// still waits for the management, and was counted as due later. Its groups have no area, which the rows on areas
+// counted as a no.
 var correctedResults = map[string]*regexp.Regexp{
 	"phones": regexp.MustCompile(`/GetTable3\?.*\.(tooFew|rows\[\d\]\.(evidenced|sampled|finite|worstCase)\.\w+)$` +
+		`|/GetTable3\?.*\.rows\[1[123]\]\.(missing|(evidenced|sampled|possible|finite|worstCase)\.\w+)$` +
 		`|/GetFigures\?.*\.dueLater$`),
 }
 

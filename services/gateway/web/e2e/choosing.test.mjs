@@ -218,7 +218,7 @@ test("People answer a date poll with and without a seat", async () => {
 
   await lead.getByText("Ha risposto 1 persona.").waitFor();
   await lead.getByText("Chi ha risposto").click();
-  await lead.getByText("Bruno").waitFor();
+  await lead.getByText("Bruno").filter({ visible: true }).waitFor();
   await photograph(lead, "dates-numbers");
   await lead.getByRole("button", { name: /^Scegli questo giorno: .*15 marzo/ }).click();
   await becomes(() => lead.locator(".option-bars .won").innerText(), /15 marzo.*il giorno scelto/s);
