@@ -322,6 +322,7 @@ var tour = []proto.Message{
 	withBox(&commandv1.CloseInfluencePeriod{Workspace: "dsm"}, &commandv1.BoxWork{
 		Influence: &commandv1.DrawnInfluence{Box: "b2", Result: &eventv1.InfluencePeriodClosed{People: 1}},
 	}),
+	&commandv1.MarkMinutesSent{Workspace: "dsm", Session: "csm:s1"},
 	&commandv1.ApproveMinutes{Workspace: "dsm", Session: "csm:s1", Participant: "u1"},
 	&commandv1.CorrectSession{Workspace: "dsm", Session: "csm:s1"},
 	&commandv1.WithdrawItem{Workspace: "dsm", Item: "csm:i1"},

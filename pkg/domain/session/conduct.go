@@ -63,6 +63,8 @@ func (s *State) evolveProgress(f decider.Fact) {
 		s.endActivities(at, ActivityBreak)
 	case *eventv1.Event_MinutesApproved:
 		s.storeApproval(e.MinutesApproved.Participant, f.Seq)
+	case *eventv1.Event_MinutesSent:
+		s.MinutesSent = true
 	case *eventv1.Event_MinutesAdopted:
 		s.Adoption = Adoption{
 			At: e.MinutesAdopted.ApprovedAt.AsTime(), BySession: e.MinutesAdopted.InSession,

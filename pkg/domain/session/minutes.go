@@ -121,3 +121,13 @@ func (s *State) ReviewsPreviousMinutes() bool { return s.PartOf == "" && s.Phase
 
 // HeldLive reports whether the session was opened in Tavolo, and not by imported minutes.
 func (s *State) HeldLive() bool { return !s.OpenedAt.IsZero() && !s.isImported }
+
+func (s *State) markMinutesSent() (proto.Message, error) {
+	switch {
+	case s.Phase != Closed:
+		return nil, decider.Refuse("session/not-closed")
+	case s.MinutesSent:
+		return nil, nil
+	}
+	return &eventv1.MinutesSent{}, nil
+}

@@ -111,9 +111,14 @@ func (s *State) addAttendees(
 	}
 
 	for _, entry := range entries {
+		if s.endsApology(entry) {
+			events = append(events, apologyWithdrawn(entry.Participant, at))
+		}
+
 		i := s.attendeeIndex(entry.Participant)
 		isListed := i >= 0
-		if isListed && entry.Absent {
+		isNewApology := isListed && s.Phase == Prepared && s.Seats[i].Absent && !s.Seats[i].Excused && entry.Excused
+		if entry.ApologyWithdrawn || isListed && entry.Absent && !isNewApology {
 			continue // never mark a person as absent who is already on the list
 		}
 		if isListed && actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT {

@@ -90,6 +90,8 @@ type State struct {
 	// MinutesSeq is the log sequence of the last commit of the session itself that changed the minutes. It does not
 	// reflect commits of agenda items and decisions, although they can change the minutes too.
 	MinutesSeq uint64
+	// MinutesSent is true once a facilitator has passed the minutes on to the group.
+	MinutesSent bool
 	// Approvals holds each participant's latest approval of the minutes, in the order in which they first approved.
 	Approvals []Approval
 	// Adoption is the group's approval of the minutes. Reopening or correcting the session voids it.
@@ -172,7 +174,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		}
 		return emit(s.prepare(c.PrepareSession))
 	case *commandv1.Command_DescribeSession:
-		return emit(s.describe(c.DescribeSession))
+		return s.rescheduling(at)(s.describe(c.DescribeSession))
 	case *commandv1.Command_SetAgenda:
 		return emit(s.setAgenda(c.SetAgenda))
 	case *commandv1.Command_OpenSession:
@@ -219,6 +221,8 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		return emit(s.resume())
 	case *commandv1.Command_ApproveMinutes:
 		return emit(s.approveMinutes(c.ApproveMinutes))
+	case *commandv1.Command_MarkMinutesSent:
+		return emit(s.markMinutesSent())
 	case *commandv1.Command_RecordGroupThemes:
 		return emit(s.recordThemes(c.RecordGroupThemes))
 
@@ -269,7 +273,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	case *commandv1.Command_MergeDatesAnswers:
 		return emit(s.mergeDatesAnswers(c.MergeDatesAnswers))
 	case *commandv1.Command_ChooseDate:
-		return emit(s.chooseDate(c.ChooseDate, now))
+		return s.rescheduling(at)(s.chooseDate(c.ChooseDate, now))
 	case *commandv1.Command_EndDates:
 		return emit(s.endDates())
 	}
@@ -444,7 +448,7 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		s.WholeDay, s.Unnamed = e.SessionOpened.WholeDay, e.SessionOpened.Unnamed
 		s.isImported = isImport(f.Actor)
 	case *eventv1.Event_ParticipantSeated:
-		s.applyAttendance(e.ParticipantSeated, f.Seq, at)
+		s.evolveSeated(e.ParticipantSeated, f.Seq, at)
 	case *eventv1.Event_CapacityNoted:
 		s.applyDeclaredProfile(e.CapacityNoted)
 	case *eventv1.Event_ParticipantLeft:
@@ -491,7 +495,7 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 		Minutes: old.Minutes, Place: old.Place, Votes: old.Votes, Documents: old.Documents, Themes: old.Themes,
 		Forms: old.Forms, Reached: old.Reached, Leads: old.Leads, PartOf: old.PartOf, Groups: old.Groups,
 		Notes: old.Notes, Postponed: old.Postponed, RoundSpeakers: old.RoundSpeakers,
-		AttendanceCorrections: old.AttendanceCorrections, LateChanges: old.LateChanges,
+		AttendanceCorrections: old.AttendanceCorrections, LateChanges: old.LateChanges, MinutesSent: old.MinutesSent,
 	}
 
 	if e.Place != nil {

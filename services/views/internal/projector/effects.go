@@ -54,7 +54,7 @@ func eventEffects(event *eventv1.Event) effects {
 		*eventv1.Event_NotesForgotten, *eventv1.Event_NotesMoved, *eventv1.Event_VoteBegun:
 		return sessionSummary | homePages | listEntries
 	case *eventv1.Event_SessionPaused, *eventv1.Event_SessionResumed,
-		*eventv1.Event_MinutesApproved, *eventv1.Event_SessionCalledOff,
+		*eventv1.Event_MinutesApproved, *eventv1.Event_MinutesSent, *eventv1.Event_SessionCalledOff,
 		*eventv1.Event_ClarityAsked, *eventv1.Event_ClarityGiven, *eventv1.Event_CircleBegun,
 		*eventv1.Event_CircleAnswered, *eventv1.Event_TemperatureTaken, *eventv1.Event_WritingBegun,
 		*eventv1.Event_NoteWritten, *eventv1.Event_WritingEnded, *eventv1.Event_DocumentAdded,
