@@ -11,9 +11,13 @@ import (
 
 // Day returns the Italian day of an instant, such as "5 March 2026".
 func Day(lang string, instant time.Time) string {
-	year, month, day := instant.In(italy.Zone).Date()
-	monthName := catalogue.Pages.Say(lang, "page/month-"+strconv.Itoa(int(month)))
-	return strconv.Itoa(day) + " " + monthName + " " + strconv.Itoa(year)
+	return DayAndMonth(lang, instant) + " " + strconv.Itoa(instant.In(italy.Zone).Year())
+}
+
+// DayAndMonth is Day without the year.
+func DayAndMonth(lang string, instant time.Time) string {
+	_, month, day := instant.In(italy.Zone).Date()
+	return strconv.Itoa(day) + " " + catalogue.Pages.Say(lang, "page/month-"+strconv.Itoa(int(month)))
 }
 
 // Moment returns the Italian day and time of an instant.

@@ -1,6 +1,7 @@
-// Package gaptext has what readers get in place of a candidate's name, and of a text that waits for the close of its
-// meeting, was withdrawn, erased or lost (docs/rules/names.md). The API and the files for programs have one stable form
-// of each, which pages, feeds and e-mail translate. The web client has a twin (src/notetexts.ts).
+// Package gaptext has what readers get in place of a candidate's name, of a meeting's missing title, and of a text that
+// waits for the close of its meeting, was withdrawn, erased or lost (docs/rules/names.md). The API and the files for
+// programs have one stable form of each, which pages, feeds and e-mail translate. The web client has a twin
+// (src/notetexts.ts).
 package gaptext
 
 import (
@@ -107,6 +108,8 @@ func translateValue(
 		Translate(value.Message(), lang)
 	} else if text := value.String(); IsNote(text) || holdsOptions(field) && HasCandidate(text) {
 		return protoreflect.ValueOfString(Option(lang(), text)), true
+	} else if start, isMeeting := parseMeeting(field, text); isMeeting {
+		return protoreflect.ValueOfString(meetingInLanguage(lang(), start)), true
 	}
 	return value, false
 }

@@ -70,6 +70,19 @@ func Of(lang string, summary *feedv1.Summary, names Names) Words {
 	return words
 }
 
+// InList is Of for a row beside its label. It leaves out what the label says, and that the group asked the management,
+// which most rows would repeat.
+func InList(lang string, summary *feedv1.Summary) Words {
+	words, kind := Of(lang, summary, Names{}), decision.Kind(summary.GetKind())
+	if kind == decision.KindRequest && !summary.Request.GetToOtherBody() || LabelOf(summary) == decision.LabelDecided {
+		words.Whose = ""
+	}
+	if LabelOf(summary) == decision.LabelUnsent {
+		words.Course = ""
+	}
+	return words
+}
+
 // LabelOf returns the label of a summary, or the state of one that an earlier version stored.
 func LabelOf(summary *feedv1.Summary) decision.Label {
 	return decision.Label(cmp.Or(summary.GetLabel(), summary.GetState()))
@@ -216,7 +229,7 @@ func (o outcome) course() string {
 		return o.say("page/outcome-answer-reported", "name", writer, "day", o.day(request.AnsweredAt),
 			"written", o.day(request.AnswerWrittenAt))
 	case request.GetAnswer() != "" && request.WrittenDown:
-		return o.say("page/outcome-answer-written", "name", writer, "day", o.day(request.AnsweredAt))
+		return o.say("page/outcome-answer-written", "to", o.addressee(), "name", writer, "day", o.day(request.AnsweredAt))
 	case request.GetAnswer() != "":
 		return o.say("page/outcome-answer-given", "to", o.addressee(), "day", o.day(request.AnsweredAt))
 	case request.GetStoppedAt() != nil:

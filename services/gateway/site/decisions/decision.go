@@ -262,7 +262,7 @@ func (b Builder) Overview(input Input) doc.Block {
 	var meetingLine doc.Line
 	if meeting != nil {
 		meetingLine = doc.Plain(b.Date(doc.SessionStart(meeting)))
-		if !input.Public && meeting.Title != "" {
+		if !input.Public && meeting.Title != "" && !meeting.Untitled {
 			meetingLine = doc.UserText(meeting.Title).Add(" – ", meetingLine...)
 		}
 	}

@@ -83,8 +83,12 @@ func loadSessionFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 			switch form.Act {
 			case actionReschedule: // DescribeSession replaces all fields, so repeat the unchanged ones
 				start, _ := form.Instant() // an invalid time is refused before the command is sent
+				title := rpc.ClearText(session.GetTitle())
+				if session.GetUntitled() {
+					title = nil
+				}
 				return &commandv1.DescribeSession{
-					Workspace: workspace, Session: session.GetId(), Title: rpc.ClearText(session.GetTitle()), Kind: session.GetKind(),
+					Workspace: workspace, Session: session.GetId(), Title: title, Kind: session.GetKind(),
 					StartsAt: start, Minutes: session.GetMinutes(), Place: rpc.ClearText(session.GetPlace()),
 				}
 			case actionCallOff:

@@ -127,6 +127,10 @@ func (p *groupPage) addAgreement(agg *aggregate.Aggregate) {
 }
 
 func (p *groupPage) addOutcomeNews(kind apiv1.HomeEntryKind, agg *aggregate.Aggregate) {
+	p.news = append(p.news, p.newOutcomeEntry(kind, agg))
+}
+
+func (p *groupPage) newOutcomeEntry(kind apiv1.HomeEntryKind, agg *aggregate.Aggregate) *apiv1.HomeEntry {
 	vote := agg.Decision
 	result := &apiv1.DecisionSummary{
 		Outcome: vote.Final(), Options: uint32(len(vote.Options)), Winners: present.Winners(vote), Tied: vote.Tied,
@@ -137,8 +141,9 @@ func (p *groupPage) addOutcomeNews(kind apiv1.HomeEntryKind, agg *aggregate.Aggr
 		result.WinnerTitles, result.TiedTitles = encryptedTitles.Decrypt(len(result.Winners), decrypt)
 	})
 
-	entry := p.addNews(kind, agg.ID, titleOf(vote), tables.LastChange(vote))
+	entry := p.newEntry(kind, agg.ID, titleOf(vote), tables.LastChange(vote))
 	entry.Decision = result
+	return entry
 }
 
 func (p *groupPage) addDisputes(agg *aggregate.Aggregate) {

@@ -28,14 +28,14 @@ type groupPage struct {
 	// addressees says whom each entry of a request to be sent goes to.
 	addressees map[*apiv1.HomeEntry]string
 
-	todos, news []*apiv1.HomeEntry
-	meetings    []*apiv1.HomeMeeting
+	todos, news, requests []*apiv1.HomeEntry
+	meetings              []*apiv1.HomeMeeting
 	// textFillers are callbacks that fill in the decrypted texts of the entries and meetings. They run at the end, so
 	// that all texts are decrypted in bulk.
 	textFillers []func(present.Decrypt)
 }
 
-func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) error {
+func addGroup(ctx context.Context, view *apiv1.HomeView, member membership, asShown bool) error {
 	// Read the sequence of the last change first, so that the page is at least as new as that sequence.
 	lastChangeSeq, err := lastChange(ctx, member.ws, member.initiative)
 	if err != nil {
@@ -78,6 +78,12 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 		}
 	}
 
+	if asShown {
+		if err := p.arrangeAsShown(ctx, summary); err != nil {
+			return err
+		}
+	}
+
 	err = member.ws.Decrypter().In(p.group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		for _, setText := range p.textFillers {
 			setText(decrypt)
@@ -86,6 +92,7 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 
 	view.Waiting = append(view.Waiting, p.withOneEntryPerLetter()...)
 	view.News = append(view.News, p.news...)
+	view.Requests = append(view.Requests, p.requests...)
 	view.Meetings = append(view.Meetings, p.meetings...)
 
 	return err

@@ -55,18 +55,22 @@ func getHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeReques
 
 	view := &apiv1.HomeView{}
 	for _, group := range groups {
-		if err := addGroup(ctx, view, group); err != nil {
+		if err := addGroup(ctx, view, group, req.AsShown); err != nil {
 			return nil, err
 		}
 	}
 
 	slices.SortStableFunc(view.Waiting, func(a, b *apiv1.HomeEntry) int { return dueTime(a).Compare(dueTime(b)) })
-	slices.SortStableFunc(view.News, func(a, b *apiv1.HomeEntry) int { return b.At.AsTime().Compare(a.At.AsTime()) })
+	slices.SortStableFunc(view.News, compareLatestFirst)
 	view.News = limitNews(view.News)
-	view.Meetings = nextMeetings(view.Meetings)
+	if !req.AsShown {
+		view.Meetings = nextMeetings(view.Meetings)
+	}
 
 	return view, nil
 }
+
+func compareLatestFirst(a, b *apiv1.HomeEntry) int { return b.At.AsTime().Compare(a.At.AsTime()) }
 
 // A vote without a deadline comes first, because it can close at any moment. Other entries without a deadline come
 // last.
@@ -122,8 +126,8 @@ type membership struct {
 }
 
 func groupsOnHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeRequest) ([]membership, error) {
-	const allWorkspaces, wholeDepartment = "", ""
-	workspaces, err := reader.Workspaces(ctx, allWorkspaces, store.Freshness{})
+	const wholeDepartment = ""
+	workspaces, err := reader.Workspaces(ctx, req.Only.GetWorkspace(), store.Freshness{AtLeast: req.Only.GetAtLeastSequence()})
 	if err != nil {
 		return nil, err
 	}
@@ -149,6 +153,10 @@ func groupsOnHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeR
 		}
 
 		for _, groupID := range groupIDs {
+			if req.Only != nil && req.Only.Initiative != groupID {
+				continue
+			}
+
 			granted := memberships[groupID]
 			facilitates := supervises || granted.GetGrant() >= apiv1.Grant_GRANT_FACILITATE
 			entry := membership{ws: ws, initiative: groupID, facilitates: facilitates}

@@ -21,11 +21,11 @@ func (p *groupPage) addMeetings() {
 		switch meeting := agg.Session; {
 		case meeting.Forgotten(p.now): // long past its planned end, but never opened or never closed
 			if p.facilitates {
-				p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_FORGOTTEN_MEETING, agg.ID, meeting.Title, noDeadline)
+				p.addMeetingTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_FORGOTTEN_MEETING, agg, noDeadline)
 			}
 		case meeting.End.Unconfirmed:
 			if p.facilitates {
-				p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_UNCONFIRMED_END, agg.ID, meeting.Title, noDeadline)
+				p.addMeetingTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_UNCONFIRMED_END, agg, noDeadline)
 			}
 		case meeting.Phase == session.Open:
 			p.addMeeting(agg)
@@ -45,8 +45,16 @@ func (p *groupPage) addMeetings() {
 		if next != nil && next.StartsAt.After(p.now) {
 			deadline = next.StartsAt
 		}
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_MINUTES, last.ID, last.Session.Title, deadline)
+		p.addMeetingTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_MINUTES, last, deadline)
 	}
+}
+
+func (p *groupPage) addMeetingTodo(kind apiv1.HomeEntryKind, agg *aggregate.Aggregate, deadline time.Time) *apiv1.HomeEntry {
+	entry := p.addTodo(kind, agg.ID, agg.Session.Title, deadline)
+	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
+		entry.Title = present.MeetingTitle(agg.Session, decrypt)
+	})
+	return entry
 }
 
 func (p *groupPage) addMeeting(agg *aggregate.Aggregate) {
@@ -56,12 +64,16 @@ func (p *groupPage) addMeeting(agg *aggregate.Aggregate) {
 		StartsAt: present.Time(meeting.StartsAt), OpenedAt: present.Time(meeting.OpenedAt),
 	}
 	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
-		summary.Title, summary.Place = decrypt(meeting.Title), decrypt(meeting.Place)
+		summary.Title, summary.Untitled = present.MeetingTitle(meeting, decrypt), present.IsUntitled(meeting, decrypt)
+		summary.Place = decrypt(meeting.Place)
 	})
 
 	p.meetings = append(p.meetings, &apiv1.HomeMeeting{
 		Workspace: p.ws.ID, Session: summary,
 		TakesWords: p.participant != "" && meeting.Phase == session.Prepared && len(meeting.Items) > 0,
+		Excused: slices.ContainsFunc(meeting.Seats, func(seat session.Seat) bool {
+			return seat.Excused && p.isMe(seat.Participant)
+		}),
 	})
 }
 
@@ -80,7 +92,7 @@ func (p *groupPage) addDatePoll(agg *aggregate.Aggregate) {
 	}
 
 	deadline := datePoll.Days[firstFutureDay].StartsAt
-	entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DATES, agg.ID, meeting.Title, deadline)
+	entry := p.addMeetingTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DATES, agg, deadline)
 	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) { entry.Link = decrypt(datePoll.Link) })
 }
 

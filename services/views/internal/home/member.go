@@ -136,7 +136,7 @@ func (p *groupPage) addInfluence(ctx context.Context) error {
 		return agg.Decision.Phase == decision.Closed && strings.HasPrefix(agg.ID, meeting.ID+":")
 	})
 	if until := aggregate.AsksInfluenceUntil(department.Workspace, meeting, hasDecision, p.now); !until.IsZero() {
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_INFLUENCE, meeting.ID, meeting.Session.Title, until)
+		p.addMeetingTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_INFLUENCE, meeting, until)
 	}
 
 	return nil

@@ -108,7 +108,7 @@ func getTitles(ctx context.Context, ws *store.Workspace, req *apiv1.GetTitlesReq
 			case aggregate.Initiative:
 				titles.Group, titles.Ended = decrypt(loaded.Initiative.Title), loaded.Initiative.HasEnded()
 			case aggregate.Session:
-				titles.Subject = decrypt(loaded.Session.Title)
+				titles.Subject = present.MeetingTitle(loaded.Session, decrypt)
 			case aggregate.Decision:
 				titles.Summary = present.Summary(loaded.Decision, ws.Now(), decrypt)
 			case aggregate.Questionnaire:

@@ -163,7 +163,8 @@ func (r *sessionRecord) agendaItemView(
 	view := itemView(entry.ID, entry.Item, decrypt)
 	view.EarlierContributions = entry.omittedContributions
 	view.Postponed = slices.Contains(r.meeting.Session.Postponed, entry.ID)
-	view.Unfinished = aggregate.RecordOfItem(entry.Aggregate, r.meeting, r.decisions, r.group.Initiative).IsUnfinished()
+	view.Unfinished = aggregate.RecordOfItem(entry.Aggregate, r.meeting, r.decisions, r.group.Initiative).IsUnfinished() &&
+		!r.isEmptyOtherBusiness(view)
 	if earlier := r.postponedIn[entry.ID]; earlier != nil {
 		view.PostponedIn = sessionSummary(earlier.ID, earlier.Session, decrypt, now)
 	}

@@ -114,7 +114,8 @@ func getInitiative(
 func sessionSummary(id string, meeting *session.State, decrypt present.Decrypt, now time.Time) *apiv1.SessionSummary {
 	summary := &apiv1.SessionSummary{
 		Id: id, Kind: meeting.Kind, Phase: apiv1.SessionPhase(meeting.Phase),
-		Title: decrypt(meeting.Title), Place: decrypt(meeting.Place), Minutes: meeting.Minutes, WholeDay: meeting.WholeDay,
+		Title: present.MeetingTitle(meeting, decrypt), Untitled: present.IsUntitled(meeting, decrypt),
+		Place: decrypt(meeting.Place), Minutes: meeting.Minutes, WholeDay: meeting.WholeDay,
 		StartsAt: present.Time(meeting.StartsAt), OpenedAt: present.Time(meeting.OpenedAt),
 		ClosedAt: present.Time(meeting.ClosedAt), DatesOpen: meeting.DatesOpen(),
 		CalledOffAt: present.Time(meeting.CalledOffAt), CalledOffBecause: decrypt(meeting.CalledOffBecause),

@@ -82,7 +82,7 @@ func (g *groupTexts) mentions(
 	add := func(text groupText, shown string) {
 		mention, at := &apiv1.OfOneMention{Kind: text.kind, Text: shown}, text.writtenAt
 		if meeting := meetings[text.session]; meeting != nil {
-			mention.Session, mention.SessionTitle, at = text.session, decrypt(meeting.Title), meeting.OpenedAt
+			mention.Session, mention.SessionTitle, at = text.session, present.MeetingTitle(meeting, decrypt), meeting.OpenedAt
 			if at.IsZero() {
 				at = meeting.StartsAt
 			}

@@ -47,7 +47,8 @@ func listOwnMeetings(ctx context.Context, ws *store.Workspace, req *apiv1.OfOneR
 		for _, meeting := range meetings {
 			addEntry := func(event string) {
 				resp.Entries = append(resp.Entries, &apiv1.OfOneEntry{
-					Event: event, Kind: string(aggregate.Session), Id: meeting.ID, Title: decrypt(meeting.Session.Title),
+					Event: event, Kind: string(aggregate.Session), Id: meeting.ID,
+					Title: present.MeetingTitle(meeting.Session, decrypt),
 				})
 			}
 

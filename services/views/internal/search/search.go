@@ -288,7 +288,7 @@ func (s *searcher) buildResults(ctx context.Context, matches []match) (results [
 				result.Summary = present.Summary(aggregates[i].Decision, s.ws.Now(), decrypt)
 				result.Title = result.Summary.Wording
 			case kindMinutes:
-				result.Title = decrypt(aggregates[i].Session.Title)
+				result.Title = present.MeetingTitle(aggregates[i].Session, decrypt)
 			case kindJointDocument:
 				result.Title = decrypt(aggregates[i].JointDocument.Title)
 			default:

@@ -73,7 +73,8 @@ func (s Sources) ForItem(
 	for _, agg := range s.focusGroups {
 		if isLinked("", agg.ID) && isNotAfterMeeting(agg.Session.OpenedAt) {
 			views = append(views, &apiv1.ItemSource{
-				Session: agg.ID, FocusGroup: true, Title: decrypt(agg.Session.Title), Open: !agg.Session.HasEnded(),
+				Session: agg.ID, FocusGroup: true, Title: present.MeetingTitle(agg.Session, decrypt),
+				Open:     !agg.Session.HasEnded(),
 				Answered: s.speakersByFocusGroup[agg.ID],
 			})
 		}

@@ -28,6 +28,8 @@ const (
 	ProposalDisplayPeriod = MeetingDisplayPeriod
 	// FollowUpDisplayPeriod is how long home pages show a decision again after a follow-up, such as its implementation.
 	FollowUpDisplayPeriod = 30 * day
+	// RequestDisplayPeriod is how long home pages show what came of a request. It outlasts a quarterly group's pause.
+	RequestDisplayPeriod = 180 * day
 	// CorrectionDisplayPeriod is how long home pages show that a ballot was corrected.
 	CorrectionDisplayPeriod = 30 * day
 	// CancellationDisplayPeriod is how long home pages show that a vote was cancelled.
@@ -94,6 +96,9 @@ func decisionShownUntil(vote *decision.State) time.Time {
 	shownUntil = latest(shownUntil, vote.AnswersUntil)
 	shownUntil = latest(shownUntil, PendingStepShownUntil(vote))
 	shownUntil = latest(shownUntil, LastChange(vote).Add(FollowUpDisplayPeriod))
+	if vote.Request() != nil {
+		shownUntil = latest(shownUntil, LastChange(vote).Add(RequestDisplayPeriod))
+	}
 	if n := len(vote.CorrectedBallots); n > 0 {
 		shownUntil = latest(shownUntil, vote.CorrectedBallots[n-1].At.Add(CorrectionDisplayPeriod))
 	}
