@@ -96,3 +96,9 @@ func (r *Request) callerProfile() *apiv1.MeView {
 
 	return r.cachedProfile
 }
+
+// MayBeSharedDevice reports whether several people take turns on the caller's device, or that could not be found out.
+func (r *Request) MayBeSharedDevice() bool {
+	profile := r.callerProfile()
+	return profile.GetAccount() == "" || profile.Shared
+}

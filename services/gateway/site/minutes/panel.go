@@ -32,6 +32,10 @@ func (b builder) panel() Panel {
 		panel.Rows = append(panel.Rows, doc.Row{Title: b.Say(titleKey), Href: b.path(page), Lines: []string{b.Say(whatKey)}})
 	}
 	if b.input.Reader.Facilitates && !b.groupHasEnded() {
+		if session.GetClosedAt() != nil {
+			panel.Send = b.path("/minutes/send")
+		}
+
 		var hasRequests bool
 		if panel.Unsent, hasRequests = b.unsentLetters(); hasRequests && panel.Unsent == nil {
 			href := doc.InitiativeAddress(b.input.Workspace, b.input.Initiative.GetInitiative().GetId(), "/letter")
@@ -104,9 +108,6 @@ func (b builder) reviewLinks() (links doc.Line) {
 	if slices.ContainsFunc(b.current().GetItems(), hasEditableContribution) {
 		links = append(links, b.Link("page/to-words", b.path("/words")))
 	}
-	if !b.groupHasEnded() && (mayApprove(viewer, b.current()) || mayAdoptPreviousMinutes(viewer, b.current())) {
-		links = append(links, b.Link("page/approval", b.path("/approval")))
-	}
 
 	return links
 }
@@ -124,6 +125,9 @@ func (b builder) formLinks() (links doc.Line) {
 	}
 	if isParticipant || viewer.Facilitates {
 		links = append(links, b.Link("page/to-documents", b.path("/documents")))
+	}
+	if !b.groupHasEnded() && (mayApprove(viewer, b.current()) || mayAdoptPreviousMinutes(viewer, b.current())) {
+		links = append(links, b.Link("page/approval", b.path("/approval")))
 	}
 	if viewer.AdministersData {
 		links = append(links, b.Link("page/erase", b.path("/erase")))

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/daywords"
 	"tavolo/internal/sentence"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -62,7 +63,11 @@ func (b builder) groupName() string {
 }
 
 func (b builder) title(kindKey string) doc.Line {
-	if title := b.input.Session.GetSession().GetTitle(); title != "" {
+	session := b.input.Session.GetSession()
+	if start := doc.SessionStart(session); session.GetUntitled() && start != nil && kindKey == "page/minutes" {
+		return b.Plain("page/minutes-of", "day", daywords.DayAndMonth(string(b.Locale), start.AsTime()))
+	}
+	if title := session.GetTitle(); title != "" {
 		return append(doc.Plain(b.Say(kindKey)+": "), doc.UserText(title)...)
 	}
 	return b.Plain(kindKey)

@@ -6,6 +6,8 @@ package minutes
 import (
 	"net/http"
 	"slices"
+	"strings"
+	"time"
 
 	"tavolo/internal/audience"
 	"tavolo/pkg/decider"
@@ -20,7 +22,8 @@ const filesPattern = "/v1/workspaces/{workspace}/sessions/{session}/"
 
 // Routes are the addresses of this package.
 var Routes = []site.Route{
-	{Path: "/w/{workspace}/s/{session}/minutes", Get: showMinutes},
+	{Path: "/w/{workspace}/s/{session}/minutes", Get: showMinutes, Post: answerQuestion},
+	{Path: "/w/{workspace}/s/{session}/minutes/send", Get: site.SignedIn(showSending), Post: sendMinutes},
 	{Path: "/w/{workspace}/s/{session}/minutes/annex", Get: showAnnex},
 	{Path: "/w/{workspace}/s/{session}/minutes/large", Get: showLarge(largeMinutes)},
 	{Path: "/w/{workspace}/s/{session}/invitation", Get: showLarge(invitation)},
@@ -148,13 +151,20 @@ func loadPageInput(r *site.Request) (Input, error) {
 	return input, err
 }
 
-// showMinutes appends the annex if the request has ?all.
-func showMinutes(r *site.Request) error {
+func showMinutes(r *site.Request) error { return showMinutesAt(r, http.StatusOK, questionStep{}) }
+
+// showMinutesAt appends the annex if the request has ?all.
+func showMinutesAt(r *site.Request, status int, step questionStep) error {
 	input, err := loadPageInput(r)
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, minutesPage(r.Locale(), input, r.URL.Query().Has("all")))
+
+	sheet := minutesPage(r.Locale(), input, r.URL.Query().Has("all"))
+	if sheet.Question, err = loadQuestion(r, input, step); err != nil {
+		return err
+	}
+	return r.Show(status, sheet)
 }
 
 // Unless the request has ?all, long tables of people are replaced by links.
@@ -182,7 +192,21 @@ func showLarge(build func(doc.Locale, Input) Sheet) site.Handler {
 	}
 }
 
-// download names the file after the session and the suffix.
+var fileNameKeys = map[string]string{"": "page/minutes", "-annex": "page/annex", "-outside": "page/outside"}
+
+// fileName names a file for people after its day. Programs fetch Markdown, which keeps the session's id.
+func fileName(loc doc.Locale, session *apiv1.SessionSummary, suffix, extension string) string {
+	if extension == "md" {
+		return session.GetId() + suffix
+	}
+
+	words := strings.Fields(strings.TrimSuffix(loc.Say(fileNameKeys[suffix]), ","))
+	if start := doc.SessionStart(session); start != nil {
+		words = append(words, start.AsTime().In(doc.Rome).Format(time.DateOnly))
+	}
+	return strings.Join(words, "-")
+}
+
 func download(suffix, extension string, build func(doc.Locale, Input) doc.Document) site.Handler {
 	return func(r *site.Request) error {
 		input, err := loadInput(r)
@@ -195,7 +219,8 @@ func download(suffix, extension string, build func(doc.Locale, Input) doc.Docume
 		}
 
 		r.Writer.Header().Set(rpc.HeaderSequence, doc.Itoa(input.Session.Sequence))
-		return r.DownloadDocument(r.PathValue("session")+suffix, extension, build(r.Locale(), input))
+		name := fileName(r.Locale(), input.Session.Session, suffix, extension)
+		return r.DownloadDocument(name, extension, build(r.Locale(), input))
 	}
 }
 
@@ -234,6 +259,7 @@ func downloadOutsideCopy(extension string) site.Handler {
 		if err != nil {
 			return err
 		}
-		return r.DownloadDocument(r.PathValue("session")+"-outside", extension, outsideCopy(r.Locale(), input).document())
+		name := fileName(r.Locale(), input.Session.Session, "-outside", extension)
+		return r.DownloadDocument(name, extension, outsideCopy(r.Locale(), input).document())
 	}
 }

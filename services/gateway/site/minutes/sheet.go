@@ -9,10 +9,10 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-//go:embed sheet.html
+//go:embed *.html
 var templates embed.FS
 
-var sheetTemplate = doc.NewTemplate(templates, "sheet.html")
+var sheetTemplate = doc.NewTemplate(templates, "question.html", "sheet.html")
 
 // Sheet is a page that is made to be printed: the minutes, or the invitation to a meeting.
 type Sheet struct {
@@ -31,6 +31,7 @@ type Sheet struct {
 	// PrintsAtOnce opens the browser's print dialog.
 	PrintsAtOnce bool
 	Panel        Panel
+	Question     *Question
 	End          *UnconfirmedEnd
 	// IsApproved tells the script of the page that entries which are still on the device can only become a later note.
 	IsApproved bool
@@ -43,6 +44,8 @@ type Panel struct {
 	Links, MoreLinks doc.Line
 	// Outside is the address of the copy for people outside the group, or "".
 	Outside string
+	// Send is the address at which a facilitator sends the minutes, or "".
+	Send string
 	// Unsent has a link for each letter that has yet to be sent.
 	Unsent doc.Line
 	Rows   []doc.Row

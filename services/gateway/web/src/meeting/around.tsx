@@ -14,7 +14,7 @@ import { moment } from "../parts/sessions";
 import { own } from "../typed";
 import { day, dayAndTime, label, t, time, withWords } from "../words";
 import { Agenda, prepare, prepares, since } from "./agenda";
-import { Agreements, leftOver } from "./aside";
+import { leftOver } from "./aside";
 import { Part, documents, judged, tasksOf } from "./behind";
 import { Trouble, useDoing } from "./doing";
 import { Unheard } from "./floor";
@@ -96,7 +96,6 @@ function AfterMeeting({ here }: { here: Here }) {
   const { workspace, view } = here;
   return (
     <>
-      <Agreements here={here} />
       {here.takesPart && <Loaded file={inMinutes}>{(m) => <m.InMinutes here={here} />}</Loaded>}
       {here.takesPart && <Loaded file={perceived}>{(m) => <m.Perceived here={here} />}</Loaded>}
       {here.facilitates && (

@@ -19,14 +19,7 @@ import { WhoLeads } from "./lead";
 export const forWhom = () => withWords(import("./forwhom"), "entering"),
   ownVote = () => withWords(import("../deciding/ownvote"), "charter", "choosing"),
   companion = () => withWords(import("./companion"), "entering"),
-  leftOver = () => withWords(import("../console/leftover"), "notebook"),
-  vouching = () => withWords(import("./vouching"), "vouching");
-
-// Agreements asks a member whether the meeting's agreements were as written.
-export function Agreements({ here }: { here: Here }) {
-  const hasAny = here.view.items?.some((i) => i.decisions?.some((d) => d.summary?.way === "agreement"));
-  return hasAny && here.takesPart ? <Loaded file={vouching}>{(m) => <m.OwnAgreements here={here} />}</Loaded> : null;
-}
+  leftOver = () => withWords(import("../console/leftover"), "notebook");
 
 export function Aside({ here }: { here: Here }) {
   const unsent = outbox().unsent.value,

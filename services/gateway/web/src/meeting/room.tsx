@@ -9,6 +9,7 @@ import { Above } from "../entering/above";
 import { Who } from "../entering/who";
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { leading } from "../me";
+import { meetingTitle } from "../notetexts";
 import { inRoom, loadFrame } from "../parts/frame";
 import { Loaded } from "../parts/loaded";
 import type { News } from "../parts/news";
@@ -16,7 +17,7 @@ import { useOpened } from "../parts/opened";
 import { useHeading } from "../parts/screen";
 import { initiativeOf } from "../route";
 import { say, t, withWords } from "../words";
-import { Agreements, Aside } from "./aside";
+import { Aside } from "./aside";
 import { KeepFocus } from "./focus";
 import { type Here, hereOf } from "./here";
 import { roomNews } from "./news";
@@ -93,7 +94,7 @@ export function Room({ workspace, view, news }: { workspace: string; view: Sessi
     };
   }, [here.facilitates]);
 
-  const title = view.session?.title || t("web/session");
+  const title = meetingTitle(view.session);
   const asked = (view.questionnaires ?? []).length > 0 && (
     <Loaded file={questions}>{(m) => <m.Questions here={here} />}</Loaded>
   );
@@ -107,7 +108,6 @@ export function Room({ workspace, view, news }: { workspace: string; view: Sessi
         ) : (
           <>
             <Stage here={here} />
-            <Agreements here={here} />
             <Ways here={here}>{asked}</Ways>
           </>
         )}
