@@ -132,11 +132,13 @@ func Script() string {
 // screens maps each URL pattern of the web client to the name of the screen that it shows.
 var screens = map[string]string{
 	"/{$}":                                  "home",
+	"/admin":                                "home",
+	"/w/{workspace}/i/{initiative}":         "home",
 	"/enter":                                "enter",
 	"/me":                                   "me",
 	"/w/{workspace}/i/{id}/settings":        "settings",
 	"/w/{workspace}/i/{id}/settings/{part}": "settings",
-	"/w/{workspace}/i/{id}/start":           "settings",
+	"/w/{workspace}/i/{id}/start":           "home",
 	"/w/{workspace}/i/{id}/meetings/new":    "settings",
 	"/w/{workspace}/i/{id}/past":            "past",
 	"/w/{workspace}/s/{id}":                 "session",

@@ -1,42 +1,13 @@
 package group
 
 import (
-	"slices"
 	"strings"
-	"time"
-
-	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 )
-
-// mattersBox is the template data of the box that gives the role of service users in each matter.
-type mattersBox struct {
-	Period, Href string
-	// Rows has the matters on which the group has decided.
-	Rows []firstpagetext.Row
-}
-
-// loadMatters returns nil if the group has no recent decision.
-func (req groupRequest) loadMatters(group *apiv1.GroupView) (*mattersBox, error) {
-	if len(group.UsersRoles) == 0 {
-		return nil, nil
-	}
-
-	from := timestamppb.New(firstpagetext.RecentSince(time.Now()))
-	rows, err := req.loadMatterRows(&apiv1.EvidencePeriod{From: from})
-	if err != nil {
-		return nil, err
-	}
-
-	return &mattersBox{
-		Period: req.Say("page/group-role-since", "day", req.Date(from)), Href: req.address("/roles"),
-		Rows: slices.DeleteFunc(rows, func(row firstpagetext.Row) bool { return row.Decisions == "" }),
-	}, nil
-}
 
 func (req groupRequest) loadMatterRows(period *apiv1.EvidencePeriod) ([]firstpagetext.Row, error) {
 	list, err := rpc.ListHeadlines.Call(req.http.Context(), req.http.API, &apiv1.ListHeadlinesRequest{

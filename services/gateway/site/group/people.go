@@ -175,14 +175,3 @@ func (s pageState) peopleLinks() (links []link) {
 	}
 	return links
 }
-
-// People from minutes files have no entry about research. Evaluators miss none of them, so they cause no reminder.
-func countUnaskedForResearch(people []*apiv1.ParticipantView) (n int) {
-	isUnasked := func(c *eventv1.ConsentStated) bool { return c.Consent == initiative.Research && c.Unasked }
-	for _, member := range people {
-		if member.OrganisationKind() == "" && slices.ContainsFunc(member.Consents, isUnasked) {
-			n++
-		}
-	}
-	return n
-}

@@ -71,10 +71,13 @@ func (s pageState) newDecisionsTab(
 	page := decisionsTab{
 		FormAction: s.address("/decisions"), SearchWords: request.Words, CountText: s.Say("page/register-n", "n", total),
 		Years: yearOptions(pageURL, list.Extent), Pager: doc.NewPager(pageURL, list.Extent),
-		Links: []link{s.pageLink("page/unlogged", "/unlogged")}, Answers: s.pageLink("page/board-link", "/answers"),
+		Links:   []link{s.pageLink("page/unlogged", "/unlogged"), s.pageLink("page/group-users-role", "/roles")},
+		Answers: s.pageLink("page/board-link", "/answers"),
 	}
 	if s.isEvaluator {
 		page.Links = append(page.Links, s.pageLink("page/visit-title", "/visit"))
+	} else {
+		page.Links = append(page.Links, s.pageLink("page/group-open-tasks", "/tasks"))
 	}
 	if year := request.Page.GetYear(); year != 0 {
 		page.Answers.Href += "?year=" + doc.Itoa(year)
@@ -127,7 +130,7 @@ func (s pageState) decisionRow(entry *apiv1.GroupDecision) doc.Row {
 		row.Lines = []string{s.Say("page/level") + " " + s.List(apiv1.Titles(summary.Tied, summary.TiedTitles))}
 	}
 	if kind := decision.Kind(summary.Summary.GetKind()); kind != decision.KindDecision {
-		if words := s.OutcomeWords(summary.Summary, outcometext.Names{}); words.Whose != "" {
+		if words := outcometext.InList(string(s.Locale), summary.Summary); words.Whose+words.Course != "" {
 			row.Lines = append(row.Lines, strings.TrimSpace(words.Whose+" "+words.Course))
 		}
 	}

@@ -15,7 +15,7 @@ import (
 const allYears, recentYears = "all", ""
 
 // buildRolesPage gives the role of service users in each matter, with its decisions by role. The page covers
-// the year in the query parameter "year", or by default the same time as the group's start tab.
+// the year in the query parameter "year", or by default the recent years.
 func buildRolesPage(req groupRequest) (doc.Page, error) {
 	filter := &apiv1.EvidencePeriod{}
 	period := req.http.URL.Query().Get("year")

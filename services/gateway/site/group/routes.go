@@ -21,7 +21,7 @@ const groupPattern = "/w/{workspace}/i/{initiative}"
 // Routes lists the pages of this package. A group's /settings, /meetings/new and /past are served by the JavaScript
 // client instead.
 var Routes = []site.Route{
-	pageRoute("", buildStartTab),
+	{Path: groupPattern, Get: site.SignedIn(serveStart)},
 	pageRoute("/roles", buildRolesPage),
 	pageRoute("/tasks", buildTaskList),
 	site.FormPageRoute(groupPattern+"/tasks/new", loadNewTaskFormPage),
@@ -82,6 +82,17 @@ func newGroupRequest(r *site.Request, reader forms.Viewer) groupRequest {
 		canParticipate: r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART,
 		isEvaluator:    r.Caller().Evaluates(groupRef),
 	}}
+}
+
+// serveStart serves the client's start page, but refuses like the other tabs.
+func serveStart(r *site.Request) error {
+	group := &apiv1.GetTitlesRequest{Workspace: r.Workspace(), Initiative: r.PathValue("initiative")}
+	if _, err := rpc.GetTitles.Call(r.Context(), r.API, group); err != nil {
+		return redirectFormerMember(r, err)
+	}
+
+	r.Web(r.Writer, r.Request)
+	return nil
 }
 
 func pageRoute(path string, build func(groupRequest) (doc.Page, error)) site.Route {

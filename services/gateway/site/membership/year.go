@@ -58,7 +58,7 @@ func proposalRows(loc doc.Locale, workspace, initiative string, year *apiv1.OwnY
 			row.Status = &doc.Status{Text: loc.Say(proposalStates[proposal.State]), Icon: "dash"}
 		}
 
-		words := loc.OutcomeWords(proposal.Summary, outcometext.Names{})
+		words := outcometext.InList(string(loc), proposal.Summary)
 		words.Reason = typed.Isolate(cmp.Or(proposal.Reason, words.Reason))
 		if sentences := words.Sentences(); sentences != "" {
 			row.Lines = []string{sentences}

@@ -15,8 +15,8 @@ func indexPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Document 
 	for _, department := range departments {
 		var groupLinks []doc.Line
 		for _, group := range department.Initiatives {
-			startPage := doc.InitiativeAddress(department.Id, group.Id, "")
-			groupLinks = append(groupLinks, doc.Line{{Text: group.Title, Href: startPage}})
+			meetings := doc.InitiativeAddress(department.Id, group.Id, "/meetings") // the start page needs JavaScript
+			groupLinks = append(groupLinks, doc.Line{{Text: group.Title, Href: meetings}})
 		}
 
 		name := doc.UserText(export.DepartmentName(department))
@@ -38,7 +38,7 @@ func showIndex(r *site.Request) error {
 	}
 
 	if query := r.URL.Query(); query.Get("workspace") != "" && query.Get("initiative") != "" {
-		return r.Redirect(doc.InitiativeAddress(query.Get("workspace"), query.Get("initiative"), ""))
+		return r.Redirect(doc.InitiativeAddress(query.Get("workspace"), query.Get("initiative"), "/meetings"))
 	}
 
 	return r.Show(http.StatusOK, indexPage(r.Locale(), list.Workspaces))

@@ -15,5 +15,5 @@ func TestIndex_LinksToEachGroup(t *testing.T) {
 	}}
 
 	page := doctest.HTML(t, "it", indexPage("it", departments))
-	doctest.WantTexts(t, "index", page, `<a href="/w/dsm/i/pranzo">Il pranzo &lt;insieme&gt;</a>`)
+	doctest.WantTexts(t, "index", page, `<a href="/w/dsm/i/pranzo/meetings">Il pranzo &lt;insieme&gt;</a>`)
 }

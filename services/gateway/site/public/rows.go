@@ -39,7 +39,7 @@ func decisionRows(
 
 func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision, now time.Time) decisionRow {
 	summary := entry.Decision
-	whose := outcometext.Of(string(loc), summary.Summary, outcometext.Names{}).Whose
+	whose := outcometext.InList(string(loc), summary.Summary).Whose
 	row := decisionRow{
 		Title: cmp.Or(summary.Summary.GetWording(), summary.Id), Href: doc.DecisionAddress(entry.Workspace, summary.Id),
 		DateAndGroup: loc.Date(entry.At) + " · " + origin,

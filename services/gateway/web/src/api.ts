@@ -33,12 +33,11 @@ import type { DeadLettersResponseJson, ReplayResponseJson, SubscriptionJson, Web
 import type { ListProposalsRequestJson, ListVoteRulesRequestJson, ListVoteRulesResponseJson, ProposalsViewJson } from "./gen/tavolo/api/v1/console_pb";
 import type { ListQuestionnairesRequestJson, ListQuestionnairesResponseJson } from "./gen/tavolo/api/v1/asking_pb";
 import type { GetNotebookRequestJson, GetNotesRequestJson, NotebookViewJson, NotesViewJson } from "./gen/tavolo/api/v1/notes_pb";
-import type { AnswerAgreementJson, RecordAgreementJson, RecordOutsideDecisionJson, TakeBackOutcomeJson } from "./gen/tavolo/command/v1/agreement_pb";
+import type { RecordAgreementJson, RecordOutsideDecisionJson, TakeBackOutcomeJson } from "./gen/tavolo/command/v1/agreement_pb";
 import type { ChangeTaskJson, RecordFollowUpJson, RecordMemberRequestJson, ReviewTaskJson } from "./gen/tavolo/command/v1/request_pb";
 import type { PostponeItemJson, TakeNotesJson } from "./gen/tavolo/command/v1/notes_pb";
 import type { CloseQuestionnaireJson } from "./gen/tavolo/command/v1/questionnaire_pb";
 import type { GetHomeRequestJson, HomeViewJson } from "./gen/tavolo/api/v1/home_pb";
-import type { ListOwnAgreementsRequestJson, ListOwnAgreementsResponseJson } from "./gen/tavolo/api/v1/agreement_pb";
 import type { AdoptMinutesJson } from "./gen/tavolo/command/v1/commitments_pb";
 import type { EndInitiativeJson, ReopenInitiativeJson } from "./gen/tavolo/command/v1/ending_pb";
 import type * as command from "./gen/tavolo/command/v1/command_pb";
@@ -90,7 +89,6 @@ interface Questions {
   "AccountService/RevokeInvitation": [RevokeInvitationRequestJson, ListInvitationsResponseJson];
   "AccountService/ListGrants": [ListGrantsRequestJson, ListGrantsResponseJson];
   "AccountService/SetGrant": [SetGrantRequestJson, ListGrantsResponseJson];
-  "DecisionService/ListOwnAgreements": [ListOwnAgreementsRequestJson, ListOwnAgreementsResponseJson];
   "DecisionService/GetOwnBallots": [GetOwnBallotsRequestJson, GetOwnBallotsResponseJson];
   "DecisionService/GetBallotPapers": [GetBallotPapersRequestJson, GetBallotPapersResponseJson];
   "MinutesService/PreviewMinutes": [PreviewMinutesRequestJson, PreviewMinutesResponseJson];
@@ -184,7 +182,6 @@ export interface Commands {
   "SessionService/AskToLead": command.AskToLeadJson;
   "SessionService/AgreeToLead": command.AgreeToLeadJson;
   "SessionService/HandOverLead": command.HandOverLeadJson;
-  "SessionService/ApproveMinutes": command.ApproveMinutesJson;
   "SessionService/AdoptMinutes": AdoptMinutesJson;
   "SessionService/WithdrawDocument": command.WithdrawDocumentJson;
   "SessionService/HideDocument": command.HideDocumentJson;
@@ -225,7 +222,6 @@ export interface Commands {
   "DecisionService/RecordMemberRequest": RecordMemberRequestJson;
   "DecisionService/RecordFollowUp": RecordFollowUpJson;
   "DecisionService/TakeBackOutcome": TakeBackOutcomeJson;
-  "DecisionService/AnswerAgreement": AnswerAgreementJson;
   "DecisionService/ClaimConsensus": command.ClaimConsensusJson;
   "DecisionService/CloseVoting": command.CloseVotingJson;
   "DecisionService/RecordAct": command.RecordActJson;

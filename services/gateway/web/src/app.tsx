@@ -84,7 +84,8 @@ function Screen() {
     case "enter": return <Loaded file={screens.enter}>{(m) => <m.Enter back={r.back} />}</Loaded>;
     case "me": return <Loaded key={who} file={screens.me}>{(m) => <m.Me />}</Loaded>;
     case "settings": return <Loaded key={`${who} ${r.id} ${r.part}`} file={screens.settings}>{(m) => <m.Settings {...r} />}</Loaded>;
-    case "start": return <Loaded key={`${who} ${r.id} start`} file={screens.start}>{(m) => <m.Start {...r} />}</Loaded>;
+    case "start": return <Loaded key={`${who} ${r.id} start`} file={screens.start}>{(m) => <m.Home only={{ workspace: r.workspace, initiative: r.id }} />}</Loaded>;
+    case "admin": return <Loaded key={`${who} admin`} file={screens.admin}>{(m) => <m.Admin />}</Loaded>;
     case "newMeeting": return <Loaded key={`${who} ${r.id} new`} file={screens.newMeeting}>{(m) => <m.NewMeeting workspace={r.workspace} id={r.id} />}</Loaded>;
     case "session": return <Loaded key={`${who} ${r.id}`} file={screens.session}>{(m) => <m.Session workspace={r.workspace} id={r.id} />}</Loaded>;
     case "past": return <Loaded key={`${who} ${r.id}`} file={screens.past}>{(m) => <m.Past workspace={r.workspace} id={r.id} />}</Loaded>;
@@ -96,13 +97,15 @@ function Screen() {
 }
 
 const settings = () => withWords(import("./screens/settings"), "entering", "preparing");
+const home = () => withWords(import("./screens/home"), "entering", "home");
 const screens = {
-  home: () => withWords(import("./screens/home"), "entering", "home"),
+  home,
+  start: home,
+  admin: home,
   enter: () => withWords(import("./screens/enter"), "entering"),
   me: () => withWords(import("./screens/me"), "entering", "forgetting", "profile"),
   settings,
   newMeeting: settings,
-  start: settings,
   past: () => withWords(import("./screens/past"), "past", "notebook"),
   session: () => import("./screens/session"),
   projector: () => import("./screens/projector"),

@@ -6,7 +6,7 @@ import { ask } from "./api";
 import { device } from "./device";
 import { Pass } from "./entering/who";
 import { may, me, readOnly } from "./me";
-import { pageTitle } from "./parts/frame";
+import { onlyGroup, pageTitle } from "./parts/frame";
 import { LanguageList, languageNames } from "./parts/languages";
 import { A } from "./parts/screen";
 import { address, initiativeOf, type Route, route } from "./route";
@@ -39,13 +39,14 @@ const currentGroup = signal<Group | undefined>(undefined);
 
 effect(() => {
   const here = route.value;
-  const [workspace, initiative] = "id" in here ? [here.workspace, initiativeOf(here.id)] : ["", ""];
+  const { workspace = "", id = "" } = ("id" in here ? here : onlyGroup.value) ?? {};
+  const initiative = initiativeOf(id);
   const href = address.initiative(workspace, initiative);
   const readable = initiative !== "" && may("GRANT_READ", workspace, initiative);
   if (!readable || currentGroup.peek()?.href !== href) currentGroup.value = undefined;
 
-  // The settings reopen an ended group.
-  const lockable = here.screen === "settings" ? "" : `${workspace} ${initiative}`;
+  // The start page leads to the settings, which reopen an ended group.
+  const lockable = /home|start|settings/.test(here.screen) ? "" : `${workspace} ${initiative}`;
   if (readOnly.peek() !== lockable) readOnly.value = "";
   if (!readable) return undefined;
 
@@ -168,14 +169,13 @@ function closeMenu(event: MouseEvent | KeyboardEvent): void {
 addEventListener("click", closeMenu);
 addEventListener("keydown", closeMenu);
 
-// Crumbs leads from home to the current screen.
+// Crumbs leads from the start page to the current screen.
 export function Crumbs() {
   const group = currentGroup.value;
   const tab = tabs.find(([path]) => path !== "" && path === group?.tab);
   const links = [
-    [address.home, t("web/home")],
+    group ? [group.href, group.title] : [address.home, t("web/home")],
     route.value.screen === "me" && route.value.show ? [address.me, t("web/frame-profile")] : undefined,
-    group && [group.href, group.title],
     group && tab && [group.href + tab[0], t(tab[1])],
   ];
 

@@ -7,12 +7,12 @@ export type Route =
   | { screen: "enter"; back: string | undefined }
   // past: a past meeting that is being written down. decision: its live ballot and acts.
   | { screen: ScreenOfGroup; workspace: string; id: string; part?: string | undefined }
-  | { screen: "following" }
+  | { screen: "following" | "admin" }
   | { screen: "nowhere" };
 
 // The screens below /w/{workspace}/, by what stands before and after their id. All other addresses there are pages of the server.
 const screensOfGroup = {
-  "i/settings": "settings", "i/start": "start", "i/meetings/new": "newMeeting", "i/past": "past", s: "session", "s/projector": "projector", "d/live": "decision",
+  i: "start", "i/settings": "settings", "i/start": "start", "i/meetings/new": "newMeeting", "i/past": "past", s: "session", "s/projector": "projector", "d/live": "decision",
 } as const;
 type ScreenOfGroup = typeof screensOfGroup[keyof typeof screensOfGroup];
 
@@ -21,6 +21,7 @@ export function read(path: string, query = ""): Route {
   if (path === "/") return { screen: "home" };
   if (path === "/me") return { screen: "me", ...Object.fromEntries([...new URLSearchParams(query)].filter(([name]) => name === "show" || name === "seat")) };
   if (path === "/enter") return { screen: "enter", back: ours(new URLSearchParams(query).get("back")) };
+  if (path === "/admin") return { screen: "admin" };
   if (path === "/following") return { screen: "following" };
   const [, workspace = "", letter = "", id = "", below = "", part] = /^\/w\/([^/]+)\/([isd])\/([^/]+)(\/settings(?=\/)|.*)\/?(\w+)?$/.exec(path) ?? [];
   const screen = screensOfGroup[letter + below as keyof typeof screensOfGroup];
@@ -33,7 +34,7 @@ export function read(path: string, query = ""): Route {
 
 // ours lets through only the way back to a page of ours: an address that came from outside must lead nowhere else.
 const ours = (back: string | null): string | undefined =>
-  back !== null && /^\/(me($|\?show=)|following$|table3|territory|w\/[\w%-])/.test(back) ? back : undefined;
+  back !== null && /^\/(me($|\?show=)|following$|admin$|table3|territory|w\/[\w%-])/.test(back) ? back : undefined;
 
 // A colon is what ids are joined with, and is plain in a path.
 const part = (id: string): string => encodeURIComponent(id).replaceAll("%3A", ":");
@@ -41,6 +42,7 @@ const part = (id: string): string => encodeURIComponent(id).replaceAll("%3A", ":
 export const address = {
   home: "/",
   me: "/me",
+  admin: "/admin",
   // The way in; afterwards one goes on to `back`.
   enter: (back?: string): string => back ? `/enter?${new URLSearchParams({ back })}` : "/enter",
   initiative: (workspace: string, id: string): string => `/w/${part(workspace)}/i/${part(id)}`,

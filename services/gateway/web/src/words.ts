@@ -26,7 +26,6 @@ import type entering from "../../../../pkg/catalogue/it/web-entering.json";
 import type leading from "../../../../pkg/catalogue/it/web-leading.json";
 import type meeting from "../../../../pkg/catalogue/it/web-meeting.json";
 import type notebook from "../../../../pkg/catalogue/it/web-notebook.json";
-import type vouching from "../../../../pkg/catalogue/it/web-vouching.json";
 import type passkeys from "../../../../pkg/catalogue/it/web-passkeys.json";
 import type past from "../../../../pkg/catalogue/it/web-past.json";
 import type forgetting from "../../../../pkg/catalogue/it/web-forgetting.json";
@@ -50,7 +49,7 @@ export type Language = "it" | "en" | "it-x-facile";
 export const languages: readonly Language[] = ["it", "en", "it-x-facile"];
 
 type Code = keyof (typeof accountCodes & typeof decisionCodes & typeof eventCodes & typeof evidenceCodes & typeof labelCodes & typeof meetingCodes & typeof roleCodes & typeof surveyCodes & typeof systemCodes);
-export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof group | keyof typeof entering | keyof typeof forgetting | keyof typeof profile | keyof typeof preparing | keyof typeof meeting | keyof typeof notebook | keyof typeof vouching | keyof typeof behind | keyof typeof blind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof events | keyof typeof findings | keyof typeof hands | keyof typeof important | keyof typeof inquiring | keyof typeof following | keyof typeof since | keyof typeof attendance | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof home | keyof typeof unsent | Code;
+export type Key = keyof typeof reading | keyof typeof refusals | keyof typeof frame | keyof typeof group | keyof typeof entering | keyof typeof forgetting | keyof typeof profile | keyof typeof preparing | keyof typeof meeting | keyof typeof notebook | keyof typeof behind | keyof typeof blind | keyof typeof leading | keyof typeof deciding | keyof typeof charter | keyof typeof choosing | keyof typeof comparing | keyof typeof events | keyof typeof findings | keyof typeof hands | keyof typeof important | keyof typeof inquiring | keyof typeof following | keyof typeof since | keyof typeof attendance | keyof typeof tasks | keyof typeof documents | keyof typeof passkeys | keyof typeof past | keyof typeof home | keyof typeof unsent | Code;
 export type Arguments = Record<string, string | number>;
 export type Text = string | { one?: string; other: string };
 export type Texts = Record<string, Text>;
@@ -67,7 +66,7 @@ export const spoken = signal<{ language: Language; texts: Texts }>({ language: "
 // Parts of the words that come with the screens that say them. The others every screen may need.
 export type Part =
   | "attendance" | "behind" | "blind" | "charter" | "choosing" | "comparing" | "documents" | "entering" | "events" | "findings" | "following" | "forgetting" | "group" | "home" | "inquiring" | "leading"
-  | "hands" | "important" | "notebook" | "vouching" | "passkeys" | "past" | "preparing" | "profile" | "refusals" | "since" | "tasks" | "unsent";
+  | "hands" | "important" | "notebook" | "passkeys" | "past" | "preparing" | "profile" | "refusals" | "since" | "tasks" | "unsent";
 
 // The build sets wordsVersion, a hash of all words. With it the client can name their files itself: a list of them would weigh more than half a KB.
 declare const wordsVersion: string;

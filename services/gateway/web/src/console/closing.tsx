@@ -3,15 +3,16 @@ import { useState } from "preact/hooks";
 import { ask, recordedIn, roomOf } from "../api";
 import { now } from "../clock";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { momentOf } from "../hours";
+import { dayAndHour, momentOf } from "../hours";
 import { runs } from "../me";
 import { closingMeeting } from "../meeting/closing";
 import { agendaOf } from "../meeting/here";
+import { meetingTitle } from "../notetexts";
 import { outbox } from "../outbox";
-import { Form, Select } from "../parts/form";
+import { Field, Form, type Problems, Select } from "../parts/form";
 import { isAdopted } from "../parts/outcomelabel";
 import { isOutcome, titleOf } from "../parts/summary";
-import { dayLength, formatDay } from "../parts/weekday";
+import { dayLength } from "../parts/weekday";
 import { address } from "../route";
 import { newId } from "../uuid";
 import { list, t, weekdayAndTime, zone } from "../words";
@@ -24,6 +25,7 @@ import { refusedEntries } from "./refused";
 import { closeTool } from "./tool";
 
 const weeksAhead = [1, 2, 3, 4, 5];
+const anotherDay = "another";
 const quarterHour = 15 * 60_000; // milliseconds
 
 const stayingOpen = (book: Book): ItemViewJson[] => agendaOf(book.view).filter((item) => isUnfinished(book, item));
@@ -46,11 +48,9 @@ export function planNext(book: Book, startsAt: string, enter: typeof writeUndate
   if (!next && startsAt) {
     next = `${initiative}:${newId("s")}`;
     const { kind, minutes = 0, place } = view.session ?? {};
-    const day = formatDay(Date.parse(startsAt), { day: "numeric", month: "long" });
-    const title = t("web/closing-next-title", { day });
     const details = { startsAt, minutes, ...(kind && { kind }), ...(place && { place: { clear: place } }) };
-    const prepared = { workspace, session: next, title: { clear: title }, ...details };
-    enter(session, "SessionService/PrepareSession", prepared, title);
+    const prepared = { workspace, session: next, ...details };
+    enter(session, "SessionService/PrepareSession", prepared, meetingTitle({ startsAt }));
   }
 
   const items = stayingOpen(book).map((item) => item.id ?? "");
@@ -87,10 +87,19 @@ function outcomeTotals({ view }: Book): string[] {
 
 export function Closing({ book }: { book: Book }) {
   const { workspace, initiative, session, view, nextMeeting } = book;
-  const [startsAt, setStartsAt] = useState("");
+  const [choice, setChoice] = useState("");
+  const [day, setDay] = useState("");
+  const [hour, setHour] = useState(() => dayAndHour(nextStarts(book)[0])[1]);
+  const asksDay = choice === anotherDay && !nextMeeting;
+  const startsAt = asksDay ? (momentOf(day, hour) ?? "") : choice;
   const votes = useOpenVotes(book);
   const mayPlan = runs(workspace, initiative);
   const open = stayingOpen(book);
+
+  const check = (): Problems => ({
+    ...votes.check(),
+    ...(asksDay && !(Date.parse(startsAt) > now()) && { "closing-day": { key: "web/closing-next-wrong" } }),
+  });
 
   // Without a connection the close waits with the other entries, so that the meeting keeps its true end.
   const close = async () => {
@@ -113,7 +122,7 @@ export function Closing({ book }: { book: Book }) {
   ];
 
   return (
-    <Form action={t("web/closing-close")} check={votes.check} send={close}>
+    <Form action={t("web/closing-close")} check={check} send={close}>
       <div class="over-panel">
         <p>
           <b>{totals.join(", ")}.</b>
@@ -131,13 +140,20 @@ export function Closing({ book }: { book: Book }) {
         <Select
           id="closing-next"
           label={t("web/closing-next")}
-          value={startsAt}
-          set={setStartsAt}
+          value={choice}
+          set={setChoice}
           options={[
             { value: "", label: t("web/closing-next-unknown") },
             ...nextStarts(book).map((value) => ({ value, label: weekdayAndTime(value) })),
+            { value: anotherDay, label: t("web/closing-next-other") },
           ]}
         />
+      )}
+      {asksDay && (
+        <div class="when-and-where">
+          <Field id="closing-day" type="date" label={t("web/closing-next-day")} value={day} set={setDay} />
+          <Field id="closing-hour" type="time" label={t("web/closing-next-hour")} value={hour} set={setHour} />
+        </div>
       )}
       <p>{t("web/closing-what")}</p>
     </Form>

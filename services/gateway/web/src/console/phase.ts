@@ -38,6 +38,10 @@ type Noted = { view: SessionViewJson; notes: Map<string, unknown[]> };
 export const hasRecord = ({ view, notes }: Noted, item: ItemViewJson): boolean =>
   hasOutcome(view, item) || (!openVoteOf(item) && Boolean(notes.get(item.id ?? "")?.length));
 
+// The twin of services/views/internal/meeting/otherbusiness.go.
+const otherBusiness =
+  /^[\W\d]*(varie(\W+(ed?\W+)?eventuali)?|eventuali\W+(e\W+)?varie|(any )?other business|a\.?o\.?b)\W*$/i;
+
 // isUnfinished is the server's ItemView.unfinished for a meeting that closes now, perhaps without a connection. The
 // closing ends the votes that are open.
 export function isUnfinished(book: Noted, item: ItemViewJson): boolean {
@@ -47,6 +51,7 @@ export function isUnfinished(book: Noted, item: ItemViewJson): boolean {
     (!isOutcome(d) || d.outcome === "OUTCOME_NO_DECISION") &&
     !decisions.some(({ repeats }) => repeats === d.id);
   if (item.postponed || decisions.some(decidedNothing)) return true;
+  if (otherBusiness.test(item.title ?? "")) return false;
 
   const cameUp = item.reachedAt || item.id === book.view.currentItem || item.contributions?.length;
   return !(hasRecord(book, item) || openVoteOf(item) || (item.purpose === "ITEM_PURPOSE_TELL" && cameUp));

@@ -3,7 +3,7 @@ import { ask, useAsked } from "../api";
 import type { DecisionSummaryJson, InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { StateName } from "../parts/badges";
 import { isAdopted } from "../parts/outcomelabel";
-import { outcomeWords, sentences } from "../parts/outcomewords";
+import { wordsInList, sentences } from "../parts/outcomewords";
 import { people, named } from "../parts/people";
 import { A, Empty, Loading, Problem } from "../parts/screen";
 import { address } from "../route";
@@ -36,7 +36,7 @@ export function FollowUps({ workspace, initiative, view, mine, known = "", seque
       {list.sort((a, b) => rank(a) - rank(b)).map((d) => (
         <li key={d.id}>
           <span><A href={address.decision(workspace, d.id ?? "")}>{asks(d)}</A> <StateName d={d} />{d.contested && <span class="state waits">{t("web/follow-contested")}</span>}</span>
-          <span class="under">{[sentences(outcomeWords(d.summary)), d.implementer && t("web/act-owner", { who: named(all, d.implementer) })].filter(Boolean).join(" ")}</span>
+          <span class="under">{[sentences(wordsInList(d.summary)), d.implementer && t("web/act-owner", { who: named(all, d.implementer) })].filter(Boolean).join(" ")}</span>
         </li>
       ))}
     </ul>

@@ -25,18 +25,14 @@ import "./group.css";
 const maxName = 80; // characters
 const usualMinutes = 90;
 
-export function Checklist({ workspace, initiative }: Omit<Group, "view">) {
+export function Checklist({ workspace, initiative, children }: Omit<Group, "view"> & { children: ComponentChildren }) {
   const asked = useGroup(workspace, initiative);
   return (
     <div class="group-screen">
       <Screen kind={t("web/start")} asked={asked}>
         <p>{t("web/start-what")}</p>
+        {children}
         {asked.data && <Steps group={{ workspace, initiative, view: asked.data }} />}
-        <p>
-          <a class="link" href={address.initiative(workspace, initiative)}>
-            {t("web/start-to-group")}
-          </a>
-        </p>
       </Screen>
     </div>
   );
@@ -85,7 +81,8 @@ function Step({ number, current, title, summary, change, afterwards, children }:
   const wasShown = useRef(false);
   const isDone = number < current;
   useEffect(() => {
-    if (wasShown.current && number === current) heading.current?.focus();
+    const first = heading.current?.parentElement?.querySelector("textarea") ?? heading.current;
+    if (wasShown.current && number === current) first?.focus();
     wasShown.current = true;
   }, [current]);
 
@@ -183,7 +180,6 @@ function FirstMeeting({ group: { workspace, initiative } }: { group: Group }) {
       receipt = await tell("SessionService/PrepareSession", {
         workspace,
         session,
-        title: { clear: t("web/session-first") },
         kind: "SESSION_KIND_MEETING",
         minutes: usualMinutes,
         ...(startsAt && { startsAt }),

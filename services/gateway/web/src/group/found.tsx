@@ -1,8 +1,8 @@
 // The first screen of an empty installation: one form creates the department, the group and the founder's seat.
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { tell } from "../api";
 import { me } from "../me";
-import { Field, Form, type Problems } from "../parts/form";
+import { Field, Form, type Problems, focusOn } from "../parts/form";
 import { Screen } from "../parts/screen";
 import { CreateWorkspace, openInitiative, shown } from "../preparing/create";
 import { Fold } from "../preparing/fold";
@@ -16,6 +16,7 @@ export function Found({ done }: { done: () => void }) {
   const [department, setDepartment] = useState("");
   const [ids] = useState(() => ({ workspace: newId("w"), initiative: newId("i") }));
   const [recorded] = useState({ workspace: false, initiative: false }); // a retry continues after these
+  useEffect(() => focusOn("group-name"), []);
 
   const check = (): Problems => ({
     ...(!title.trim() && { "group-name": { key: "web/group-name-missing" } }),

@@ -1,13 +1,22 @@
 // The page to which an entry of the start page leads.
 import type { HomeEntryJson } from "../gen/tavolo/api/v1/home_pb";
-import { address, initiativeOf } from "../route";
+import { address, initiativeOf, sessionOf } from "../route";
 
-export function addressOf({ kind, workspace = "", id = "", number, link, decision }: HomeEntryJson): string {
-  const allRequests = `${address.initiative(workspace, initiativeOf(id))}/requests`;
+// A facilitator answers a proposal on the page of the next meeting, so she plans one first if there is none.
+export function addressOf(entry: HomeEntryJson, nextMeeting?: string): string {
+  const { kind, workspace = "", id = "", number, link, decision } = entry;
+  const group = address.initiative(workspace, initiativeOf(id));
+  const allRequests = `${group}/requests`;
   const oneRequest = `${address.decision(workspace, id)}/confirm`;
   switch (kind) {
-    case "HOME_ENTRY_KIND_MINUTES":
-      return `${address.session(workspace, id)}/approval`;
+    case "HOME_ENTRY_KIND_AGREEMENT":
+      return `${address.session(workspace, sessionOf(id))}/minutes`;
+    case "HOME_ENTRY_KIND_UNSENT_MINUTES":
+      return `${address.session(workspace, id)}/minutes/send`;
+    case "HOME_ENTRY_KIND_PROPOSAL":
+      return nextMeeting ? `${address.session(workspace, nextMeeting)}#prepare` : `${group}/meetings/new`;
+    case "HOME_ENTRY_KIND_UNASKED_MEMBERS":
+      return `${group}/people/sides`;
     case "HOME_ENTRY_KIND_INFLUENCE":
       return `${address.session(workspace, id)}/influence`;
     case "HOME_ENTRY_KIND_FORGOTTEN_MEETING":
@@ -17,7 +26,6 @@ export function addressOf({ kind, workspace = "", id = "", number, link, decisio
     case "HOME_ENTRY_KIND_DATES":
       return `/when/${workspace}/${id}/${link}`;
     case "HOME_ENTRY_KIND_QUESTIONNAIRE":
-    case "HOME_ENTRY_KIND_ANSWERED":
     case "HOME_ENTRY_KIND_RESULT":
       return `/ask/${workspace}/${id}`;
     case "HOME_ENTRY_KIND_ENDORSEMENT":
@@ -39,11 +47,10 @@ export function addressOf({ kind, workspace = "", id = "", number, link, decisio
     case "HOME_ENTRY_KIND_REQUEST":
       return `${address.decision(workspace, id)}/request`;
     case "HOME_ENTRY_KIND_TASK":
-      return `${address.initiative(workspace, initiativeOf(id))}/tasks/${number}`;
-    case "HOME_ENTRY_KIND_PROPOSAL_WAITS":
+      return `${group}/tasks/${number}`;
     case "HOME_ENTRY_KIND_PROPOSAL_ACCEPTED":
     case "HOME_ENTRY_KIND_PROPOSAL_REFUSED":
-      return `${address.initiative(workspace, initiativeOf(id))}/items`;
+      return `${group}/items`;
     default:
       return address.decision(workspace, id);
   }

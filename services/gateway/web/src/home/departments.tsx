@@ -1,4 +1,4 @@
-// The part of the start page for people who evaluate, facilitate or administer: whole departments, and new ones.
+// The page of administration, for people who evaluate, facilitate or administer: whole departments, and new ones.
 import { useState } from "preact/hooks";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { may, me } from "../me";
@@ -9,7 +9,6 @@ import { Fold } from "../preparing/fold";
 import { titleOf } from "../parts/summary";
 import { address } from "../route";
 import { t, withWords } from "../words";
-import { isMember } from "./groups";
 import { Details, Row } from "./row";
 
 const create = () => withWords(import("../preparing/create"), "preparing");
@@ -64,19 +63,17 @@ function Folded({ workspace }: { workspace: WorkspaceViewJson }) {
   );
 }
 
-// Department omits the person's own groups, which have their own list.
 function Department({ workspace }: { workspace: WorkspaceViewJson }) {
   const { id = "", region, initiatives = [] } = workspace;
   const name = workspace.name || id;
-  const others = initiatives.filter((group) => !isMember({ workspace: id, initiative: group.id ?? "" }));
 
   return (
     <Section id={`w-${id}`} title={name}>
       {region && <p class="under">{region}</p>}
       {initiatives.length === 0 && <Empty>{t("web/no-initiatives")}</Empty>}
-      {others.length > 0 && (
+      {initiatives.length > 0 && (
         <ul class="rows">
-          {others.map((group) => (
+          {initiatives.map((group) => (
             <li key={group.id}>
               <Row href={address.initiative(id, group.id ?? "")} heading={titleOf(group)}>
                 <Details parts={[subject(group)]} />

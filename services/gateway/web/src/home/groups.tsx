@@ -1,73 +1,70 @@
-// The groups of the person here.
-import type { HomeGroupJson, HomeViewJson } from "../gen/tavolo/api/v1/home_pb";
-import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { may, me } from "../me";
-import { A, Empty, Section } from "../parts/screen";
-import { address, initiativeOf } from "../route";
+// The start page of a person with several groups, or with none.
+import { GroupCards, OwnWords } from "../entering/cards";
+import { runs } from "../me";
+import { LiveNote } from "../parts/livenote";
+import { Loaded } from "../parts/loaded";
+import { Empty, Screen } from "../parts/screen";
+import { address } from "../route";
 import { own } from "../typed";
 import { t } from "../words";
+import { Running, isRunning, whenOf } from "./meetings";
+import { More, oversees } from "./more";
+import { Notices } from "./notices";
 import { Details, Row } from "./row";
+import { type GroupRef, type Start, groupTitle, isIn, waitingIn } from "./start";
+import { Entry, isVote } from "./waiting";
 
-// Start is the data of the start page.
-export interface Start {
-  workspaces: WorkspaceViewJson[];
-  view: HomeViewJson;
-}
-
-// isMember reports whether the person here has a seat or a right in this very group, not only in its department.
-export const isMember = ({ workspace, initiative }: HomeGroupJson): boolean =>
-  (me.value?.memberships ?? []).some((m) => m.workspace === workspace && m.initiative === initiative);
-
-// groupTitle returns the title of the group to which an id belongs.
-function groupTitle({ workspaces }: Start, workspace: string | undefined, id = ""): string {
-  const groups = workspaces.find((w) => w.id === workspace)?.initiatives ?? [];
-  return own(groups.find((g) => g.id === initiativeOf(id))?.title || initiativeOf(id));
-}
-
-// whichGroup is groupTitle for a person with several groups, and otherwise undefined.
-export const whichGroup = (start: Start, workspace: string | undefined, id: string | undefined): string | undefined =>
-  (start.view.groups ?? []).length > 1 ? groupTitle(start, workspace, id) : undefined;
+export const departments = () => import("./departments");
 
 export function Groups({ start }: { start: Start }) {
-  const groups = (start.view.groups ?? []).filter(isMember);
-  const department = (id: string | undefined) =>
-    start.workspaces.length > 1 && own(start.workspaces.find((w) => w.id === id)?.name ?? "");
+  const { groups = [] } = start.view;
+  const hasOnlyDepartments = groups.length === 0 && oversees();
 
   return (
-    <Section id="groups" title={t("web/home-groups")}>
-      {groups.length === 0 ? (
-        <Empty>{t("web/home-nowhere")}</Empty>
-      ) : (
-        <ul class="rows">
-          {groups.map(({ workspace = "", initiative = "", people = 0, ended }) => (
-            <li key={`${workspace} ${initiative}`}>
-              <Row href={address.initiative(workspace, initiative)} heading={groupTitle(start, workspace, initiative)}>
-                <Details
-                  parts={[ended ? t("web/home-ended") : t("web/people-n", { n: people }), department(workspace)]}
-                />
-              </Row>
-              {may("GRANT_TAKE_PART", workspace, initiative) && (
-                <a class="link i-doc" href={`${address.initiative(workspace, initiative)}/documents/texts`}>
-                  {t("web/home-documents")}
-                  <span class="visually-hidden">: {groupTitle(start, workspace, initiative)}</span>
-                </a>
-              )}
-            </li>
-          ))}
-        </ul>
-      )}
-      {(me.value?.formerMemberships ?? []).map(({ workspace = "", initiative = "" }) => (
-        <p key={`${workspace} ${initiative}`}>
-          <a class="link" href={`${address.initiative(workspace, initiative)}/membership`}>
-            {t("web/home-former")}
-          </a>
-        </p>
+    <div class="start">
+      <Screen kind={t(hasOnlyDepartments ? "web/home" : "web/home-groups")}>
+        <Notices start={start} />
+        {hasOnlyDepartments ? (
+          <Loaded file={departments}>{(m) => <m.Departments {...start} />}</Loaded>
+        ) : groups.length === 0 ? (
+          <Empty>{t("web/home-nowhere")}</Empty>
+        ) : (
+          <ul class="rows part">
+            {groups.map(({ workspace = "", initiative = "", ended = false }) => (
+              <Group key={`${workspace} ${initiative}`} start={start} group={{ workspace, initiative }} ended={ended} />
+            ))}
+          </ul>
+        )}
+        <OwnWords />
+        <More start={start} />
+        {groups.length > 0 && <LiveNote />}
+      </Screen>
+    </div>
+  );
+}
+
+// Group only counts what waits, but shows what cannot wait: a meeting in progress, a vote, and a person at the door.
+function Group({ start, group, ended }: { start: Start; group: GroupRef; ended: boolean }) {
+  const { workspace, initiative } = group;
+  const title = groupTitle(start, group);
+  const waiting = waitingIn(start, group);
+  const meetings = (start.view.meetings ?? []).filter((m) => isIn(group, m.workspace, m.session?.id));
+  const next = meetings.find((m) => m.session?.phase === "SESSION_PHASE_PREPARED");
+  const department = start.workspaces.length > 1 && own(start.workspaces.find((w) => w.id === workspace)?.name ?? "");
+
+  return (
+    <li>
+      <Row href={address.initiative(workspace, initiative)} heading={title}>
+        <Details parts={[ended && t("web/home-ended"), next && `${t("web/next-meeting")}: ${whenOf(next)}`, department]} />{" "}
+        {waiting.length > 0 && <span class="status wait i-wait">{t("web/home-waiting-n", { n: waiting.length })}</span>}
+      </Row>
+      {meetings.filter(isRunning).map((meeting) => (
+        <Running key={meeting.session?.id} meeting={meeting} />
       ))}
-      <p>
-        <A class="link" href={address.enter()}>
-          {t("web/home-join")}
-        </A>
-      </p>
-    </Section>
+      {waiting.filter(isVote).map((entry) => (
+        <Entry key={entry.id} entry={entry} />
+      ))}
+      {!ended && runs(workspace, initiative) && <GroupCards {...group} title={title} />}
+    </li>
   );
 }

@@ -1,37 +1,35 @@
-// What happened recently and asks for nothing: decisions, results, and the answers to one's own proposals.
+// What asks for nothing: what came of the group's requests, and what others have done since the last meeting.
+import { now } from "../clock";
 import type { HomeEntryJson, HomeEntryKindJson } from "../gen/tavolo/api/v1/home_pb";
+import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { Came } from "../parts/badges";
-import { outcomeWords, sentences } from "../parts/outcomewords";
+import { addressee, sentences, wordsInList } from "../parts/outcomewords";
 import { Section } from "../parts/screen";
 import { titleOf } from "../parts/summary";
+import { dayLength } from "../parts/weekday";
 import { type Key, day, t } from "../words";
 import { addressOf } from "./address";
-import { type Start, whichGroup } from "./groups";
 import { Details, Row } from "./row";
 
 const reports: Partial<Record<HomeEntryKindJson, Key>> = {
   HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT: "web/home-written",
   HOME_ENTRY_KIND_VOTE_CANCELLED: "web/home-cancelled",
   HOME_ENTRY_KIND_BALLOT_CORRECTED: "web/home-corrected",
-  HOME_ENTRY_KIND_ANSWERED: "web/home-answered",
   HOME_ENTRY_KIND_RESULT: "web/home-result",
-  HOME_ENTRY_KIND_PROPOSAL_WAITS: "web/home-proposal-waits",
   HOME_ENTRY_KIND_PROPOSAL_ACCEPTED: "web/home-proposal-accepted",
   HOME_ENTRY_KIND_PROPOSAL_REFUSED: "web/home-proposal-refused",
 };
 
-export function News({ start }: { start: Start }) {
-  const { news = [] } = start.view;
-  if (news.length === 0) return null;
+export function News({ entries = [] }: { entries: HomeEntryJson[] | undefined }) {
+  if (entries.length === 0) return null;
 
   return (
     <Section id="news" title={t("web/home-news")}>
       <ul class="rows">
-        {news.map((entry) => (
+        {entries.map((entry) => (
           <li key={`${entry.kind} ${entry.workspace} ${entry.id}`}>
             <Row href={addressOf(entry)} heading={titleOf(entry)}>
-              <Report entry={entry} /> <Details parts={[sentences(outcomeWords(entry.decision?.summary))]} />{" "}
-              <Details parts={[whichGroup(start, entry.workspace, entry.id)]} />
+              <Report entry={entry} /> <Details parts={[sentences(wordsInList(entry.decision?.summary))]} />
             </Row>
           </li>
         ))}
@@ -47,4 +45,36 @@ function Report({ entry: { kind, decision, at, reason } }: { entry: HomeEntryJso
       {decision && <Came d={decision} />} {key && t(key, { day: at ? day(at) : "" })} {reason && <q>{reason}</q>}
     </span>
   );
+}
+
+export function Requests({ entries = [] }: { entries: HomeEntryJson[] | undefined }) {
+  if (entries.length === 0) return null;
+
+  return (
+    <Section id="requests" title={t("web/home-requests")}>
+      <ul class="rows">
+        {entries.map((entry) => (
+          <li key={entry.id}>
+            <Row href={addressOf(entry)} heading={titleOf(entry)}>
+              <span class="facts-line">
+                <Came d={entry.decision ?? {}} /> <Details parts={[progress(entry.decision?.summary)]} />
+              </span>
+            </Row>
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
+// progress adds to a request's label who answered or how long it has waited, the reason, and the day.
+function progress(summary: SummaryJson = {}): string {
+  const { answer, sentAt = "", passedOnAt, body } = summary.request ?? {};
+  const days = /waiting|passed_on/.test(summary.label ?? "") ? Math.floor((now() - Date.parse(sentAt)) / dayLength) : 0;
+
+  let course = "";
+  if (days >= 60) course = t("web/home-waited-months", { n: Math.floor(days / 30) });
+  else if (days > 0) course = t("web/home-waited-days", { n: days });
+  else if (answer) course = t("web/home-answered-by", { to: (passedOnAt && body) || addressee(summary) });
+  return sentences({ ...wordsInList(summary), whose: "", course });
 }

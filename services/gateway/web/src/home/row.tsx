@@ -48,3 +48,5 @@ export function Details({ parts }: { parts: (string | false | undefined)[] }) {
   const text = parts.filter(Boolean).join(" · ");
   return text ? <span class="small">{text}</span> : null;
 }
+
+export const Disc = ({ icon }: { icon: string }) => <span class={`disc ${icon}`} />;

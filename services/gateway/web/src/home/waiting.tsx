@@ -1,25 +1,28 @@
 // The one list of what waits for the person here, in the order of the server (docs/rules/ownership.md, 11).
 import { now } from "../clock";
-import type { OwnAgreementJson } from "../gen/tavolo/api/v1/agreement_pb";
+import { GroupCards } from "../entering/cards";
 import type { HomeEntryJson, HomeEntryKindJson } from "../gen/tavolo/api/v1/home_pb";
-import { seat } from "../me";
+import { runs } from "../me";
+import { meetingTitle } from "../notetexts";
 import { Button } from "../parts/form";
-import { everyMeeting, isAsked, stopAsking } from "../parts/influence";
+import { everyMeeting, stopAsking } from "../parts/influence";
 import { Loaded } from "../parts/loaded";
-import { dayLength, weekday } from "../parts/weekday";
+import { maxPaperNames, useNeedsPaper } from "../parts/paper";
 import { titleOf } from "../parts/summary";
-import { address, initiativeOf } from "../route";
-import { own } from "../typed";
-import { type Key, t, time, withWords } from "../words";
+import { dayLength, weekday } from "../parts/weekday";
+import { initiativeOf } from "../route";
+import { type Key, list, t, time, withWords } from "../words";
 import { addressOf } from "./address";
-import { type Start, whichGroup } from "./groups";
-import { Details, Row } from "./row";
-
-const vouching = () => withWords(import("../meeting/vouching"), "vouching");
+import { PrivateQuestions } from "./private";
+import { Details, Disc, Row } from "./row";
+import type { GroupRef, Start } from "./start";
 
 const acts: Partial<Record<HomeEntryKindJson, [act: Key, icon: string]>> = {
   HOME_ENTRY_KIND_VOTE: ["web/home-vote", "i-vote"],
-  HOME_ENTRY_KIND_MINUTES: ["web/home-minutes", "i-doc"],
+  HOME_ENTRY_KIND_AGREEMENT: ["web/home-minutes", "i-doc"],
+  HOME_ENTRY_KIND_UNSENT_MINUTES: ["web/home-send-minutes", "i-doc"],
+  HOME_ENTRY_KIND_PROPOSAL: ["web/home-proposal", "i-pen"],
+  HOME_ENTRY_KIND_UNASKED_MEMBERS: ["web/home-ask", "i-person"],
   HOME_ENTRY_KIND_DATES: ["web/home-dates", "i-calendar"],
   HOME_ENTRY_KIND_QUESTIONNAIRE: ["web/home-questionnaire", "i-ask"],
   HOME_ENTRY_KIND_TASK: ["web/home-task", "i-done"],
@@ -39,94 +42,95 @@ const acts: Partial<Record<HomeEntryKindJson, [act: Key, icon: string]>> = {
 
 const confirming = () => withWords(import("./confirmend"), "preparing");
 
-const isInfluence = (entry: HomeEntryJson): boolean => entry.kind === "HOME_ENTRY_KIND_INFLUENCE";
+export const isVote = (entry: HomeEntryJson): boolean => entry.kind === "HOME_ENTRY_KIND_VOTE";
 
-const Disc = ({ icon }: { icon: string }) => <span class={`disc ${icon}`} />;
-
-// Waiting also lists the meetings in progress. The first vote has the filled button, or else the first such meeting.
-export function Waiting({ start }: { start: Start }) {
-  const { meetings = [] } = start.view;
-  const waiting = (start.view.waiting ?? []).filter((entry) => !isInfluence(entry) || isAsked(entry.id ?? ""));
-  const running = meetings.filter((m) => m.session?.phase === "SESSION_PHASE_OPEN");
-  const firstVote = waiting.find((entry) => entry.kind === "HOME_ENTRY_KIND_VOTE");
+// The cards load by themselves, so home.css hides the section while it is empty.
+export function Waiting({ start, group, entries }: { start: Start; group: GroupRef; entries: HomeEntryJson[] }) {
+  const firstVote = entries.find(isVote);
+  const next = start.view.meetings?.find(({ session }) => session?.phase !== "SESSION_PHASE_CALLED_OFF")?.session?.id;
 
   return (
-    <ul class="rows" id="waiting">
-      {running.map(({ workspace = "", session: { id = "", title, place } = {} }, i) => (
-        <li key={`${workspace} ${id}`} class="next">
-          <Row
-            href={address.session(workspace, id)}
-            mark={<Disc icon="i-calendar" />}
-            heading={t("web/home-running")}
-            button={i === 0 && !firstVote ? t("web/next-go") : undefined}
-          >
-            <span>{titleOf({ title })}</span>{" "}
-            <Details parts={[whichGroup(start, workspace, id), place && own(place)]} />
-          </Row>
-        </li>
-      ))}
-      {waiting.map((entry) => (
-        <li key={`${entry.kind} ${entry.workspace} ${entry.id} ${entry.number}`}>
-          {entry.agreement ? (
-            <Agreement start={start} entry={entry} agreement={entry.agreement} />
-          ) : (
-            <Entry start={start} entry={entry} button={entry === firstVote ? t("web/home-go-vote") : undefined} />
-          )}
-          {entry.kind === "HOME_ENTRY_KIND_UNCONFIRMED_END" && (
-            <Loaded file={confirming}>{(m) => <m.ConfirmEnd entry={entry} />}</Loaded>
-          )}
-          {isInfluence(entry) && (
-            <p class="text-buttons">
-              <Button look="plain" onClick={() => stopAsking(entry.id ?? "")}>
-                {t("web/home-not-now")}
-              </Button>
-              <Button look="plain" onClick={() => stopAsking(everyMeeting)}>
-                {t("web/home-never")}
-              </Button>
-            </p>
-          )}
-        </li>
-      ))}
-      {running.length + waiting.length === 0 && (
-        <li class="row nothing-waits">
-          <Disc icon="i-check" />
-          <div>
-            <b>{t("web/home-nothing")}</b> <span>{t("web/home-nothing-what")}</span>
-          </div>
-        </li>
-      )}
-    </ul>
+    <section class="part to-do" aria-labelledby="to-do">
+      <h2 id="to-do">{t("web/home-waits")}</h2>
+      {runs(group.workspace, group.initiative) && <GroupCards {...group} />}
+      <ul class="rows" id="waiting">
+        {entries.map((entry) => (
+          <li key={`${entry.kind} ${entry.id} ${entry.number}`}>
+            <Entry entry={entry} nextMeeting={next} isNextStep={entry === firstVote} />
+            <Answers entry={entry} />
+          </li>
+        ))}
+      </ul>
+      {!runs(group.workspace, group.initiative) && <PrivateQuestions {...group} />}
+    </section>
   );
 }
 
-function Entry({ start, entry, button }: { start: Start; entry: HomeEntryJson; button: string | undefined }) {
-  const [act, icon] = acts[entry.kind ?? "HOME_ENTRY_KIND_UNSPECIFIED"] ?? ["web/home-look", "i-doc"];
+interface EntryProps {
+  entry: HomeEntryJson;
+  nextMeeting?: string | undefined;
+  isNextStep?: boolean;
+}
+
+export function Entry({ entry, nextMeeting, isNextStep }: EntryProps) {
+  const [key, icon] = acts[entry.kind ?? "HOME_ENTRY_KIND_UNSPECIFIED"] ?? ["web/home-look", "i-doc"];
+  const n = entry.letterRequests || entry.number || 1;
+  const act = t(key, { n, name: entry.proposer || t("web/outcome-one-member") });
+  const [heading, subject] = entry.kind === "HOME_ENTRY_KIND_TASK" ? [titleOf(entry), act] : [act, subjectOf(entry)];
+  const lacksMeeting = entry.kind === "HOME_ENTRY_KIND_PROPOSAL" && !nextMeeting;
+
   return (
-    <Row href={addressOf(entry)} mark={<Disc icon={icon} />} heading={t(act, { n: entry.number ?? 1 })} button={button}>
-      <span>{titleOf(entry)}</span> {entry.late && <span class="status stop i-warn">{t("web/home-late")}</span>}{" "}
-      <Details parts={[deadline(entry), whichGroup(start, entry.workspace, entry.id)]} />
+    <Row
+      href={addressOf(entry, nextMeeting)}
+      mark={<Disc icon={icon} />}
+      heading={heading}
+      button={isNextStep ? t("web/home-go-vote") : undefined}
+    >
+      <Details parts={[subject, deadline(entry), lacksMeeting && t("web/home-plan-first")]} />{" "}
+      {entry.late && <span class="status stop i-warn">{t("web/home-late")}</span>}
+      {entry.kind === "HOME_ENTRY_KIND_UNSENT_MINUTES" && <OnPaper entry={entry} />}
     </Row>
   );
 }
 
-function Agreement({ start, entry, agreement }: { start: Start; entry: HomeEntryJson; agreement: OwnAgreementJson }) {
-  const { workspace = "", id = "" } = entry;
-  const participant = seat(workspace, initiativeOf(id)) ?? "";
-  const day = agreement.decidedAt && weekday(Date.parse(agreement.decidedAt));
-  return (
-    <div class="pt-3">
-      <Details parts={[day, deadline(entry), whichGroup(start, workspace, id)]} />
-      <Loaded file={vouching}>
-        {(m) => (
-          <m.Vouch key={agreement.version} workspace={workspace} participant={participant} agreement={agreement} />
-        )}
-      </Loaded>
-    </div>
+function subjectOf(entry: HomeEntryJson): string {
+  if (entry.agreement) return meetingTitle({ openedAt: entry.agreement.decidedAt ?? "" });
+  return entry.kind === "HOME_ENTRY_KIND_UNASKED_MEMBERS" ? t("web/home-unasked", { n: entry.number ?? 0 }) : titleOf(entry);
+}
+
+function OnPaper({ entry: { workspace = "", id = "" } }: { entry: HomeEntryJson }) {
+  const names = useNeedsPaper(workspace, initiativeOf(id));
+  const key = names.length > maxPaperNames ? "web/home-paper-n" : "web/home-paper";
+  return <Details parts={[names.length > 0 && t(key, { n: names.length, names: list(names) })]} />;
+}
+
+// Answers has the buttons that settle an entry without opening it.
+function Answers({ entry }: { entry: HomeEntryJson }) {
+  const putOff = (label: Key, id = entry.id ?? "") => (
+    <Button look="plain" onClick={() => stopAsking(id)}>
+      {t(label)}
+    </Button>
   );
+
+  switch (entry.kind) {
+    case "HOME_ENTRY_KIND_UNCONFIRMED_END":
+      return <Loaded file={confirming}>{(m) => <m.ConfirmEnd entry={entry} />}</Loaded>;
+    case "HOME_ENTRY_KIND_UNASKED_MEMBERS":
+      return <p class="text-buttons">{putOff("web/home-never")}</p>;
+    case "HOME_ENTRY_KIND_INFLUENCE":
+      return (
+        <p class="text-buttons">
+          {putOff("web/home-not-now")}
+          {putOff("web/home-never", everyMeeting)}
+        </p>
+      );
+    default:
+      return null;
+  }
 }
 
 // deadline names the last day, and the hour if the entry ends today or tomorrow.
-export function deadline({ at, wholeDay }: HomeEntryJson): string | undefined {
+function deadline({ at, wholeDay }: HomeEntryJson): string | undefined {
   if (!at) return undefined;
 
   const day = weekday(Date.parse(at));

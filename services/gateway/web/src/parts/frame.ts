@@ -8,6 +8,9 @@ export const inRoom = signal<"room" | "console" | undefined>(undefined);
 // pageTitle is the heading of the current screen, once it is known.
 export const pageTitle = signal("");
 
+// onlyGroup is the group whose start page stands at "/", for a person who has no other.
+export const onlyGroup = signal<{ workspace: string; id: string } | undefined>(undefined);
+
 // frame is undefined until loadFrame has succeeded.
 export const frame = signal<typeof import("../frame") | undefined>(undefined);
 

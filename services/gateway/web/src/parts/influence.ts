@@ -16,12 +16,14 @@ function stored(key: string): string {
   }
 }
 
-export function isAsked(session: string): boolean {
-  // Earlier versions stored the same for the whole device.
-  if (stored("tavolo-influence-never")) return false;
-  const stopped = `${stored(storageKey())} ${stored("tavolo-influence-seen")}`.split(" ");
-  return ![session, everyMeeting].some((id) => stopped.includes(id) || justStopped.value.includes(storageKey() + id));
-}
+// isPutOff also serves a facilitator's reminder to ask in private, by the id of her group.
+export const isPutOff = (id: string): boolean =>
+  justStopped.value.includes(storageKey() + id) ||
+  `${stored(storageKey())} ${stored("tavolo-influence-seen")}`.split(" ").includes(id);
+
+// Earlier versions stored "never" and "seen" for the whole device.
+export const isAsked = (session: string): boolean =>
+  !stored("tavolo-influence-never") && ![session, everyMeeting].some(isPutOff);
 
 export function stopAsking(session: string): void {
   justStopped.value = [...justStopped.value, storageKey() + session];

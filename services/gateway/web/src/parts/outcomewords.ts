@@ -35,6 +35,14 @@ export function outcomeWords(summary: SummaryJson | undefined, names: Names = {}
   return { ...words, whose: whose(summary, names), course: wholeCourse, reason, result: result(summary) };
 }
 
+// wordsInList leaves out what the label says, and that the group asked the management, which most rows would repeat.
+export function wordsInList(summary: SummaryJson | undefined): OutcomeWords {
+  const words = outcomeWords(summary);
+  if ((summary?.kind === "request" && !summary.request?.toOtherBody) || summary?.label === "decided") words.whose = "";
+  if (summary?.label === "unsent") words.course = "";
+  return words;
+}
+
 // sentences returns everything but the label.
 export const sentences = ({ whose, course, reason, result }: OutcomeWords): string =>
   join(whose, course, reason && `«${own(reason)}»`, result);
@@ -44,10 +52,10 @@ const join = (...parts: (string | undefined)[]): string => parts.filter(Boolean)
 const dated = (key: Key, at: string | undefined, more = {}): string => (at ? t(key, { day: day(at), ...more }) : "");
 
 // Once a request is passed on, `body` names those who have it now.
-const addressee = ({ request: { toOtherBody, passedOnAt, body } = {} }: SummaryJson): string =>
+export const addressee = ({ request: { toOtherBody, passedOnAt, body } = {} }: SummaryJson): string =>
   toOtherBody ? (!passedOnAt && body) || t("web/outcome-other-body") : t("web/outcome-management");
 
-export function whose(summary: SummaryJson, { askedBy }: Names = {}): string {
+function whose(summary: SummaryJson, { askedBy }: Names = {}): string {
   const isQuestion = summary.request?.openQuestion;
   const people = { name: askedBy || t("web/outcome-one-member"), to: addressee(summary) };
 

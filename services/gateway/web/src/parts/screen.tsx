@@ -52,7 +52,7 @@ export function Screen({ kind, title, asked, back, children }: ScreenProps) {
   const shown = title || kind, heading = useHeading(shown, settled);
   return (
     <>
-      {back ?? (route.value.screen !== "home" && <Back />)}
+      {back ?? (!/home|start/.test(route.value.screen) && <Back />)}
       {title && <p class="kind" id="kind">{kind}</p>}
       <h1 ref={heading} tabIndex={-1} aria-describedby={title ? "kind" : undefined}>{shown}</h1>
       <Shown />

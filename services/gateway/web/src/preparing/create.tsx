@@ -52,7 +52,7 @@ export function CreateWorkspace({ done, cancel }: { done: () => void; cancel?: (
     const initiative = firstOf(title);
     await once(`${workspace} ${initiative}`, () => openInitiative(workspace, initiative, title));
     await takeSeat(workspace, initiative); // whoever begins with a group sits in it
-    go(`${address.initiative(workspace, initiative)}/start`);
+    go(address.initiative(workspace, initiative));
   };
   return (
     <Form action={t("web/workspace-make")} label={t("web/workspace-new")} cancel={cancel} check={() => titleMissing("workspace-name", name)} send={send}>
@@ -88,7 +88,7 @@ export function CreateInitiative({ workspace, cancel }: { workspace: string; can
   const send = async () => {
     const initiative = idOf(title.trim());
     await openInitiative(workspace, initiative, title.trim(), matter);
-    go(`${address.initiative(workspace, initiative)}/start`);
+    go(address.initiative(workspace, initiative));
   };
   return (
     <Form action={t("web/initiative-make")} label={t("web/initiative-new")} cancel={cancel} check={() => titleMissing(`${id}-title`, title)} send={send}>
@@ -103,20 +103,18 @@ const kinds: SessionKindJson[] = [
   "SESSION_KIND_MEETING", "SESSION_KIND_WORKING_GROUP", "SESSION_KIND_PLENARY", "SESSION_KIND_ASSEMBLY", "SESSION_KIND_FOCUS_GROUP", "SESSION_KIND_REFLECTIVE_MEETING", "SESSION_KIND_PUBLIC_EVENT",
 ];
 
-// SessionForm announces a session, or changes what was announced of one. The first of a group has a title already.
-export function SessionForm({ workspace, initiative, session, first = false, cancel }: {
+// SessionForm announces a session, or changes what was announced of one. Without a title, it is named after its day.
+export function SessionForm({ workspace, initiative, session, cancel }: {
   workspace: string;
   initiative: string;
   session?: SessionSummaryJson | undefined;
-  first?: boolean;
   cancel: () => void;
 }) {
   const [wasDay, wasHour] = dayAndHour(session?.startsAt);
-  const [title, setTitle] = useState(session?.title ?? (first ? t("web/session-first") : "")), [kind, setKind] = useState<string>(String(session?.kind ?? kinds[0])), [place, setPlace] = useState(session?.place ?? "");
+  const [title, setTitle] = useState(session?.untitled ? "" : session?.title ?? ""), [kind, setKind] = useState<string>(String(session?.kind ?? kinds[0])), [place, setPlace] = useState(session?.place ?? "");
   const [day, setDay] = useState(wasDay), [hour, setHour] = useState(wasHour), [minutes, setMinutes] = useState(String(session?.minutes ?? 90)), idOf = useIdKept("s");
   const [every, repeat] = useState<Every>("once"), [times, setTimes] = useState("6");
   const check = (): Problems => ({
-    ...titleMissing("session-title", title),
     ...dateProblems("session", day, hour),
     ...every !== "once" && !day && { "session-day": { key: "web/day-missing" } as const },
     ...!(Number(minutes) >= 0 && Number(minutes) <= 1440) && { "session-minutes": { key: "web/minutes-wrong" } as const },
@@ -124,7 +122,7 @@ export function SessionForm({ workspace, initiative, session, first = false, can
   const send = async () => {
     const at = momentOf(day, hour);
     const said = {
-      title: textOf(title.trim()), kind: kind as SessionKindJson, ...at && { startsAt: at }, minutes: Math.round(Number(minutes)), ...place.trim() && { place: { clear: place.trim() } },
+      ...title.trim() && { title: textOf(title.trim()) }, kind: kind as SessionKindJson, ...at && { startsAt: at }, minutes: Math.round(Number(minutes)), ...place.trim() && { place: { clear: place.trim() } },
     };
     if (session) {
       await tell("SessionService/DescribeSession", { workspace, session: session.id ?? "", ...said });

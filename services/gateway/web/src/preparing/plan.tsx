@@ -1,6 +1,6 @@
 // A meeting before it opens, for its facilitator: when and where, the agenda, and the one next step.
-import { useState } from "preact/hooks";
-import { ask, useAsked } from "../api";
+import { useEffect, useState } from "preact/hooks";
+import { ask } from "../api";
 import { now } from "../clock";
 import { loadDevice } from "../device";
 import { dayAndHour } from "../hours";
@@ -10,9 +10,10 @@ import type { Here } from "../meeting/here";
 import { announce } from "../parts/announce";
 import { Button, Refused, useSending } from "../parts/form";
 import { Loaded } from "../parts/loaded";
+import { maxPaperNames, useNeedsPaper } from "../parts/paper";
+import { called } from "../parts/people";
 import { Section } from "../parts/screen";
 import { address } from "../route";
-import { own } from "../typed";
 import { list, t, time, weekdayAndTime } from "../words";
 import { Lead } from "./course";
 import { Dates } from "./dates";
@@ -20,15 +21,17 @@ import { InviteHere } from "./invite";
 import { Prepare, When } from "./prepare";
 import { WhenAndWhere } from "./whenandwhere";
 
-const maxNames = 8; // more people without a phone are only counted
-
 export function Plan({ here }: { here: Here }) {
   const { workspace, initiative, view } = here;
   const { startsAt, title = "" } = view.session ?? {};
   const isDue = startsAt !== undefined && dayAndHour(startsAt)[0] <= dayAndHour(new Date(now()).toISOString())[0];
   const isPolling = view.dates?.open ?? false;
   const documentList = <Loaded file={documents}>{(m) => <m.Documents here={here} />}</Loaded>;
+  const excused = (view.seats ?? []).filter((seat) => seat.excused).map(called);
   const hasDocuments = (view.documents ?? []).length > 0;
+  useEffect(() => {
+    if (location.hash === "#plan-invite") document.getElementById("plan-invite")?.scrollIntoView({ block: "center" });
+  }, []);
 
   return (
     <div class="cols plan">
@@ -42,6 +45,7 @@ export function Plan({ here }: { here: Here }) {
           </section>
         )}
         <WhenAndWhere here={here} />
+{excused.length > 0 && <p>{t("web/plan-excused", { n: excused.length, names: list(excused) })}</p>}
         {(view.dates || !startsAt) && <Dates workspace={workspace} initiative={initiative} view={view} isNext />}
         <Prepare workspace={workspace} view={view} isPlan />
         {hasDocuments && (
@@ -99,10 +103,10 @@ function Begin({ here: { workspace, session, all }, look }: { here: Here; look: 
 function CopyInvitation({ here: { workspace, initiative, session, view }, isNext }: { here: Here; isNext: boolean }) {
   const [link, setLink] = useState("");
   const sending = useSending();
-  const { title = "", startsAt, place } = view.session ?? {};
+  const { title = "", untitled, startsAt, place } = view.session ?? {};
   const message = (to: string) =>
     [
-      [title, startsAt && weekdayAndTime(startsAt), place].filter(Boolean).join(" · "),
+      [untitled ? t("web/session") : title, startsAt && weekdayAndTime(startsAt), place].filter(Boolean).join(" · "),
       ...(view.items ?? []).map((item, i) => `${i + 1}. ${item.title}`),
       `${t("web/plan-invite-link")} ${to}`,
     ].join("\n");
@@ -140,24 +144,14 @@ function CopyInvitation({ here: { workspace, initiative, session, view }, isNext
   );
 }
 
-// Paper names the members whom no message reaches.
 function Paper({ here: { workspace, initiative, session } }: { here: Here }) {
-  const names = useAsked(`paper ${initiative}`, async (signal) => {
-    const [{ group }, { grants = [] }] = await Promise.all([
-      ask("GroupService/GetGroup", { workspace, initiative }, signal),
-      ask("AccountService/ListGrants", { workspace, initiative }, signal),
-    ]);
-    return (group?.participants ?? [])
-      .filter((p) => !p.forgotten && !p.mergedInto && !p.membershipEnd && !p.body)
-      .filter((p) => !grants.some((line) => line.participant === p.participant && line.hasDevice))
-      .map((p) => own(p.name || p.ref || ""));
-  }).data;
+  const names = useNeedsPaper(workspace, initiative);
 
   return (
     <>
-      {names && names.length > 0 && (
+      {names.length > 0 && (
         <p>
-          {names.length > maxNames
+          {names.length > maxPaperNames
             ? t("web/plan-paper-n", { n: names.length })
             : t("web/plan-paper", { names: list(names) })}
         </p>

@@ -15,7 +15,7 @@ const pause = 2000; // milliseconds
 const maxPlace = 400; // characters
 
 export function WhenAndWhere({ here: { workspace, session, view } }: { here: Here }) {
-  const { title = "", kind, minutes = 0, startsAt, place = "" } = view.session ?? {};
+  const { title = "", untitled, kind, minutes = 0, startsAt, place = "" } = view.session ?? {};
   const [day, hour] = dayAndHour(startsAt);
   const recorded: Fields = { day, hour, place };
   const [edits, setEdits] = useState<Partial<Fields>>({});
@@ -40,7 +40,7 @@ export function WhenAndWhere({ here: { workspace, session, view } }: { here: Her
       await tell("SessionService/DescribeSession", {
         workspace,
         session,
-        title: { clear: title },
+        ...(!untitled && { title: { clear: title } }),
         minutes,
         ...(kind && { kind }),
         ...(start && { startsAt: start }),

@@ -2,7 +2,7 @@
 import { ask, useAsked } from "../api";
 import type { MarkCountJson } from "../gen/tavolo/api/v1/marks_pb";
 import type { OwnProposalJson } from "../gen/tavolo/api/v1/ownyear_pb";
-import { outcomeWords, sentences } from "../parts/outcomewords";
+import { wordsInList, sentences } from "../parts/outcomewords";
 import { Loading, Problem } from "../parts/screen";
 import { address } from "../route";
 import { own } from "../typed";
@@ -91,7 +91,7 @@ function MatterCounts({ matter, counts }: { matter: string; counts: MarkCountJso
 
 function Proposal({ proposal, href }: { proposal: OwnProposalJson; href: string }) {
   const { title, state = "", at, reason, summary } = proposal;
-  const words = outcomeWords(summary);
+  const words = wordsInList(summary);
   const label = words.label || t(itemStates[state] ?? "web/proposal-admitted");
   const tone = state === "proposed" ? "wait" : words.tone;
   const details = sentences({ ...words, reason: reason || words.reason });

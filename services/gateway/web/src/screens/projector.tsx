@@ -1,4 +1,5 @@
 // The session on a wall, for everybody in the room: the item, who speaks, the vote, and how to come in. It follows the record and has two controls: the notes, and the code.
+import { meetingTitle } from "../notetexts";
 import { asks, titleOf } from "../parts/summary";
 import { useEffect, useState } from "preact/hooks";
 import type { InvitationMadeJson } from "../gen/tavolo/api/v1/account_pb";
@@ -23,7 +24,7 @@ const notes = () => withWords(import("../meeting/wallnotes"), "notebook"), quest
 
 export function Projector({ workspace, id }: { workspace: string; id: string }) {
   const asked = useRoom(workspace, id);
-  useEffect(() => { document.title = `${own(asked.data?.session?.title || t("web/session"))} – ${t("web/name")}`; });
+  useEffect(() => { document.title = `${own(meetingTitle(asked.data?.session))} – ${t("web/name")}`; });
   return (
     <main id="main" class="wall">
       {asked.problem ? <><h1>{t("web/session")}</h1><Problem asked={asked} /></> : asked.data ? <Wall here={hereOf(workspace, { ...asked.data, seats: onWall(asked.data.seats) })} /> : <Loading />}
@@ -39,7 +40,7 @@ function Wall({ here }: { here: Here }) {
     <>
       <Shown />
       <header class="wall-head">
-        <h1>{session?.title || t("web/session")}</h1>
+        <h1>{meetingTitle(session)}</h1>
         {state.value === "broken" && <p class="notice bad" role="status">{t("web/room-wall-broken")}</p>}
         {here.open && <Loaded file={notes}>{(m) => <m.NotesSwitch state={notesShown} />}</Loaded>}
         {here.facilitates && !here.closed && <Loaded file={joining}>{(m) => <m.Invite here={here} made={made} set={setMade} />}</Loaded>}

@@ -8,6 +8,7 @@ import { closingMeeting } from "../meeting/closing";
 import { Room, useNews } from "../meeting/room";
 import { runs, seat } from "../me";
 import "../meeting/pressed";
+import { meetingTitle } from "../notetexts";
 import { Loaded } from "../parts/loaded";
 import { Screen } from "../parts/screen";
 import { initiativeOf } from "../route";
@@ -43,7 +44,7 @@ export function Session({ workspace, id }: { workspace: string; id: string }) {
   return (
     <Screen
       kind={t("web/session")}
-      title={view?.session?.title}
+      title={view && meetingTitle(view.session)}
       asked={asked}
     >
       {view && (KeptPlan ? <KeptPlan workspace={workspace} view={view} /> : <Loaded file={around}>{(m) => <m.Around workspace={workspace} view={view} news={news} />}</Loaded>)}

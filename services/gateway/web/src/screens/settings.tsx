@@ -1,5 +1,4 @@
-// The screens of a group that need the client: its first steps, its settings, and announcing a meeting. Its tabs are
-// pages of the server.
+// The screens of a group that need the client: its settings, and announcing a meeting.
 import type { ComponentChildren } from "preact";
 import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { useGroup } from "../live";
@@ -15,7 +14,6 @@ interface Props {
 }
 
 const create = () => import("../preparing/create");
-const checklist = () => withWords(import("../group/checklist"), "group");
 const settings = () => withWords(import("../group/settings"), "group", "leading");
 
 export const Settings = ({ workspace, id, part }: Props & { part?: string | undefined }) => (
@@ -26,20 +24,14 @@ export const Settings = ({ workspace, id, part }: Props & { part?: string | unde
   </ForFacilitators>
 );
 
-export const Start = ({ workspace, id }: Props) => (
-  <ForFacilitators workspace={workspace} id={id} heading="web/settings">
-    {() => <Loaded file={checklist}>{(m) => <m.Checklist workspace={workspace} initiative={id} />}</Loaded>}
-  </ForFacilitators>
-);
-
 export function NewMeeting({ workspace, id }: Props) {
   const cancel = () => go(`${address.initiative(workspace, id)}/meetings`);
   return (
     <ForFacilitators workspace={workspace} id={id} heading="web/session-new">
-      {({ sessions = [] }) => (
+      {() => (
         <Screen kind={t("web/session-new")}>
           <Loaded file={create}>
-            {(m) => <m.SessionForm workspace={workspace} initiative={id} first={!sessions.length} cancel={cancel} />}
+            {(m) => <m.SessionForm workspace={workspace} initiative={id} cancel={cancel} />}
           </Loaded>
         </Screen>
       )}
