@@ -263,7 +263,7 @@ func TestBasisSaysWhoVouchesForAgreements(t *testing.T) {
 	}
 	e.operator.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "For 1 of 4 agreements")
 
-	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari, nil, http.StatusOK, "The group and its activities", "Not confirmed")
+	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/roles", nil, http.StatusOK, "The group and its activities", "Not confirmed")
 	e.devices["Piero"].ExpectPage("/w/"+DSM+"/i/"+Orari+"/people/"+e.ids["Piero"]+"/year", nil, http.StatusOK,
 		"Decisive in 3", "Questioned in 1")
 

@@ -168,5 +168,5 @@ func TestLanguageStaysWithThePerson(t *testing.T) {
 
 	address, _ := url.Parse(server.URL())
 	giulia.Client.Jar.SetCookies(address, []*http.Cookie{{Name: "tavolo-language", Path: "/", MaxAge: -1}})
-	giulia.ExpectPage(groupAddress, nil, http.StatusOK, `<html lang="it-x-facile">`)
+	giulia.ExpectPage(groupAddress+"/meetings", nil, http.StatusOK, `<html lang="it-x-facile">`)
 }

@@ -80,7 +80,7 @@ func answerPhrases(o *modelOutcome, isOutsider bool) (phrases []string) {
 	case answer.own:
 		phrases = []string{"The answer came from the management"}
 	default:
-		phrases = []string{"wrote down the answer"}
+		phrases = []string{"noted it on"}
 	}
 
 	if !isOutsider || answer.mayLeave() {

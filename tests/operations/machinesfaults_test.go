@@ -345,7 +345,7 @@ func TestUpgradeKeepsPagesWorking(t *testing.T) {
 		voting.awaitResumed()
 		for range 20 {
 			phone := voting.voters[0].client
-			page, status := Get(phone, s.url()+"/w/"+DSM+"/i/"+Orari)
+			page, status := Get(phone, s.url()+"/w/"+DSM+"/i/"+Orari+"/meetings")
 			if code, ok := Call(phone, s.url(), &apiv1.GetHomeRequest{}, &apiv1.HomeView{}); !ok || status != http.StatusOK {
 				t.Fatalf("after machine %d, home gives %q and the group's page %d: %.300s", m.number, code, status, page)
 			}

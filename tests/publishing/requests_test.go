@@ -109,9 +109,9 @@ func TestPublicChannelsTellRequestsAndTheirAnswers(t *testing.T) {
 		"the page": page, "the feed": feed, "the summary": texts.Next(t),
 		"the calendar": strings.ReplaceAll(awaitPage("/public/dsm/calendar.ics?group=g", "VEVENT"), `\,`, ","),
 	} {
-		ExpectTexts(t, channel, text, "Accepted in part", "drives once a month", "The group wrote down the answer",
+		ExpectTexts(t, channel, text, "Accepted in part", "drives once a month", "The group noted it on",
 			"No answer for 8 months", "Request of one member", "for the town council", "The pavement is too narrow",
-			"The group decided.", "!Approved", "!Ada", "!Refused by management")
+			"Decided", "!Approved", "!Ada", "!Refused by management")
 	}
 
 	waiting := awaitPage("/public/dsm?part=waiting", "A locker")

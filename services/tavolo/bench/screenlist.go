@@ -85,7 +85,7 @@ func (d *DepartmentServer) webClientResources() []Resource {
 	group, session := sample.HistoryGroup(1), d.meeting.Session
 
 	me := benchRequest{apipath.AccountServiceGetMe, &apiv1.GetMeRequest{}}
-	home := benchRequest{apipath.WorkspaceServiceGetHome, &apiv1.GetHomeRequest{}}
+	home := benchRequest{apipath.WorkspaceServiceGetHome, &apiv1.GetHomeRequest{AsShown: true}}
 	meetingRequest := benchRequest{apipath.SessionServiceGetSession, &apiv1.GetSessionRequest{
 		Workspace: workspace, Session: session, WithoutLists: true, FewSeats: true,
 	}}

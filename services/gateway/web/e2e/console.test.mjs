@@ -33,7 +33,8 @@ after(async () => {
 });
 
 test("A member who cannot come writes on an item, and preparing is one short page", async (t) => {
-  await carla.getByRole("link", { name: "Scrivi prima dell'incontro" }).click();
+  await carla.locator("#next ~ a.row").click();
+  await carla.locator('a[href$="/beforehand"]').click();
   await carla.getByLabel("Che cosa vuoi dire?").fill(written);
   await press(carla, "Invia le tue parole");
   await carla.getByRole("region", { name: "Che cosa hai scritto" }).getByText(written).waitFor();
@@ -130,7 +131,7 @@ test("The start page lists what waits, each one tap away, and follows the meetin
   const franco = await group.at("franco", "it", "/", []);
   const acts = () => franco.locator("#waiting b").allTextContents();
   await franco.getByRole("link", { name: "Vai al voto" }).waitFor();
-  assert.deepEqual(await acts(), ["L'incontro è cominciato", "Vota", "Ricorda il tuo impegno"]);
+  assert.deepEqual(await acts(), ["Vota", task.text.clear]);
   await tidy(franco, "home-vote");
 
   for (const who of ["giulia", "ada", "bruno", "dario", "elena", "franco"]) {
@@ -156,15 +157,14 @@ test("The start page lists what waits, each one tap away, and follows the meetin
   await turn(lead, unknown); // a page in the room renders each change
   await as("giulia", "SessionService/CloseSession", { session: group.session });
 
-  await franco.getByRole("link", { name: /^Approva il verbale/ }).waitFor();
-  assert.deepEqual(await acts(), ["Ricorda il tuo impegno", "Rispondi a 1 richiesta", "Approva il verbale"]);
+  await franco.getByRole("link", { name: "L'ultimo verbale" }).waitFor();
+  assert.deepEqual(await acts(), [task.text.clear, "Rispondi a 1 richiesta"]);
   await inspect(franco, "it");
   await photograph(franco, "home");
 
   const pages = {
-    "Ricorda il tuo impegno": task.text.clear,
+    [task.text.clear]: task.text.clear,
     "Rispondi a 1 richiesta": titles[0],
-    "Approva il verbale": "Approvo il verbale",
   };
   for (const [act, text] of Object.entries(pages)) {
     await franco.getByRole("link", { name: new RegExp(`^${act}`) }).click();

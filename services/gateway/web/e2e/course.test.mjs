@@ -176,7 +176,7 @@ test("A meeting of weeks ago that nobody began is no next meeting; whoever leads
   await call("SessionService/PrepareSession", { session, title: { clear: "Incontro dimenticato" }, kind: "SESSION_KIND_MEETING", startsAt: new Date(Date.now() - 21 * 86_400_000).toISOString(), minutes: 90 });
   await turn(lead, "/");
   await lead.getByRole("link", { name: "Di' com'è finito l'incontro Incontro dimenticato" }).waitFor();
-  assert.equal(await lead.locator(".next", { hasText: "Incontro dimenticato" }).count(), 0);
+  assert.equal(await lead.locator("#next ~ .row", { hasText: "Incontro dimenticato" }).count(), 0);
   await turn(ada, "/");
-  assert.equal(await ada.locator(".next", { hasText: "Incontro dimenticato" }).count(), 0);
+  assert.equal(await ada.locator("#next ~ .row", { hasText: "Incontro dimenticato" }).count(), 0);
 });

@@ -343,7 +343,7 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
   await asLead("CloseVoting", decision);
   await where.getByText("Decisa", { exact: true }).waitFor();
   await where.locator(".own-role", { hasText: "Decisionale" }).waitFor();
-  const listed = await group.contexts.ada.request.get(`${tavolo.base}/w/${workspace}/i/${initiative}`);
+  const listed = await group.contexts.ada.request.get(`${tavolo.base}/w/${workspace}/i/${initiative}/decisions`);
   assert.match(await listed.text(), /<a [^>]*>(?:(?!<\/a>).)*Si prova un orto nel giardino, vicino al rubinetto\./s);
 });
 

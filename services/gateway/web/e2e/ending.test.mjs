@@ -44,8 +44,6 @@ test("An end is confirmed with one tap, and late words become a note", async () 
   await withoutOfflineCopy(marta.context);
   const page = await first.show(marta);
   const isOver = page.getByRole("button", { name: "Sì, è finito" });
-  await page.getByText("Nessuno ha ancora approvato il verbale.").waitFor();
-  assert.equal(await page.getByRole("button", { name: "Approvo il verbale" }).count(), 0);
   for (const [name, path] of [
     ["notebook", first.path],
     ["minutes", `${first.path}/minutes`],

@@ -104,14 +104,13 @@ test("By the first link: a name, a workspace, an initiative, a seat, a session",
   await choose(page, "A che punto siete?", "Si pensa come farlo");
   await page.getByRole("button", { name: "Crea il gruppo" }).click();
 
-  await page.getByRole("link", { name: "Vai alla pagina del gruppo" }).click();
-  await page.getByRole("heading", { level: 1, name: "Orari del Centro diurno" }).waitFor();
+  await page.getByRole("heading", { level: 1, name: "Tre passi per cominciare" }).waitFor();
   assert.match(page.url(), /\/w\/w-[0-9a-f]{10}\/i\/i-[0-9a-f]{10}$/, "an address says nothing");
   await page.getByRole("link", { name: "Prendi un posto" }).click();
   await page.getByRole("button", { name: "Prendi un posto" }).click();
   await said(page, "Ora hai un posto al tavolo.");
 
-  await page.locator(".crumbs").getByRole("link", { name: "Orari del Centro diurno" }).click();
+  await page.getByRole("link", { name: "Incontri", exact: true }).click();
   await page.getByRole("link", { name: "Nuovo incontro" }).click();
   await page.getByLabel("Titolo", { exact: true }).fill("Primo incontro");
   await page.getByLabel("Giorno", { exact: true }).fill("2099-03-05");
@@ -374,7 +373,8 @@ test("Whoever runs it gives a grant, ends an invitation and opens the decisions;
   await page.getByText("Nessun invito, per ora.").waitFor();
   await turn(page, "/");
   await page.getByRole("heading", { name: "Prossimo incontro" }).waitFor();
-  await page.locator(".next").getByRole("link", { name: "Primo incontro" }).waitFor();
+  await page.locator("#next ~ .row", { hasText: "Primo incontro" }).waitFor();
+  await page.getByRole("link", { name: "Dipartimento e gestione" }).click();
   await page.getByRole("button", { name: "Nuovo gruppo in Salute mentale di Vallechiara" }).click();
   await page.getByRole("group", { name: "A che punto siete?" }).waitFor();
   await look(t, page, "home");

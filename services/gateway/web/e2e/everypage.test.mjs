@@ -68,7 +68,8 @@ const ownSetting = (part) => ({ reader: "member", part, query: `?show=${part}` }
 // The visits to each route: `reader`, `query`, `whole`, `unfolds`, `next` and values of wildcards. A route that is not
 // listed gets one visit by a facilitator who administers the department.
 const visits = {
-  "/{$}": [mainPage(), {}],
+  "/{$}": [ofMember({ isAlias: true }), { reader: "operator", whole, isAlias: true }],
+  "/admin": [{ whole }],
   "/enter": [{ reader: "visitor" }],
   "/status": [{ reader: "operator" }],
   "/received": [{ reader: "evaluator" }],
@@ -90,7 +91,7 @@ const visits = {
   "/w/{workspace}/i/{initiative}/people/{participant}/answer/{topic}": [{ topic: "name" }],
   "/w/{workspace}/i/{initiative}/search": [{ isAlias: true }],
   "/w/{workspace}/i/{id}/past": [{ id: initiative }],
-  "/w/{workspace}/i/{id}/start": [{ id: initiative }],
+  "/w/{workspace}/i/{id}/start": [{ id: initiative, isAlias: true }],
   "/w/{workspace}/i/{id}/meetings/new": [{ id: initiative }],
   "/w/{workspace}/i/{id}/settings": [{ id: initiative, whole }],
   "/w/{workspace}/i/{id}/settings/{part}": [
@@ -110,6 +111,7 @@ const visits = {
   "/w/{workspace}/s/{session}/projector": [{ session: running, isAlias: true }],
   "/w/{workspace}/s/{session}/themes": [{ session: focusGroup }],
   "/w/{workspace}/s/{session}/minutes": [mainPage(), ofMember({ session: running })],
+  "/w/{workspace}/s/{session}/minutes/send": [{ whole }],
   "/w/{workspace}/s/{session}/erase": [{ whole }],
   "/w/{workspace}/s/{session}/minutes/annex": [ofMember()],
   "/w/{workspace}/s/{session}/minutes/large": [{ isAlias: true }],
@@ -180,7 +182,7 @@ const notPages = {
 };
 
 // Only these pages are about the group or the department as a whole.
-const namedAfterPlace = /^\/(w\/{workspace}\/(i\/{initiative}|audit.*|report)|public\/{workspace})$/;
+const namedAfterPlace = /^\/({\$}|w\/{workspace}\/(i\/{initiative}|i\/{id}\/start|audit.*|report)|public\/{workspace})$/;
 const places = ["Orari del Centro diurno", "DSM Esempio"];
 
 // Matches ids, versions such as roles/2, names such as charter_written, and keys of the catalogue. The example minutes

@@ -58,9 +58,8 @@ test("A vote that opens reaches the page, and the ballot the record", async () =
   await find('//*[@class="told"]//*[.="Decisa"]');
 });
 
-test("The start page leads to the group, and each of its tabs opens", async () => {
+test("Each tab of the group opens from the start page", async () => {
   await go("/");
-  await click('//section[@aria-labelledby="groups"]//li/a');
 
   for (const name of ["Incontri", "Decisioni", "Documenti", "Persone", "Inizio"]) {
     const tab = `//nav[@class="group-tabs"]//a[.="${name}"]`;

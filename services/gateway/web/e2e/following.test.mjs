@@ -41,7 +41,7 @@ async function look(t, page, name) {
 const feed = (token) => fetch(`${tavolo.base}/v1/feeds/entries?after=0&limit=500`, { headers: { Authorization: `Bearer ${token}` } });
 
 test("A subscription from the form to its end", async (t) => {
-  const context = await facilitator({ permissions: ["clipboard-read", "clipboard-write"] }), page = await open(context, tavolo.base, "/", "it"), complaints = listen(page);
+  const context = await facilitator({ permissions: ["clipboard-read", "clipboard-write"] }), page = await open(context, tavolo.base, "/admin", "it"), complaints = listen(page);
   await settled(page);
   await page.getByRole("link", { name: "Chi segue le decisioni da fuori" }).click();
   await page.getByRole("heading", { level: 1, name: "Chi segue le decisioni" }).waitFor();
@@ -147,7 +147,7 @@ test("Who only takes part is told that this is not theirs, and is shown no way t
   await signIn(context, tavolo, { name: "Ugo", grant: "GRANT_TAKE_PART", constituency: "user" });
   const page = await open(context, tavolo.base, "/", "it");
   await settled(page);
-  assert.equal(await page.getByRole("link", { name: "Chi segue le decisioni da fuori" }).count(), 0);
+  assert.equal(await page.getByRole("link", { name: "Dipartimento e gestione" }).count(), 0);
   await turn(page, "/following");
   await page.getByRole("alert").filter({ hasText: /./ }).first().waitFor();
   assert.equal(await page.getByRole("button", { name: "Crea l'iscrizione" }).count(), 0);

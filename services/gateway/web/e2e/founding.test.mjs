@@ -144,7 +144,7 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   await call("DecisionService/CloseVoting", { decision });
   await call("SessionService/CloseSession", { session });
   await visit("/", lia);
-  await lia.getByText("Non è ancora stata mandata").waitFor();
+  await lia.getByText("Da mandare").waitFor();
 
   await page.getByRole("link", { name: "Apri la lettera" }).click();
   await page.getByRole("heading", { name: /Chi va in cucina\? – / }).waitFor();
@@ -153,13 +153,10 @@ test("A request reads as not sent until the facilitator has sent it", async () =
   const { unsent, until: deadline } = await summary();
   assert.ok(unsent && !deadline, `got unsent ${unsent} and the deadline ${deadline}`);
   await press("Stampa");
-  await lia.getByText(/Risposta attesa entro/).waitFor();
+  await lia.getByText("Aspetta la direzione").waitFor();
 });
 
 test("Entries of the start page lead to their action, and answered questions leave it", async () => {
-  await lia.getByRole("link", { name: "Approva il verbale" }).click();
-  await lia.getByRole("button", { name: "Approvo il verbale" }).waitFor();
-
   await call("DecisionService/ContestMinutes", { decision: ids.decision, by: liaId, text: { clear: "Non è così." } });
   await visit("/");
   await page.getByRole("link", { name: "Chiarisci il verbale contestato" }).click();

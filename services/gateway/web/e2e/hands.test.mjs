@@ -45,14 +45,14 @@ after(async () => {
 });
 
 test("A dissenter and an abstention are recorded without a connection, and corrected", async () => {
-  const atStep = (step) => step === "meeting" && page.getByText("Manca la parte di 9 persone").waitFor();
+  const atStep = (step) => step === "meeting" && page.getByText("9 persone non hanno ancora detto").waitFor();
   ids = await found(page, { names: Object.keys(sides).slice(1), day: "now", look: atStep });
   const item = `${ids.initiative}:gita`;
   await call("ItemService/ProposeItem", { item, title: { clear: "Gita di primavera" } });
   await call("SessionService/SetAgenda", { session: ids.session, items: [item] });
   await call("SessionService/SetCurrentItem", { session: ids.session, item });
   await page.locator(".attendance .everyone").click();
-  await page.getByText("Manca la parte di 9 persone").waitFor();
+  await page.getByText("9 persone non hanno ancora detto").waitFor();
 
   await press("Siamo d'accordo", activeItem(page));
   await sheet.getByLabel("Su che cosa?").fill("Andiamo al lago.");
@@ -85,13 +85,13 @@ test("A dissenter and an abstention are recorded without a connection, and corre
 test("The minutes lead to the missing sides, which then give the agreement its roles", async () => {
   await agree(page, { wording: "Andiamo al mare." });
   await endMeeting(page);
-  await page.getByText("Manca la parte di qualcuno").first().waitFor();
-  await page.getByRole("link", { name: /^Manca la parte di 9 persone/ }).click();
+  await page.getByText("Non tutti hanno detto").first().waitFor();
+  await page.getByRole("link", { name: "Chiedi in privato a 9 persone" }).click();
 
   await askInPrivate(page, Object.fromEntries(Object.entries(sides).map(([name, side]) => [name, [side]])));
 
   await page.waitForURL(/\/minutes/);
   const minutes = await page.locator("main").innerText();
   assert.match(minutes, /Ruolo di chi usa i servizi: Decisionale/);
-  assert.doesNotMatch(minutes, /Manca la parte/);
+  assert.doesNotMatch(minutes, /Non tutti hanno detto|Chiedi in privato/);
 });

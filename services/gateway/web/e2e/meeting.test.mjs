@@ -352,15 +352,13 @@ test("The session is closed after one more question, and the minutes are approve
   await giulia.page.close();
   await sees(ada.page, "L'incontro è finito.");
   await becomes(() => ada.page.getByRole("button", { name: "Alza la mano" }).count(), 0);
-  await press(ada.page, "Approvo il verbale");
-  await sees(ada.page, "Ha approvato il verbale 1 persona: Ada Neri.");
-  await tavolo.callAs(piero.context, "SessionService/ApproveMinutes", { workspace, session, participant: piero.participant });
-  await sees(ada.page, "Hanno approvato il verbale 2 persone");
   await look(t, ada.page, "closed");
-  for (const link of await ada.page.locator("#minutes ~ ul a").all()) {
-    const r = await ada.context.request.get(tavolo.base + await link.getAttribute("href"));
-    assert.equal(r.status(), 200, await link.getAttribute("href"));
-    assert.match(await r.text(), /Aprire il martedì e il giovedì/);
-  }
+  await tavolo.callAs(piero.context, "SessionService/ApproveMinutes", { workspace, session, participant: piero.participant });
+  await ada.page.getByRole("link", { name: "Leggi o stampa il verbale" }).click();
+  await sees(ada.page, "Aprire il martedì e il giovedì");
+  await ada.page.locator(".more-actions summary").first().click();
+  await ada.page.getByRole("link", { name: "Approvazione del verbale" }).click();
+  await press(ada.page, "Approvo il verbale");
+  await becomes(async () => (await tavolo.call("SessionService/GetSession", { workspace, session })).approvedBy.length, 2);
   for (const { complaints } of Object.values(people)) assert.deepEqual(complaints, []);
 });

@@ -218,18 +218,13 @@ test("Minutes get the group's heading and the notes' structure, and outsiders a 
   await photograph(page, "minutes-outside");
 });
 
-test("One tap on the group's page prints for those without a phone, large and easy", async () => {
-  for (const [link, name, words] of [
-    ["Stampa l'invito", "invitation", /Di che cosa si parla.*Turni in cucina/s],
-    ["Stampa il verbale in grande", "minutes-large", /Ha deciso il gruppo/],
+test("Invitation and minutes print for those without a phone, large and easy", async () => {
+  for (const [path, control, name, words] of [
+    [address(next, ""), "Stampa l'ordine del giorno", "invitation", /Di che cosa si parla.*Turni in cucina/s],
+    [address(session, "/minutes/send"), "Stampa il verbale in grande", "minutes-large", /Ha deciso il gruppo/],
   ]) {
-    await page.goto(`${tavolo.base}/w/${workspace}/i/${initiative}?lang=it`);
-    const paper = page.locator("section").filter({ hasText: "Chi ha bisogno della carta" });
-    assert.match(await paper.innerText(), /Alda/);
-    assert.doesNotMatch(await paper.innerText(), /Marta/);
-    await photograph(page, "group-paper");
-
-    await paper.getByRole("link", { name: link }).click();
+    await page.goto(path);
+    await page.getByText(control).click();
     await becomes(() => page.getAttribute("html", "data-printed"), "yes");
     assert.match(await page.getByRole("article").innerText(), words);
 

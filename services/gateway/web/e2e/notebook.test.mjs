@@ -211,28 +211,6 @@ test("A task starts from the notes, and can go to an absent member", async () =>
   await press(lead.locator(".attendance"), "Giorgio");
 });
 
-test("A member says in the room that it was not so, and changes nothing yet", async () => {
-  const card = olgaPage.locator(".vouch", { hasText: "«Compriamo una macchina nuova.»" });
-  await card.getByText("Marta ha scritto che eravate d'accordo:").waitFor();
-  await card.getByText("Ha deciso il gruppo. Riguarda un servizio.").waitFor();
-  await card.getByText("gli altri possono indovinare").waitFor();
-  assert.doesNotMatch(await card.innerText(), /solo i totali/, "a promise where few can answer");
-  await inspect(olgaPage, "it");
-  await tidy(olgaPage, "member-room");
-
-  await press(card, "È giusto");
-  await press(card, "Cambia la risposta");
-  await press(card, "Non è andata così");
-  await card.getByText("Hai risposto: non è andata così.").waitFor();
-
-  await turn(olgaPage, "/");
-  await olgaPage.getByText("Hai risposto: non è andata così.").waitFor();
-  await inspect(olgaPage, "it");
-  await photograph(olgaPage, "member-home");
-  await turn(olgaPage, meeting.path);
-  assert.equal((await itemView(coffee)).decisions[0].answers, undefined, "totals before the minutes come up");
-});
-
 test("Someone else decided: the sheet asks whether the group was heard", async () => {
   await turnTo(lead, shuttle);
   await press(activeItem(lead), "Ha deciso qualcun altro");
@@ -330,6 +308,35 @@ test("A postponed item passes to the meeting that the closing sheet prepares", a
     items.map((item) => item.title),
     [kitchen],
   );
+});
+
+test("A member says beneath the minutes that it was not so, and changes nothing yet", async () => {
+  const page = await meeting.show(olga, phone);
+  await turn(page, "/");
+  await page.getByRole("link", { name: "Leggi il verbale: è giusto?" }).click();
+  const question = page.locator("#answer");
+  await question.getByText("Decisione nostra. Riguarda un servizio.").waitFor();
+  assert.match(await question.innerText(), /Ma siete pochi/);
+  await inspect(page, "it");
+  await tidy(page, "member-question");
+
+  await press(question, "Sì, è andata così");
+  await question.getByText("Cambia la risposta").click();
+  await press(question, "No, non tutto");
+  await press(question, "Invia");
+  await question.getByText("Scegli almeno una cosa.").waitFor();
+  await question.getByLabel("Compriamo una macchina nuova.").check();
+  await inspect(page, "it");
+  await tidy(page, "member-denial");
+  await press(question, "Invia");
+  await question.getByText("Hai risposto che non è andata così: «Compriamo una macchina nuova.»").waitFor();
+
+  await turn(page, "/");
+  await page.getByRole("link", { name: "L'ultimo verbale" }).waitFor();
+  assert.equal(await page.getByText("Leggi il verbale").count(), 0);
+  assert.equal((await itemView(coffee)).decisions[0].answers, undefined, "totals before the minutes come up");
+  assert.deepEqual((await meeting.view()).approvedBy, []);
+  await page.close();
 });
 
 test("A denied agreement comes back when its minutes come up", async () => {

@@ -81,7 +81,7 @@ test("The saved notice has the entries and the real periods", async () => {
   await tidy(admin, "notice");
   assert.equal(await countSheets(admin, "notice-usual"), 1);
 
-  await admin.goto(tavolo.base);
+  await admin.goto(`${tavolo.base}/admin`);
   await admin.getByRole("button", { name: /Nuovo gruppo/ }).waitFor();
   await admin.waitForLoadState("networkidle");
   assert.doesNotMatch(await mainText(admin), /non è completa/);

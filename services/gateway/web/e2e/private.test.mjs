@@ -82,8 +82,13 @@ test("The reminder leads to the open questions, and ends with them", async () =>
   await askInPrivate(lead, { Carla: ["Uso i servizi"] });
 
   await lead.goto(tavolo.base + ids.group);
-  assert.match(await text(lead), /2 persone non hanno detto/);
-  await reader(lead.context(), lead.url(), "private-reminder");
+  await becomes(() => text(lead), /2 persone non hanno detto/);
+  await press(lead, "Non chiedermelo più");
+  await lead.reload();
+  await lead.getByRole("heading", { name: "Prossimo incontro" }).waitFor();
+  assert.doesNotMatch(await text(lead), /Chiedi in privato/);
+  await lead.evaluate(() => localStorage.clear());
+  await lead.reload();
   await follow("Chiedi in privato");
   await askInPrivate(lead, { Bruno: ["Sì"] });
   assert.doesNotMatch(await text(lead), /Per chi sei qui/);
@@ -92,6 +97,7 @@ test("The reminder leads to the open questions, and ends with them", async () =>
   assert.equal(await answersOf("Carla"), "user, no to wording 4");
 
   await lead.goto(tavolo.base + ids.group);
+  await lead.getByRole("heading", { name: "Prossimo incontro" }).waitFor();
   assert.doesNotMatch(await text(lead), /Chiedi in privato/);
 });
 

@@ -9,7 +9,6 @@ import { prepareRoom, session, decision, vote } from "./room.mjs";
 
 const screens = {
   home: "/",
-  initiative: `/w/${workspace}/i/${initiative}`,
   meetings: `/w/${workspace}/i/${initiative}/meetings`,
   "session, over": `/w/${workspace}/s/${initiative}:2026-03-05`,
   "session, going on": `/w/${workspace}/s/${session}`,
@@ -42,6 +41,7 @@ test("By keyboard alone one gets from the start to a proof", async () => {
   assert.ok(await page.locator(".skip").evaluate((e) => e.getBoundingClientRect().top >= 0), "the skip link shows when it has the focus");
   await page.keyboard.press("Enter");
   await becomes(() => page.evaluate(() => document.activeElement?.id), "main");
+  await page.locator(".place").focus();
   // tabTo presses Tab until the wanted thing has the focus, which must be visible each time.
   const tabTo = async (wanted) => {
     for (let i = 0; i < 60; i++) {
@@ -51,9 +51,9 @@ test("By keyboard alone one gets from the start to a proof", async () => {
     }
     assert.fail(`no way to ${wanted}`);
   };
-  await tabTo("Orari del Centro diurno");
+  await tabTo("Decisioni");
   await page.keyboard.press("Enter");
-  await page.getByRole("heading", { level: 1, name: "Orari del Centro diurno" }).waitFor();
+  await page.waitForURL(/decisions$/);
   await settled(page);
   await tabTo("Chiedere una navetta");
   await page.keyboard.press("Enter");
@@ -70,7 +70,7 @@ test("By keyboard alone one gets from the start to a proof", async () => {
   await code.waitFor();
   await page.goBack();
   await page.goBack();
-  await page.getByRole("heading", { level: 1, name: "Orari del Centro diurno" }).waitFor();
+  await page.waitForURL(/decisions$/);
   await context.close();
 });
 

@@ -30,7 +30,7 @@ const isOfServer = () => document.body.matches(".page");
 export const unknown = "/somewhere"; // an address that leads nowhere
 
 // The screens of the client (src/route.ts). All other addresses are pages of the server.
-export const clientScreen = /^\/(|me|enter|somewhere|following|w\/[^/]+\/(i\/[^/]+\/(settings.*|start|past|meetings\/new)|s\/[^/]+(\/projector)?|d\/[^/]+\/live))$/;
+export const clientScreen = /^\/(|admin|me|enter|somewhere|following|w\/[^/]+\/(i\/[^/]+(\/(settings.*|start|past|meetings\/new))?|s\/[^/]+(\/projector)?|d\/[^/]+\/live))$/;
 
 // turn shows another screen on an open page, as a link does. Within the client that costs a fifth of opening a page.
 export async function turn(page, path) {

@@ -278,13 +278,11 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   const next = `${initiative}:2026-07-09`;
   await tavolo.call("SessionService/PrepareSession", { workspace, session: next, title: { clear: "Incontro dopo" } });
 
-  // Between meetings the start page has her tasks, the date poll, and what was decided.
+  // Between meetings the start page has her tasks and the date poll.
   await call("SessionService/AskDates", { session: next, startsAt: ["2099-08-01T15:00:00Z", "2099-08-02T15:00:00Z"] });
-  const home = await show("ada", "/"),
-    part = (name) => home.getByRole("region", { name, exact: true });
-  await home.getByRole("link", { name: /^Ricorda il tuo impegno Telefonare al Comune.*1 aprile 2031/ }).waitFor();
+  const home = await show("ada", "/");
+  await home.getByRole("link", { name: /^Telefonare al Comune.*1 aprile 2031/ }).waitFor();
   await home.getByRole("link", { name: /^Scegli le date Incontro dopo/ }).waitFor();
-  await becomes(() => part("Novità").innerText(), /Il giardino\s+Decisa/);
   await accessible(home, "the start page between meetings");
   await photograph(home, "home-between");
   await home.setViewportSize(phone);

@@ -162,7 +162,7 @@ async function holdFirst() {
   await press(sheet(), "Scrivi l'impegno");
 
   // The way home leads back to the meeting.
-  await page.getByRole("link", { name: "Home", exact: true }).click();
+  await page.locator("a.brand").click();
   await holds(page, () => location.pathname.endsWith("/room:1") && document.querySelector(".notes p"));
 
   await notesOf(page, hours).click();

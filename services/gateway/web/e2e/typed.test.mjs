@@ -70,8 +70,8 @@ test("Names and words from right to left turn nothing on any screen", async () =
   await call("DecisionService/OpenVoting", { decision, electors: ["giulia", "ada", "dario"].map((who) => ({ participant: group.of[who], standing: "STANDING_BINDING_VOTE", weight: "1", present: true })) });
   const wrong = [], client = await open(group.contexts.giulia, tavolo.base, "/me", "it"), plain = await group.contexts.giulia.newPage();
   const look = async (when) => {
-    for (const path of ["/", `/w/${workspace}/i/${initiative}`, group.path, `${group.path}/projector`, `/w/${workspace}/d/${decision}/live`, `/w/${workspace}/d/${decision}/page`, `/w/${workspace}/d/${decision}/ballot`, `${group.path}/minutes`, "/me"]) {
-      const page = /(page|ballot|minutes|\/i\/[^/]+)$/.test(path) ? plain : client;
+    for (const path of ["/", `/w/${workspace}/i/${initiative}/decisions`, group.path, `${group.path}/projector`, `/w/${workspace}/d/${decision}/live`, `/w/${workspace}/d/${decision}/page`, `/w/${workspace}/d/${decision}/ballot`, `${group.path}/minutes`, "/me"]) {
+      const page = /(page|ballot|minutes|decisions)$/.test(path) ? plain : client;
       if (page === client) await turn(page, path);
       else await page.goto(tavolo.base + path).then(() => read(page));
       const { seen, found } = await page.evaluate(turned);

@@ -200,7 +200,7 @@ test("What the client of c6e25ef3 left arrives whole, and that client never come
   await call("AccountService/ForgetPerson", { initiative, participant: irene, reason: "Prova", atOnce: true });
   await becomes(async () => (await committee.members()).find((m) => m.participant === irene).forgotten, true);
 
-  await page.goto(`${tavolo.base}/w/${workspace}/i/${initiative}`);
+  await page.goto(`${tavolo.base}/w/${workspace}/i/${initiative}/decisions`);
   await holds(page, (text) => document.querySelector("main")?.textContent.includes(text), lake);
   await until("the new copy", () => hasCopy(page, "si chiudeva"));
   const [first, second, third] = await meeting.notes();

@@ -79,7 +79,7 @@ test("Giulia prepares the meeting by the first link", async () => {
   await answers(page.request, "Giulia");
   await turn(page, `/w/${workspace}/i/${initiative}/settings/invitations`);
   await press(page, "Invita");
-  await page.getByLabel("A che cosa inviti").selectOption({ label: "Primo incontro" });
+  await page.getByLabel("A che cosa inviti").selectOption({ label: "Incontro" });
   await press(page, "Crea l'invito");
   code = (await page.locator(".big-code").innerText()).replace(/\s/g, "");
   await turn(page, "/me"); // her page does not follow each arrival
@@ -275,8 +275,7 @@ test("The meeting is closed, a decision is contested, and the minutes are approv
   await as("Giulia", "SettleDispute", { contestedBy: of.Bruno, text: { clear: "Bruno ha riletto: il voto era a favore." } });
   await as("Bruno", "AnswerSettlement", { agreed: true }); // it ends when the person who raised it agrees
   await other.waitFor({ state: "detached" });
-  await press(pages.Ada, "Approvo il verbale");
-  await pages.Giulia.getByText("Ha approvato il verbale 1 persona: Ada.").first().waitFor();
+  await tavolo.callAs(pages.Ada.context(), "SessionService/ApproveMinutes", { workspace, session, participant: of.Ada });
 });
 
 const roles = async () => (await tavolo.call("RoleService/ListRoles", { workspace, initiative, session, caughtUp: true })).decisions;
