@@ -73,6 +73,10 @@ var (
 var (
 	ListGrants = declare[*apiv1.ListGrantsRequest, *apiv1.ListGrantsResponse]("grants", forGateway)
 	SetGrant   = declare[*peoplev1.SetGrantRequest, *apiv1.ListGrantsResponse]("set_grant", forGateway)
+
+	HandOver       = declare[*peoplev1.HandOverRequest, *apiv1.HandOverResponse]("hand_over", forGateway)
+	AnswerHandover = declare[*peoplev1.AnswerHandoverRequest, *peoplev1.AnswerHandoverResponse]("take_over", forGateway)
+
 	// MakeAdmin makes the creator of a workspace its administrator. Its older name "belong" remains on the wire.
 	MakeAdmin     = declare[*peoplev1.BelongRequest, *peoplev1.BelongResponse]("belong", forGateway)
 	ListRights    = declare[*apiv1.ListRightsRequest, *apiv1.ListRightsResponse]("rights", forGateway)

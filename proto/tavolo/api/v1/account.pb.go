@@ -25,6 +25,71 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// SignedOut is why a device is no longer signed in.
+type SignedOut int32
+
+const (
+	// It is signed in, never was, or signed itself out.
+	SignedOut_SIGNED_OUT_UNSPECIFIED SignedOut = 0
+	// A personal device was unused for a year.
+	SignedOut_SIGNED_OUT_UNUSED SignedOut = 1
+	// A shared device was unused for 36 days, or is a year old.
+	SignedOut_SIGNED_OUT_SHARED SignedOut = 2
+	// Another device of the person, or the operator, signed it out.
+	SignedOut_SIGNED_OUT_ELSEWHERE SignedOut = 3
+	// It was signed in with a card that has been replaced.
+	SignedOut_SIGNED_OUT_CARD SignedOut = 4
+	// The server does not know the device, for example after a restore or an erasure.
+	SignedOut_SIGNED_OUT_UNKNOWN SignedOut = 5
+)
+
+// Enum value maps for SignedOut.
+var (
+	SignedOut_name = map[int32]string{
+		0: "SIGNED_OUT_UNSPECIFIED",
+		1: "SIGNED_OUT_UNUSED",
+		2: "SIGNED_OUT_SHARED",
+		3: "SIGNED_OUT_ELSEWHERE",
+		4: "SIGNED_OUT_CARD",
+		5: "SIGNED_OUT_UNKNOWN",
+	}
+	SignedOut_value = map[string]int32{
+		"SIGNED_OUT_UNSPECIFIED": 0,
+		"SIGNED_OUT_UNUSED":      1,
+		"SIGNED_OUT_SHARED":      2,
+		"SIGNED_OUT_ELSEWHERE":   3,
+		"SIGNED_OUT_CARD":        4,
+		"SIGNED_OUT_UNKNOWN":     5,
+	}
+)
+
+func (x SignedOut) Enum() *SignedOut {
+	p := new(SignedOut)
+	*p = x
+	return p
+}
+
+func (x SignedOut) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (SignedOut) Descriptor() protoreflect.EnumDescriptor {
+	return file_tavolo_api_v1_account_proto_enumTypes[0].Descriptor()
+}
+
+func (SignedOut) Type() protoreflect.EnumType {
+	return &file_tavolo_api_v1_account_proto_enumTypes[0]
+}
+
+func (x SignedOut) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use SignedOut.Descriptor instead.
+func (SignedOut) EnumDescriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{0}
+}
+
 // Returned is how a person recovered their account on a new device.
 type Returned int32
 
@@ -78,11 +143,11 @@ func (x Returned) String() string {
 }
 
 func (Returned) Descriptor() protoreflect.EnumDescriptor {
-	return file_tavolo_api_v1_account_proto_enumTypes[0].Descriptor()
+	return file_tavolo_api_v1_account_proto_enumTypes[1].Descriptor()
 }
 
 func (Returned) Type() protoreflect.EnumType {
-	return &file_tavolo_api_v1_account_proto_enumTypes[0]
+	return &file_tavolo_api_v1_account_proto_enumTypes[1]
 }
 
 func (x Returned) Number() protoreflect.EnumNumber {
@@ -91,7 +156,7 @@ func (x Returned) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Returned.Descriptor instead.
 func (Returned) EnumDescriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{0}
+	return file_tavolo_api_v1_account_proto_rawDescGZIP(), []int{1}
 }
 
 // GetMeRequest asks who is signed in on this device.
@@ -178,7 +243,11 @@ type MeView struct {
 	// Absent: it is the person's own device.
 	Admitted *Admission `protobuf:"bytes,930,opt,name=admitted,proto3" json:"admitted,omitempty"`
 	// The other cards and confirmations for this person's seats that the person has not dismissed, the oldest first.
-	Admissions    []*Admission `protobuf:"bytes,931,rep,name=admissions,proto3" json:"admissions,omitempty"`
+	Admissions []*Admission `protobuf:"bytes,931,rep,name=admissions,proto3" json:"admissions,omitempty"`
+	// Why this device is no longer signed in.
+	SignedOut SignedOut `protobuf:"varint,860,opt,name=signed_out,json=signedOut,proto3,enum=tavolo.api.v1.SignedOut" json:"signed_out,omitempty"`
+	// An offer to administer that this person has received or made. Absent: none.
+	Handover      *Handover `protobuf:"bytes,861,opt,name=handover,proto3" json:"handover,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -360,6 +429,20 @@ func (x *MeView) GetAdmissions() []*Admission {
 	return nil
 }
 
+func (x *MeView) GetSignedOut() SignedOut {
+	if x != nil {
+		return x.SignedOut
+	}
+	return SignedOut_SIGNED_OUT_UNSPECIFIED
+}
+
+func (x *MeView) GetHandover() *Handover {
+	if x != nil {
+		return x.Handover
+	}
+	return nil
+}
+
 // AskedBack is a request to be recognised by the facilitator.
 type AskedBack struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -368,7 +451,9 @@ type AskedBack struct {
 	// Id of the initiative.
 	Initiative string `protobuf:"bytes,2,opt,name=initiative,proto3" json:"initiative,omitempty"`
 	// The facilitator did not recognise the person.
-	Refused       bool `protobuf:"varint,3,opt,name=refused,proto3" json:"refused,omitempty"`
+	Refused bool `protobuf:"varint,3,opt,name=refused,proto3" json:"refused,omitempty"`
+	// The name that the person gave.
+	Name          string `protobuf:"bytes,860,opt,name=name,proto3" json:"name,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -422,6 +507,13 @@ func (x *AskedBack) GetRefused() bool {
 		return x.Refused
 	}
 	return false
+}
+
+func (x *AskedBack) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
 }
 
 // MakeWayBackRequest asks for new recovery words.
@@ -642,7 +734,11 @@ type AskBackRequest struct {
 	// Secret or code of a valid invitation, which shows that the person is in contact with the group.
 	Secret string `protobuf:"bytes,1,opt,name=secret,proto3" json:"secret,omitempty"`
 	// The name by which the group knows this person, 1 to 80 characters.
-	Name          string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// Several people will take turns on this device.
+	Shared bool `protobuf:"varint,860,opt,name=shared,proto3" json:"shared,omitempty"`
+	// Deletes this device's request instead, also a refused one. The other fields are ignored.
+	Withdraw      bool `protobuf:"varint,861,opt,name=withdraw,proto3" json:"withdraw,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -689,6 +785,20 @@ func (x *AskBackRequest) GetName() string {
 		return x.Name
 	}
 	return ""
+}
+
+func (x *AskBackRequest) GetShared() bool {
+	if x != nil {
+		return x.Shared
+	}
+	return false
+}
+
+func (x *AskBackRequest) GetWithdraw() bool {
+	if x != nil {
+		return x.Withdraw
+	}
+	return false
 }
 
 // ConfirmReturnRequest says which participant a person on a new device is.
@@ -1502,9 +1612,11 @@ func (x *DevicePerson) GetName() string {
 type LookAtInvitationRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Secret from the link, or the six-character code.
-	Secret        string `protobuf:"bytes,1,opt,name=secret,proto3" json:"secret,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Secret string `protobuf:"bytes,1,opt,name=secret,proto3" json:"secret,omitempty"`
+	// Asks for InvitationView.member. A member then gets a response also for a link that has ended.
+	RecogniseMember bool `protobuf:"varint,860,opt,name=recognise_member,json=recogniseMember,proto3" json:"recognise_member,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *LookAtInvitationRequest) Reset() {
@@ -1544,6 +1656,13 @@ func (x *LookAtInvitationRequest) GetSecret() string {
 	return ""
 }
 
+func (x *LookAtInvitationRequest) GetRecogniseMember() bool {
+	if x != nil {
+		return x.RecogniseMember
+	}
+	return false
+}
+
 // InvitationView is what an invitation is for.
 type InvitationView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1569,8 +1688,12 @@ type InvitationView struct {
 	RightEndsAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=right_ends_at,json=rightEndsAt,proto3" json:"right_ends_at,omitempty"`
 	// The invitation ends with its session, if that is before expires_at.
 	UntilMeetingEnds bool `protobuf:"varint,120,opt,name=until_meeting_ends,json=untilMeetingEnds,proto3" json:"until_meeting_ends,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The caller belongs to the initiative, and would gain nothing by accepting. Only with recognise_member.
+	Member bool `protobuf:"varint,860,opt,name=member,proto3" json:"member,omitempty"`
+	// The invitation admits no one any more. Only with `member`.
+	Ended         bool `protobuf:"varint,861,opt,name=ended,proto3" json:"ended,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *InvitationView) Reset() {
@@ -1676,6 +1799,20 @@ func (x *InvitationView) GetRightEndsAt() *timestamppb.Timestamp {
 func (x *InvitationView) GetUntilMeetingEnds() bool {
 	if x != nil {
 		return x.UntilMeetingEnds
+	}
+	return false
+}
+
+func (x *InvitationView) GetMember() bool {
+	if x != nil {
+		return x.Member
+	}
+	return false
+}
+
+func (x *InvitationView) GetEnded() bool {
+	if x != nil {
+		return x.Ended
 	}
 	return false
 }
@@ -3737,8 +3874,8 @@ var File_tavolo_api_v1_account_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\n" +
-	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
-	"\fGetMeRequest\"\xbe\a\n" +
+	"\x1btavolo/api/v1/account.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1btavolo/api/v1/arrival.proto\x1a\x1ctavolo/api/v1/handover.proto\x1a\x19tavolo/api/v1/login.proto\x1a\x1btavolo/api/v1/passkey.proto\x1a\x1atavolo/api/v1/person.proto\x1a\x19tavolo/api/v1/right.proto\x1a\x19tavolo/api/v1/token.proto\"\x0e\n" +
+	"\fGetMeRequest\"\xae\b\n" +
 	"\x06MeView\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12;\n" +
@@ -3766,13 +3903,17 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\badmitted\x18\xa2\a \x01(\v2\x18.tavolo.api.v1.AdmissionR\badmitted\x129\n" +
 	"\n" +
 	"admissions\x18\xa3\a \x03(\v2\x18.tavolo.api.v1.AdmissionR\n" +
-	"admissions\"c\n" +
+	"admissions\x128\n" +
+	"\n" +
+	"signed_out\x18\xdc\x06 \x01(\x0e2\x18.tavolo.api.v1.SignedOutR\tsignedOut\x124\n" +
+	"\bhandover\x18\xdd\x06 \x01(\v2\x17.tavolo.api.v1.HandoverR\bhandover\"x\n" +
 	"\tAskedBack\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x02 \x01(\tR\n" +
 	"initiative\x12\x18\n" +
-	"\arefused\x18\x03 \x01(\bR\arefused\"\x14\n" +
+	"\arefused\x18\x03 \x01(\bR\arefused\x12\x13\n" +
+	"\x04name\x18\xdc\x06 \x01(\tR\x04name\"\x14\n" +
 	"\x12MakeWayBackRequest\"i\n" +
 	"\aWayBack\x120\n" +
 	"\x05words\x18\x01 \x03(\v2\x1a.tavolo.api.v1.WayBackWordR\x05words\x12\x12\n" +
@@ -3783,10 +3924,12 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x02en\x18\x02 \x01(\tR\x02en\"?\n" +
 	"\x0fComeBackRequest\x12\x14\n" +
 	"\x05words\x18\x01 \x01(\tR\x05words\x12\x16\n" +
-	"\x06shared\x18\x02 \x01(\bR\x06shared\"<\n" +
+	"\x06shared\x18\x02 \x01(\bR\x06shared\"r\n" +
 	"\x0eAskBackRequest\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\tR\x06secret\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"\xad\x01\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x17\n" +
+	"\x06shared\x18\xdc\x06 \x01(\bR\x06shared\x12\x1b\n" +
+	"\bwithdraw\x18\xdd\x06 \x01(\bR\bwithdraw\"\xad\x01\n" +
 	"\x14ConfirmReturnRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3853,9 +3996,10 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x0fsecond_withheld\x18\xa3\a \x01(\bR\x0esecondWithheld\"<\n" +
 	"\fDevicePerson\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"1\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"]\n" +
 	"\x17LookAtInvitationRequest\x12\x16\n" +
-	"\x06secret\x18\x01 \x01(\tR\x06secret\"\xac\x03\n" +
+	"\x06secret\x18\x01 \x01(\tR\x06secret\x12*\n" +
+	"\x10recognise_member\x18\xdc\x06 \x01(\bR\x0frecogniseMember\"\xdc\x03\n" +
 	"\x0eInvitationView\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3873,7 +4017,9 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x04also\x18\t \x01(\rR\x04also\x12>\n" +
 	"\rright_ends_at\x18\n" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\vrightEndsAt\x12,\n" +
-	"\x12until_meeting_ends\x18x \x01(\bR\x10untilMeetingEnds\"\x87\x03\n" +
+	"\x12until_meeting_ends\x18x \x01(\bR\x10untilMeetingEnds\x12\x17\n" +
+	"\x06member\x18\xdc\x06 \x01(\bR\x06member\x12\x15\n" +
+	"\x05ended\x18\xdd\x06 \x01(\bR\x05ended\"\x87\x03\n" +
 	"\fEnterRequest\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\tR\x06secret\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\"\n" +
@@ -4027,7 +4173,14 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x17\n" +
 	"\aat_once\x18\x05 \x01(\bR\x06atOnce\"I\n" +
 	"\x14ForgetPersonResponse\x121\n" +
-	"\x06due_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05dueAt*\xaf\x01\n" +
+	"\x06due_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05dueAt*\x9c\x01\n" +
+	"\tSignedOut\x12\x1a\n" +
+	"\x16SIGNED_OUT_UNSPECIFIED\x10\x00\x12\x15\n" +
+	"\x11SIGNED_OUT_UNUSED\x10\x01\x12\x15\n" +
+	"\x11SIGNED_OUT_SHARED\x10\x02\x12\x18\n" +
+	"\x14SIGNED_OUT_ELSEWHERE\x10\x03\x12\x13\n" +
+	"\x0fSIGNED_OUT_CARD\x10\x04\x12\x16\n" +
+	"\x12SIGNED_OUT_UNKNOWN\x10\x05*\xaf\x01\n" +
 	"\bReturned\x12\x18\n" +
 	"\x14RETURNED_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11RETURNED_BY_WORDS\x10\x01\x12\x16\n" +
@@ -4035,7 +4188,7 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x10RETURNED_BY_ICON\x10\x03\x12\x17\n" +
 	"\x13RETURNED_BY_PASSKEY\x10\x04\x12\x15\n" +
 	"\x11RETURNED_BY_LOGIN\x10\x05\x12\x14\n" +
-	"\x10RETURNED_BY_CARD\x10x2\xe1\x1d\n" +
+	"\x10RETURNED_BY_CARD\x10x2\xee\x1f\n" +
 	"\x0eAccountService\x12C\n" +
 	"\x05GetMe\x12\x1b.tavolo.api.v1.GetMeRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12a\n" +
 	"\x10LookAtInvitation\x12&.tavolo.api.v1.LookAtInvitationRequest\x1a\x1d.tavolo.api.v1.InvitationView\"\x06\xea\xf9\x18\x02\x10\x01\x12C\n" +
@@ -4049,7 +4202,8 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\vMakeWayBack\x12!.tavolo.api.v1.MakeWayBackRequest\x1a\x16.tavolo.api.v1.WayBack\"\x06\xea\xf9\x18\x02\x10\x01\x12J\n" +
 	"\bMakeCard\x12\x1e.tavolo.api.v1.MakeCardRequest\x1a\x16.tavolo.api.v1.WayBack\"\x06\xea\xf9\x18\x02\b\x03\x12I\n" +
 	"\bComeBack\x12\x1e.tavolo.api.v1.ComeBackRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12G\n" +
-	"\aAskBack\x12\x1d.tavolo.api.v1.AskBackRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12b\n" +
+	"\aAskBack\x12\x1d.tavolo.api.v1.AskBackRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12_\n" +
+	"\fListArrivals\x12\".tavolo.api.v1.ListArrivalsRequest\x1a#.tavolo.api.v1.ListArrivalsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12b\n" +
 	"\rConfirmReturn\x12#.tavolo.api.v1.ConfirmReturnRequest\x1a$.tavolo.api.v1.ConfirmReturnResponse\"\x06\xea\xf9\x18\x02\b\x03\x12M\n" +
 	"\n" +
 	"KnowDevice\x12 .tavolo.api.v1.KnowDeviceRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12Y\n" +
@@ -4071,7 +4225,9 @@ const file_tavolo_api_v1_account_proto_rawDesc = "" +
 	"\x10RevokeInvitation\x12&.tavolo.api.v1.RevokeInvitationRequest\x1a&.tavolo.api.v1.ListInvitationsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
 	"\n" +
 	"ListGrants\x12 .tavolo.api.v1.ListGrantsRequest\x1a!.tavolo.api.v1.ListGrantsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
-	"\bSetGrant\x12\x1e.tavolo.api.v1.SetGrantRequest\x1a!.tavolo.api.v1.ListGrantsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
+	"\bSetGrant\x12\x1e.tavolo.api.v1.SetGrantRequest\x1a!.tavolo.api.v1.ListGrantsResponse\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
+	"\bHandOver\x12\x1e.tavolo.api.v1.HandOverRequest\x1a\x1f.tavolo.api.v1.HandOverResponse\"\x06\xea\xf9\x18\x02\b\x03\x12U\n" +
+	"\x0eAnswerHandover\x12$.tavolo.api.v1.AnswerHandoverRequest\x1a\x15.tavolo.api.v1.MeView\"\x06\xea\xf9\x18\x02\x10\x01\x12Y\n" +
 	"\n" +
 	"ListRights\x12 .tavolo.api.v1.ListRightsRequest\x1a!.tavolo.api.v1.ListRightsResponse\"\x06\xea\xf9\x18\x02\b\x04\x12_\n" +
 	"\rWithdrawRight\x12#.tavolo.api.v1.WithdrawRightRequest\x1a!.tavolo.api.v1.ListRightsResponse\"\x06\xea\xf9\x18\x02\b\x04\x12Y\n" +
@@ -4104,222 +4260,237 @@ func file_tavolo_api_v1_account_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_account_proto_rawDescData
 }
 
-var file_tavolo_api_v1_account_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_tavolo_api_v1_account_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
 var file_tavolo_api_v1_account_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
 var file_tavolo_api_v1_account_proto_goTypes = []any{
-	(Returned)(0),                    // 0: tavolo.api.v1.Returned
-	(*GetMeRequest)(nil),             // 1: tavolo.api.v1.GetMeRequest
-	(*MeView)(nil),                   // 2: tavolo.api.v1.MeView
-	(*AskedBack)(nil),                // 3: tavolo.api.v1.AskedBack
-	(*MakeWayBackRequest)(nil),       // 4: tavolo.api.v1.MakeWayBackRequest
-	(*WayBack)(nil),                  // 5: tavolo.api.v1.WayBack
-	(*WayBackWord)(nil),              // 6: tavolo.api.v1.WayBackWord
-	(*ComeBackRequest)(nil),          // 7: tavolo.api.v1.ComeBackRequest
-	(*AskBackRequest)(nil),           // 8: tavolo.api.v1.AskBackRequest
-	(*ConfirmReturnRequest)(nil),     // 9: tavolo.api.v1.ConfirmReturnRequest
-	(*ConfirmReturnResponse)(nil),    // 10: tavolo.api.v1.ConfirmReturnResponse
-	(*MergedSeat)(nil),               // 11: tavolo.api.v1.MergedSeat
-	(*MergeSeatsRequest)(nil),        // 12: tavolo.api.v1.MergeSeatsRequest
-	(*MergeSeatsResponse)(nil),       // 13: tavolo.api.v1.MergeSeatsResponse
-	(*SplitSeatsRequest)(nil),        // 14: tavolo.api.v1.SplitSeatsRequest
-	(*KnowSeatRequest)(nil),          // 15: tavolo.api.v1.KnowSeatRequest
-	(*Admission)(nil),                // 16: tavolo.api.v1.Admission
-	(*DismissAdmissionRequest)(nil),  // 17: tavolo.api.v1.DismissAdmissionRequest
-	(*KnowDeviceRequest)(nil),        // 18: tavolo.api.v1.KnowDeviceRequest
-	(*Membership)(nil),               // 19: tavolo.api.v1.Membership
-	(*DevicePerson)(nil),             // 20: tavolo.api.v1.DevicePerson
-	(*LookAtInvitationRequest)(nil),  // 21: tavolo.api.v1.LookAtInvitationRequest
-	(*InvitationView)(nil),           // 22: tavolo.api.v1.InvitationView
-	(*EnterRequest)(nil),             // 23: tavolo.api.v1.EnterRequest
-	(*BecomeParticipantRequest)(nil), // 24: tavolo.api.v1.BecomeParticipantRequest
-	(*RenameRequest)(nil),            // 25: tavolo.api.v1.RenameRequest
-	(*SetLanguageRequest)(nil),       // 26: tavolo.api.v1.SetLanguageRequest
-	(*SwitchPersonRequest)(nil),      // 27: tavolo.api.v1.SwitchPersonRequest
-	(*SignOutRequest)(nil),           // 28: tavolo.api.v1.SignOutRequest
-	(*ListDevicesRequest)(nil),       // 29: tavolo.api.v1.ListDevicesRequest
-	(*ListDevicesResponse)(nil),      // 30: tavolo.api.v1.ListDevicesResponse
-	(*Device)(nil),                   // 31: tavolo.api.v1.Device
-	(*InviteRequest)(nil),            // 32: tavolo.api.v1.InviteRequest
-	(*InvitationMade)(nil),           // 33: tavolo.api.v1.InvitationMade
-	(*ListInvitationsRequest)(nil),   // 34: tavolo.api.v1.ListInvitationsRequest
-	(*ListInvitationsResponse)(nil),  // 35: tavolo.api.v1.ListInvitationsResponse
-	(*Invitation)(nil),               // 36: tavolo.api.v1.Invitation
-	(*RevokeInvitationRequest)(nil),  // 37: tavolo.api.v1.RevokeInvitationRequest
-	(*ListGrantsRequest)(nil),        // 38: tavolo.api.v1.ListGrantsRequest
-	(*ListGrantsResponse)(nil),       // 39: tavolo.api.v1.ListGrantsResponse
-	(*Returning)(nil),                // 40: tavolo.api.v1.Returning
-	(*GrantLine)(nil),                // 41: tavolo.api.v1.GrantLine
-	(*SetGrantRequest)(nil),          // 42: tavolo.api.v1.SetGrantRequest
-	(*GetNewsRequest)(nil),           // 43: tavolo.api.v1.GetNewsRequest
-	(*NewsView)(nil),                 // 44: tavolo.api.v1.NewsView
-	(*NewsWay)(nil),                  // 45: tavolo.api.v1.NewsWay
-	(*AskForNewsRequest)(nil),        // 46: tavolo.api.v1.AskForNewsRequest
-	(*PushBrowser)(nil),              // 47: tavolo.api.v1.PushBrowser
-	(*StopNewsRequest)(nil),          // 48: tavolo.api.v1.StopNewsRequest
-	(*AskToBeForgottenRequest)(nil),  // 49: tavolo.api.v1.AskToBeForgottenRequest
-	(*StayRequest)(nil),              // 50: tavolo.api.v1.StayRequest
-	(*ForgetPersonRequest)(nil),      // 51: tavolo.api.v1.ForgetPersonRequest
-	(*ForgetPersonResponse)(nil),     // 52: tavolo.api.v1.ForgetPersonResponse
-	(*timestamppb.Timestamp)(nil),    // 53: google.protobuf.Timestamp
-	(*LoginView)(nil),                // 54: tavolo.api.v1.LoginView
-	(*CardView)(nil),                 // 55: tavolo.api.v1.CardView
-	(Grant)(0),                       // 56: tavolo.api.v1.Grant
-	(*MakeCardRequest)(nil),          // 57: tavolo.api.v1.MakeCardRequest
-	(*ListRightsRequest)(nil),        // 58: tavolo.api.v1.ListRightsRequest
-	(*WithdrawRightRequest)(nil),     // 59: tavolo.api.v1.WithdrawRightRequest
-	(*RenewRightRequest)(nil),        // 60: tavolo.api.v1.RenewRightRequest
-	(*CreateTokenRequest)(nil),       // 61: tavolo.api.v1.CreateTokenRequest
-	(*ListTokensRequest)(nil),        // 62: tavolo.api.v1.ListTokensRequest
-	(*WithdrawTokenRequest)(nil),     // 63: tavolo.api.v1.WithdrawTokenRequest
-	(*AskPasskeyRequest)(nil),        // 64: tavolo.api.v1.AskPasskeyRequest
-	(*UsePasskeyRequest)(nil),        // 65: tavolo.api.v1.UsePasskeyRequest
-	(*ListPasskeysRequest)(nil),      // 66: tavolo.api.v1.ListPasskeysRequest
-	(*RemovePasskeyRequest)(nil),     // 67: tavolo.api.v1.RemovePasskeyRequest
-	(*RequirePasskeysRequest)(nil),   // 68: tavolo.api.v1.RequirePasskeysRequest
-	(*AskLoginRequest)(nil),          // 69: tavolo.api.v1.AskLoginRequest
-	(*UseLoginRequest)(nil),          // 70: tavolo.api.v1.UseLoginRequest
-	(*RemoveLoginRequest)(nil),       // 71: tavolo.api.v1.RemoveLoginRequest
-	(*ListRightsResponse)(nil),       // 72: tavolo.api.v1.ListRightsResponse
-	(*CreateTokenResponse)(nil),      // 73: tavolo.api.v1.CreateTokenResponse
-	(*ListTokensResponse)(nil),       // 74: tavolo.api.v1.ListTokensResponse
-	(*PasskeyChallenge)(nil),         // 75: tavolo.api.v1.PasskeyChallenge
-	(*ListPasskeysResponse)(nil),     // 76: tavolo.api.v1.ListPasskeysResponse
-	(*AskLoginResponse)(nil),         // 77: tavolo.api.v1.AskLoginResponse
+	(SignedOut)(0),                   // 0: tavolo.api.v1.SignedOut
+	(Returned)(0),                    // 1: tavolo.api.v1.Returned
+	(*GetMeRequest)(nil),             // 2: tavolo.api.v1.GetMeRequest
+	(*MeView)(nil),                   // 3: tavolo.api.v1.MeView
+	(*AskedBack)(nil),                // 4: tavolo.api.v1.AskedBack
+	(*MakeWayBackRequest)(nil),       // 5: tavolo.api.v1.MakeWayBackRequest
+	(*WayBack)(nil),                  // 6: tavolo.api.v1.WayBack
+	(*WayBackWord)(nil),              // 7: tavolo.api.v1.WayBackWord
+	(*ComeBackRequest)(nil),          // 8: tavolo.api.v1.ComeBackRequest
+	(*AskBackRequest)(nil),           // 9: tavolo.api.v1.AskBackRequest
+	(*ConfirmReturnRequest)(nil),     // 10: tavolo.api.v1.ConfirmReturnRequest
+	(*ConfirmReturnResponse)(nil),    // 11: tavolo.api.v1.ConfirmReturnResponse
+	(*MergedSeat)(nil),               // 12: tavolo.api.v1.MergedSeat
+	(*MergeSeatsRequest)(nil),        // 13: tavolo.api.v1.MergeSeatsRequest
+	(*MergeSeatsResponse)(nil),       // 14: tavolo.api.v1.MergeSeatsResponse
+	(*SplitSeatsRequest)(nil),        // 15: tavolo.api.v1.SplitSeatsRequest
+	(*KnowSeatRequest)(nil),          // 16: tavolo.api.v1.KnowSeatRequest
+	(*Admission)(nil),                // 17: tavolo.api.v1.Admission
+	(*DismissAdmissionRequest)(nil),  // 18: tavolo.api.v1.DismissAdmissionRequest
+	(*KnowDeviceRequest)(nil),        // 19: tavolo.api.v1.KnowDeviceRequest
+	(*Membership)(nil),               // 20: tavolo.api.v1.Membership
+	(*DevicePerson)(nil),             // 21: tavolo.api.v1.DevicePerson
+	(*LookAtInvitationRequest)(nil),  // 22: tavolo.api.v1.LookAtInvitationRequest
+	(*InvitationView)(nil),           // 23: tavolo.api.v1.InvitationView
+	(*EnterRequest)(nil),             // 24: tavolo.api.v1.EnterRequest
+	(*BecomeParticipantRequest)(nil), // 25: tavolo.api.v1.BecomeParticipantRequest
+	(*RenameRequest)(nil),            // 26: tavolo.api.v1.RenameRequest
+	(*SetLanguageRequest)(nil),       // 27: tavolo.api.v1.SetLanguageRequest
+	(*SwitchPersonRequest)(nil),      // 28: tavolo.api.v1.SwitchPersonRequest
+	(*SignOutRequest)(nil),           // 29: tavolo.api.v1.SignOutRequest
+	(*ListDevicesRequest)(nil),       // 30: tavolo.api.v1.ListDevicesRequest
+	(*ListDevicesResponse)(nil),      // 31: tavolo.api.v1.ListDevicesResponse
+	(*Device)(nil),                   // 32: tavolo.api.v1.Device
+	(*InviteRequest)(nil),            // 33: tavolo.api.v1.InviteRequest
+	(*InvitationMade)(nil),           // 34: tavolo.api.v1.InvitationMade
+	(*ListInvitationsRequest)(nil),   // 35: tavolo.api.v1.ListInvitationsRequest
+	(*ListInvitationsResponse)(nil),  // 36: tavolo.api.v1.ListInvitationsResponse
+	(*Invitation)(nil),               // 37: tavolo.api.v1.Invitation
+	(*RevokeInvitationRequest)(nil),  // 38: tavolo.api.v1.RevokeInvitationRequest
+	(*ListGrantsRequest)(nil),        // 39: tavolo.api.v1.ListGrantsRequest
+	(*ListGrantsResponse)(nil),       // 40: tavolo.api.v1.ListGrantsResponse
+	(*Returning)(nil),                // 41: tavolo.api.v1.Returning
+	(*GrantLine)(nil),                // 42: tavolo.api.v1.GrantLine
+	(*SetGrantRequest)(nil),          // 43: tavolo.api.v1.SetGrantRequest
+	(*GetNewsRequest)(nil),           // 44: tavolo.api.v1.GetNewsRequest
+	(*NewsView)(nil),                 // 45: tavolo.api.v1.NewsView
+	(*NewsWay)(nil),                  // 46: tavolo.api.v1.NewsWay
+	(*AskForNewsRequest)(nil),        // 47: tavolo.api.v1.AskForNewsRequest
+	(*PushBrowser)(nil),              // 48: tavolo.api.v1.PushBrowser
+	(*StopNewsRequest)(nil),          // 49: tavolo.api.v1.StopNewsRequest
+	(*AskToBeForgottenRequest)(nil),  // 50: tavolo.api.v1.AskToBeForgottenRequest
+	(*StayRequest)(nil),              // 51: tavolo.api.v1.StayRequest
+	(*ForgetPersonRequest)(nil),      // 52: tavolo.api.v1.ForgetPersonRequest
+	(*ForgetPersonResponse)(nil),     // 53: tavolo.api.v1.ForgetPersonResponse
+	(*timestamppb.Timestamp)(nil),    // 54: google.protobuf.Timestamp
+	(*LoginView)(nil),                // 55: tavolo.api.v1.LoginView
+	(*CardView)(nil),                 // 56: tavolo.api.v1.CardView
+	(*Handover)(nil),                 // 57: tavolo.api.v1.Handover
+	(Grant)(0),                       // 58: tavolo.api.v1.Grant
+	(*MakeCardRequest)(nil),          // 59: tavolo.api.v1.MakeCardRequest
+	(*ListArrivalsRequest)(nil),      // 60: tavolo.api.v1.ListArrivalsRequest
+	(*HandOverRequest)(nil),          // 61: tavolo.api.v1.HandOverRequest
+	(*AnswerHandoverRequest)(nil),    // 62: tavolo.api.v1.AnswerHandoverRequest
+	(*ListRightsRequest)(nil),        // 63: tavolo.api.v1.ListRightsRequest
+	(*WithdrawRightRequest)(nil),     // 64: tavolo.api.v1.WithdrawRightRequest
+	(*RenewRightRequest)(nil),        // 65: tavolo.api.v1.RenewRightRequest
+	(*CreateTokenRequest)(nil),       // 66: tavolo.api.v1.CreateTokenRequest
+	(*ListTokensRequest)(nil),        // 67: tavolo.api.v1.ListTokensRequest
+	(*WithdrawTokenRequest)(nil),     // 68: tavolo.api.v1.WithdrawTokenRequest
+	(*AskPasskeyRequest)(nil),        // 69: tavolo.api.v1.AskPasskeyRequest
+	(*UsePasskeyRequest)(nil),        // 70: tavolo.api.v1.UsePasskeyRequest
+	(*ListPasskeysRequest)(nil),      // 71: tavolo.api.v1.ListPasskeysRequest
+	(*RemovePasskeyRequest)(nil),     // 72: tavolo.api.v1.RemovePasskeyRequest
+	(*RequirePasskeysRequest)(nil),   // 73: tavolo.api.v1.RequirePasskeysRequest
+	(*AskLoginRequest)(nil),          // 74: tavolo.api.v1.AskLoginRequest
+	(*UseLoginRequest)(nil),          // 75: tavolo.api.v1.UseLoginRequest
+	(*RemoveLoginRequest)(nil),       // 76: tavolo.api.v1.RemoveLoginRequest
+	(*ListArrivalsResponse)(nil),     // 77: tavolo.api.v1.ListArrivalsResponse
+	(*HandOverResponse)(nil),         // 78: tavolo.api.v1.HandOverResponse
+	(*ListRightsResponse)(nil),       // 79: tavolo.api.v1.ListRightsResponse
+	(*CreateTokenResponse)(nil),      // 80: tavolo.api.v1.CreateTokenResponse
+	(*ListTokensResponse)(nil),       // 81: tavolo.api.v1.ListTokensResponse
+	(*PasskeyChallenge)(nil),         // 82: tavolo.api.v1.PasskeyChallenge
+	(*ListPasskeysResponse)(nil),     // 83: tavolo.api.v1.ListPasskeysResponse
+	(*AskLoginResponse)(nil),         // 84: tavolo.api.v1.AskLoginResponse
 }
 var file_tavolo_api_v1_account_proto_depIdxs = []int32{
-	19, // 0: tavolo.api.v1.MeView.memberships:type_name -> tavolo.api.v1.Membership
-	19, // 1: tavolo.api.v1.MeView.former_memberships:type_name -> tavolo.api.v1.Membership
-	20, // 2: tavolo.api.v1.MeView.people:type_name -> tavolo.api.v1.DevicePerson
-	31, // 3: tavolo.api.v1.MeView.new_devices:type_name -> tavolo.api.v1.Device
-	3,  // 4: tavolo.api.v1.MeView.asked_back:type_name -> tavolo.api.v1.AskedBack
-	11, // 5: tavolo.api.v1.MeView.merged_seats:type_name -> tavolo.api.v1.MergedSeat
-	53, // 6: tavolo.api.v1.MeView.forgotten_at:type_name -> google.protobuf.Timestamp
-	54, // 7: tavolo.api.v1.MeView.login:type_name -> tavolo.api.v1.LoginView
-	55, // 8: tavolo.api.v1.MeView.card:type_name -> tavolo.api.v1.CardView
-	16, // 9: tavolo.api.v1.MeView.admitted:type_name -> tavolo.api.v1.Admission
-	16, // 10: tavolo.api.v1.MeView.admissions:type_name -> tavolo.api.v1.Admission
-	6,  // 11: tavolo.api.v1.WayBack.words:type_name -> tavolo.api.v1.WayBackWord
-	0,  // 12: tavolo.api.v1.Admission.how:type_name -> tavolo.api.v1.Returned
-	53, // 13: tavolo.api.v1.Admission.at:type_name -> google.protobuf.Timestamp
-	56, // 14: tavolo.api.v1.Membership.grant:type_name -> tavolo.api.v1.Grant
-	53, // 15: tavolo.api.v1.Membership.ends_at:type_name -> google.protobuf.Timestamp
-	56, // 16: tavolo.api.v1.InvitationView.grant:type_name -> tavolo.api.v1.Grant
-	53, // 17: tavolo.api.v1.InvitationView.expires_at:type_name -> google.protobuf.Timestamp
-	53, // 18: tavolo.api.v1.InvitationView.right_ends_at:type_name -> google.protobuf.Timestamp
-	31, // 19: tavolo.api.v1.ListDevicesResponse.devices:type_name -> tavolo.api.v1.Device
-	53, // 20: tavolo.api.v1.Device.since:type_name -> google.protobuf.Timestamp
-	53, // 21: tavolo.api.v1.Device.seen_at:type_name -> google.protobuf.Timestamp
-	0,  // 22: tavolo.api.v1.Device.returned:type_name -> tavolo.api.v1.Returned
-	56, // 23: tavolo.api.v1.InviteRequest.grant:type_name -> tavolo.api.v1.Grant
-	53, // 24: tavolo.api.v1.InviteRequest.right_ends_at:type_name -> google.protobuf.Timestamp
-	53, // 25: tavolo.api.v1.InvitationMade.expires_at:type_name -> google.protobuf.Timestamp
-	53, // 26: tavolo.api.v1.InvitationMade.code_expires_at:type_name -> google.protobuf.Timestamp
-	36, // 27: tavolo.api.v1.ListInvitationsResponse.invitations:type_name -> tavolo.api.v1.Invitation
-	56, // 28: tavolo.api.v1.Invitation.grant:type_name -> tavolo.api.v1.Grant
-	53, // 29: tavolo.api.v1.Invitation.expires_at:type_name -> google.protobuf.Timestamp
-	41, // 30: tavolo.api.v1.ListGrantsResponse.grants:type_name -> tavolo.api.v1.GrantLine
-	40, // 31: tavolo.api.v1.ListGrantsResponse.returning:type_name -> tavolo.api.v1.Returning
-	53, // 32: tavolo.api.v1.Returning.at:type_name -> google.protobuf.Timestamp
-	56, // 33: tavolo.api.v1.GrantLine.grant:type_name -> tavolo.api.v1.Grant
-	53, // 34: tavolo.api.v1.GrantLine.card_printed_at:type_name -> google.protobuf.Timestamp
-	56, // 35: tavolo.api.v1.SetGrantRequest.grant:type_name -> tavolo.api.v1.Grant
-	45, // 36: tavolo.api.v1.NewsView.ways:type_name -> tavolo.api.v1.NewsWay
-	53, // 37: tavolo.api.v1.NewsWay.since:type_name -> google.protobuf.Timestamp
-	47, // 38: tavolo.api.v1.AskForNewsRequest.browser:type_name -> tavolo.api.v1.PushBrowser
-	53, // 39: tavolo.api.v1.ForgetPersonResponse.due_at:type_name -> google.protobuf.Timestamp
-	1,  // 40: tavolo.api.v1.AccountService.GetMe:input_type -> tavolo.api.v1.GetMeRequest
-	21, // 41: tavolo.api.v1.AccountService.LookAtInvitation:input_type -> tavolo.api.v1.LookAtInvitationRequest
-	23, // 42: tavolo.api.v1.AccountService.Enter:input_type -> tavolo.api.v1.EnterRequest
-	24, // 43: tavolo.api.v1.AccountService.BecomeParticipant:input_type -> tavolo.api.v1.BecomeParticipantRequest
-	25, // 44: tavolo.api.v1.AccountService.Rename:input_type -> tavolo.api.v1.RenameRequest
-	26, // 45: tavolo.api.v1.AccountService.SetLanguage:input_type -> tavolo.api.v1.SetLanguageRequest
-	27, // 46: tavolo.api.v1.AccountService.SwitchPerson:input_type -> tavolo.api.v1.SwitchPersonRequest
-	28, // 47: tavolo.api.v1.AccountService.SignOut:input_type -> tavolo.api.v1.SignOutRequest
-	29, // 48: tavolo.api.v1.AccountService.ListDevices:input_type -> tavolo.api.v1.ListDevicesRequest
-	4,  // 49: tavolo.api.v1.AccountService.MakeWayBack:input_type -> tavolo.api.v1.MakeWayBackRequest
-	57, // 50: tavolo.api.v1.AccountService.MakeCard:input_type -> tavolo.api.v1.MakeCardRequest
-	7,  // 51: tavolo.api.v1.AccountService.ComeBack:input_type -> tavolo.api.v1.ComeBackRequest
-	8,  // 52: tavolo.api.v1.AccountService.AskBack:input_type -> tavolo.api.v1.AskBackRequest
-	9,  // 53: tavolo.api.v1.AccountService.ConfirmReturn:input_type -> tavolo.api.v1.ConfirmReturnRequest
-	18, // 54: tavolo.api.v1.AccountService.KnowDevice:input_type -> tavolo.api.v1.KnowDeviceRequest
-	17, // 55: tavolo.api.v1.AccountService.DismissAdmission:input_type -> tavolo.api.v1.DismissAdmissionRequest
-	12, // 56: tavolo.api.v1.AccountService.MergeSeats:input_type -> tavolo.api.v1.MergeSeatsRequest
-	14, // 57: tavolo.api.v1.AccountService.SplitSeats:input_type -> tavolo.api.v1.SplitSeatsRequest
-	15, // 58: tavolo.api.v1.AccountService.KnowSeat:input_type -> tavolo.api.v1.KnowSeatRequest
-	43, // 59: tavolo.api.v1.AccountService.GetNews:input_type -> tavolo.api.v1.GetNewsRequest
-	46, // 60: tavolo.api.v1.AccountService.AskForNews:input_type -> tavolo.api.v1.AskForNewsRequest
-	48, // 61: tavolo.api.v1.AccountService.StopNews:input_type -> tavolo.api.v1.StopNewsRequest
-	49, // 62: tavolo.api.v1.AccountService.AskToBeForgotten:input_type -> tavolo.api.v1.AskToBeForgottenRequest
-	50, // 63: tavolo.api.v1.AccountService.Stay:input_type -> tavolo.api.v1.StayRequest
-	51, // 64: tavolo.api.v1.AccountService.ForgetPerson:input_type -> tavolo.api.v1.ForgetPersonRequest
-	32, // 65: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
-	34, // 66: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
-	37, // 67: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
-	38, // 68: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
-	42, // 69: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
-	58, // 70: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
-	59, // 71: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
-	60, // 72: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
-	61, // 73: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
-	62, // 74: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
-	63, // 75: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
-	64, // 76: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
-	65, // 77: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
-	66, // 78: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
-	67, // 79: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
-	68, // 80: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
-	69, // 81: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
-	70, // 82: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
-	71, // 83: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
-	2,  // 84: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
-	22, // 85: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
-	2,  // 86: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
-	2,  // 87: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
-	2,  // 88: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
-	2,  // 89: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
-	2,  // 90: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
-	2,  // 91: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
-	30, // 92: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
-	5,  // 93: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
-	5,  // 94: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
-	2,  // 95: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
-	2,  // 96: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
-	10, // 97: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
-	2,  // 98: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
-	2,  // 99: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
-	13, // 100: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	13, // 101: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
-	2,  // 102: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
-	44, // 103: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
-	44, // 104: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
-	44, // 105: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
-	2,  // 106: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
-	2,  // 107: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
-	52, // 108: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
-	33, // 109: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
-	35, // 110: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
-	35, // 111: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
-	39, // 112: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
-	39, // 113: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
-	72, // 114: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
-	72, // 115: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
-	72, // 116: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
-	73, // 117: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
-	74, // 118: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
-	74, // 119: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
-	75, // 120: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
-	2,  // 121: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
-	76, // 122: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	76, // 123: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
-	76, // 124: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
-	77, // 125: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
-	2,  // 126: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
-	2,  // 127: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
-	84, // [84:128] is the sub-list for method output_type
-	40, // [40:84] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	20, // 0: tavolo.api.v1.MeView.memberships:type_name -> tavolo.api.v1.Membership
+	20, // 1: tavolo.api.v1.MeView.former_memberships:type_name -> tavolo.api.v1.Membership
+	21, // 2: tavolo.api.v1.MeView.people:type_name -> tavolo.api.v1.DevicePerson
+	32, // 3: tavolo.api.v1.MeView.new_devices:type_name -> tavolo.api.v1.Device
+	4,  // 4: tavolo.api.v1.MeView.asked_back:type_name -> tavolo.api.v1.AskedBack
+	12, // 5: tavolo.api.v1.MeView.merged_seats:type_name -> tavolo.api.v1.MergedSeat
+	54, // 6: tavolo.api.v1.MeView.forgotten_at:type_name -> google.protobuf.Timestamp
+	55, // 7: tavolo.api.v1.MeView.login:type_name -> tavolo.api.v1.LoginView
+	56, // 8: tavolo.api.v1.MeView.card:type_name -> tavolo.api.v1.CardView
+	17, // 9: tavolo.api.v1.MeView.admitted:type_name -> tavolo.api.v1.Admission
+	17, // 10: tavolo.api.v1.MeView.admissions:type_name -> tavolo.api.v1.Admission
+	0,  // 11: tavolo.api.v1.MeView.signed_out:type_name -> tavolo.api.v1.SignedOut
+	57, // 12: tavolo.api.v1.MeView.handover:type_name -> tavolo.api.v1.Handover
+	7,  // 13: tavolo.api.v1.WayBack.words:type_name -> tavolo.api.v1.WayBackWord
+	1,  // 14: tavolo.api.v1.Admission.how:type_name -> tavolo.api.v1.Returned
+	54, // 15: tavolo.api.v1.Admission.at:type_name -> google.protobuf.Timestamp
+	58, // 16: tavolo.api.v1.Membership.grant:type_name -> tavolo.api.v1.Grant
+	54, // 17: tavolo.api.v1.Membership.ends_at:type_name -> google.protobuf.Timestamp
+	58, // 18: tavolo.api.v1.InvitationView.grant:type_name -> tavolo.api.v1.Grant
+	54, // 19: tavolo.api.v1.InvitationView.expires_at:type_name -> google.protobuf.Timestamp
+	54, // 20: tavolo.api.v1.InvitationView.right_ends_at:type_name -> google.protobuf.Timestamp
+	32, // 21: tavolo.api.v1.ListDevicesResponse.devices:type_name -> tavolo.api.v1.Device
+	54, // 22: tavolo.api.v1.Device.since:type_name -> google.protobuf.Timestamp
+	54, // 23: tavolo.api.v1.Device.seen_at:type_name -> google.protobuf.Timestamp
+	1,  // 24: tavolo.api.v1.Device.returned:type_name -> tavolo.api.v1.Returned
+	58, // 25: tavolo.api.v1.InviteRequest.grant:type_name -> tavolo.api.v1.Grant
+	54, // 26: tavolo.api.v1.InviteRequest.right_ends_at:type_name -> google.protobuf.Timestamp
+	54, // 27: tavolo.api.v1.InvitationMade.expires_at:type_name -> google.protobuf.Timestamp
+	54, // 28: tavolo.api.v1.InvitationMade.code_expires_at:type_name -> google.protobuf.Timestamp
+	37, // 29: tavolo.api.v1.ListInvitationsResponse.invitations:type_name -> tavolo.api.v1.Invitation
+	58, // 30: tavolo.api.v1.Invitation.grant:type_name -> tavolo.api.v1.Grant
+	54, // 31: tavolo.api.v1.Invitation.expires_at:type_name -> google.protobuf.Timestamp
+	42, // 32: tavolo.api.v1.ListGrantsResponse.grants:type_name -> tavolo.api.v1.GrantLine
+	41, // 33: tavolo.api.v1.ListGrantsResponse.returning:type_name -> tavolo.api.v1.Returning
+	54, // 34: tavolo.api.v1.Returning.at:type_name -> google.protobuf.Timestamp
+	58, // 35: tavolo.api.v1.GrantLine.grant:type_name -> tavolo.api.v1.Grant
+	54, // 36: tavolo.api.v1.GrantLine.card_printed_at:type_name -> google.protobuf.Timestamp
+	58, // 37: tavolo.api.v1.SetGrantRequest.grant:type_name -> tavolo.api.v1.Grant
+	46, // 38: tavolo.api.v1.NewsView.ways:type_name -> tavolo.api.v1.NewsWay
+	54, // 39: tavolo.api.v1.NewsWay.since:type_name -> google.protobuf.Timestamp
+	48, // 40: tavolo.api.v1.AskForNewsRequest.browser:type_name -> tavolo.api.v1.PushBrowser
+	54, // 41: tavolo.api.v1.ForgetPersonResponse.due_at:type_name -> google.protobuf.Timestamp
+	2,  // 42: tavolo.api.v1.AccountService.GetMe:input_type -> tavolo.api.v1.GetMeRequest
+	22, // 43: tavolo.api.v1.AccountService.LookAtInvitation:input_type -> tavolo.api.v1.LookAtInvitationRequest
+	24, // 44: tavolo.api.v1.AccountService.Enter:input_type -> tavolo.api.v1.EnterRequest
+	25, // 45: tavolo.api.v1.AccountService.BecomeParticipant:input_type -> tavolo.api.v1.BecomeParticipantRequest
+	26, // 46: tavolo.api.v1.AccountService.Rename:input_type -> tavolo.api.v1.RenameRequest
+	27, // 47: tavolo.api.v1.AccountService.SetLanguage:input_type -> tavolo.api.v1.SetLanguageRequest
+	28, // 48: tavolo.api.v1.AccountService.SwitchPerson:input_type -> tavolo.api.v1.SwitchPersonRequest
+	29, // 49: tavolo.api.v1.AccountService.SignOut:input_type -> tavolo.api.v1.SignOutRequest
+	30, // 50: tavolo.api.v1.AccountService.ListDevices:input_type -> tavolo.api.v1.ListDevicesRequest
+	5,  // 51: tavolo.api.v1.AccountService.MakeWayBack:input_type -> tavolo.api.v1.MakeWayBackRequest
+	59, // 52: tavolo.api.v1.AccountService.MakeCard:input_type -> tavolo.api.v1.MakeCardRequest
+	8,  // 53: tavolo.api.v1.AccountService.ComeBack:input_type -> tavolo.api.v1.ComeBackRequest
+	9,  // 54: tavolo.api.v1.AccountService.AskBack:input_type -> tavolo.api.v1.AskBackRequest
+	60, // 55: tavolo.api.v1.AccountService.ListArrivals:input_type -> tavolo.api.v1.ListArrivalsRequest
+	10, // 56: tavolo.api.v1.AccountService.ConfirmReturn:input_type -> tavolo.api.v1.ConfirmReturnRequest
+	19, // 57: tavolo.api.v1.AccountService.KnowDevice:input_type -> tavolo.api.v1.KnowDeviceRequest
+	18, // 58: tavolo.api.v1.AccountService.DismissAdmission:input_type -> tavolo.api.v1.DismissAdmissionRequest
+	13, // 59: tavolo.api.v1.AccountService.MergeSeats:input_type -> tavolo.api.v1.MergeSeatsRequest
+	15, // 60: tavolo.api.v1.AccountService.SplitSeats:input_type -> tavolo.api.v1.SplitSeatsRequest
+	16, // 61: tavolo.api.v1.AccountService.KnowSeat:input_type -> tavolo.api.v1.KnowSeatRequest
+	44, // 62: tavolo.api.v1.AccountService.GetNews:input_type -> tavolo.api.v1.GetNewsRequest
+	47, // 63: tavolo.api.v1.AccountService.AskForNews:input_type -> tavolo.api.v1.AskForNewsRequest
+	49, // 64: tavolo.api.v1.AccountService.StopNews:input_type -> tavolo.api.v1.StopNewsRequest
+	50, // 65: tavolo.api.v1.AccountService.AskToBeForgotten:input_type -> tavolo.api.v1.AskToBeForgottenRequest
+	51, // 66: tavolo.api.v1.AccountService.Stay:input_type -> tavolo.api.v1.StayRequest
+	52, // 67: tavolo.api.v1.AccountService.ForgetPerson:input_type -> tavolo.api.v1.ForgetPersonRequest
+	33, // 68: tavolo.api.v1.AccountService.Invite:input_type -> tavolo.api.v1.InviteRequest
+	35, // 69: tavolo.api.v1.AccountService.ListInvitations:input_type -> tavolo.api.v1.ListInvitationsRequest
+	38, // 70: tavolo.api.v1.AccountService.RevokeInvitation:input_type -> tavolo.api.v1.RevokeInvitationRequest
+	39, // 71: tavolo.api.v1.AccountService.ListGrants:input_type -> tavolo.api.v1.ListGrantsRequest
+	43, // 72: tavolo.api.v1.AccountService.SetGrant:input_type -> tavolo.api.v1.SetGrantRequest
+	61, // 73: tavolo.api.v1.AccountService.HandOver:input_type -> tavolo.api.v1.HandOverRequest
+	62, // 74: tavolo.api.v1.AccountService.AnswerHandover:input_type -> tavolo.api.v1.AnswerHandoverRequest
+	63, // 75: tavolo.api.v1.AccountService.ListRights:input_type -> tavolo.api.v1.ListRightsRequest
+	64, // 76: tavolo.api.v1.AccountService.WithdrawRight:input_type -> tavolo.api.v1.WithdrawRightRequest
+	65, // 77: tavolo.api.v1.AccountService.RenewRight:input_type -> tavolo.api.v1.RenewRightRequest
+	66, // 78: tavolo.api.v1.AccountService.CreateToken:input_type -> tavolo.api.v1.CreateTokenRequest
+	67, // 79: tavolo.api.v1.AccountService.ListTokens:input_type -> tavolo.api.v1.ListTokensRequest
+	68, // 80: tavolo.api.v1.AccountService.WithdrawToken:input_type -> tavolo.api.v1.WithdrawTokenRequest
+	69, // 81: tavolo.api.v1.AccountService.AskPasskey:input_type -> tavolo.api.v1.AskPasskeyRequest
+	70, // 82: tavolo.api.v1.AccountService.UsePasskey:input_type -> tavolo.api.v1.UsePasskeyRequest
+	71, // 83: tavolo.api.v1.AccountService.ListPasskeys:input_type -> tavolo.api.v1.ListPasskeysRequest
+	72, // 84: tavolo.api.v1.AccountService.RemovePasskey:input_type -> tavolo.api.v1.RemovePasskeyRequest
+	73, // 85: tavolo.api.v1.AccountService.RequirePasskeys:input_type -> tavolo.api.v1.RequirePasskeysRequest
+	74, // 86: tavolo.api.v1.AccountService.AskLogin:input_type -> tavolo.api.v1.AskLoginRequest
+	75, // 87: tavolo.api.v1.AccountService.UseLogin:input_type -> tavolo.api.v1.UseLoginRequest
+	76, // 88: tavolo.api.v1.AccountService.RemoveLogin:input_type -> tavolo.api.v1.RemoveLoginRequest
+	3,  // 89: tavolo.api.v1.AccountService.GetMe:output_type -> tavolo.api.v1.MeView
+	23, // 90: tavolo.api.v1.AccountService.LookAtInvitation:output_type -> tavolo.api.v1.InvitationView
+	3,  // 91: tavolo.api.v1.AccountService.Enter:output_type -> tavolo.api.v1.MeView
+	3,  // 92: tavolo.api.v1.AccountService.BecomeParticipant:output_type -> tavolo.api.v1.MeView
+	3,  // 93: tavolo.api.v1.AccountService.Rename:output_type -> tavolo.api.v1.MeView
+	3,  // 94: tavolo.api.v1.AccountService.SetLanguage:output_type -> tavolo.api.v1.MeView
+	3,  // 95: tavolo.api.v1.AccountService.SwitchPerson:output_type -> tavolo.api.v1.MeView
+	3,  // 96: tavolo.api.v1.AccountService.SignOut:output_type -> tavolo.api.v1.MeView
+	31, // 97: tavolo.api.v1.AccountService.ListDevices:output_type -> tavolo.api.v1.ListDevicesResponse
+	6,  // 98: tavolo.api.v1.AccountService.MakeWayBack:output_type -> tavolo.api.v1.WayBack
+	6,  // 99: tavolo.api.v1.AccountService.MakeCard:output_type -> tavolo.api.v1.WayBack
+	3,  // 100: tavolo.api.v1.AccountService.ComeBack:output_type -> tavolo.api.v1.MeView
+	3,  // 101: tavolo.api.v1.AccountService.AskBack:output_type -> tavolo.api.v1.MeView
+	77, // 102: tavolo.api.v1.AccountService.ListArrivals:output_type -> tavolo.api.v1.ListArrivalsResponse
+	11, // 103: tavolo.api.v1.AccountService.ConfirmReturn:output_type -> tavolo.api.v1.ConfirmReturnResponse
+	3,  // 104: tavolo.api.v1.AccountService.KnowDevice:output_type -> tavolo.api.v1.MeView
+	3,  // 105: tavolo.api.v1.AccountService.DismissAdmission:output_type -> tavolo.api.v1.MeView
+	14, // 106: tavolo.api.v1.AccountService.MergeSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	14, // 107: tavolo.api.v1.AccountService.SplitSeats:output_type -> tavolo.api.v1.MergeSeatsResponse
+	3,  // 108: tavolo.api.v1.AccountService.KnowSeat:output_type -> tavolo.api.v1.MeView
+	45, // 109: tavolo.api.v1.AccountService.GetNews:output_type -> tavolo.api.v1.NewsView
+	45, // 110: tavolo.api.v1.AccountService.AskForNews:output_type -> tavolo.api.v1.NewsView
+	45, // 111: tavolo.api.v1.AccountService.StopNews:output_type -> tavolo.api.v1.NewsView
+	3,  // 112: tavolo.api.v1.AccountService.AskToBeForgotten:output_type -> tavolo.api.v1.MeView
+	3,  // 113: tavolo.api.v1.AccountService.Stay:output_type -> tavolo.api.v1.MeView
+	53, // 114: tavolo.api.v1.AccountService.ForgetPerson:output_type -> tavolo.api.v1.ForgetPersonResponse
+	34, // 115: tavolo.api.v1.AccountService.Invite:output_type -> tavolo.api.v1.InvitationMade
+	36, // 116: tavolo.api.v1.AccountService.ListInvitations:output_type -> tavolo.api.v1.ListInvitationsResponse
+	36, // 117: tavolo.api.v1.AccountService.RevokeInvitation:output_type -> tavolo.api.v1.ListInvitationsResponse
+	40, // 118: tavolo.api.v1.AccountService.ListGrants:output_type -> tavolo.api.v1.ListGrantsResponse
+	40, // 119: tavolo.api.v1.AccountService.SetGrant:output_type -> tavolo.api.v1.ListGrantsResponse
+	78, // 120: tavolo.api.v1.AccountService.HandOver:output_type -> tavolo.api.v1.HandOverResponse
+	3,  // 121: tavolo.api.v1.AccountService.AnswerHandover:output_type -> tavolo.api.v1.MeView
+	79, // 122: tavolo.api.v1.AccountService.ListRights:output_type -> tavolo.api.v1.ListRightsResponse
+	79, // 123: tavolo.api.v1.AccountService.WithdrawRight:output_type -> tavolo.api.v1.ListRightsResponse
+	79, // 124: tavolo.api.v1.AccountService.RenewRight:output_type -> tavolo.api.v1.ListRightsResponse
+	80, // 125: tavolo.api.v1.AccountService.CreateToken:output_type -> tavolo.api.v1.CreateTokenResponse
+	81, // 126: tavolo.api.v1.AccountService.ListTokens:output_type -> tavolo.api.v1.ListTokensResponse
+	81, // 127: tavolo.api.v1.AccountService.WithdrawToken:output_type -> tavolo.api.v1.ListTokensResponse
+	82, // 128: tavolo.api.v1.AccountService.AskPasskey:output_type -> tavolo.api.v1.PasskeyChallenge
+	3,  // 129: tavolo.api.v1.AccountService.UsePasskey:output_type -> tavolo.api.v1.MeView
+	83, // 130: tavolo.api.v1.AccountService.ListPasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	83, // 131: tavolo.api.v1.AccountService.RemovePasskey:output_type -> tavolo.api.v1.ListPasskeysResponse
+	83, // 132: tavolo.api.v1.AccountService.RequirePasskeys:output_type -> tavolo.api.v1.ListPasskeysResponse
+	84, // 133: tavolo.api.v1.AccountService.AskLogin:output_type -> tavolo.api.v1.AskLoginResponse
+	3,  // 134: tavolo.api.v1.AccountService.UseLogin:output_type -> tavolo.api.v1.MeView
+	3,  // 135: tavolo.api.v1.AccountService.RemoveLogin:output_type -> tavolo.api.v1.MeView
+	89, // [89:136] is the sub-list for method output_type
+	42, // [42:89] is the sub-list for method input_type
+	42, // [42:42] is the sub-list for extension type_name
+	42, // [42:42] is the sub-list for extension extendee
+	0,  // [0:42] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_account_proto_init() }
@@ -4328,6 +4499,8 @@ func file_tavolo_api_v1_account_proto_init() {
 		return
 	}
 	file_tavolo_api_v1_access_proto_init()
+	file_tavolo_api_v1_arrival_proto_init()
+	file_tavolo_api_v1_handover_proto_init()
 	file_tavolo_api_v1_login_proto_init()
 	file_tavolo_api_v1_passkey_proto_init()
 	file_tavolo_api_v1_person_proto_init()
@@ -4338,7 +4511,7 @@ func file_tavolo_api_v1_account_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_account_proto_rawDesc), len(file_tavolo_api_v1_account_proto_rawDesc)),
-			NumEnums:      1,
+			NumEnums:      2,
 			NumMessages:   52,
 			NumExtensions: 0,
 			NumServices:   1,

@@ -1654,8 +1654,12 @@ type OwnAnswersRequest struct {
 	Respondent string `protobuf:"bytes,3,opt,name=respondent,proto3" json:"respondent,omitempty"`
 	// The response includes at least the log up to this sequence number.
 	AtLeastSequence uint64 `protobuf:"varint,4,opt,name=at_least_sequence,json=atLeastSequence,proto3" json:"at_least_sequence,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Only the answers that are stored under this id, and not those of a participant who was merged with it.
+	OnlyThisSeat bool `protobuf:"varint,860,opt,name=only_this_seat,json=onlyThisSeat,proto3" json:"only_this_seat,omitempty"`
+	// With only_this_seat: no answers that were given after another participant was merged into this one.
+	BeforeMerge   bool `protobuf:"varint,861,opt,name=before_merge,json=beforeMerge,proto3" json:"before_merge,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *OwnAnswersRequest) Reset() {
@@ -1714,6 +1718,20 @@ func (x *OwnAnswersRequest) GetAtLeastSequence() uint64 {
 		return x.AtLeastSequence
 	}
 	return 0
+}
+
+func (x *OwnAnswersRequest) GetOnlyThisSeat() bool {
+	if x != nil {
+		return x.OnlyThisSeat
+	}
+	return false
+}
+
+func (x *OwnAnswersRequest) GetBeforeMerge() bool {
+	if x != nil {
+		return x.BeforeMerge
+	}
+	return false
 }
 
 // OwnAnswersResponse holds these answers.
@@ -1963,14 +1981,16 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"\tcloses_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\bclosesAt\x12\x1a\n" +
 	"\banswered\x18\x04 \x01(\bR\banswered\x12;\n" +
 	"\vreminded_at\x18\x05 \x03(\v2\x1a.google.protobuf.TimestampR\n" +
-	"remindedAt\"\xa3\x01\n" +
+	"remindedAt\"\xee\x01\n" +
 	"\x11OwnAnswersRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
 	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaire\x12\x1e\n" +
 	"\n" +
 	"respondent\x18\x03 \x01(\tR\n" +
 	"respondent\x12*\n" +
-	"\x11at_least_sequence\x18\x04 \x01(\x04R\x0fatLeastSequence\"p\n" +
+	"\x11at_least_sequence\x18\x04 \x01(\x04R\x0fatLeastSequence\x12%\n" +
+	"\x0eonly_this_seat\x18\xdc\x06 \x01(\bR\fonlyThisSeat\x12\"\n" +
+	"\fbefore_merge\x18\xdd\x06 \x01(\bR\vbeforeMerge\"p\n" +
 	"\x12OwnAnswersResponse\x129\n" +
 	"\aanswers\x18\x01 \x03(\v2\x1f.tavolo.command.v1.SecretAnswerR\aanswers\x12\x1f\n" +
 	"\n" +

@@ -197,7 +197,9 @@ func (x *IdentifyResponse) GetNotesSecrets() bool {
 type MeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the device. Empty: the device is unknown.
-	Device        string `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	Device string `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	// SHA-256 of the token that the browser sent, to learn why it is signed out. Empty: not asked.
+	Token         []byte `protobuf:"bytes,860,opt,name=token,proto3" json:"token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -237,6 +239,13 @@ func (x *MeRequest) GetDevice() string {
 		return x.Device
 	}
 	return ""
+}
+
+func (x *MeRequest) GetToken() []byte {
+	if x != nil {
+		return x.Token
+	}
+	return nil
 }
 
 // MeResponse holds this data, and the commands that the gateway must still send to the ledger for this person.
@@ -632,7 +641,9 @@ type LookRequest struct {
 	// SHA-256 of the link's secret, or of the code in capitals.
 	Secret []byte `protobuf:"bytes,1,opt,name=secret,proto3" json:"secret,omitempty"`
 	// `secret` is the SHA-256 of a six-character code.
-	Code          bool `protobuf:"varint,2,opt,name=code,proto3" json:"code,omitempty"`
+	Code bool `protobuf:"varint,2,opt,name=code,proto3" json:"code,omitempty"`
+	// Returns an invitation that has ended with InvitationView.ended, instead of refusing it.
+	AlsoEnded     bool `protobuf:"varint,860,opt,name=also_ended,json=alsoEnded,proto3" json:"also_ended,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -677,6 +688,13 @@ func (x *LookRequest) GetSecret() []byte {
 func (x *LookRequest) GetCode() bool {
 	if x != nil {
 		return x.Code
+	}
+	return false
+}
+
+func (x *LookRequest) GetAlsoEnded() bool {
+	if x != nil {
+		return x.AlsoEnded
 	}
 	return false
 }
@@ -2088,7 +2106,11 @@ type AskBackRequest struct {
 	// SHA-256 of the token for a new device.
 	NewToken []byte `protobuf:"bytes,4,opt,name=new_token,json=newToken,proto3" json:"new_token,omitempty"`
 	// Kind of the device: phone, tablet, computer or program.
-	Kind          string `protobuf:"bytes,5,opt,name=kind,proto3" json:"kind,omitempty"`
+	Kind string `protobuf:"bytes,5,opt,name=kind,proto3" json:"kind,omitempty"`
+	// Several people will take turns on this device.
+	Shared bool `protobuf:"varint,860,opt,name=shared,proto3" json:"shared,omitempty"`
+	// Deletes the device's request instead.
+	Withdraw      bool `protobuf:"varint,861,opt,name=withdraw,proto3" json:"withdraw,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2156,6 +2178,20 @@ func (x *AskBackRequest) GetKind() string {
 		return x.Kind
 	}
 	return ""
+}
+
+func (x *AskBackRequest) GetShared() bool {
+	if x != nil {
+		return x.Shared
+	}
+	return false
+}
+
+func (x *AskBackRequest) GetWithdraw() bool {
+	if x != nil {
+		return x.Withdraw
+	}
+	return false
 }
 
 // ReturnsRequest asks for the people who wait to be recognised in an initiative.
@@ -2446,7 +2482,9 @@ type SetMergedRequest struct {
 	// Pseudonyms of the later participants whose merge the person proved with recovery words.
 	Proved []string `protobuf:"bytes,4,rep,name=proved,proto3" json:"proved,omitempty"`
 	// Id of the account that made the new merges. Empty: the operator.
-	By            string `protobuf:"bytes,930,opt,name=by,proto3" json:"by,omitempty"`
+	By string `protobuf:"bytes,930,opt,name=by,proto3" json:"by,omitempty"`
+	// Names of the secrets that stay with the devices that entered them (NoteSecretsRequest).
+	KeptSecrets   []string `protobuf:"bytes,860,rep,name=kept_secrets,json=keptSecrets,proto3" json:"kept_secrets,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2514,6 +2552,13 @@ func (x *SetMergedRequest) GetBy() string {
 		return x.By
 	}
 	return ""
+}
+
+func (x *SetMergedRequest) GetKeptSecrets() []string {
+	if x != nil {
+		return x.KeptSecrets
+	}
+	return nil
 }
 
 // SetMergedResponse is empty.
@@ -3669,9 +3714,10 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\bpersonal\x18\f \x01(\bR\bpersonal\x12\x1d\n" +
 	"\n" +
 	"holds_card\x18x \x01(\bR\tholdsCard\x12$\n" +
-	"\rnotes_secrets\x18\xa2\a \x01(\bR\fnotesSecrets\"#\n" +
+	"\rnotes_secrets\x18\xa2\a \x01(\bR\fnotesSecrets\":\n" +
 	"\tMeRequest\x12\x16\n" +
-	"\x06device\x18\x01 \x01(\tR\x06device\"_\n" +
+	"\x06device\x18\x01 \x01(\tR\x06device\x12\x15\n" +
+	"\x05token\x18\xdc\x06 \x01(\fR\x05token\"_\n" +
 	"\n" +
 	"MeResponse\x12%\n" +
 	"\x02me\x18\x01 \x01(\v2\x15.tavolo.api.v1.MeViewR\x02me\x12*\n" +
@@ -3699,10 +3745,12 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\fFirstRequest\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\fR\x06secret\"'\n" +
 	"\rFirstResponse\x12\x16\n" +
-	"\x06needed\x18\x01 \x01(\bR\x06needed\"9\n" +
+	"\x06needed\x18\x01 \x01(\bR\x06needed\"Y\n" +
 	"\vLookRequest\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\fR\x06secret\x12\x12\n" +
-	"\x04code\x18\x02 \x01(\bR\x04code\"M\n" +
+	"\x04code\x18\x02 \x01(\bR\x04code\x12\x1e\n" +
+	"\n" +
+	"also_ended\x18\xdc\x06 \x01(\bR\talsoEnded\"M\n" +
 	"\fLookResponse\x12=\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\v2\x1d.tavolo.api.v1.InvitationViewR\n" +
@@ -3789,7 +3837,7 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\ftoken_is_new\x18\x02 \x01(\bR\n" +
 	"tokenIsNew\x12:\n" +
 	"\vleft_behind\x18\x03 \x03(\v2\x19.tavolo.api.v1.MembershipR\n" +
-	"leftBehind\"\xaa\x01\n" +
+	"leftBehind\"\xe0\x01\n" +
 	"\x0eAskBackRequest\x12=\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\v2\x1d.tavolo.people.v1.LookRequestR\n" +
@@ -3797,7 +3845,9 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\fR\x05token\x12\x1b\n" +
 	"\tnew_token\x18\x04 \x01(\fR\bnewToken\x12\x12\n" +
-	"\x04kind\x18\x05 \x01(\tR\x04kind\"N\n" +
+	"\x04kind\x18\x05 \x01(\tR\x04kind\x12\x17\n" +
+	"\x06shared\x18\xdc\x06 \x01(\bR\x06shared\x12\x1b\n" +
+	"\bwithdraw\x18\xdd\x06 \x01(\bR\bwithdraw\"N\n" +
 	"\x0eReturnsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3815,7 +3865,7 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"\tonly_look\x18\x03 \x01(\bR\bonlyLook\"M\n" +
 	"\x0fConfirmResponse\x12:\n" +
 	"\vleft_behind\x18\x01 \x03(\v2\x19.tavolo.api.v1.MembershipR\n" +
-	"leftBehind\"\xfc\x01\n" +
+	"leftBehind\"\xa0\x02\n" +
 	"\x10SetMergedRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -3823,7 +3873,8 @@ const file_tavolo_people_v1_accounts_proto_rawDesc = "" +
 	"initiative\x12F\n" +
 	"\x06merged\x18\x03 \x03(\v2..tavolo.people.v1.SetMergedRequest.MergedEntryR\x06merged\x12\x16\n" +
 	"\x06proved\x18\x04 \x03(\tR\x06proved\x12\x0f\n" +
-	"\x02by\x18\xa2\a \x01(\tR\x02by\x1a9\n" +
+	"\x02by\x18\xa2\a \x01(\tR\x02by\x12\"\n" +
+	"\fkept_secrets\x18\xdc\x06 \x03(\tR\vkeptSecrets\x1a9\n" +
 	"\vMergedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x13\n" +

@@ -14,6 +14,7 @@ import (
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
+	v1 "tavolo/proto/tavolo/api/v1"
 	unsafe "unsafe"
 )
 
@@ -289,11 +290,185 @@ func (x *VisitorResponse) GetLedUntil() *timestamppb.Timestamp {
 	return nil
 }
 
+// HandOverRequest moves a facilitator's rights to her successor.
+type HandOverRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The caller's request, in which the gateway has set the giver.
+	Handover *v1.HandOverRequest `protobuf:"bytes,1,opt,name=handover,proto3" json:"handover,omitempty"`
+	// Id of the giver's device. Empty: the operator.
+	Here string `protobuf:"bytes,2,opt,name=here,proto3" json:"here,omitempty"`
+	// The caller's own permission in the initiative, which limits the successor's.
+	Own v1.Grant `protobuf:"varint,3,opt,name=own,proto3,enum=tavolo.api.v1.Grant" json:"own,omitempty"`
+	// Only checks whether the handover is possible. Nothing changes.
+	OnlyLook      bool `protobuf:"varint,4,opt,name=only_look,json=onlyLook,proto3" json:"only_look,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HandOverRequest) Reset() {
+	*x = HandOverRequest{}
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HandOverRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HandOverRequest) ProtoMessage() {}
+
+func (x *HandOverRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HandOverRequest.ProtoReflect.Descriptor instead.
+func (*HandOverRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_rights_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *HandOverRequest) GetHandover() *v1.HandOverRequest {
+	if x != nil {
+		return x.Handover
+	}
+	return nil
+}
+
+func (x *HandOverRequest) GetHere() string {
+	if x != nil {
+		return x.Here
+	}
+	return ""
+}
+
+func (x *HandOverRequest) GetOwn() v1.Grant {
+	if x != nil {
+		return x.Own
+	}
+	return v1.Grant(0)
+}
+
+func (x *HandOverRequest) GetOnlyLook() bool {
+	if x != nil {
+		return x.OnlyLook
+	}
+	return false
+}
+
+// AnswerHandoverRequest answers an offer to administer.
+type AnswerHandoverRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the caller's account.
+	Account string `protobuf:"bytes,1,opt,name=account,proto3" json:"account,omitempty"`
+	// Id of the device that sends the request.
+	Here string `protobuf:"bytes,2,opt,name=here,proto3" json:"here,omitempty"`
+	// The caller's request.
+	Answer        *v1.AnswerHandoverRequest `protobuf:"bytes,3,opt,name=answer,proto3" json:"answer,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AnswerHandoverRequest) Reset() {
+	*x = AnswerHandoverRequest{}
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AnswerHandoverRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AnswerHandoverRequest) ProtoMessage() {}
+
+func (x *AnswerHandoverRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AnswerHandoverRequest.ProtoReflect.Descriptor instead.
+func (*AnswerHandoverRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_rights_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *AnswerHandoverRequest) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
+}
+
+func (x *AnswerHandoverRequest) GetHere() string {
+	if x != nil {
+		return x.Here
+	}
+	return ""
+}
+
+func (x *AnswerHandoverRequest) GetAnswer() *v1.AnswerHandoverRequest {
+	if x != nil {
+		return x.Answer
+	}
+	return nil
+}
+
+// AnswerHandoverResponse is empty.
+type AnswerHandoverResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AnswerHandoverResponse) Reset() {
+	*x = AnswerHandoverResponse{}
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AnswerHandoverResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AnswerHandoverResponse) ProtoMessage() {}
+
+func (x *AnswerHandoverResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_people_v1_rights_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AnswerHandoverResponse.ProtoReflect.Descriptor instead.
+func (*AnswerHandoverResponse) Descriptor() ([]byte, []int) {
+	return file_tavolo_people_v1_rights_proto_rawDescGZIP(), []int{6}
+}
+
 var File_tavolo_people_v1_rights_proto protoreflect.FileDescriptor
 
 const file_tavolo_people_v1_rights_proto_rawDesc = "" +
 	"\n" +
-	"\x1dtavolo/people/v1/rights.proto\x12\x10tavolo.people.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"j\n" +
+	"\x1dtavolo/people/v1/rights.proto\x12\x10tavolo.people.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x1ctavolo/api/v1/handover.proto\"j\n" +
 	"\x10RightUsedRequest\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x1c\n" +
 	"\tworkspace\x18\x02 \x01(\tR\tworkspace\x12\x1e\n" +
@@ -315,7 +490,17 @@ const file_tavolo_people_v1_rights_proto_rawDesc = "" +
 	"giver_name\x18\x04 \x01(\tR\tgiverName\x12*\n" +
 	"\x11given_by_operator\x18\x05 \x01(\bR\x0fgivenByOperator\x12\x16\n" +
 	"\x06seated\x18\x06 \x01(\bR\x06seated\x127\n" +
-	"\tled_until\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\bledUntilB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
+	"\tled_until\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\bledUntil\"\xa6\x01\n" +
+	"\x0fHandOverRequest\x12:\n" +
+	"\bhandover\x18\x01 \x01(\v2\x1e.tavolo.api.v1.HandOverRequestR\bhandover\x12\x12\n" +
+	"\x04here\x18\x02 \x01(\tR\x04here\x12&\n" +
+	"\x03own\x18\x03 \x01(\x0e2\x14.tavolo.api.v1.GrantR\x03own\x12\x1b\n" +
+	"\tonly_look\x18\x04 \x01(\bR\bonlyLook\"\x83\x01\n" +
+	"\x15AnswerHandoverRequest\x12\x18\n" +
+	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x12\n" +
+	"\x04here\x18\x02 \x01(\tR\x04here\x12<\n" +
+	"\x06answer\x18\x03 \x01(\v2$.tavolo.api.v1.AnswerHandoverRequestR\x06answer\"\x18\n" +
+	"\x16AnswerHandoverResponseB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
 
 var (
 	file_tavolo_people_v1_rights_proto_rawDescOnce sync.Once
@@ -329,21 +514,30 @@ func file_tavolo_people_v1_rights_proto_rawDescGZIP() []byte {
 	return file_tavolo_people_v1_rights_proto_rawDescData
 }
 
-var file_tavolo_people_v1_rights_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_tavolo_people_v1_rights_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_tavolo_people_v1_rights_proto_goTypes = []any{
-	(*RightUsedRequest)(nil),      // 0: tavolo.people.v1.RightUsedRequest
-	(*RightUsedResponse)(nil),     // 1: tavolo.people.v1.RightUsedResponse
-	(*VisitorRequest)(nil),        // 2: tavolo.people.v1.VisitorRequest
-	(*VisitorResponse)(nil),       // 3: tavolo.people.v1.VisitorResponse
-	(*timestamppb.Timestamp)(nil), // 4: google.protobuf.Timestamp
+	(*RightUsedRequest)(nil),         // 0: tavolo.people.v1.RightUsedRequest
+	(*RightUsedResponse)(nil),        // 1: tavolo.people.v1.RightUsedResponse
+	(*VisitorRequest)(nil),           // 2: tavolo.people.v1.VisitorRequest
+	(*VisitorResponse)(nil),          // 3: tavolo.people.v1.VisitorResponse
+	(*HandOverRequest)(nil),          // 4: tavolo.people.v1.HandOverRequest
+	(*AnswerHandoverRequest)(nil),    // 5: tavolo.people.v1.AnswerHandoverRequest
+	(*AnswerHandoverResponse)(nil),   // 6: tavolo.people.v1.AnswerHandoverResponse
+	(*timestamppb.Timestamp)(nil),    // 7: google.protobuf.Timestamp
+	(*v1.HandOverRequest)(nil),       // 8: tavolo.api.v1.HandOverRequest
+	(v1.Grant)(0),                    // 9: tavolo.api.v1.Grant
+	(*v1.AnswerHandoverRequest)(nil), // 10: tavolo.api.v1.AnswerHandoverRequest
 }
 var file_tavolo_people_v1_rights_proto_depIdxs = []int32{
-	4, // 0: tavolo.people.v1.VisitorResponse.led_until:type_name -> google.protobuf.Timestamp
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	7,  // 0: tavolo.people.v1.VisitorResponse.led_until:type_name -> google.protobuf.Timestamp
+	8,  // 1: tavolo.people.v1.HandOverRequest.handover:type_name -> tavolo.api.v1.HandOverRequest
+	9,  // 2: tavolo.people.v1.HandOverRequest.own:type_name -> tavolo.api.v1.Grant
+	10, // 3: tavolo.people.v1.AnswerHandoverRequest.answer:type_name -> tavolo.api.v1.AnswerHandoverRequest
+	4,  // [4:4] is the sub-list for method output_type
+	4,  // [4:4] is the sub-list for method input_type
+	4,  // [4:4] is the sub-list for extension type_name
+	4,  // [4:4] is the sub-list for extension extendee
+	0,  // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_people_v1_rights_proto_init() }
@@ -357,7 +551,7 @@ func file_tavolo_people_v1_rights_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_people_v1_rights_proto_rawDesc), len(file_tavolo_people_v1_rights_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -31,7 +31,9 @@ type KeepTokenRequest struct {
 	// The token, as an administrator requested it.
 	Token *v1.CreateTokenRequest `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
 	// SHA-256 of the secret.
-	Secret        []byte `protobuf:"bytes,2,opt,name=secret,proto3" json:"secret,omitempty"`
+	Secret []byte `protobuf:"bytes,2,opt,name=secret,proto3" json:"secret,omitempty"`
+	// Id of the administrator's account. Empty: the operator.
+	Account       string `protobuf:"bytes,860,opt,name=account,proto3" json:"account,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -78,6 +80,13 @@ func (x *KeepTokenRequest) GetSecret() []byte {
 		return x.Secret
 	}
 	return nil
+}
+
+func (x *KeepTokenRequest) GetAccount() string {
+	if x != nil {
+		return x.Account
+	}
+	return ""
 }
 
 // IdentifyTokenRequest asks what a token allows, and notes that it was used.
@@ -130,10 +139,11 @@ var File_tavolo_people_v1_tokens_proto protoreflect.FileDescriptor
 
 const file_tavolo_people_v1_tokens_proto_rawDesc = "" +
 	"\n" +
-	"\x1dtavolo/people/v1/tokens.proto\x12\x10tavolo.people.v1\x1a\x19tavolo/api/v1/token.proto\"c\n" +
+	"\x1dtavolo/people/v1/tokens.proto\x12\x10tavolo.people.v1\x1a\x19tavolo/api/v1/token.proto\"~\n" +
 	"\x10KeepTokenRequest\x127\n" +
 	"\x05token\x18\x01 \x01(\v2!.tavolo.api.v1.CreateTokenRequestR\x05token\x12\x16\n" +
-	"\x06secret\x18\x02 \x01(\fR\x06secret\".\n" +
+	"\x06secret\x18\x02 \x01(\fR\x06secret\x12\x19\n" +
+	"\aaccount\x18\xdc\x06 \x01(\tR\aaccount\".\n" +
 	"\x14IdentifyTokenRequest\x12\x16\n" +
 	"\x06secret\x18\x01 \x01(\fR\x06secretB(Z&tavolo/proto/tavolo/people/v1;peoplev1b\x06proto3"
 

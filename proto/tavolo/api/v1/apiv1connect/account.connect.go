@@ -68,6 +68,9 @@ const (
 	AccountServiceComeBackProcedure = "/tavolo.api.v1.AccountService/ComeBack"
 	// AccountServiceAskBackProcedure is the fully-qualified name of the AccountService's AskBack RPC.
 	AccountServiceAskBackProcedure = "/tavolo.api.v1.AccountService/AskBack"
+	// AccountServiceListArrivalsProcedure is the fully-qualified name of the AccountService's
+	// ListArrivals RPC.
+	AccountServiceListArrivalsProcedure = "/tavolo.api.v1.AccountService/ListArrivals"
 	// AccountServiceConfirmReturnProcedure is the fully-qualified name of the AccountService's
 	// ConfirmReturn RPC.
 	AccountServiceConfirmReturnProcedure = "/tavolo.api.v1.AccountService/ConfirmReturn"
@@ -113,6 +116,11 @@ const (
 	AccountServiceListGrantsProcedure = "/tavolo.api.v1.AccountService/ListGrants"
 	// AccountServiceSetGrantProcedure is the fully-qualified name of the AccountService's SetGrant RPC.
 	AccountServiceSetGrantProcedure = "/tavolo.api.v1.AccountService/SetGrant"
+	// AccountServiceHandOverProcedure is the fully-qualified name of the AccountService's HandOver RPC.
+	AccountServiceHandOverProcedure = "/tavolo.api.v1.AccountService/HandOver"
+	// AccountServiceAnswerHandoverProcedure is the fully-qualified name of the AccountService's
+	// AnswerHandover RPC.
+	AccountServiceAnswerHandoverProcedure = "/tavolo.api.v1.AccountService/AnswerHandover"
 	// AccountServiceListRightsProcedure is the fully-qualified name of the AccountService's ListRights
 	// RPC.
 	AccountServiceListRightsProcedure = "/tavolo.api.v1.AccountService/ListRights"
@@ -186,6 +194,8 @@ type AccountServiceClient interface {
 	// AskBack asks the facilitator to confirm who the caller is, for a participant with a new device and without
 	// recovery words.
 	AskBack(context.Context, *v1.AskBackRequest) (*v1.MeView, error)
+	// ListArrivals lists who waits to be let into an initiative, and who may have joined it twice.
+	ListArrivals(context.Context, *v1.ListArrivalsRequest) (*v1.ListArrivalsResponse, error)
 	// ConfirmReturn responds to AskBack: it says which participant the person is, or that they are unknown. The record
 	// keeps a confirmation, and the participant's other devices show it.
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
@@ -227,6 +237,10 @@ type AccountServiceClient interface {
 	ListGrants(context.Context, *v1.ListGrantsRequest) (*v1.ListGrantsResponse, error)
 	// SetGrant changes a person's permission in an initiative. Callers cannot grant more than they have.
 	SetGrant(context.Context, *v1.SetGrantRequest) (*v1.ListGrantsResponse, error)
+	// HandOver makes a participant the facilitator of an initiative in the caller's place.
+	HandOver(context.Context, *v1.HandOverRequest) (*v1.HandOverResponse, error)
+	// AnswerHandover accepts, declines or withdraws the offer of MeView.handover.
+	AnswerHandover(context.Context, *v1.AnswerHandoverRequest) (*v1.MeView, error)
 	// ListRights lists who has which right in a workspace, until when, and when it was last used.
 	ListRights(context.Context, *v1.ListRightsRequest) (*v1.ListRightsResponse, error)
 	// WithdrawRight withdraws a person's right at once. An invitation can give it back.
@@ -348,6 +362,12 @@ func NewAccountServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(accountServiceMethods.ByName("AskBack")),
 			connect.WithClientOptions(opts...),
 		),
+		listArrivals: connect.NewClient[v1.ListArrivalsRequest, v1.ListArrivalsResponse](
+			httpClient,
+			baseURL+AccountServiceListArrivalsProcedure,
+			connect.WithSchema(accountServiceMethods.ByName("ListArrivals")),
+			connect.WithClientOptions(opts...),
+		),
 		confirmReturn: connect.NewClient[v1.ConfirmReturnRequest, v1.ConfirmReturnResponse](
 			httpClient,
 			baseURL+AccountServiceConfirmReturnProcedure,
@@ -448,6 +468,18 @@ func NewAccountServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			httpClient,
 			baseURL+AccountServiceSetGrantProcedure,
 			connect.WithSchema(accountServiceMethods.ByName("SetGrant")),
+			connect.WithClientOptions(opts...),
+		),
+		handOver: connect.NewClient[v1.HandOverRequest, v1.HandOverResponse](
+			httpClient,
+			baseURL+AccountServiceHandOverProcedure,
+			connect.WithSchema(accountServiceMethods.ByName("HandOver")),
+			connect.WithClientOptions(opts...),
+		),
+		answerHandover: connect.NewClient[v1.AnswerHandoverRequest, v1.MeView](
+			httpClient,
+			baseURL+AccountServiceAnswerHandoverProcedure,
+			connect.WithSchema(accountServiceMethods.ByName("AnswerHandover")),
 			connect.WithClientOptions(opts...),
 		),
 		listRights: connect.NewClient[v1.ListRightsRequest, v1.ListRightsResponse](
@@ -552,6 +584,7 @@ type accountServiceClient struct {
 	makeCard          *connect.Client[v1.MakeCardRequest, v1.WayBack]
 	comeBack          *connect.Client[v1.ComeBackRequest, v1.MeView]
 	askBack           *connect.Client[v1.AskBackRequest, v1.MeView]
+	listArrivals      *connect.Client[v1.ListArrivalsRequest, v1.ListArrivalsResponse]
 	confirmReturn     *connect.Client[v1.ConfirmReturnRequest, v1.ConfirmReturnResponse]
 	knowDevice        *connect.Client[v1.KnowDeviceRequest, v1.MeView]
 	dismissAdmission  *connect.Client[v1.DismissAdmissionRequest, v1.MeView]
@@ -569,6 +602,8 @@ type accountServiceClient struct {
 	revokeInvitation  *connect.Client[v1.RevokeInvitationRequest, v1.ListInvitationsResponse]
 	listGrants        *connect.Client[v1.ListGrantsRequest, v1.ListGrantsResponse]
 	setGrant          *connect.Client[v1.SetGrantRequest, v1.ListGrantsResponse]
+	handOver          *connect.Client[v1.HandOverRequest, v1.HandOverResponse]
+	answerHandover    *connect.Client[v1.AnswerHandoverRequest, v1.MeView]
 	listRights        *connect.Client[v1.ListRightsRequest, v1.ListRightsResponse]
 	withdrawRight     *connect.Client[v1.WithdrawRightRequest, v1.ListRightsResponse]
 	renewRight        *connect.Client[v1.RenewRightRequest, v1.ListRightsResponse]
@@ -696,6 +731,15 @@ func (c *accountServiceClient) ComeBack(ctx context.Context, req *v1.ComeBackReq
 // AskBack calls tavolo.api.v1.AccountService.AskBack.
 func (c *accountServiceClient) AskBack(ctx context.Context, req *v1.AskBackRequest) (*v1.MeView, error) {
 	response, err := c.askBack.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// ListArrivals calls tavolo.api.v1.AccountService.ListArrivals.
+func (c *accountServiceClient) ListArrivals(ctx context.Context, req *v1.ListArrivalsRequest) (*v1.ListArrivalsResponse, error) {
+	response, err := c.listArrivals.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -849,6 +893,24 @@ func (c *accountServiceClient) ListGrants(ctx context.Context, req *v1.ListGrant
 // SetGrant calls tavolo.api.v1.AccountService.SetGrant.
 func (c *accountServiceClient) SetGrant(ctx context.Context, req *v1.SetGrantRequest) (*v1.ListGrantsResponse, error) {
 	response, err := c.setGrant.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// HandOver calls tavolo.api.v1.AccountService.HandOver.
+func (c *accountServiceClient) HandOver(ctx context.Context, req *v1.HandOverRequest) (*v1.HandOverResponse, error) {
+	response, err := c.handOver.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
+// AnswerHandover calls tavolo.api.v1.AccountService.AnswerHandover.
+func (c *accountServiceClient) AnswerHandover(ctx context.Context, req *v1.AnswerHandoverRequest) (*v1.MeView, error) {
+	response, err := c.answerHandover.CallUnary(ctx, connect.NewRequest(req))
 	if response != nil {
 		return response.Msg, err
 	}
@@ -1012,6 +1074,8 @@ type AccountServiceHandler interface {
 	// AskBack asks the facilitator to confirm who the caller is, for a participant with a new device and without
 	// recovery words.
 	AskBack(context.Context, *v1.AskBackRequest) (*v1.MeView, error)
+	// ListArrivals lists who waits to be let into an initiative, and who may have joined it twice.
+	ListArrivals(context.Context, *v1.ListArrivalsRequest) (*v1.ListArrivalsResponse, error)
 	// ConfirmReturn responds to AskBack: it says which participant the person is, or that they are unknown. The record
 	// keeps a confirmation, and the participant's other devices show it.
 	ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error)
@@ -1053,6 +1117,10 @@ type AccountServiceHandler interface {
 	ListGrants(context.Context, *v1.ListGrantsRequest) (*v1.ListGrantsResponse, error)
 	// SetGrant changes a person's permission in an initiative. Callers cannot grant more than they have.
 	SetGrant(context.Context, *v1.SetGrantRequest) (*v1.ListGrantsResponse, error)
+	// HandOver makes a participant the facilitator of an initiative in the caller's place.
+	HandOver(context.Context, *v1.HandOverRequest) (*v1.HandOverResponse, error)
+	// AnswerHandover accepts, declines or withdraws the offer of MeView.handover.
+	AnswerHandover(context.Context, *v1.AnswerHandoverRequest) (*v1.MeView, error)
 	// ListRights lists who has which right in a workspace, until when, and when it was last used.
 	ListRights(context.Context, *v1.ListRightsRequest) (*v1.ListRightsResponse, error)
 	// WithdrawRight withdraws a person's right at once. An invitation can give it back.
@@ -1170,6 +1238,12 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 		connect.WithSchema(accountServiceMethods.ByName("AskBack")),
 		connect.WithHandlerOptions(opts...),
 	)
+	accountServiceListArrivalsHandler := connect.NewUnaryHandlerSimple(
+		AccountServiceListArrivalsProcedure,
+		svc.ListArrivals,
+		connect.WithSchema(accountServiceMethods.ByName("ListArrivals")),
+		connect.WithHandlerOptions(opts...),
+	)
 	accountServiceConfirmReturnHandler := connect.NewUnaryHandlerSimple(
 		AccountServiceConfirmReturnProcedure,
 		svc.ConfirmReturn,
@@ -1270,6 +1344,18 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 		AccountServiceSetGrantProcedure,
 		svc.SetGrant,
 		connect.WithSchema(accountServiceMethods.ByName("SetGrant")),
+		connect.WithHandlerOptions(opts...),
+	)
+	accountServiceHandOverHandler := connect.NewUnaryHandlerSimple(
+		AccountServiceHandOverProcedure,
+		svc.HandOver,
+		connect.WithSchema(accountServiceMethods.ByName("HandOver")),
+		connect.WithHandlerOptions(opts...),
+	)
+	accountServiceAnswerHandoverHandler := connect.NewUnaryHandlerSimple(
+		AccountServiceAnswerHandoverProcedure,
+		svc.AnswerHandover,
+		connect.WithSchema(accountServiceMethods.ByName("AnswerHandover")),
 		connect.WithHandlerOptions(opts...),
 	)
 	accountServiceListRightsHandler := connect.NewUnaryHandlerSimple(
@@ -1384,6 +1470,8 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 			accountServiceComeBackHandler.ServeHTTP(w, r)
 		case AccountServiceAskBackProcedure:
 			accountServiceAskBackHandler.ServeHTTP(w, r)
+		case AccountServiceListArrivalsProcedure:
+			accountServiceListArrivalsHandler.ServeHTTP(w, r)
 		case AccountServiceConfirmReturnProcedure:
 			accountServiceConfirmReturnHandler.ServeHTTP(w, r)
 		case AccountServiceKnowDeviceProcedure:
@@ -1418,6 +1506,10 @@ func NewAccountServiceHandler(svc AccountServiceHandler, opts ...connect.Handler
 			accountServiceListGrantsHandler.ServeHTTP(w, r)
 		case AccountServiceSetGrantProcedure:
 			accountServiceSetGrantHandler.ServeHTTP(w, r)
+		case AccountServiceHandOverProcedure:
+			accountServiceHandOverHandler.ServeHTTP(w, r)
+		case AccountServiceAnswerHandoverProcedure:
+			accountServiceAnswerHandoverHandler.ServeHTTP(w, r)
 		case AccountServiceListRightsProcedure:
 			accountServiceListRightsHandler.ServeHTTP(w, r)
 		case AccountServiceWithdrawRightProcedure:
@@ -1507,6 +1599,10 @@ func (UnimplementedAccountServiceHandler) AskBack(context.Context, *v1.AskBackRe
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.AskBack is not implemented"))
 }
 
+func (UnimplementedAccountServiceHandler) ListArrivals(context.Context, *v1.ListArrivalsRequest) (*v1.ListArrivalsResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.ListArrivals is not implemented"))
+}
+
 func (UnimplementedAccountServiceHandler) ConfirmReturn(context.Context, *v1.ConfirmReturnRequest) (*v1.ConfirmReturnResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.ConfirmReturn is not implemented"))
 }
@@ -1573,6 +1669,14 @@ func (UnimplementedAccountServiceHandler) ListGrants(context.Context, *v1.ListGr
 
 func (UnimplementedAccountServiceHandler) SetGrant(context.Context, *v1.SetGrantRequest) (*v1.ListGrantsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.SetGrant is not implemented"))
+}
+
+func (UnimplementedAccountServiceHandler) HandOver(context.Context, *v1.HandOverRequest) (*v1.HandOverResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.HandOver is not implemented"))
+}
+
+func (UnimplementedAccountServiceHandler) AnswerHandover(context.Context, *v1.AnswerHandoverRequest) (*v1.MeView, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.AccountService.AnswerHandover is not implemented"))
 }
 
 func (UnimplementedAccountServiceHandler) ListRights(context.Context, *v1.ListRightsRequest) (*v1.ListRightsResponse, error) {

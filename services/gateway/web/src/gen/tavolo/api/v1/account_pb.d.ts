@@ -8,6 +8,7 @@
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { LoginViewJson } from "./login_pb";
 import type { CardViewJson } from "./person_pb";
+import type { HandoverJson } from "./handover_pb";
 import type { GrantJson } from "./access_pb";
 
 /**
@@ -173,6 +174,20 @@ export declare type MeViewJson = {
    * @generated from field: repeated tavolo.api.v1.Admission admissions = 931;
    */
   admissions?: AdmissionJson[];
+
+  /**
+   * Why this device is no longer signed in.
+   *
+   * @generated from field: tavolo.api.v1.SignedOut signed_out = 860;
+   */
+  signedOut?: SignedOutJson;
+
+  /**
+   * An offer to administer that this person has received or made. Absent: none.
+   *
+   * @generated from field: tavolo.api.v1.Handover handover = 861;
+   */
+  handover?: HandoverJson;
 };
 
 /**
@@ -201,6 +216,13 @@ export declare type AskedBackJson = {
    * @generated from field: bool refused = 3;
    */
   refused?: boolean;
+
+  /**
+   * The name that the person gave.
+   *
+   * @generated from field: string name = 860;
+   */
+  name?: string;
 };
 
 /**
@@ -301,6 +323,20 @@ export declare type AskBackRequestJson = {
    * @generated from field: string name = 2;
    */
   name?: string;
+
+  /**
+   * Several people will take turns on this device.
+   *
+   * @generated from field: bool shared = 860;
+   */
+  shared?: boolean;
+
+  /**
+   * Deletes this device's request instead, also a refused one. The other fields are ignored.
+   *
+   * @generated from field: bool withdraw = 861;
+   */
+  withdraw?: boolean;
 };
 
 /**
@@ -684,6 +720,13 @@ export declare type LookAtInvitationRequestJson = {
    * @generated from field: string secret = 1;
    */
   secret?: string;
+
+  /**
+   * Asks for InvitationView.member. A member then gets a response also for a link that has ended.
+   *
+   * @generated from field: bool recognise_member = 860;
+   */
+  recogniseMember?: boolean;
 };
 
 /**
@@ -768,6 +811,20 @@ export declare type InvitationViewJson = {
    * @generated from field: bool until_meeting_ends = 120;
    */
   untilMeetingEnds?: boolean;
+
+  /**
+   * The caller belongs to the initiative, and would gain nothing by accepting. Only with recognise_member.
+   *
+   * @generated from field: bool member = 860;
+   */
+  member?: boolean;
+
+  /**
+   * The invitation admits no one any more. Only with `member`.
+   *
+   * @generated from field: bool ended = 861;
+   */
+  ended?: boolean;
 };
 
 /**
@@ -1719,6 +1776,13 @@ export declare type ForgetPersonResponseJson = {
 };
 
 /**
+ * SignedOut is why a device is no longer signed in.
+ *
+ * @generated from enum tavolo.api.v1.SignedOut
+ */
+export declare type SignedOutJson = "SIGNED_OUT_UNSPECIFIED" | "SIGNED_OUT_UNUSED" | "SIGNED_OUT_SHARED" | "SIGNED_OUT_ELSEWHERE" | "SIGNED_OUT_CARD" | "SIGNED_OUT_UNKNOWN";
+
+/**
  * Returned is how a person recovered their account on a new device.
  *
  * @generated from enum tavolo.api.v1.Returned
@@ -1863,6 +1927,16 @@ export declare const AccountService: GenService<{
     methodKind: "unary";
     input: typeof AskBackRequestSchema;
     output: typeof MeViewSchema;
+  },
+  /**
+   * ListArrivals lists who waits to be let into an initiative, and who may have joined it twice.
+   *
+   * @generated from rpc tavolo.api.v1.AccountService.ListArrivals
+   */
+  listArrivals: {
+    methodKind: "unary";
+    input: typeof ListArrivalsRequestSchema;
+    output: typeof ListArrivalsResponseSchema;
   },
   /**
    * ConfirmReturn responds to AskBack: it says which participant the person is, or that they are unknown. The record
@@ -2040,6 +2114,26 @@ export declare const AccountService: GenService<{
     methodKind: "unary";
     input: typeof SetGrantRequestSchema;
     output: typeof ListGrantsResponseSchema;
+  },
+  /**
+   * HandOver makes a participant the facilitator of an initiative in the caller's place.
+   *
+   * @generated from rpc tavolo.api.v1.AccountService.HandOver
+   */
+  handOver: {
+    methodKind: "unary";
+    input: typeof HandOverRequestSchema;
+    output: typeof HandOverResponseSchema;
+  },
+  /**
+   * AnswerHandover accepts, declines or withdraws the offer of MeView.handover.
+   *
+   * @generated from rpc tavolo.api.v1.AccountService.AnswerHandover
+   */
+  answerHandover: {
+    methodKind: "unary";
+    input: typeof AnswerHandoverRequestSchema;
+    output: typeof MeViewSchema;
   },
   /**
    * ListRights lists who has which right in a workspace, until when, and when it was last used.

@@ -909,6 +909,20 @@ export declare type OwnAnswersRequestJson = {
    * @generated from field: uint64 at_least_sequence = 4;
    */
   atLeastSequence?: string;
+
+  /**
+   * Only the answers that are stored under this id, and not those of a participant who was merged with it.
+   *
+   * @generated from field: bool only_this_seat = 860;
+   */
+  onlyThisSeat?: boolean;
+
+  /**
+   * With only_this_seat: no answers that were given after another participant was merged into this one.
+   *
+   * @generated from field: bool before_merge = 861;
+   */
+  beforeMerge?: boolean;
 };
 
 /**
