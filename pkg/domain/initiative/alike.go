@@ -143,6 +143,33 @@ func areAlike(x, y []string) bool {
 	return sharesWholeWord || sameWords(x, y)
 }
 
+// ShortenedAmong returns the pairs of indexes in which one name is the other's first or last words, as "Carla" and
+// "Rota" are of "Carla Rota". Each pair has the lower index first.
+func ShortenedAmong(names []string) (pairs [][2]int) {
+	words, indexesByName := make([][]string, len(names)), map[string][]int{}
+	for i, name := range names {
+		words[i] = nameWords(name)
+		if key := strings.Join(words[i], " "); len(indexesByName[key]) < maxSimilarNames {
+			indexesByName[key] = append(indexesByName[key], i)
+		}
+	}
+
+	for i, whole := range words {
+		var shorter []int
+		for cut := 1; cut < len(whole); cut++ {
+			shorter = append(shorter, indexesByName[strings.Join(whole[:cut], " ")]...)
+			shorter = append(shorter, indexesByName[strings.Join(whole[cut:], " ")]...)
+		}
+
+		slices.Sort(shorter)
+		for _, j := range slices.Compact(shorter) {
+			pairs = append(pairs, [2]int{min(i, j), max(i, j)})
+		}
+	}
+
+	return pairs
+}
+
 func isInitial(letter, word string) bool {
 	return len([]rune(letter)) == 1 && strings.HasPrefix(word, letter)
 }

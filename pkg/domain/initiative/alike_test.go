@@ -1,6 +1,7 @@
 package initiative_test
 
 import (
+	"slices"
 	"testing"
 
 	"tavolo/pkg/domain/initiative"
@@ -27,5 +28,14 @@ func TestAlike(t *testing.T) {
 			alike != initiative.Alike(c.b, c.a) {
 			t.Errorf("%q and %q: got same %v, alike %v, want %v, %v in both orders", c.a, c.b, same, alike, c.same, c.alike)
 		}
+	}
+}
+
+func TestShortenedAmong(t *testing.T) {
+	t.Parallel()
+
+	got := initiative.ShortenedAmong([]string{"Carla Rota", "carla", "Carla Neri", "Rota", "Carl", ""})
+	if want := [][2]int{{0, 1}, {0, 3}, {1, 2}}; !slices.Equal(got, want) {
+		t.Errorf("ShortenedAmong = %v, want %v", got, want)
 	}
 }

@@ -83,6 +83,8 @@ type State struct {
 	// unmergeSeqByID holds the participants who were merged as duplicates and later separated again. The value is the
 	// log sequence of the commit that separated them.
 	unmergeSeqByID map[string]uint64
+	// sharedSinceSeq holds the log sequence of the first merge into a participant.
+	sharedSinceSeq map[string]uint64
 	// Delegations holds the delegates of each organisation, by the organisation's participant id.
 	Delegations map[string]Delegation
 	// anyForgotten is true if at least one member was erased. It is cached because every command checks it.
@@ -281,7 +283,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_VisitWithdrawn:
 		s.evolveVisitWithdrawn(e.VisitWithdrawn)
 	case *eventv1.Event_SeatsMerged:
-		s.evolveMerged(e.SeatsMerged)
+		s.evolveMerged(e.SeatsMerged, f)
 	case *eventv1.Event_SeatsSplit:
 		s.evolveSplit(e.SeatsSplit, f)
 	case *eventv1.Event_MembershipEnded:

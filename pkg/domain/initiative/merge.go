@@ -3,6 +3,7 @@ package initiative
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -42,6 +43,21 @@ func (s *State) Merged() map[string]string { return s.canonicalIDs }
 // Split returns the participants who were split off again after being merged as duplicates. The map goes from the
 // participant id to the log sequence of the commit that undid the merge. The caller must not modify it.
 func (s *State) Split() map[string]uint64 { return s.unmergeSeqByID }
+
+// SharedSince returns the log sequence of the first merge into a participant, or 0. What was recorded under the id
+// since then may come from either account.
+func (s *State) SharedSince(participant string) uint64 { return s.sharedSinceSeq[participant] }
+
+// IDsOf returns a person's canonical id, and then the ids that were merged into it.
+func (s *State) IDsOf(participant string) []string {
+	ids := []string{s.CanonicalID(participant)}
+	for _, duplicate := range slices.Sorted(maps.Keys(s.canonicalIDs)) {
+		if s.canonicalIDs[duplicate] == ids[0] {
+			ids = append(ids, duplicate)
+		}
+	}
+	return ids
+}
 
 // TwoPeople reports whether the participants a and b are confirmed to be two people, and not duplicates of one person.
 func (s *State) TwoPeople(a, b string) bool { return s.differentPeople[s.orderedPair(a, b)] }
@@ -84,9 +100,10 @@ func (s *State) splitParticipants(c *commandv1.SplitSeats) (proto.Message, error
 	return &eventv1.SeatsSplit{Participant: pair.second, From: pair.first}, nil
 }
 
-func (s *State) evolveMerged(e *eventv1.SeatsMerged) {
+func (s *State) evolveMerged(e *eventv1.SeatsMerged, f decider.Fact) {
 	s.editMerges(func() {
 		s.mergedInto[e.Participant] = e.Into
+		s.sharedSinceSeq[e.Into] = cmp.Or(s.sharedSinceSeq[e.Into], f.Seq)
 		delete(s.differentPeople, s.orderedPair(e.Participant, e.Into))
 	})
 }
@@ -109,10 +126,10 @@ func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 // editMerges first replaces the maps with copies, because other goroutines may be reading the previous state.
 func (s *State) editMerges(edit func()) {
 	s.mergedInto, s.unmergeSeqByID = maps.Clone(s.mergedInto), maps.Clone(s.unmergeSeqByID)
-	s.differentPeople = maps.Clone(s.differentPeople)
+	s.differentPeople, s.sharedSinceSeq = maps.Clone(s.differentPeople), maps.Clone(s.sharedSinceSeq)
 	if s.mergedInto == nil {
 		s.mergedInto, s.unmergeSeqByID = map[string]string{}, map[string]uint64{}
-		s.differentPeople = map[participantPair]bool{}
+		s.differentPeople, s.sharedSinceSeq = map[participantPair]bool{}, map[string]uint64{}
 	}
 
 	edit()

@@ -15,6 +15,9 @@ type submission struct {
 	unfinished bool
 }
 
+// AnsweredAt returns the log sequence of a respondent's latest answers, or 0.
+func (s *State) AnsweredAt(respondent string) uint64 { return s.submissions[respondent].seq }
+
 // HasDraft reports whether a respondent saved incomplete answers to continue later, and has not finished since.
 func (s *State) HasDraft(respondent string) bool { return s.submissions[respondent].unfinished }
 

@@ -2,6 +2,7 @@ package meeting
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"tavolo/pkg/domain/aggregate"
@@ -89,7 +90,7 @@ func possibleDuplicates(group *initiative.State, members []initiative.Member, de
 		return !isErased && !hasLeft && !isOrganisation && !m.Guest && mergedInto(group, m.Participant) == ""
 	}
 	duplicates := map[string][]string{}
-	for i, similarNameIndexes := range initiative.AlikeAmong(names) {
+	for i, similarNameIndexes := range similarNames(members, names) {
 		for _, j := range similarNameIndexes {
 			a, b := members[i], members[j]
 			if mergeable(a) && mergeable(b) && !group.TwoPeople(a.Participant, b.Participant) { // not known to differ
@@ -99,6 +100,23 @@ func possibleDuplicates(group *initiative.State, members []initiative.Member, de
 	}
 
 	return duplicates
+}
+
+// similarNames counts a shortened name only if the later member typed it. A facilitator who lists "Carla" and "Carla
+// Rota" means two people.
+func similarNames(members []initiative.Member, names []string) [][]int {
+	similar := initiative.AlikeAmong(names)
+	for _, pair := range initiative.ShortenedAmong(names) {
+		if earlier, later := pair[0], pair[1]; members[later].EnrolledThemselves {
+			similar[earlier], similar[later] = withIndex(similar[earlier], later), withIndex(similar[later], earlier)
+		}
+	}
+	return similar
+}
+
+func withIndex(sorted []int, index int) []int {
+	at, _ := slices.BinarySearch(sorted, index)
+	return slices.Insert(slices.Clip(sorted), at, index)
 }
 
 // duplicateAttendees returns an entry of the facilitator's to-do list (apiv1.Waiting) for each attendee of an open

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
@@ -190,8 +191,8 @@ func mayHaveAnswered(
 
 	// Ask the ballots service for the participant's receipt, which is "" if they have not answered. The list is empty
 	// if the service did not respond.
-	receipts := ws.Turnout(ctx, agg.ID, participant).GetReceipts()
-	return len(receipts) == 0 || receipts[0] != ""
+	receipts := ws.Turnout(ctx, agg.ID, group.IDsOf(participant)...).GetReceipts()
+	return len(receipts) == 0 || strings.Join(receipts, "") != ""
 }
 
 // The gateway checks that the caller is that respondent.
@@ -208,11 +209,16 @@ func getOwnAnswers(
 	}
 
 	// A person may have answered under several pseudonyms that were merged later. Keep one set of answers per person.
-	deduplicated := agg.OncePerPerson(group.Initiative).Questionnaire
-	respondent := group.Initiative.CanonicalID(req.Respondent)
-	answers := deduplicated.Answers[respondent]
+	state, respondent := agg.OncePerPerson(group.Initiative).Questionnaire, group.Initiative.CanonicalID(req.Respondent)
+	if req.OnlyThisSeat {
+		state, respondent = agg.Questionnaire, req.Respondent
+	}
+	if merge := group.Initiative.SharedSince(respondent); req.BeforeMerge && merge > 0 && state.AnsweredAt(respondent) > merge {
+		return &apiv1.OwnAnswersResponse{}, nil
+	}
 
-	resp := &apiv1.OwnAnswersResponse{Unfinished: deduplicated.HasDraft(respondent)}
+	answers := state.Answers[respondent]
+	resp := &apiv1.OwnAnswersResponse{Unfinished: state.HasDraft(respondent)}
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Answers = nil // Build calls this function twice
 		for _, answer := range answers {
