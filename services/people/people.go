@@ -196,7 +196,7 @@ func (s *Service) endpoints(o Options) []bus.Endpoint {
 
 	return logSecurityEvents(o.Logger, slices.Concat(
 		keys.Endpoints(s.keys, o.Logger),
-		accounts.Endpoints(s.db, loginLabel, recovery.AddToView, s.eraser.AddToView),
+		accounts.Endpoints(s.db, loginLabel, recovery.AddToView, s.eraser.AddToView, rights.Handovers{DB: s.db}.AddToView),
 		recovery.Endpoints(),
 		signin.PasskeyEndpoints(s.db),
 		signin.LoginEndpoints(s.db, o.Login, o.PublicURL, o.Loopback, o.OutboundProxy),

@@ -22,6 +22,7 @@ var securitySubjects = []string{
 	peoplecall.UseLogin.Subject, peoplecall.RemoveLogin.Subject,
 	peoplecall.SetGrant.Subject, peoplecall.WithdrawRight.Subject, peoplecall.RenewRight.Subject,
 	peoplecall.StoreToken.Subject, peoplecall.WithdrawToken.Subject,
+	peoplecall.HandOver.Subject, peoplecall.AnswerHandover.Subject,
 }
 
 // logSecurityEvents wraps the handlers of securitySubjects so that they log each request. A log entry has the

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"path/filepath"
 	"regexp"
 	"testing"
@@ -80,5 +81,36 @@ func TestInvite_LinkAdmitsOnePerson(t *testing.T) {
 	}
 	if _, ok := enter(); ok {
 		t.Error("a link for one person let two in")
+	}
+}
+
+func TestHandOver_ReplacesAFounderWhoIsGone(t *testing.T) {
+	t.Parallel()
+
+	data := filepath.Join(t.TempDir(), "data")
+	_, base := Serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
+	expect := func(status int, words string, args ...string) string {
+		t.Helper()
+		return ExpectCommand(t, status, words, append(args, "--server", base, "--data", data)...)
+	}
+
+	printed := expect(0, "/enter#", "invite", DSM, "--initiative", Orari, "--may", "take-part", "--uses", "0")
+	secret := regexp.MustCompile(`/enter#(\S+)`).FindStringSubmatch(printed)[1]
+	phones := map[string]*http.Client{"Marta": NewPhone(), "Zita": NewPhone()}
+	for name, phone := range phones {
+		MustCall(t, phone, base, &apiv1.EnterRequest{Secret: secret, Name: name, Id: NewID()}, &apiv1.MeView{})
+	}
+
+	expect(terminal.ExitRefused, "no one there", "hand-over", DSM, Orari, "Nessuna")
+	expect(0, "Marta now administers", "hand-over", DSM, Orari, "Marta", "--installation")
+	expect(0, "Marta can still open", "hand-over", DSM, Orari, "Zita", "--from", "Marta")
+	expect(0, "Zita now administers", "hand-over", DSM, Orari, "Zita", "--from", "Marta", "--installation")
+
+	for name, phone := range phones {
+		me := &apiv1.MeView{}
+		MustCall(t, phone, base, &apiv1.GetMeRequest{}, me)
+		if want := name == "Zita"; me.Administers != want || (len(me.Memberships) > 0) != want {
+			t.Errorf("%s = %v, want rights: %t", name, me, want)
+		}
 	}
 }

@@ -23,13 +23,14 @@ import (
 
 // commands defines the command line. The help shows the groups in this order.
 type commands struct {
-	Serve   serveCmd          `cmd:"" group:"help/group/everyday"`
-	Doctor  doctorCmd         `cmd:"" group:"help/group/everyday"`
-	Invite  inviteCmd         `cmd:"" group:"help/group/everyday"`
-	User    userCmd           `cmd:"" group:"help/group/everyday"`
-	Reset   recoverAccountCmd `cmd:"" group:"help/group/everyday"`
-	Backup  backupCmd         `cmd:"" group:"help/group/everyday"`
-	Restore restoreCmd        `cmd:"" group:"help/group/everyday"`
+	Serve    serveCmd          `cmd:"" group:"help/group/everyday"`
+	Doctor   doctorCmd         `cmd:"" group:"help/group/everyday"`
+	Invite   inviteCmd         `cmd:"" group:"help/group/everyday"`
+	User     userCmd           `cmd:"" group:"help/group/everyday"`
+	Reset    recoverAccountCmd `cmd:"" group:"help/group/everyday"`
+	HandOver handOverCmd       `cmd:"" name:"hand-over" group:"help/group/everyday"`
+	Backup   backupCmd         `cmd:"" group:"help/group/everyday"`
+	Restore  restoreCmd        `cmd:"" group:"help/group/everyday"`
 
 	Import importCmd      `cmd:"" group:"help/group/minutes"`
 	Audit  auditCmd       `cmd:"" group:"help/group/minutes"`

@@ -46,8 +46,9 @@ const (
 	cookieLogin  = "tavolo-login"
 	// hostPrefix makes browsers restrict the cookie to this host and to encrypted connections.
 	hostPrefix = "__Host-"
-	// cookieLifetime is the maximum lifetime of the cookie. The people service signs out unused devices earlier.
-	cookieLifetime = 365 * 24 * time.Hour
+	// cookieLifetime is the longest that browsers allow. It outlasts an unused device, whose owner then reads why she was
+	// signed out.
+	cookieLifetime = 400 * 24 * time.Hour
 	// TokenBytes is the length of device tokens and of the operator token (256 bits). SecretBytes is the length of the
 	// secrets in links (128 bits).
 	TokenBytes, SecretBytes = 32, 16
@@ -237,6 +238,13 @@ func (rc *RequestContext) SetToken(token string) {
 	}
 	if token == "" {
 		rc.Cookie.MaxAge = -1
+	}
+}
+
+// RenewToken restarts the lifetime of a known device's cookie, unless the response already sets a cookie.
+func (rc *RequestContext) RenewToken() {
+	if rc.Cookie == nil && rc.Device != "" && rc.Token != "" {
+		rc.SetToken(rc.Token)
 	}
 }
 

@@ -23,9 +23,9 @@ func (c Caller) secretName(target InitiativeRef, parts ...string) string {
 	return strings.Join(append([]string{target.Workspace, c.ParticipantIn(target)}, parts...), " ")
 }
 
-// AnswersSecret returns the name of the caller's answers to a questionnaire.
-func (c Caller) AnswersSecret(target InitiativeRef, questionnaire string) string {
-	return c.secretName(target, "answers", questionnaire)
+// AnswersSecret returns the name of the answers to a questionnaire that are stored under a participant's id.
+func AnswersSecret(workspace, participant, questionnaire string) string {
+	return strings.Join([]string{workspace, participant, "answers", questionnaire}, " ")
 }
 
 // EnteredSecrets returns the names of the caller's secrets that a command replaces.
@@ -59,7 +59,7 @@ func (r *Request) EnteredSecrets() (names []string) {
 	case *commandv1.MarkItem:
 		add(true, "mark", cmd.Item)
 	case *commandv1.SubmitAnswers:
-		names = append(names, r.Caller.AnswersSecret(r.Target(), cmd.Questionnaire))
+		names = append(names, AnswersSecret(cmd.Workspace, own, cmd.Questionnaire))
 	}
 
 	return names

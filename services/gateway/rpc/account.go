@@ -23,6 +23,7 @@ import (
 func (api *API) getMe(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.GetMeRequest,
 ) (*apiv1.MeView, error) {
+	reqCtx.RenewToken()
 	return api.syncAndLoadMe(ctx, reqCtx.Device, logLedgerFailure)
 }
 
@@ -37,7 +38,13 @@ const logLedgerFailure, returnLedgerFailure ledgerFailureMode = false, true
 // syncAndLoadMe first writes the account's pending changes to the event log. These are enrolments and name changes that
 // so far only the people service has stored.
 func (api *API) syncAndLoadMe(ctx context.Context, device string, mode ledgerFailureMode) (*apiv1.MeView, error) {
-	response, err := CallPeople(ctx, api, peoplecall.Me, &peoplev1.MeRequest{Device: device})
+	request := &peoplev1.MeRequest{Device: device}
+	reqCtx := access.FromContext(ctx)
+	if signsOut := reqCtx.Cookie != nil && reqCtx.Cookie.MaxAge < 0; !signsOut && device == reqCtx.Device {
+		request.Token = reqCtx.TokenHash()
+	}
+
+	response, err := CallPeople(ctx, api, peoplecall.Me, request)
 	if err != nil {
 		return nil, err
 	}

@@ -136,9 +136,18 @@ func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invit
 }
 
 func (api *API) lookAtInvitation(
-	ctx context.Context, _ *access.RequestContext, req *apiv1.LookAtInvitationRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.LookAtInvitationRequest,
 ) (*apiv1.InvitationView, error) {
-	invitation, err := api.findInvitation(ctx, invitationLookup(req.Secret))
+	lookup := invitationLookup(req.Secret)
+	invitation, err := api.findInvitation(ctx, lookup)
+	if req.RecogniseMember && reqCtx.Account != "" {
+		switch code := decider.CodeOf(err); {
+		case err == nil:
+			invitation.Member = gainsNothing(reqCtx.Caller, invitation)
+		case !lookup.Code && (code == "account/invitation-ended" || code == "account/meeting-ended"):
+			invitation, err = api.findEndedInvitation(ctx, lookup, err)
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -160,6 +169,28 @@ func (api *API) lookAtInvitation(
 		invitation.SessionTitle = meeting.GetTitle()
 	}
 
+	return invitation, nil
+}
+
+func gainsNothing(caller access.Caller, invitation *apiv1.InvitationView) bool {
+	group := access.InitiativeRef{Workspace: invitation.Workspace, Initiative: invitation.Initiative}
+	return caller.MembershipIn(group) != nil && (invitation.Ended || caller.GrantIn(group) >= invitation.Grant)
+}
+
+// findEndedInvitation fails with errEnded for everyone but the members of the invitation's group.
+func (api *API) findEndedInvitation(
+	ctx context.Context, lookup *peoplev1.LookRequest, errEnded error,
+) (*apiv1.InvitationView, error) {
+	found, err := CallPeople(ctx, api, peoplecall.ViewInvitation, &peoplev1.LookRequest{Secret: lookup.Secret, AlsoEnded: true})
+	if err != nil {
+		return nil, err
+	}
+
+	invitation := found.Invitation
+	invitation.Ended, invitation.Member = true, true
+	if !gainsNothing(access.CallerFrom(ctx), invitation) {
+		return nil, errEnded
+	}
 	return invitation, nil
 }
 

@@ -115,6 +115,10 @@ func (api *API) splitParticipants(
 func (api *API) recordMerges(
 	ctx context.Context, target access.InitiativeRef, cmd *commandv1.Command, verifiedIDs []string,
 ) error {
+	keptSecrets, err := api.answersKeptByMerge(ctx, cmd.GetMergeSeats())
+	if err != nil {
+		return err
+	}
 	receipt, err := bus.Record(ctx, api.Conn, target.Workspace, cmd)
 	if err != nil {
 		return err
@@ -134,7 +138,7 @@ func (api *API) recordMerges(
 
 	_, err = CallPeople(ctx, api, peoplecall.SetMerged, &peoplev1.SetMergedRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, Merged: mainIDByDuplicate, Proved: verifiedIDs,
-		By: access.CallerFrom(ctx).Account,
+		By: access.CallerFrom(ctx).Account, KeptSecrets: keptSecrets,
 	})
 
 	return err
@@ -152,7 +156,7 @@ func (api *API) confirmMerge(
 // groups again with a temporary account. Each temporary membership is merged into the original membership in the same
 // group. confirmer is the facilitator who vouched for the person, or nil.
 //
-// Failures are only logged, because the facilitator still sees the two similar names and can remove the duplicate.
+// Failures are only logged, because the facilitator still sees the two similar names and can merge them.
 func (api *API) mergeTemporaryParticipants(
 	ctx context.Context, confirmer *eventv1.Actor, original, temporary []*apiv1.Membership,
 ) {

@@ -326,10 +326,12 @@ var (
 	// SwitchPerson changes the active account on a shared device.
 	SwitchPerson = apiHandler((*API).switchPerson, ownDataOnly)
 	// MakeCard creates the words of a member's personal card.
-	MakeCard = apiHandler((*API).makeCard, noRedaction)
-	// ConfirmReturn says which member a person on a new device is.
-	ConfirmReturn = apiHandler((*API).confirmRecovery, noRedaction)
+	MakeCard   = apiHandler((*API).makeCard, noRedaction)
+	MergeSeats = apiHandler((*API).mergeParticipants, noRedaction)
+	SplitSeats = apiHandler((*API).splitParticipants, ownDataOnly)
 
+	_ = apiHandler((*API).listArrivals, noRedaction, calledAutomatically)
+	_ = apiHandler((*API).confirmRecovery, noRedaction)
 	_ = apiHandler((*API).lookAtInvitation, ownDataOnly)
 	_ = apiHandler((*API).enter, ownDataOnly)
 	_ = apiHandler((*API).becomeParticipant, ownDataOnly, signedIn)
@@ -340,8 +342,6 @@ var (
 	_ = apiHandler((*API).requestRecovery, ownDataOnly)
 	_ = apiHandler((*API).approveDevice, ownDataOnly, signedIn)
 	_ = apiHandler((*API).dismissAdmission, ownDataOnly, signedIn)
-	_ = apiHandler((*API).mergeParticipants, noRedaction)
-	_ = apiHandler((*API).splitParticipants, ownDataOnly)
 	_ = apiHandler((*API).confirmMerge, ownDataOnly, signedIn)
 	_ = apiHandler((*API).getNotificationSettings, ownDataOnly, signedIn)
 	_ = apiHandler((*API).addNotificationChannel, ownDataOnly, signedIn)
@@ -375,6 +375,8 @@ var (
 
 	ListGrants = apiHandler(viaPeopleService(peoplecall.ListGrants), noRedaction, logAdministrator(access.ReadOfPeople))
 	SetGrant   = apiHandler((*API).setGrant, noRedaction, logAdministrator(access.ReadOfPeople))
+	HandOver   = apiHandler((*API).handOver, noRedaction)
+	_          = apiHandler((*API).answerHandover, ownDataOnly, signedIn)
 )
 
 // Subscriptions to feeds. Each handler also checks that the caller manages the scope.

@@ -177,6 +177,11 @@ func (api *API) completeSignIn(
 func (api *API) requestRecovery(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskBackRequest,
 ) (*apiv1.MeView, error) {
+	if req.Withdraw {
+		withdrawal := &peoplev1.AskBackRequest{Token: reqCtx.TokenHash(), Withdraw: true}
+		return changeAccount(ctx, api, peoplecall.RequestRecovery, withdrawal)
+	}
+
 	invitation, newDeviceToken := invitationLookup(req.Secret), NewToken()
 	if _, err := api.findInvitation(ctx, invitation); err != nil {
 		return nil, err
@@ -184,7 +189,7 @@ func (api *API) requestRecovery(
 
 	pendingSignIn, err := callWithInvitation(ctx, api, invitation, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
 		Invitation: invitation, Name: req.Name, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken),
-		Kind: reqCtx.DeviceKind,
+		Kind: reqCtx.DeviceKind, Shared: req.Shared,
 	})
 	if err != nil {
 		return nil, err

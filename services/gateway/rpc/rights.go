@@ -84,7 +84,7 @@ func (api *API) createToken(
 
 	secret := access.APITokenPrefix + NewToken()
 	token, err := CallPeople(ctx, api, peoplecall.StoreToken, &peoplev1.KeepTokenRequest{
-		Token: req, Secret: access.HashSecret(secret),
+		Token: req, Secret: access.HashSecret(secret), Account: reqCtx.Account,
 	})
 
 	return &apiv1.CreateTokenResponse{Token: token, Secret: secret}, err

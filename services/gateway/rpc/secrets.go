@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -107,12 +108,43 @@ func (api *API) enteredSecrets(ctx context.Context, caller access.Caller, names 
 	return entered.GetSecrets(), err
 }
 
-// ReadsOwnAnswers reports whether the caller's device may read back the caller's answers to a questionnaire.
-func (api *API) ReadsOwnAnswers(ctx context.Context, group access.InitiativeRef, questionnaire string) (bool, error) {
+// LimitOwnAnswers narrows a member's query to the answers that her device may read back: those that it entered, or that
+// her account gave before a merge.
+func (api *API) LimitOwnAnswers(
+	ctx context.Context, group access.InitiativeRef, req *apiv1.OwnAnswersRequest,
+) (mayRead bool, err error) {
 	caller := access.CallerFrom(ctx)
-	if !caller.WithholdsSecrets(group) {
+	if !caller.MissesSecrets(group) {
 		return true, nil
 	}
-	entered, err := api.enteredSecrets(ctx, caller, caller.AnswersSecret(group, questionnaire))
-	return len(entered) > 0, err
+
+	req.OnlyThisSeat = true
+	joinedAs := cmp.Or(caller.FormerParticipantIn(group), req.Respondent)
+	for _, req.Respondent = range slices.Compact([]string{req.Respondent, joinedAs}) {
+		entered, err := api.enteredSecrets(ctx, caller, access.AnswersSecret(req.Workspace, req.Respondent, req.Questionnaire))
+		if err != nil || len(entered) > 0 {
+			return err == nil, err
+		}
+	}
+
+	req.Respondent, req.BeforeMerge = joinedAs, true
+	own, err := CallPeople(ctx, api, peoplecall.Me, &peoplev1.MeRequest{Device: caller.Device})
+	return err == nil && own.Me.GetAdmitted() == nil, err
+}
+
+// answersKeptByMerge names the secrets that a merge leaves with their devices. Unlike a ballot or a consent, answers to a
+// questionnaire stay under the id that gave them.
+func (api *API) answersKeptByMerge(ctx context.Context, merge *commandv1.MergeSeats) (names []string, err error) {
+	if merge == nil {
+		return nil, nil
+	}
+
+	list, err := bus.Call(ctx, api.Conn, query.ListQuestionnaires,
+		&apiv1.ListQuestionnairesRequest{Workspace: merge.Workspace, Initiative: merge.Initiative})
+	for _, questionnaire := range list.GetQuestionnaires() {
+		for _, participant := range []string{merge.Participant, merge.With} {
+			names = append(names, access.AnswersSecret(merge.Workspace, participant, questionnaire.Id))
+		}
+	}
+	return names, err
 }

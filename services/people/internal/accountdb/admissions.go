@@ -106,7 +106,7 @@ func (c Conn) Scope(account string, holder Holder) (Scope, error) {
 			}
 
 			scope.admissions = append(scope.admissions, id)
-			scope.everywhere = scope.everywhere || everywhere
+			scope.everywhere = scope.everywhere || everywhere || key == scopeKey{} && grant > 0
 			scope.maxGrants[key] = max(scope.maxGrants[key], grant)
 			hasWaited = hasWaited || everywhere && isOld
 			return nil
@@ -181,7 +181,8 @@ func (c Conn) AddScope(account string, from, to Holder) error {
 
 // WidenScope gives a device a grant that it brought itself, such as an invitation's. member is the account's membership
 // before that. It fails with account/admitted-elsewhere for a seat that the person already has outside the scope, and
-// with account/card-words if the facilitator's copy of a card would gain the grant too.
+// with account/card-words if the facilitator's copy of a card would gain the grant too. A member without a workspace
+// stands for the whole installation, which gives all rights but no secrets.
 func (c Conn) WidenScope(device string, member Membership, grant apiv1.Grant) error {
 	holder := DeviceHolder(device)
 	scope, err := c.Scope(member.Account, holder)
@@ -213,6 +214,15 @@ func (c Conn) PassOnGrant(member Membership) error {
 			WHERE account = ?1 AND workspace = ?2 AND initiative = ?3)
 		AND NOT EXISTS (SELECT 1 FROM device_person WHERE account = ?1 AND NOT `+isAdmittedDevice+`)`,
 		member.Account, member.Workspace, member.Initiative, member.Grant)
+}
+
+// DevicesVouchedBy returns the personal devices of an account that are its own, or that only the account voucher and
+// the operator let in. It omits those that still hold a card.
+func (c Conn) DevicesVouchedBy(account, voucher string) ([]string, error) {
+	return c.Query(`SELECT id FROM device WHERE account = ?1 AND NOT shared AND NOT `+HoldsCard+` AND NOT EXISTS (
+		SELECT 1 FROM admitted JOIN admission ON admission.id = admitted.admission
+		WHERE admitted.account = ?1 AND holder = ?3 || device.id AND NOT coalesce(admitted_by IN ('', ?2), 0))`,
+		account, voucher, devicePrefix).Strings()
 }
 
 // isAdmittedDevice is an SQL condition on the table device_person.

@@ -10,11 +10,14 @@ import (
 )
 
 const (
-	// maxDeviceAge is the maximum lifetime of a device's session and its cookie.
-	maxDeviceAge = 365 * 24 * time.Hour
-	// maxPersonalDeviceIdle is how long an unused personal device stays signed in. It is longer than a summer break,
-	// because signing in again is hard.
-	maxPersonalDeviceIdle = 90 * 24 * time.Hour
+	// maxPersonalDeviceIdle is how long an unused personal device stays signed in. One that is used never expires.
+	maxPersonalDeviceIdle = 365 * 24 * time.Hour
+	// maxSharedDeviceAge ends the sign-ins on a shared device, which others keep in use after a person has gone.
+	maxSharedDeviceAge = 365 * 24 * time.Hour
+	// signOutReasonKept is the longest time for which a browser keeps a cookie.
+	signOutReasonKept = 400 * 24 * time.Hour
+	// refusalKept is how long a person can read that the facilitator did not let her in.
+	refusalKept = 60 * 24 * time.Hour
 	// maxSharedDeviceIdle is how long an unused shared device stays signed in. It only covers the time between two
 	// monthly meetings, because other people can pick the device up.
 	maxSharedDeviceIdle = 36 * 24 * time.Hour
@@ -83,6 +86,10 @@ func (c Conn) SignIn(device Device, client Client, account string) (id string, i
 		return "", false, err
 	}
 
+	if err := c.Exec(`DELETE FROM signed_out WHERE token = (SELECT token FROM device WHERE id = ?)`, id); err != nil {
+		return "", false, err
+	}
+
 	err = c.Exec(`INSERT INTO device_person (device, account) VALUES (?, ?) ON CONFLICT DO NOTHING`, id, account)
 	return id, isNew, err
 }
@@ -134,11 +141,11 @@ var HasOwnDevice = fmt.Sprintf(`EXISTS (SELECT 1 FROM device_person LEFT JOIN re
 // DeviceExpired reports whether a device's session is too old or was unused for too long. created and lastUse are Unix
 // seconds.
 func DeviceExpired(shared bool, created, lastUse int64, now time.Time) bool {
-	maxIdle := maxPersonalDeviceIdle
+	idle := now.Sub(time.Unix(lastUse, 0))
 	if shared {
-		maxIdle = maxSharedDeviceIdle
+		return idle > maxSharedDeviceIdle || now.Sub(time.Unix(created, 0)) > maxSharedDeviceAge
 	}
-	return now.Sub(time.Unix(created, 0)) > maxDeviceAge || now.Sub(time.Unix(lastUse, 0)) > maxIdle
+	return idle > maxPersonalDeviceIdle
 }
 
 // DeleteExpiredDevices deletes the devices that were created (column "since") or last used ("seen") too long ago.
@@ -149,11 +156,42 @@ func (db *DB) DeleteExpiredDevices(ctx context.Context) error {
 	}
 
 	return db.ChangeAccess(ctx, func(tx *Tx) error {
-		err := tx.Exec(`DELETE FROM device WHERE since < ? OR seen < CASE WHEN shared THEN ? ELSE ? END`,
-			db.Ago(maxDeviceAge), db.Ago(maxSharedDeviceIdle), db.Ago(maxPersonalDeviceIdle))
+		err := tx.expire(apiv1.SignedOut_SIGNED_OUT_UNUSED, `NOT shared AND seen < ?`, db.Ago(maxPersonalDeviceIdle))
 		if err != nil {
+			return err
+		}
+		err = tx.expire(apiv1.SignedOut_SIGNED_OUT_SHARED, `shared AND (seen < ? OR since < ?)`,
+			db.Ago(maxSharedDeviceIdle), db.Ago(maxSharedDeviceAge))
+		if err != nil {
+			return err
+		}
+
+		if err := tx.Exec(`DELETE FROM signed_out WHERE at < ?`, db.Ago(signOutReasonKept)); err != nil {
+			return err
+		}
+		if err := tx.Exec(`DELETE FROM asked_back WHERE refused AND created < ?`, db.Ago(refusalKept)); err != nil {
 			return err
 		}
 		return tx.deleteUnusedHolders()
 	})
+}
+
+func (c Conn) expire(why apiv1.SignedOut, condition string, args ...any) error {
+	if err := c.NoteSignOut(why, condition, args...); err != nil {
+		return err
+	}
+	return c.Exec(`DELETE FROM device WHERE `+condition, args...)
+}
+
+// NoteSignOut stores why the devices that match an SQL condition are about to be signed out.
+func (c Conn) NoteSignOut(why apiv1.SignedOut, condition string, args ...any) error {
+	return c.Exec(fmt.Sprintf(`INSERT OR REPLACE INTO signed_out (token, why, at) SELECT token, %d, %d FROM device WHERE %s`,
+		why, c.db.Now().Unix(), condition), args...)
+}
+
+// WhySignedOut returns the reason for a browser that has a token, and on which no person is signed in.
+func (c Conn) WhySignedOut(token []byte) (why apiv1.SignedOut, err error) {
+	err = c.Query(`SELECT coalesce((SELECT why FROM signed_out WHERE token = ?1), (SELECT 0 FROM device WHERE token = ?1), ?2)`,
+		token, apiv1.SignedOut_SIGNED_OUT_UNKNOWN).Scan(&why)
+	return why, err
 }

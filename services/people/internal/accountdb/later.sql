@@ -208,7 +208,7 @@ CREATE TABLE IF NOT EXISTS invitation_term (
 	ends       INTEGER NOT NULL   -- when the right ends that it gives
 ) STRICT, WITHOUT ROWID;
 
--- Who made an invitation to a whole workspace, and who gave a right in one. NULL: the operator. No row: not known.
+-- Who made an invitation, and who gave a right in a whole workspace. NULL: the operator. No row: not known.
 CREATE TABLE IF NOT EXISTS invitation_giver (
 	invitation TEXT PRIMARY KEY REFERENCES invitation (id) ON DELETE CASCADE,
 	giver      TEXT REFERENCES account (id) ON DELETE CASCADE
@@ -335,7 +335,7 @@ CREATE INDEX IF NOT EXISTS admission_by_account ON admission (account);
 
 CREATE TABLE IF NOT EXISTS admission_place (
 	admission  TEXT NOT NULL REFERENCES admission (id) ON DELETE CASCADE,
-	workspace  TEXT NOT NULL,
+	workspace  TEXT NOT NULL,      -- '': the whole installation
 	initiative TEXT NOT NULL,      -- '': the whole workspace
 	may        INTEGER NOT NULL,   -- the highest grant
 	PRIMARY KEY (admission, workspace, initiative)
@@ -373,6 +373,31 @@ CREATE TABLE IF NOT EXISTS entered_secret (
 	device TEXT NOT NULL REFERENCES device (id) ON DELETE CASCADE
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS entered_secret_by_device ON entered_secret (device);
+
+-- Why a browser's token stopped working. It names no account.
+CREATE TABLE IF NOT EXISTS signed_out (
+	token BLOB PRIMARY KEY,        -- SHA-256
+	why   INTEGER NOT NULL,        -- SignedOut
+	at    INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- Who made a program's token. NULL: the operator. No row: not known.
+CREATE TABLE IF NOT EXISTS token_giver (
+	token TEXT PRIMARY KEY REFERENCES token (id) ON DELETE CASCADE,
+	giver TEXT REFERENCES account (id) ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
+
+-- Offers to administer in another person's place, one for each account of the successor.
+CREATE TABLE IF NOT EXISTS handover (
+	account         TEXT NOT NULL,
+	giver           TEXT NOT NULL REFERENCES account (id) ON DELETE CASCADE,
+	workspace       TEXT NOT NULL,
+	initiative      TEXT NOT NULL,
+	installation    INTEGER NOT NULL, -- 0: only this workspace
+	end_invitations INTEGER NOT NULL,
+	PRIMARY KEY (account, giver),
+	FOREIGN KEY (account, workspace, initiative) REFERENCES membership (account, workspace, initiative) ON DELETE CASCADE
+) STRICT, WITHOUT ROWID;
 
 -- The conversions of earlier versions' rows that are done.
 CREATE TABLE IF NOT EXISTS converted (

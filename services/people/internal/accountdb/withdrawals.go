@@ -105,6 +105,8 @@ func withdrawalSchema() string {
 		trigger("membership", "insert", "TRUE", note(erased.Right, newRight, "NEW.may > 0", "NEW.may")) +
 		trigger("membership", "update", "NEW.may <> OLD.may", note(erased.Right, newRight, "NEW.may > OLD.may", "NEW.may")) +
 		trigger("membership", "delete", "TRUE", note(erased.Right, oldRight, "0", fmt.Sprint(erased.NoMembership))) +
+		trigger("account", "update", "NEW.administers <> OLD.administers",
+			note(erased.Right, "NEW.id, '', ''", "NEW.administers", "NEW.administers")) +
 		trigger("leaving", "delete", "NOT OLD.again", note(erased.Request, "OLD.id", "1", "0"))
 }
 
@@ -177,6 +179,10 @@ func (w withdrawable) repeat(tx Conn, entry erased.Entry) error {
 }
 
 func (c Conn) limitRight(entry erased.Entry) error {
+	if isInstallation := entry.IDs[1] == ""; isInstallation {
+		return c.Exec(`UPDATE account SET administers = 0 WHERE id = ? AND administers > ?`, entry.IDs[0], entry.Grant)
+	}
+
 	member, err := c.Membership(entry.IDs[0], entry.IDs[1], entry.IDs[2])
 	if err != nil || !member.Exists || int(member.Grant) <= entry.Grant {
 		return err

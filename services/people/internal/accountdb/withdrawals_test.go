@@ -10,7 +10,7 @@ import (
 )
 
 const withdrawableRows = `
-INSERT INTO account VALUES ('a', x'', 0, 1);
+INSERT INTO account VALUES ('a', x'', 1, 1);
 INSERT INTO membership VALUES ('a', 'w', 'g', 'p', 3, NULL, 1);
 INSERT INTO device VALUES ('d', x'01', '', 0, 'a', unixepoch(), unixepoch());
 INSERT INTO device_person VALUES ('d', 'a');
@@ -71,6 +71,7 @@ func TestWithdrawalsOutlastARestore(t *testing.T) {
 		},
 		"right deleted": {erased.Right, `DELETE FROM membership`, `NOT EXISTS (SELECT 1 FROM membership)`},
 		"blocked":       {erased.Right, `UPDATE membership SET may = 0`, `(SELECT may FROM membership) = 0`},
+		"installation":  {erased.Right, `UPDATE account SET administers = 0`, `NOT (SELECT administers FROM account)`},
 		"partly given again": {
 			erased.Right, `UPDATE membership SET may = 0; UPDATE membership SET may = 2`, `(SELECT may FROM membership) = 2`,
 		},

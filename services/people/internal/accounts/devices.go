@@ -128,6 +128,9 @@ func (d devices) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*pe
 			if err := tx.RequireFullRights(requestingDevice, req.Account); err != nil {
 				return err
 			}
+			if err := tx.NoteSignOut(apiv1.SignedOut_SIGNED_OUT_ELSEWHERE, `id = ?`, req.Device); err != nil {
+				return err
+			}
 		}
 
 		for _, statement := range []string{

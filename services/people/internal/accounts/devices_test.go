@@ -85,17 +85,16 @@ func TestUnusedDeviceIsSignedOut(t *testing.T) {
 	t.Parallel()
 
 	for name, c := range map[string]struct {
-		shared       bool
-		pause        time.Duration
-		uses         int
-		wantSignedIn bool
+		shared bool
+		pause  time.Duration
+		uses   int
+		want   apiv1.SignedOut
 	}{
-		"own, after a summer":     {false, 89 * Day, 2, true},
-		"own, away for longer":    {false, 91 * Day, 1, false},
-		"own, used for a year":    {false, 60 * Day, 6, true},
-		"own, used for longer":    {false, 61 * Day, 6, false},
-		"shared, a month later":   {true, 35 * Day, 2, true},
-		"shared, away for longer": {true, 37 * Day, 1, false},
+		"own, used once a year":   {false, 364 * Day, 3, 0},
+		"own, away for longer":    {false, 366 * Day, 1, apiv1.SignedOut_SIGNED_OUT_UNUSED},
+		"shared, a month later":   {true, 35 * Day, 2, 0},
+		"shared, away for longer": {true, 37 * Day, 1, apiv1.SignedOut_SIGNED_OUT_SHARED},
+		"shared, used for a year": {true, 35 * Day, 11, apiv1.SignedOut_SIGNED_OUT_SHARED},
 	} {
 		s := StartWithLink(t)
 		s.Enter(EnterForm{Secret: "link", Name: "Anna", Shared: c.shared})
@@ -105,7 +104,9 @@ func TestUnusedDeviceIsSignedOut(t *testing.T) {
 			s.AdvanceClock(c.pause)
 			anna = identifyActive(s, "Anna")
 		}
-		WantEqual(t, name+": signed in", anna.Device != "", c.wantSignedIn)
+		WantEqual(t, name+": signed in", anna.Device != "", c.want == 0)
+		own := Must(s, peoplecall.Me, &peoplev1.MeRequest{Device: anna.Device, Token: Hash("Anna")})
+		WantEqual(t, name+": reason", own.Me.SignedOut, c.want)
 	}
 }
 

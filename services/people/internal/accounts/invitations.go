@@ -195,7 +195,7 @@ func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*
 		}
 
 		extraWorkspaces := req.Invitation.Also
-		if err := invitation.insert(tx, req.Secret, codeHash, extraWorkspaces); err != nil || invitation.Initiative != "" {
+		if err := invitation.insert(tx, req.Secret, codeHash, extraWorkspaces); err != nil {
 			return err
 		}
 
@@ -251,8 +251,9 @@ func (h invitations) view(ctx context.Context, req *peoplev1.LookRequest) (*peop
 	if err != nil {
 		return nil, err
 	}
-	if err := invitation.CheckValid(h.db.Now()); err != nil {
-		return nil, err
+	errEnded := invitation.CheckValid(h.db.Now())
+	if errEnded != nil && !req.AlsoEnded {
+		return nil, errEnded
 	}
 
 	extraWorkspaces, err := invitation.extraWorkspaces(h.db.Read(ctx))
@@ -260,6 +261,7 @@ func (h invitations) view(ctx context.Context, req *peoplev1.LookRequest) (*peop
 		Workspace: invitation.Workspace, Initiative: invitation.Initiative, Session: invitation.session,
 		Grant: invitation.grant, Also: uint32(len(extraWorkspaces)), UntilMeetingEnds: invitation.untilMeetingEnds,
 		ExpiresAt: sqlq.Timestamp(invitation.expires), RightEndsAt: sqlq.Timestamp(invitation.grantExpires),
+		Ended: errEnded != nil,
 	}}, err
 }
 

@@ -3,7 +3,9 @@ package accounts
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"slices"
+	"strings"
 
 	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
@@ -33,6 +35,11 @@ func (m merges) replace(ctx context.Context, req *peoplev1.SetMergedRequest) (*p
 		return nil, valid.ErrMalformed
 	}
 
+	var keptHashes strings.Builder
+	for _, name := range req.KeptSecrets {
+		fmt.Fprintf(&keptHashes, "%X ", enteredSecrets(m).hash(name))
+	}
+
 	return &peoplev1.SetMergedResponse{}, m.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		affectedParticipants, err := m.store(tx, req)
 		if err != nil {
@@ -50,8 +57,8 @@ func (m merges) replace(ctx context.Context, req *peoplev1.SetMergedRequest) (*p
 
 			// While two seats are apart, no note says that another device has replaced a secret.
 			err = tx.Exec(`DELETE FROM entered_secret WHERE device IN (SELECT device FROM device_person
-				JOIN membership USING (account) WHERE workspace = ? AND initiative = ? AND participant = ?)`,
-				req.Workspace, req.Initiative, participant)
+				JOIN membership USING (account) WHERE workspace = ? AND initiative = ? AND participant = ?)
+				AND instr(?, hex(secret)) = 0`, req.Workspace, req.Initiative, participant, keptHashes.String())
 			if err != nil {
 				return err
 			}

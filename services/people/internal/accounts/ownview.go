@@ -40,6 +40,9 @@ func (v accountView) get(ctx context.Context, req *peoplev1.MeRequest) (*peoplev
 	deviceFound, err := conn.Query(`SELECT coalesce(account, ''), shared, coalesce(administers, 0)
 		FROM device LEFT JOIN account ON account.id = account WHERE device.id = ?`, req.Device).
 		Find(&me.Account, &me.Shared, &me.Administers)
+	if err == nil && me.Account == "" && len(req.Token) > 0 {
+		me.SignedOut, err = conn.WhySignedOut(req.Token)
+	}
 	if err != nil || !deviceFound {
 		return resp, err
 	}

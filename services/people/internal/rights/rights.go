@@ -31,6 +31,8 @@ func Endpoints(db *accountdb.DB, recovery signin.Recovery) []bus.Endpoint {
 		bus.Handle(peoplecall.ListGrants, inGroup.list),
 		bus.Handle(peoplecall.SetGrant, inGroup.set),
 		bus.Handle(peoplecall.MakeAdmin, inGroup.makeAdministrator),
+		bus.Handle(peoplecall.HandOver, Handovers{db}.handOver),
+		bus.Handle(peoplecall.AnswerHandover, Handovers{db}.answer),
 
 		bus.Handle(peoplecall.ListRights, elevated.list),
 		bus.Handle(peoplecall.WithdrawRight, elevated.revoke),
@@ -165,7 +167,7 @@ func (r elevatedPermissions) recordUse(
 }
 
 // changeableMembership fails with account/last-administrator for the administrator of the whole installation, whose
-// permissions cannot be reduced.
+// permissions only a handover reduces.
 func changeableMembership(tx *accountdb.Tx, account, workspace, initiative string) (accountdb.Membership, error) {
 	administersAll, err := tx.AdministersAll(account)
 	if err != nil {

@@ -45,9 +45,14 @@ func (t apiTokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*
 			return err
 		}
 
-		return tx.Exec(`INSERT INTO token (id, secret, name, may, workspace, initiative, created, expires, used, withdrawn)
+		err = tx.Exec(`INSERT INTO token (id, secret, name, may, workspace, initiative, created, expires, used, withdrawn)
 			VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`, token.Id, req.Secret, encryptedName, token.Right, token.Workspace,
 			token.Initiative, now.Unix(), token.ExpiresAt.AsTime().Unix())
+		if err != nil {
+			return err
+		}
+
+		return tx.Exec(`INSERT INTO token_giver (token, giver) VALUES (?, nullif(?, ''))`, token.Id, req.Account)
 	})
 }
 

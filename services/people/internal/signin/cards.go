@@ -66,6 +66,12 @@ func endCard(tx *accountdb.Tx, account string) error {
 	}
 
 	const cardDevices = `(SELECT device FROM returned WHERE account = ?1 AND how = ?2)`
+	err := tx.NoteSignOut(apiv1.SignedOut_SIGNED_OUT_CARD, `account = ?1 AND id IN `+cardDevices,
+		account, apiv1.Returned_RETURNED_BY_CARD)
+	if err != nil {
+		return err
+	}
+
 	for _, statement := range []string{
 		`DELETE FROM device_person WHERE account = ?1 AND device IN ` + cardDevices,
 		`UPDATE device SET account = NULL WHERE account = ?1 AND id IN ` + cardDevices,

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"slices"
-	"time"
 
 	"tavolo/internal/call/announce"
 	"tavolo/internal/sqlq"
@@ -17,13 +16,9 @@ import (
 	"tavolo/services/people/internal/valid"
 )
 
-const (
-	// recoveryRequestLifetime is how long a recovery request waits for a facilitator's confirmation. It covers a
-	// meeting and some hours before and after.
-	recoveryRequestLifetime = 12 * time.Hour
-	// maxRecoveryRequests is the maximum number of pending account recovery requests in one initiative.
-	maxRecoveryRequests = 20
-)
+// maxRecoveryRequests limits the requests that wait in one initiative. They do not expire, and all listed members of a
+// large group may open their first link on the same evening.
+const maxRecoveryRequests = 100
 
 // request stores an account recovery request: a person who lost access asks a facilitator to confirm who they are. The
 // person must present a valid invitation to the group, to prove that they are in contact with the group. This does not
@@ -32,6 +27,10 @@ const (
 // It fails with account/back-nowhere if the invitation is not for an initiative, and with account/back-full if too many
 // requests are pending.
 func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*peoplev1.ComeBackResponse, error) {
+	if req.Withdraw {
+		return &peoplev1.ComeBackResponse{}, r.withdrawRequest(ctx, req.Token)
+	}
+
 	name, err := valid.Name(req.Name)
 	if err != nil {
 		return nil, err
@@ -62,6 +61,9 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 			}
 		}
 
+		if err := tx.Exec(`UPDATE device SET shared = max(shared, ?) WHERE id = ?`, req.Shared, resp.Device); err != nil {
+			return err
+		}
 		return r.storeRequest(tx, invitation, resp.Device, name)
 	})
 	if err != nil {
@@ -72,12 +74,22 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 	return resp, nil
 }
 
-// storeRequest deletes expired requests first. It fails with account/back-full if the initiative has too many pending
+func (r Recovery) withdrawRequest(ctx context.Context, token []byte) error {
+	var workspace, initiative string
+	err := r.db.Write(ctx, func(tx accountdb.Conn) error {
+		_, err := tx.Query(`DELETE FROM asked_back WHERE device IN (SELECT id FROM device WHERE token = ?)
+			RETURNING workspace, initiative`, token).Find(&workspace, &initiative)
+		return err
+	})
+	if err == nil && workspace != "" {
+		r.announceRequests(workspace, initiative)
+	}
+	return err
+}
+
+// storeRequest replaces the device's last one. It fails with account/back-full if the initiative has too many pending
 // requests. The table asked_back holds the requests of people who asked to get their account back.
 func (r Recovery) storeRequest(tx *accountdb.Tx, invitation accounts.Invitation, device, name string) error {
-	if err := tx.Exec(`DELETE FROM asked_back WHERE created < ?`, r.db.Ago(recoveryRequestLifetime)); err != nil {
-		return err
-	}
 	err := tx.Query(`SELECT count(*) FROM asked_back
 		WHERE workspace = ? AND initiative = ? AND NOT refused AND device <> ?`,
 		invitation.Workspace, invitation.Initiative, device).
@@ -101,8 +113,8 @@ func (r Recovery) storeRequest(tx *accountdb.Tx, invitation accounts.Invitation,
 // who is waiting for a facilitator to confirm who they are. The API calls such a request a "return".
 func (r Recovery) ListRequests(ctx context.Context, req *peoplev1.ReturnsRequest) (*peoplev1.ReturnsResponse, error) {
 	query := r.db.Read(ctx).Query(`SELECT device, name, created FROM asked_back
-		WHERE workspace = ? AND initiative = ? AND NOT refused AND created >= ? ORDER BY created, device`,
-		req.Workspace, req.Initiative, r.db.Ago(recoveryRequestLifetime))
+		WHERE workspace = ? AND initiative = ? AND NOT refused ORDER BY created, device`,
+		req.Workspace, req.Initiative)
 	requests, err := sqlq.Messages(query, func(row *sql.Rows, request *peoplev1.Return) (err error) {
 		var encryptedName []byte
 		if err := row.Scan(&request.Id, &encryptedName, sqlq.Time(&request.At)); err != nil {
@@ -146,7 +158,8 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 
 		if answer.Participant == "" {
 			tx.Announce(requestingDevice)
-			return tx.Exec(`UPDATE asked_back SET refused = 1 WHERE device = ?`, requestingDevice)
+			return tx.Exec(`UPDATE asked_back SET refused = 1, created = ? WHERE device = ?`,
+				r.db.Now().Unix(), requestingDevice)
 		}
 		if account == "" {
 			if account, err = r.createAccount(tx, answer, encryptedName); err != nil {
@@ -158,7 +171,7 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 			return err
 		}
 
-		resp.LeftBehind, err = r.signInRequester(tx, requestingDevice, account)
+		resp.LeftBehind, err = r.signInRequester(tx, answer, account)
 		return err
 	})
 	if err == nil && !isDryRun {
@@ -250,23 +263,44 @@ func createParticipantAccount(tx *accountdb.Tx, approval *apiv1.ConfirmReturnReq
 // signInRequester signs the account in on the device that requested account recovery, and deletes the request from the
 // table asked_back. If the sign-in replaces another account on the device, it returns the memberships left behind.
 func (r Recovery) signInRequester(
-	tx *accountdb.Tx, deviceID, account string,
+	tx *accountdb.Tx, answer *apiv1.ConfirmReturnRequest, account string,
 ) (replacedMemberships []*apiv1.Membership, err error) {
-	device, err := tx.DeviceByID(deviceID)
+	device, err := tx.DeviceByID(answer.ReturnId)
 	if err != nil {
 		return nil, err
 	}
-	resp, err := signInAs(r.db, tx, device, accountdb.Client{}, account, apiv1.Returned_RETURNED_CONFIRMED,
+
+	// While it waited, the device may have joined another group. Replacing that account would lose the seat there.
+	current, err := tx.Membership(device.Account, answer.Workspace, answer.Initiative)
+	if err != nil {
+		return nil, err
+	}
+	client := accountdb.Client{Shared: device.Account != "" && !current.Exists}
+
+	resp, err := signInAs(r.db, tx, device, client, account, apiv1.Returned_RETURNED_CONFIRMED,
 		accountdb.HolderConfirmation)
 	if err != nil {
 		return nil, err
 	}
 
-	return resp.LeftBehind, tx.Exec(`DELETE FROM asked_back WHERE device = ?`, deviceID)
+	return resp.LeftBehind, tx.Exec(`DELETE FROM asked_back WHERE device = ?`, device.ID)
 }
 
 func (r Recovery) announceRequests(workspace, initiative string) {
 	if err := r.db.Bus.Publish(announce.Changed(workspace, initiative), nil); err != nil {
 		r.db.Log.Warn("people: failed to notify clients of an account recovery request", "error", err)
 	}
+}
+
+func (r Recovery) ownRequest(conn accountdb.Conn, device string) (*apiv1.AskedBack, error) {
+	request := &apiv1.AskedBack{}
+	var encryptedName []byte
+	found, err := conn.Query(`SELECT workspace, initiative, refused, name FROM asked_back WHERE device = ?`, device).
+		Find(&request.Workspace, &request.Initiative, &request.Refused, &encryptedName)
+	if err != nil || !found {
+		return nil, err
+	}
+
+	request.Name, err = r.db.Decrypt(device, accountdb.FieldClaimedName, encryptedName)
+	return request, err
 }

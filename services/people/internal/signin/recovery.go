@@ -171,14 +171,8 @@ func (r Recovery) dismissAdmission(
 //   - HasWayBack, whether the account has a recovery passphrase;
 //   - NewDevices, the devices that the person has not approved yet.
 func (r Recovery) AddToView(conn accountdb.Conn, device string, view *apiv1.MeView) error {
-	recoveryRequest := &apiv1.AskedBack{}
-	hasRecoveryRequest, err := conn.Query(
-		`SELECT workspace, initiative, refused FROM asked_back WHERE device = ? AND created >= ?`,
-		device, r.db.Ago(recoveryRequestLifetime)).
-		Find(&recoveryRequest.Workspace, &recoveryRequest.Initiative, &recoveryRequest.Refused)
-	if hasRecoveryRequest {
-		view.AskedBack = recoveryRequest
-	}
+	var err error
+	view.AskedBack, err = r.ownRequest(conn, device)
 	if err != nil || view.Account == "" {
 		return err
 	}

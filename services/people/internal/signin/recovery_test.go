@@ -183,15 +183,18 @@ func TestRefusedPersonCanAskAgain(t *testing.T) {
 	WantEqual(t, "device of the second request", OK(requestRecovery(s, "link", "Dina Neri", "new"))(t), device)
 	wantWaiting(s, "orari", map[string]string{device: "Dina Neri"})
 
-	s.AdvanceClock(12*time.Hour + time.Second)
-	WantEqual(t, "request after twelve hours", s.Me(device).AskedBack, nil)
+	s.AdvanceClock(100 * Day)
+	wantWaiting(s, "orari", map[string]string{device: "Dina Neri"})
+
+	Must(s, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{Token: Hash("new"), Withdraw: true})
+	WantEqual(t, "withdrawn request", s.Me(device).AskedBack, nil)
 	wantWaiting(s, "orari", nil)
 }
 
-func TestAtMostTwentyWaitToBeRecognised(t *testing.T) {
+func TestAtMostAHundredWaitToBeRecognised(t *testing.T) {
 	t.Parallel()
 	s, _, _ := StartWithGroup(t)
-	for i := range 20 {
+	for i := range 100 {
 		OK(requestRecovery(s, "link", "Dina", "new"+strconv.Itoa(i)))(t)
 	}
 
@@ -226,4 +229,25 @@ func TestRecoveryTablesAreAddedToOlderFiles(t *testing.T) {
 	NoError(t, setWords(s, dina, "six words"))
 	OK(useWords(s, "six words", "", "new"))(t)
 	wantSecondDevice(s, "new", dina)
+}
+
+func TestOwnWordsEndTheWait(t *testing.T) {
+	t.Parallel()
+	s, _, dina := StartWithGroup(t)
+	NoError(t, setWords(s, dina, "words"))
+	OK(requestRecovery(s, "link", "Dina", "new"))(t)
+
+	OK(useWords(s, "words", "new", "unused"))(t)
+	wantWaiting(s, "orari", nil)
+}
+
+func TestConfirmationKeepsTheSeatInAnotherGroup(t *testing.T) {
+	t.Parallel()
+	s, elena, _ := StartWithGroup(t)
+	device := OK(requestRecovery(s, "link", "Bruno", "new"))(t)
+	s.Invite("other", TakePart, "gite", 0)
+	s.Enter(EnterForm{Secret: "other", Name: "Bruno", Token: "new"})
+
+	NoError(t, confirm(s, elena, device, s.Enrol("orari", "u9")[0], false))
+	WantLen(t, "people of the device", s.Me(device).People, 2)
 }

@@ -51,6 +51,12 @@ func signInAs(
 		}
 	}
 
+	if isPersonal { // the person has found another way in
+		if err := tx.Exec(`DELETE FROM asked_back WHERE device = ?`, device.ID); err != nil {
+			return nil, err
+		}
+	}
+
 	if resp.Device, resp.TokenIsNew, err = tx.SignIn(device, client, account); err != nil {
 		return nil, err
 	}

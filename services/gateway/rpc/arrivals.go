@@ -1,0 +1,118 @@
+package rpc
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/domain/initiative"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/access"
+)
+
+// maxDoubles limits the questions about similar names that a facilitator gets at a time.
+const maxDoubles = 5
+
+func (api *API) listArrivals(
+	ctx context.Context, _ *access.RequestContext, req *apiv1.ListArrivalsRequest,
+) (*apiv1.ListArrivalsResponse, error) {
+	listRequest := &apiv1.ListGrantsRequest{Workspace: req.Workspace, Initiative: req.Initiative}
+	accounts, err := CallPeople(ctx, api, peoplecall.ListGrants, listRequest)
+	if err != nil {
+		return nil, err
+	}
+	group, err := api.queryGroup(ctx, access.Target(req))
+	if err != nil {
+		return nil, err
+	}
+
+	// An administrator's start page asks for each of her groups, which is no visit unless it shows a name.
+	found := arrivals(group, accounts)
+	if len(found.Members) > 0 {
+		api.LogRead(ctx, listRequest)
+	}
+	return found, nil
+}
+
+func arrivals(group *apiv1.InitiativeView, accounts *apiv1.ListGrantsResponse) *apiv1.ListArrivalsResponse {
+	if group.GetInitiative().GetEndedAt() != nil {
+		return &apiv1.ListArrivalsResponse{}
+	}
+
+	members := slices.DeleteFunc(slices.Clone(group.Participants), func(p *apiv1.ParticipantView) bool {
+		return !isCurrentPerson(p)
+	})
+	mergedInto, hasDevice := map[string]string{}, map[string]bool{}
+	for _, p := range group.Participants {
+		mergedInto[p.Participant] = p.MergedInto
+	}
+	for _, account := range accounts.Grants {
+		if account.HasDevice {
+			hasDevice[cmp.Or(mergedInto[account.Participant], account.Participant)] = true
+		}
+	}
+
+	found := &apiv1.ListArrivalsResponse{Claims: claims(members, accounts.Returning), Doubles: doubles(members, hasDevice)}
+	isNamed := map[string]bool{}
+	for _, claim := range found.Claims {
+		isNamed[claim.Participant] = true
+	}
+	for _, double := range found.Doubles {
+		isNamed[double.Participant], isNamed[double.With] = true, true
+	}
+
+	for _, p := range members {
+		if isNamed[p.Participant] || isNamed[""] {
+			found.Members = append(found.Members, &apiv1.ArrivalMember{
+				Participant: p.Participant, Name: cmp.Or(p.Name, p.Ref), Namesake: p.Namesake, HasDevice: hasDevice[p.Participant],
+			})
+		}
+	}
+	return found
+}
+
+func isCurrentPerson(p *apiv1.ParticipantView) bool {
+	return p != nil && !p.Forgotten && !p.Guest && p.MergedInto == "" && p.MembershipEnd == nil && p.OrganisationKind() == ""
+}
+
+func claims(members []*apiv1.ParticipantView, waiting []*apiv1.Returning) (list []*apiv1.SeatClaim) {
+	var names []string
+	for _, request := range waiting {
+		claim := &apiv1.SeatClaim{ReturnId: request.ReturnId, Name: request.Name, At: request.At}
+		hasName := func(p *apiv1.ParticipantView) bool { return initiative.SameName(p.Name, request.Name) }
+		if i := slices.IndexFunc(members, hasName); i >= 0 && !slices.ContainsFunc(members[i+1:], hasName) {
+			claim.Participant = members[i].Participant
+		}
+		list, names = append(list, claim), append(names, request.Name)
+	}
+
+	similar := initiative.ShortenedAmong(names)
+	for i, others := range initiative.AlikeAmong(names) {
+		for _, j := range others {
+			similar = append(similar, [2]int{i, j})
+		}
+	}
+	for _, pair := range similar {
+		a, b := list[pair[0]], list[pair[1]]
+		if a.Participant == b.Participant || a.Participant == "" || b.Participant == "" {
+			a.Contested, b.Contested = true, true
+		}
+	}
+
+	return list
+}
+
+// doubles expects the members in the order in which they joined.
+func doubles(members []*apiv1.ParticipantView, hasDevice map[string]bool) (list []*apiv1.PossibleDouble) {
+	isEarlier := map[string]bool{}
+	for _, p := range members {
+		for _, other := range p.Alike {
+			if isEarlier[other] && hasDevice[p.Participant] && len(list) < maxDoubles {
+				list = append(list, &apiv1.PossibleDouble{Participant: p.Participant, With: other, At: p.MemberSince})
+			}
+		}
+		isEarlier[p.Participant] = true
+	}
+	return list
+}
