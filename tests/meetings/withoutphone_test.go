@@ -197,23 +197,6 @@ func TestEvaluatorsAndMembersReadWhatWasEntered(t *testing.T) {
 
 const peopleAddress = "/w/" + DSM + "/i/" + Orari + "/people"
 
-func TestListedMemberTakesHerNameOnceConfirmed(t *testing.T) {
-	t.Parallel()
-	server, giulia := StartWithExample(t)
-	ivo, phone := giulia.AddByName("Ivo", "family"), server.Browser()
-	MustCallAs[apiv1.MeView](phone, &apiv1.AskBackRequest{Secret: giulia.Invite(0).Secret, Name: "Ivo"})
-
-	waiting := MustCallAs[apiv1.ListGrantsResponse](giulia, &apiv1.ListGrantsRequest{Workspace: DSM, Initiative: Orari})
-	request := waiting.Returning[0].ReturnId
-	giulia.ExpectPage(peopleAddress+"/waiting", nil, http.StatusOK, `name="request" value="`+request)
-	giulia.ExpectPage(peopleAddress+"/waiting", url.Values{"request": {request}, "member": {ivo}}, http.StatusOK)
-
-	Until(t, "Ivo has his seat", func() bool {
-		seats := phone.Me().Memberships
-		return len(seats) == 1 && seats[0].Participant == ivo
-	})
-}
-
 func TestRemovalEndsOpenInvitations(t *testing.T) {
 	t.Parallel()
 	server, giulia := StartWithExample(t)

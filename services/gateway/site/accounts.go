@@ -22,3 +22,10 @@ func AccountOf(group *apiv1.InitiativeView, grants []*apiv1.GrantLine, participa
 	account.HasDevice = slices.ContainsFunc(own, (*apiv1.GrantLine).GetHasDevice)
 	return account
 }
+
+// Readers returns the accounts that were invited to a group and are not its members, also if they may no longer read.
+func Readers(grants []*apiv1.GrantLine) []*apiv1.GrantLine {
+	return slices.DeleteFunc(slices.Clone(grants), func(line *apiv1.GrantLine) bool {
+		return line.WholeWorkspace || line.Participant != "" && line.Grant != apiv1.Grant_GRANT_READ
+	})
+}

@@ -2,6 +2,8 @@ package site
 
 import (
 	"cmp"
+	"net/http"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -56,6 +58,12 @@ func (r *Request) OfferRetry(refusal *decider.Refusal, page doc.Page) error {
 // RefuseAsPage responds with an HTML error page for err, or with a JSON error if the page cannot be rendered.
 func (r *Request) RefuseAsPage(err error) {
 	refusal := r.Refusal(err)
+	isFollowedLink := r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html")
+	if refusal.Code == "account/signed-out" && isFollowedLink && r.AccessContext().Token != "" {
+		_ = r.Redirect(doc.Frame{Here: r.URL}.SignInAddress()) // which says why the person was signed out
+		return
+	}
+
 	message := r.ReportRefusal(refusal)
 	if r.Show(reply.Status(refusal.Code), doc.Problem(r.Locale(), message)) != nil {
 		r.Replies.Refuse(r.Writer, r.Request, err)

@@ -22,6 +22,11 @@ func (r *Request) Show(status int, page doc.Page) error {
 		return err
 	}
 
+	visit := r.AccessContext()
+	if visit.RenewToken(); visit.Cookie != nil {
+		http.SetCookie(r.Writer, visit.Cookie)
+	}
+
 	r.setPageHeaders()
 	reply.WriteBytes(r.Writer, status, contentTypeHTML, content)
 	return nil

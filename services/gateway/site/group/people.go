@@ -8,7 +8,6 @@ import (
 	"unicode"
 
 	"tavolo/pkg/domain/initiative"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
@@ -75,9 +74,13 @@ func (s pageState) peoplePage(
 		Title: s.Say("page/tab-people"), Introduction: s.headCountText(len(people), group.GetSides()),
 		Sections: []section{{Rows: mapRows(peopleOnPage, toRow), Pager: pager, Links: s.peopleLinks()}},
 	}
+	if len(site.Readers(access.GetGrants())) > 0 {
+		page.Sections[0].Links = append(page.Sections[0].Links, s.pageLink("page/reader-list", "/people/readers"))
+	}
 	if s.Facilitates && !s.hasEnded {
+		page.Introduction += " " + s.Say("page/person-open")
 		page.PrimaryButton = link{Text: s.Say("page/person-add"), Href: s.address("/people/new")}
-		page.Sections = slices.Insert(page.Sections, 0, s.facilitatorSection(access.GetReturning()))
+		page.Sections = slices.Insert(page.Sections, 0, s.facilitatorSection(access))
 	}
 	if len(organisations) > 0 && pageNumber == pageCount {
 		rows := mapRows(organisations, toRow)
@@ -94,15 +97,15 @@ func (s pageState) peoplePage(
 	return page
 }
 
-func (s pageState) facilitatorSection(waiting []*apiv1.Returning) section {
-	toRow := func(request *apiv1.Returning) doc.Row {
-		title := s.Say("page/waiting-title", "name", typed.Isolate(request.Name))
-		return doc.Row{Title: title, Icon: "wait", Href: s.address("/people/waiting")}
-	}
-	return section{Rows: mapRows(waiting, toRow), Links: []link{
+func (s pageState) facilitatorSection(access *apiv1.ListGrantsResponse) section {
+	links := []link{
 		{Text: s.Say("page/group-invite"), Href: s.address("/settings") + "#invite"},
 		s.pageLink("page/private", "/people/sides"),
-	}}
+	}
+	if len(access.GetReturning()) > 0 {
+		links = append(links, s.pageLink("page/waiting", ""))
+	}
+	return section{Links: links}
 }
 
 // memberRow returns the row of one member. A facilitator reads sides on other pages, because neighbours see this one.
@@ -135,7 +138,7 @@ func (s pageState) memberState(member *apiv1.ParticipantView, account *apiv1.Gra
 	case account.GetGrant() >= apiv1.Grant_GRANT_FACILITATE:
 		return s.Say("page/person-facilitates")
 	case open > 0:
-		return s.Say("page/person-open-questions", "n", open)
+		return s.Say("page/person-open-questions")
 	case member.OrganisationKind() == "" && !account.GetHasDevice():
 		return s.Say("page/person-without-phone")
 	}

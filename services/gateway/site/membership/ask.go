@@ -24,6 +24,7 @@ var askTemplate = doc.NewTemplate(templates, "ask.html")
 type askPage struct {
 	Title   string
 	Lead    []string
+	Points  []string
 	Problem string
 	// Passkey is "needed" or "missing" if the button must first use or create a passkey.
 	Passkey string
@@ -31,6 +32,11 @@ type askPage struct {
 	Action, Command string
 	Name            *forms.Field
 	Questions       []radioGroup
+	Checkboxes      []forms.Option
+	// Warning says what cannot be undone, and makes the button red.
+	Warning string
+	// ButtonIfLeaving replaces Button while the choice "leave" is selected.
+	ButtonIfLeaving string
 	// Hidden has the fields that say what the form is about.
 	Hidden       []forms.Option
 	Button, Note string
@@ -64,6 +70,11 @@ func (p askPage) showRefused(r *site.Request, err error) error {
 		p.Problem = problem
 		return r.Show(status, p)
 	})
+}
+
+func (p askPage) showUnanswered(r *site.Request) error {
+	p.Problem = r.Say("page/person-lacks-answer")
+	return r.Show(http.StatusUnprocessableEntity, p)
 }
 
 const otherSide = "other"
@@ -182,7 +193,7 @@ func addPerson(r *site.Request, people roster) error {
 func (p roster) answerPage(member *apiv1.ParticipantView, code string, form url.Values) (askPage, error) {
 	page := askPage{
 		Command: site.NewFormID(), Button: p.Say("page/person-save"),
-		Links: doc.Line{p.Link("page/person-cancel", p.address("/"+member.Participant))},
+		Links: p.backTo(member),
 	}
 	title := func(label string) string { return p.name(member.Participant) + ": " + p.Say(label) }
 
@@ -227,8 +238,7 @@ func saveAnswer(r *site.Request, people roster, member *apiv1.ParticipantView) e
 	if q, isQuestion := findQuestion(r.PathValue("topic")); isQuestion {
 		chosen, ok := q.submitted(form)
 		if !ok {
-			page.Problem = r.Say("page/person-lacks-answer")
-			return r.Show(http.StatusUnprocessableEntity, page)
+			return page.showUnanswered(r)
 		}
 		command = people.recordAnswer(member, chosen)
 	} else {

@@ -53,11 +53,11 @@ func loadDeparture(
 // endInvitations is the answer with which a removal also revokes the group's open invitations.
 const endInvitations = "end-invitations"
 
-// invitationsChoice has the recommended answer first, which makes it the default.
+// invitationsChoice preselects nothing, because the invitations are also everyone else's.
 func invitationsChoice(loc doc.Locale, count int) *forms.ChoiceField {
-	return &forms.ChoiceField{Label: loc.Say("page/remove-invitations", "n", count), Options: []forms.Option{
+	return &forms.ChoiceField{Label: loc.Say("page/remove-invitations", "n", count), Cards: true, Options: []forms.Option{
 		{Value: endInvitations, Text: loc.Say("page/remove-invitations-end")},
-		{Text: loc.Say("page/remove-invitations-keep")},
+		{Value: "keep-invitations", Text: loc.Say("page/remove-invitations-keep")},
 	}}
 }
 

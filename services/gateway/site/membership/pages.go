@@ -114,6 +114,7 @@ func memberPage(
 		return d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN
 	})
 
+	people := doc.InitiativeAddress(reader.Workspace, group.Initiative.GetId(), "/people")
 	addForm := func(action string) *forms.Form { return page.AddForm(loc, reader, action, "", "", "") }
 	// If a removal was just rejected, its form must be shown again, so that the typed reason is not lost.
 	hasTypedReason := reader.RejectedInput.Text != ""
@@ -131,7 +132,7 @@ func memberPage(
 	case person.Participant == reader.Me && leaving.isLastFacilitator:
 		settings := doc.InitiativeAddress(reader.Workspace, group.Initiative.GetId(), "/settings")
 		page.Blocks = []doc.Block{loc.Notice("page/leave-as-facilitator"), doc.Bullets([]doc.Line{
-			{loc.Link("page/leave-hand-over", settings+"/facilitators")}, {loc.Link("page/leave-end", settings+"/end")},
+			{loc.Link("page/leave-hand-over", people)}, {loc.Link("page/leave-end", settings+"/end")},
 		})}
 	case person.Participant == reader.Me:
 		if hasOpenVote {
@@ -144,11 +145,15 @@ func memberPage(
 		page.Blocks = []doc.Block{loc.Notice("page/remove-during-vote")}
 	case reader.Facilitates:
 		form := addForm(actionRemove)
+		if person.OrganisationKind() == "" {
+			form.Links = doc.Line{loc.Link("page/merge-instead", people+"/"+person.Participant+"/merge")}
+		}
 		if leaving.keepsAccess {
 			form.Explanation = loc.Say("page/remove-keeps-access")
 		}
 		if count := len(leaving.invitations); count > 0 {
 			form.Choice = invitationsChoice(loc, count)
+			form.Explanation += " " + form.Choice.Label
 		}
 	default:
 		return page.NoteIfEmpty(loc)

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -22,19 +23,16 @@ type personPage struct {
 	// OwnAnswersNote explains why some facts cannot be changed here.
 	OwnAnswersNote string
 	// Card is the offer of a personal card to a member without a phone, or nil.
-	Card     *cardOffer
-	Sections []rowSection
+	Card *cardOffer
+	// Note stands above Rows.
+	Note string
+	Rows []doc.Row
 }
 
 // fact is a line of a summary list. Change is the address at which it is changed, or "".
 type fact struct{ Label, Value, Source, Change string }
 
 type cardOffer struct{ Action, Printed string }
-
-type rowSection struct {
-	Title string
-	Rows  []doc.Row
-}
 
 func (p personPage) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, personTemplate, doc.Head{Title: p.Name}, p)
@@ -54,7 +52,7 @@ func (p roster) personPage(member *apiv1.ParticipantView) personPage {
 
 	if member.OrganisationKind() != "" {
 		page.Facts = []fact{{Label: p.Say(sideQuestion.label), Value: p.Constituency(member.Constituency)}}
-		page.Sections = []rowSection{{p.Say("page/person-in-group"), []doc.Row{removal}}}
+		page.Rows = []doc.Row{removal}
 		return page
 	}
 
@@ -75,34 +73,34 @@ func (p roster) personPage(member *apiv1.ParticipantView) personPage {
 		page.Facts = append(page.Facts, line)
 	}
 
-	var inGroup []doc.Row
+	if member.Guest {
+		page.Note = p.Say("page/guest-is")
+		page.Rows = []doc.Row{row("page/guest-admit", "page/guest-admit-hint", p.membershipAddress(member))}
+		return page
+	}
+	page.Facts = append(page.Facts, p.rightsFact(member))
+
+	handover := row("page/handover", "page/handover-hint", address+"/handover")
 	switch {
-	case member.Guest:
-		admission := row("page/guest-admit", "page/guest-admit-hint", p.membershipAddress(member))
-		page.Sections = []rowSection{{p.Say("page/guest-is"), []doc.Row{admission}}}
-		return page
 	case member.Participant == p.me:
-		leave := doc.Row{Title: p.Say("page/leave"), Href: p.membershipAddress(member)}
-		page.Sections = []rowSection{{p.Say("page/person-in-group"), []doc.Row{leave}}}
-		return page
+		removal = doc.Row{Title: p.Say("page/leave"), Href: p.membershipAddress(member)}
 	case account.GetHasDevice():
-		lostPhone := row("page/person-lost", "page/person-lost-hint", address+"/phone")
-		page.Sections = []rowSection{{p.Say("page/person-phone"), []doc.Row{lostPhone}}}
+		page.Rows = []doc.Row{row("page/person-lost", "page/person-lost-hint", address+"/phone"), handover}
 	default:
 		page.Card = &cardOffer{Action: address + "/card"}
 		if account.GetCardPrintedAt() != nil {
 			page.Card.Printed = p.Say("page/card-printed", "day", p.Date(account.CardPrintedAt))
 		}
-		inGroup = append(inGroup, row("page/person-year", "page/person-year-hint", address+"/year"))
+		page.Rows = []doc.Row{row("page/person-year", "page/person-year-hint", address+"/year"), handover}
 	}
 
-	switch {
-	case account.GetGrant() < apiv1.Grant_GRANT_FACILITATE:
-		inGroup = append(inGroup, row("page/person-facilitate", "page/person-facilitate-hint", address+"/facilitate"))
-	case !account.WholeWorkspace:
-		inGroup = append(inGroup, row("page/person-step-down", "page/person-step-down-hint", address+"/facilitate"))
+	for _, other := range p.mergedWith(member) {
+		page.Rows = append(page.Rows, doc.Row{
+			Title: p.Say("page/split", "name", name, "other", typed.Isolate(other.Name)),
+			Lines: []string{p.Say("page/split-hint")}, Href: address + "/merge?undo=" + other.Participant,
+		})
 	}
-	page.Sections = append(page.Sections, rowSection{p.Say("page/person-in-group"), append(inGroup, removal)})
+	page.Rows = append(page.Rows, row("page/merge", "page/merge-hint", address+"/merge"), removal)
 
 	return page
 }

@@ -5,6 +5,7 @@ import (
 
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -16,6 +17,7 @@ type roster struct {
 	workspace string
 	// me is the facilitator's participant id, or "".
 	me     string
+	caller access.Caller
 	group  *apiv1.InitiativeView
 	access *apiv1.ListGrantsResponse
 }
@@ -30,7 +32,7 @@ func groupQuery(r *site.Request) *apiv1.GetInitiativeRequest {
 // loadRoster fails with gateway/not-permitted unless the caller facilitates the group.
 func loadRoster(r *site.Request) (roster, error) {
 	target := r.InitiativeOf(r.PathValue("initiative"))
-	access, err := rpc.ListGrants.Call(r.Context(), r.API,
+	accounts, err := rpc.ListGrants.Call(r.Context(), r.API,
 		&apiv1.ListGrantsRequest{Workspace: target.Workspace, Initiative: target.Initiative})
 	if err != nil {
 		return roster{}, err
@@ -38,7 +40,8 @@ func loadRoster(r *site.Request) (roster, error) {
 
 	group, err := rpc.GetInitiative.Call(r.Context(), r.API, groupQuery(r))
 	return roster{
-		Locale: r.Locale(), workspace: target.Workspace, me: r.Caller().ParticipantIn(target), group: group, access: access,
+		Locale: r.Locale(), workspace: target.Workspace, me: r.Caller().ParticipantIn(target), caller: r.Caller(),
+		group: group, access: accounts,
 	}, err
 }
 
@@ -71,6 +74,17 @@ func (p roster) initiative() string { return p.group.GetInitiative().GetId() }
 
 func (p roster) address(path string) string {
 	return doc.InitiativeAddress(p.workspace, p.initiative(), "/people"+path)
+}
+
+func (p roster) startAddress() string { return doc.InitiativeAddress(p.workspace, p.initiative(), "") }
+
+func (p roster) backTo(member *apiv1.ParticipantView) doc.Line {
+	return doc.Line{p.Link("page/person-cancel", p.address("/"+member.Participant))}
+}
+
+// grant returns the facilitator's own permission in the group.
+func (p roster) grant() apiv1.Grant {
+	return p.caller.GrantIn(access.InitiativeRef{Workspace: p.workspace, Initiative: p.initiative()})
 }
 
 func (p roster) membershipAddress(member *apiv1.ParticipantView) string {

@@ -1,4 +1,4 @@
-// Package membership serves the pages about a group's members: a person's answers, card and year, and the
+// Package membership serves the pages about a group's members: a person's answers, rights, card and year, and the
 // beginning and end of their membership (docs/rules/ownership.md, 6 and 9).
 package membership
 
@@ -25,12 +25,15 @@ var Routes = []site.Route{
 	{Path: peoplePattern + "/new", Get: site.WhileGroupWorks(withRoster(showNewPerson)), Post: withRoster(addPerson)},
 	{Path: peoplePattern + "/answers", Get: withRoster(toPrivateStep), Post: withRoster(toPrivateStep)},
 	{Path: peoplePattern + "/sides", Get: withRoster(showPrivateStep), Post: withRoster(savePrivateStep)},
-	{Path: peoplePattern + "/waiting", Get: withRoster(showWaiting), Post: withRoster(confirmWaiting)},
+	{Path: peoplePattern + "/waiting", Get: withRoster(toStart), Post: withRoster(toStart)},
+	{Path: peoplePattern + "/readers", Get: withRoster(showReaders), Post: withRoster(saveReaders)},
 	{Path: peoplePattern + "/{participant}", Get: withMember(showPerson)},
 	{Path: peoplePattern + "/{participant}/answer/{topic}", Get: withMember(showAnswer), Post: withMember(saveAnswer)},
 	{Path: peoplePattern + "/{participant}/card", Get: withMember(showCardOffer), Post: withMember(printCard)},
 	{Path: peoplePattern + "/{participant}/phone", Get: withMember(showLostPhone)},
-	{Path: peoplePattern + "/{participant}/facilitate", Get: withMember(showFacilitate), Post: withMember(setFacilitator)},
+	{Path: peoplePattern + "/{participant}/facilitate", Get: withMember(showRights), Post: withMember(saveRights)},
+	{Path: peoplePattern + "/{participant}/handover", Get: withMember(showHandover), Post: withMember(handOver)},
+	{Path: peoplePattern + "/{participant}/merge", Get: withMember(showMerge), Post: withMember(saveMerge)},
 	{Path: peoplePattern + "/{participant}/year", Get: site.SignedIn(showYear)},
 
 	{Path: "/w/{workspace}/s/{session}/attendance", Get: toNotebook, Post: toNotebook},
@@ -40,6 +43,9 @@ var Routes = []site.Route{
 func toNotebook(r *site.Request) error {
 	return r.Redirect(strings.TrimSuffix(r.URL.EscapedPath(), "/attendance"))
 }
+
+// toStart serves an address of earlier versions. The start page shows who waits to be let in.
+func toStart(r *site.Request, people roster) error { return r.Redirect(people.startAddress()) }
 
 // A former member sees only how their own membership ended.
 func showMemberships(r *site.Request) error {

@@ -93,7 +93,8 @@ func loadRespondent(r *site.Request, minSequence uint64) (*respondent, error) {
 		return nil, errInvalidLink
 	}
 
-	person.hasSubmitted = proofInCookie != "" && proofInCookie == person.submissionProof()
+	person.hasSubmitted = proofInCookie == person.submissionProof(person.id) ||
+		person.isParticipant && proofInCookie == person.submissionProof(r.Caller().FormerParticipantIn(group))
 	return person, nil
 }
 
@@ -104,8 +105,8 @@ func (p *respondent) deviceMAC(text string, length int) string {
 }
 
 // submissionProof depends on the respondent's id, so it does not match for another person on the same device.
-func (p *respondent) submissionProof() string {
-	return p.deviceMAC("done\n"+p.id, submissionProofBytes)
+func (p *respondent) submissionProof(id string) string {
+	return p.deviceMAC("done\n"+id, submissionProofBytes)
 }
 
 // readCookie restores the respondent's device id from its cookie, or creates a new id and cookie. It returns the
@@ -134,7 +135,7 @@ func (p *respondent) setDeviceCookie(r *site.Request) {
 		cookieValue += guestMark
 	}
 	if p.hasSubmitted {
-		cookieValue += "." + p.submissionProof()
+		cookieValue += "." + p.submissionProof(p.id)
 	}
 
 	setCookie(r, respondentCookie, cookieValue, questionnaire.OpenFor) // the longest time that a questionnaire can be open
@@ -194,16 +195,17 @@ func (p *respondent) loadSentAnswers(r *site.Request, minSequence uint64) error 
 		return nil
 	}
 
+	request := &apiv1.OwnAnswersRequest{
+		Workspace: p.workspace, Questionnaire: p.view.Id, Respondent: p.id, AtLeastSequence: minSequence,
+	}
 	if p.isParticipant {
-		if mayRead, err := r.API.ReadsOwnAnswers(r.Context(), r.InitiativeOf(p.view.Id), p.view.Id); !mayRead {
+		if mayRead, err := r.API.LimitOwnAnswers(r.Context(), r.InitiativeOf(p.view.Id), request); !mayRead {
 			return err
 		}
 	}
 
 	// The words are the respondent's own, so they come back as typed.
-	response, err := rpc.OwnAnswers.Unredacted(audience.ForProgram(r.Context()), r.API, &apiv1.OwnAnswersRequest{
-		Workspace: p.workspace, Questionnaire: p.view.Id, Respondent: p.id, AtLeastSequence: minSequence,
-	})
+	response, err := rpc.OwnAnswers.Unredacted(audience.ForProgram(r.Context()), r.API, request)
 	p.sentAnswers, p.hasPaused = answerFields(response.GetAnswers()), response.GetUnfinished()
 	// The cookie may be out of date, because the person can answer or withdraw on another device.
 	p.hasSubmitted = len(p.sentAnswers) > 0
