@@ -152,7 +152,7 @@ test("People vote with blindly signed papers, and check them", async () => {
   await rita.page.close();
   await rita.context.clearCookies();
   const tablet = await open(rita.context, tavolo.base, `/enter#${secret}`, "it", []);
-  await tablet.getByLabel("Il tuo nome qui").fill("Vera");
+  await tablet.getByLabel("Come ti chiami?").fill("Vera");
   await tablet.getByLabel("Questo dispositivo lo usano più persone").check();
   await tablet.getByRole("button", { name: "Entra", exact: true }).click();
   await tablet.locator(".dock .one").getByText("Sono qui").click();

@@ -75,11 +75,11 @@ test("By the first link: a name, a workspace, an initiative, a seat, a session",
   await page.getByRole("button", { name: "Comincia" }).click();
   await page.getByRole("link", { name: "Manca il nome." }).click();
   await becomes(() => page.evaluate(() => document.activeElement?.id), "name");
-  await page.getByLabel("Il tuo nome qui").fill("Giulia");
+  await page.getByLabel("Come ti chiami?").fill("Giulia");
   await lead.route(/AccountService\/Enter/, (r) => r.abort());
   await page.getByRole("button", { name: "Comincia" }).click();
   await page.getByRole("alert").getByText("Tavolo non risponde.").waitFor();
-  await becomes(() => page.getByLabel("Il tuo nome qui").inputValue(), "Giulia", "what was typed survives");
+  await becomes(() => page.getByLabel("Come ti chiami?").inputValue(), "Giulia", "what was typed survives");
   await lead.unroute(/AccountService\/Enter/);
   await page.getByRole("button", { name: "Comincia" }).click();
 
@@ -149,7 +149,7 @@ test("An invitation: link, code and a sheet for the wall", async (t) => {
 
 // enters fills in the way in.
 async function enters(page, name) {
-  await page.getByLabel("Il tuo nome qui").fill(name);
+  await page.getByLabel("Come ti chiami?").fill(name);
   await page.getByRole("button", { name: "Entra", exact: true }).click();
 }
 
@@ -263,15 +263,15 @@ test("Two people share a tablet, and each sees their own page", async (t) => {
   const page = await open(tablet, tavolo.base, `/enter/#${secretOf(invitation.link)}`, "it");
   await enters(page, "Carla"); // without a word that others use it too
   await page.getByLabel("Carla: la tua pagina").waitFor();
-  await page.goto(`${tavolo.base}/enter#${secretOf(invitation.link)}`);
-  await page.getByRole("button", { name: "Sono Carla" }).waitFor(); // the second choice: the first is a new name
+  await page.goto(`${tavolo.base}/enter#${invitation.code}`); // the link would lead Carla straight in
+  await page.getByRole("button", { name: "Sono Carla" }).waitFor();
   await becomes(() => page.locator("main .btn-primary").allInnerTexts().then((all) => all.join()), "Entra");
-  await page.getByLabel("Il tuo nome qui").fill("carla"); // whoever types the name that is there is asked, and takes no second seat
+  await page.getByLabel("Come ti chiami?").fill("carla"); // whoever types the name that is there is asked, and takes no second seat
   await page.getByRole("button", { name: "Entra", exact: true }).click();
   await page.getByRole("heading", { name: "Sei Carla?" }).waitFor();
-  await page.getByRole("button", { name: "Sono Carla" }).click();
+  await page.getByRole("button", { name: "Sì, sono io" }).click();
   await page.waitForURL((url) => !url.pathname.startsWith("/enter")); // her name was there before
-  await page.goto(`${tavolo.base}/enter#${secretOf(invitation.link)}`);
+  await page.goto(`${tavolo.base}/enter#${invitation.code}`);
   await page.getByRole("button", { name: "Sono Carla" }).waitFor();
   await photograph(page, "enter-shared");
   const stale = await open(tablet, tavolo.base, "/me?show=data", "it"); // Carla's page stays open in another tab
@@ -341,7 +341,7 @@ test("A device is signed out from its owner's page, and is led to the way in", a
   const page = adaPage;
   await turn(page, "/me");
   await page.getByRole("link", { name: /^Cambia ?: Nome$/ }).click();
-  await page.getByLabel("Il tuo nome qui").fill("Ada B.");
+  await page.getByLabel("Come ti chiami?").fill("Ada B.");
   await page.getByRole("button", { name: "Cambia nome" }).click();
   await page.locator("main").getByText("Ada B.").waitFor();
   await page.getByRole("link", { name: "Se perdi o cambi il telefono" }).click();

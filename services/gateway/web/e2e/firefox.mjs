@@ -35,7 +35,7 @@ after(async () => {
 test("A person enters by an invitation and takes a seat", async () => {
   const { secret } = await call("AccountService/Invite", { initiative, session, grant: "GRANT_TAKE_PART" });
   await go(`/enter#${secret}`);
-  const name = await find('//input[@id=//label[.="Il tuo nome qui"]/@for]');
+  const name = await find('//input[@id=//label[.="Come ti chiami?"]/@for]');
   await firefox.send("ElementSendKeys", { id: name, text: "Zeno" });
   await press("Entra");
   await press("Sono qui");
@@ -78,7 +78,7 @@ test("A facilitator takes notes with a list, a table and a name", async () => {
   await firefox.send("DeleteAllCookies", {});
   await go(`/enter#${secret}`);
   await firefox.send("ElementSendKeys", {
-    id: await find('//input[@id=//label[.="Il tuo nome qui"]/@for]'),
+    id: await find('//input[@id=//label[.="Come ti chiami?"]/@for]'),
     text: "Marta",
   });
   await press("Entra");

@@ -6,7 +6,7 @@ const heading = (page, name) => page.getByRole("heading", { level: 1, name }).wa
 
 // createGroup begins on the page of the first link, and ends at the checklist.
 export async function createGroup(page, { founder = "Marta", group = "Comitato", department = "DSM Val Chiara" } = {}) {
-  await page.getByLabel("Il tuo nome qui").fill(founder);
+  await page.getByLabel("Come ti chiami?").fill(founder);
   await press(page, "Comincia");
   await page.getByLabel("Nome del gruppo").fill(group);
   await page.getByLabel("Dipartimento", { exact: true }).fill(department);
@@ -61,15 +61,6 @@ export async function askInPrivate(page, answers) {
     await page.getByRole("button", { name: /^Salva/ }).click();
     await page.waitForURL((url) => url.href !== step);
   }
-}
-
-// handOver makes a member facilitator. She needs a phone or a printed card. `group` is the path of the group's page.
-export async function handOver(page, group, name) {
-  await page.goto(new URL(`${group}/settings`, page.url()).href);
-  await page.getByRole("link", { name: "Cambia: Chi facilita" }).click();
-  await page.getByLabel("Chi altro deve facilitare?").selectOption({ label: name });
-  await press(page, "Fai facilitare");
-  await page.locator("main .rows").getByText(name).first().waitFor();
 }
 
 export async function endGroup(page, group, reason) {

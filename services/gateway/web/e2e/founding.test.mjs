@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { hasCopy } from "./committee.mjs";
 import { beginElection } from "./console.mjs";
-import { endGroup, found, handOver } from "./founding.mjs";
+import { handOver } from "./entering.mjs";
+import { endGroup, found } from "./founding.mjs";
 import { inspect, listen, settled, tidy, turn } from "./screens.mjs";
 import { becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
@@ -183,9 +184,7 @@ test("The last facilitator leaves only after a handover, and reads what she keep
   await page.getByText("Solo tu faciliti questo gruppo.").waitFor();
 
   await handOver(page, ids.group, "Lia");
-  await page.getByRole("link", { name: "Lascia il gruppo" }).click();
-  await page.getByText("potrai ancora leggere le pagine del gruppo").waitFor();
-  await press("Lascia il gruppo");
+  await page.getByText("puoi ancora aprire il gruppo").waitFor();
   await until("her leaving", async () => (await group()).participants[0].membershipEnd);
 
   const { account } = await tavolo.callAs(lia.context(), "AccountService/GetMe", {});

@@ -157,17 +157,18 @@ test("When whoever leads is gone, those present give the lead to one of them, fo
   await Promise.all([bruno, dina].map(({ page }) => page.close()));
 });
 
-test("Who comes in finds six words behind one line, and with them is the same person on a new phone", async (t) => {
+test("Who comes in finds six words on the start page, and with them is the same person on a new phone", async (t) => {
   const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative });
   const old = await browser.newContext({ viewport: { width: 360, height: 740 } });
   const page = await open(old, tavolo.base, `/enter#${secret}`, "it");
-  await page.getByLabel("Il tuo nome").first().fill("Rosa");
+  await page.getByLabel("Come ti chiami?").first().fill("Rosa");
   await page.getByRole("button", { name: "Entra", exact: true }).click();
-  await page.getByText("Se cambi telefono: come rientrare").click();
-  await press(page, "Mostra le mie parole");
+  await press(page, "Mostra le sei parole");
   await page.locator(".way-words li").first().waitFor();
   const words = await page.locator(".way-words li").allTextContents();
   assert.equal(words.length, 6);
+  await page.reload();
+  await page.locator(".way-words li", { hasText: words[0] }).first().waitFor();
   await photograph(page, "way-back");
   await inspect(page, "it", (m) => t.diagnostic(m));
   await page.getByRole("button", { name: "Le ho scritte" }).click();
@@ -177,7 +178,7 @@ test("Who comes in finds six words behind one line, and with them is the same pe
 
   const fresh = await browser.newContext({ viewport: { width: 360, height: 740 } });
   const anew = await open(fresh, tavolo.base, "/enter", "it");
-  await anew.getByText("Sei già stato qui?").click();
+  await anew.getByText("Hai già usato Tavolo?").click();
   await photograph(anew, "back-words");
   await anew.getByLabel("Le tue sei parole").fill(`${words.slice(0, 5).join(", ").toUpperCase()}`);
   await anew.getByRole("button", { name: "Torna al tuo posto" }).click();
@@ -187,7 +188,7 @@ test("Who comes in finds six words behind one line, and with them is the same pe
   await anew.getByLabel("Codice di sei caratteri").fill(`${words.join(" ").toUpperCase()}.`);
   await photograph(anew, "back-words-start");
   await anew.getByRole("button", { name: "Avanti" }).click();
-  await sees(anew, "Ciao Rosa, sei di nuovo al tuo posto.");
+  await sees(anew, "Ciao Rosa, ora sei al tuo posto.");
   // The old phone is told when it looks, and the new one can sign it out.
   await page.goto(`${tavolo.base}/me`);
   await sees(page, "Un altro dispositivo è entrato come te");
@@ -197,6 +198,8 @@ test("Who comes in finds six words behind one line, and with them is the same pe
   await turn(anew, "/me?show=devices");
   await anew.getByRole("button", { name: /^Fai uscire/ }).click();
   await until("the old phone to be out", async () => !(await me()).account);
+  await page.goto(`${tavolo.base}${path}/minutes`);
+  await sees(page, "Lo hai scelto tu da un altro telefono.");
   await Promise.all([old.close(), fresh.close()]);
 });
 
@@ -208,17 +211,14 @@ test("Without words the facilitator confirms a person, whose own phone names her
   const anew = await open(fresh, tavolo.base, "/enter", "it");
   await anew.getByLabel("Codice di sei caratteri").fill(code);
   await anew.getByRole("button", { name: "Avanti" }).click();
-  await anew.getByText("Sei già stato qui?").click();
-  await anew.getByRole("button", { name: "Non ho le parole" }).click();
-  await anew.locator("#back-name").fill("Elio");
+  await anew.getByLabel("Come ti chiami?").fill("Elio");
+  await anew.getByText("Hai già usato Tavolo?").click();
   await anew.getByRole("button", { name: "Chiedi a chi facilita" }).click();
-  await sees(anew, "chi facilita il gruppo deve dire chi sei");
-  await photograph(anew, "back-waiting");
-  await sees(giulia.page, "Elio dice di essere già di questo gruppo");
+  await sees(anew, "Elio, ci sei quasi");
+  await sees(giulia.page, "Elio entra già da un altro telefono");
   await photograph(giulia.page, "back-confirm");
-  await giulia.page.getByLabel("Scegli la persona").selectOption({ label: "Elio" });
-  await giulia.page.getByRole("listitem").filter({ has: giulia.page.getByLabel("Scegli la persona") }).getByRole("button", { name: "È la stessa persona" }).click();
-  await sees(anew, "Ciao Elio, sei di nuovo al tuo posto.");
+  await press(giulia.page, "Fai entrare");
+  await sees(anew, "Ciao Elio, ora sei al tuo posto.");
   assert.ok(anew.url().endsWith(path), anew.url());
   await turn(anew, "/me");
   await sees(anew, "Qui non si vede");

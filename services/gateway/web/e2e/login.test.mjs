@@ -57,7 +57,7 @@ async function logInAs(page, name) {
 }
 
 async function comeBack(page) {
-  await page.getByText("Sei già stato qui?").click();
+  await page.getByText("Hai già usato Tavolo?").click();
   await button(page, "Torna con Accesso aziendale").click();
 }
 
@@ -86,5 +86,5 @@ test("People link the department's login and come back with it", async (t) => {
   await there.getByText("Qui nessuno ha ancora questo accesso.").waitFor();
   await comeBack(there);
   await logInAs(there, "ada");
-  await there.getByText("Ciao Ada, sei di nuovo al tuo posto.").waitFor();
+  await there.getByText("Ciao Ada, ora sei al tuo posto.").waitFor();
 });

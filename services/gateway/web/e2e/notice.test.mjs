@@ -99,7 +99,7 @@ test("A newcomer reads her own controller's notice, and keeps her invitation", a
   const opened = visitor.context().waitForEvent("page");
   await visitor.getByRole("link", { name: "come si usano i dati" }).click();
   await (await opened).getByText(controller).waitFor();
-  await visitor.getByLabel("Il tuo nome").first().fill("Lia");
+  await visitor.getByLabel("Come ti chiami?").first().fill("Lia");
   await photograph(visitor, "notice-before-name");
 
   for (const path of ["/w/altro/privacy", "/privacy"]) {

@@ -200,20 +200,18 @@ test("A person with two browsers has one vote and one answer about a day, and sa
   await recordTimers(phone);
   const wall = await open(phone, tavolo.base, `/enter#${secret}`, "it", cards);
   wall.setDefaultTimeout(60_000);
-  await wall.getByLabel("Il tuo nome qui").fill("ada");
+  await wall.getByLabel("Come ti chiami?").fill("ada");
   await press(wall, "Entra");
-  await wall.getByRole("heading", { name: "C'è già una persona con il nome ada. Sei tu?" }).waitFor();
-  await press(wall, "Sì, sono io");
-  await wall.getByLabel("Le tue sei parole").waitFor(); // the name alone makes nobody Ada
-  await press(wall, "Entra adesso, si vede dopo");
+  await wall.getByRole("heading", { name: "Nel gruppo c'è già ada. Sei tu?" }).waitFor();
+  await press(wall, "No, sono un'altra persona");
   await wall.getByRole("button", { name: "Sono qui", exact: true }).first().click();
   await vote(card(wall, question), "Contro");
   await card(wall, question).getByText("Il tuo voto è registrato: Contro.").waitFor();
   await vote(card(ada, question), "A favore");
   await card(ada, question).getByText("Il tuo voto è registrato: A favore.").waitFor();
 
-  const twice = lead.getByRole("listitem").filter({ hasText: /Ada.* e ada.*: è la stessa persona\?/ });
-  await press(twice, "È la stessa persona");
+  const twice = lead.getByRole("listitem").filter({ hasText: /«ada.*» è Ada.*\?/ });
+  await press(twice, "Sì, unisci");
   await becomes(async () => (await call("GetDecision", { decision })).ballots.length, 1, "one person has one vote");
   await press(wall, "Sì, ero io"); // until then Ada's first browser does not read this one's ballot
   await press(ada, "Sì, ero io");
@@ -234,7 +232,7 @@ test("A person with two browsers has one vote and one answer about a day, and sa
     await other.clearCookies(); // the other browser
     await page.goto(`${tavolo.base}/when/${workspace}/${session}/${dates.link}`);
     await page.getByRole("checkbox").nth(day).check();
-    await page.getByLabel("Il tuo nome").fill("Zoe");
+    await page.getByLabel("Come ti chiami?").fill("Zoe");
     await press(page, "Manda la risposta");
     await page.getByText("La tua risposta è registrata, Zoe.").waitFor();
   }

@@ -86,9 +86,9 @@ test("A department that requires passkeys asks for one, and a copied cookie is n
   const second = await phone(keys),
     there = await open(second.context, base, "/enter", "it");
   const secondKeys = await second.withKeys(there);
-  await there.getByText("Sei già stato qui?").click();
+  await there.getByText("Hai già usato Tavolo?").click();
   await button(there, "Torna con la passkey").click();
-  await there.getByText("Ciao Bruno, sei di nuovo al tuo posto.").waitFor();
+  await there.getByText("Ciao Bruno, ora sei al tuo posto.").waitFor();
 
   // He loses the first phone, and signs it out from the second.
   const post = (context, method, data = {}) =>

@@ -123,8 +123,10 @@ test("Removing a person recommends ending the open invitations", async () => {
   const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative, grant: "GRANT_TAKE_PART" });
   await tab.goto(`${tavolo.base}${people}/${group.of.dario}`);
   await follow("Togli Dario dal gruppo");
-  assert.equal(await tab.locator("main option:checked").innerText(), "Ritira ogni invito (consigliato)");
+  await tab.getByRole("link", { name: "unisci i due nomi" }).waitFor();
+  assert.equal(await tab.locator("main input:checked").count(), 0);
   await readable(new URL(tab.url()).pathname, "removal");
+  await tab.getByLabel("Ritira ogni invito (consigliato)").check();
   await tab.getByLabel("Motivo").fill("Lavora in un altro centro.");
   await press("Togli dal gruppo");
 

@@ -39,7 +39,7 @@ async function answersOf(name) {
 async function enter(context, name) {
   const { secret } = await call("AccountService/Invite", { initiative: ids.initiative, grant: "GRANT_TAKE_PART" });
   const page = await open(context, tavolo.base, `/enter#${secret}`, "it");
-  await page.getByLabel("Il tuo nome qui").fill(name);
+  await page.getByLabel("Come ti chiami?").fill(name);
   await page.getByRole("button", { name: "Entra", exact: true }).click();
   await page.getByLabel(`${name}: la tua pagina`).waitFor();
   return page;

@@ -277,7 +277,7 @@ test("A new participant votes after six taps", async () => {
     await what.click();
     taps++;
   };
-  const name = page.getByLabel("Il tuo nome qui");
+  const name = page.getByLabel("Come ti chiami?");
   await name.waitFor();
   const enter = page.getByRole("button", { name: "Entra", exact: true });
   assert.ok((await enter.boundingBox()).y + 44 < phone.height, "the name and the way in are on the first screen");

@@ -144,9 +144,9 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   await marta.locator('main a[href$="/rights"]').click();
   await press(marta, "Crea l'invito");
   paola = await onNewLaptop(await marta.locator("#link").innerText());
-  await paola.getByLabel("Il tuo nome").fill("Paola");
+  await paola.getByLabel("Come ti chiami?").fill("Paola");
   await paola.keyboard.press("Enter");
-  await paola.getByLabel("Il tuo nome").waitFor({ state: "detached" });
+  await paola.getByLabel("Come ti chiami?").waitFor({ state: "detached" });
   await paola.locator("a.brand").click();
 
   await paola.locator('main a[href$="/audit"]').first().click();

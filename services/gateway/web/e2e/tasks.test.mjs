@@ -308,7 +308,7 @@ test("tasks appear in the minutes and at the next meeting", async () => {
   await photograph(begins, "last-time");
   const late = await browser.newContext({ viewport: phone, reducedMotion: "reduce" }),
     door = await open(late, tavolo.base, `/enter#${invitation.secret}`, "it", []);
-  await door.getByLabel("Il tuo nome qui").fill("Zoe");
+  await door.getByLabel("Come ti chiami?").fill("Zoe");
   await door.getByRole("button", { name: "Entra", exact: true }).click();
   await door.waitForURL(`**${next}`);
   await door.locator(".dock").getByText("Sono qui").waitFor();

@@ -53,7 +53,7 @@ async function browse(name) {
 }
 
 async function enters(page, name) {
-  await page.getByLabel("Il tuo nome qui").fill(name);
+  await page.getByLabel("Come ti chiami?").fill(name);
   await press(page, "Entra");
   await page.getByLabel(`${name}: la tua pagina`).waitFor();
   await answers(page.request, name);

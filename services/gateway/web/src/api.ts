@@ -4,9 +4,11 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type {
   AskBackRequestJson, DismissAdmissionRequestJson, AskToBeForgottenRequestJson, ForgetPersonRequestJson, ForgetPersonResponseJson, StayRequestJson, BecomeParticipantRequestJson, ComeBackRequestJson, ConfirmReturnRequestJson, ConfirmReturnResponseJson, KnowDeviceRequestJson, MakeWayBackRequestJson, WayBackJson, EnterRequestJson, GetMeRequestJson, InvitationMadeJson, InvitationViewJson, InviteRequestJson, ListDevicesRequestJson,
   ListDevicesResponseJson, ListGrantsRequestJson, ListGrantsResponseJson, ListInvitationsRequestJson, ListInvitationsResponseJson,
-  LookAtInvitationRequestJson, MeViewJson, RenameRequestJson, RevokeInvitationRequestJson, SetGrantRequestJson, SignOutRequestJson,
+  LookAtInvitationRequestJson, MeViewJson, RenameRequestJson, RevokeInvitationRequestJson, SignOutRequestJson,
   SwitchPersonRequestJson, MergeSeatsRequestJson, MergeSeatsResponseJson, SplitSeatsRequestJson, KnowSeatRequestJson, GetNewsRequestJson, AskForNewsRequestJson, StopNewsRequestJson, NewsViewJson,
 } from "./gen/tavolo/api/v1/account_pb";
+import type { ListArrivalsRequestJson, ListArrivalsResponseJson } from "./gen/tavolo/api/v1/arrival_pb";
+import type { AnswerHandoverRequestJson } from "./gen/tavolo/api/v1/handover_pb";
 import type { AskPasskeyRequestJson, ListPasskeysRequestJson, ListPasskeysResponseJson, PasskeyChallengeJson, RemovePasskeyRequestJson, RequirePasskeysRequestJson, UsePasskeyRequestJson } from "./gen/tavolo/api/v1/passkey_pb";
 import type { GetBallotPapersRequestJson, GetBallotPapersResponseJson } from "./gen/tavolo/api/v1/blind_pb";
 import type { TakeBallotPaperJson, UnlockBoxJson } from "./gen/tavolo/command/v1/blind_pb";
@@ -89,7 +91,8 @@ interface Questions {
   "AccountService/ListInvitations": [ListInvitationsRequestJson, ListInvitationsResponseJson];
   "AccountService/RevokeInvitation": [RevokeInvitationRequestJson, ListInvitationsResponseJson];
   "AccountService/ListGrants": [ListGrantsRequestJson, ListGrantsResponseJson];
-  "AccountService/SetGrant": [SetGrantRequestJson, ListGrantsResponseJson];
+  "AccountService/ListArrivals": [ListArrivalsRequestJson, ListArrivalsResponseJson];
+  "AccountService/AnswerHandover": [AnswerHandoverRequestJson, MeViewJson];
   "DecisionService/ListOwnAgreements": [ListOwnAgreementsRequestJson, ListOwnAgreementsResponseJson];
   "DecisionService/GetOwnBallots": [GetOwnBallotsRequestJson, GetOwnBallotsResponseJson];
   "DecisionService/GetBallotPapers": [GetBallotPapersRequestJson, GetBallotPapersResponseJson];

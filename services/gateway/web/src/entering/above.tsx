@@ -4,7 +4,7 @@ import { entered, me } from "../me";
 import { Loaded } from "../parts/loaded";
 import { withWords } from "../words";
 
-const wayback = () => withWords(import("./wayback"), "entering");
+const notices = () => withWords(import("./notices"), "entering");
 
 export function Above() {
   if (
@@ -16,5 +16,5 @@ export function Above() {
     (me.value?.mergedSeats ?? []).length === 0
   )
     return null;
-  return <Loaded file={wayback}>{(m) => <m.Above />}</Loaded>;
+  return <Loaded file={notices}>{(m) => <m.Notices />}</Loaded>;
 }

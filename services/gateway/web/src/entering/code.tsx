@@ -5,7 +5,7 @@ import { Field, Form } from "../parts/form";
 import { go, secret, address } from "../route";
 import { t } from "../words";
 import { isCode, isWords, tidy } from "./coded";
-import { cameBack } from "./return";
+import { WhySignedOut, cameBack } from "./signedout";
 
 // Code asks for it and has it looked at. Whoever typed it on another screen goes to the way in.
 export function Code({ look }: { look?: (code: string) => Promise<unknown> }) {
@@ -13,7 +13,8 @@ export function Code({ look }: { look?: (code: string) => Promise<unknown> }) {
   return (
     <Form action={t("web/code-send")} check={() => isCode(code) || isWords(code) ? {} : { code: { key: "web/code-wrong" } }}
       send={async () => { if (isWords(code)) cameBack(await ask("AccountService/ComeBack", { words: code }), undefined); else if (look) await look(tidy(code)); else { secret.value = tidy(code); go(address.enter()); } }}>
-      <Field id="code" class={isWords(code) ? "" : "code"} label={t("web/code")} hint={t("web/code-hint")} value={code} set={(v) => set(v.toUpperCase())} />
+      <WhySignedOut />
+      <Field id="code" draft={false} class={isWords(code) ? "" : "code"} label={t("web/code")} hint={t("web/code-hint")} value={code} set={(v) => set(v.toUpperCase())} />
     </Form>
   );
 }

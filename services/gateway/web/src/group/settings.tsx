@@ -1,5 +1,6 @@
 // The settings of a group: a list of facts. Each opens one question on a screen of its own, which returns to the list.
 import type { ComponentChildren, JSX } from "preact";
+import { useEffect } from "preact/hooks";
 import { ask, useAsked } from "../api";
 import { may, seat } from "../me";
 import { A, Screen } from "../parts/screen";
@@ -7,13 +8,10 @@ import { subject } from "../parts/sessions";
 import { ForgetOther } from "../preparing/forgetting";
 import { Invitations } from "../preparing/invite";
 import { TakeSeat } from "../preparing/takeseat";
-import { Twice } from "../preparing/twice";
 import { address, go } from "../route";
 import { own } from "../typed";
 import { type Key, list, t } from "../words";
-import { Access } from "./access";
 import { End, Reopen } from "./end";
-import { Facilitators } from "./facilitators";
 import { type Group, backToSettings, facilitatorsOf, settingsAddress } from "./group";
 import { MinutesNames, Name, Publication, Subject } from "./questions";
 import { RuleForm, describeRule, usualRuleOf } from "./rule";
@@ -52,20 +50,25 @@ const Erase = ({ group }: Props) => (
 const parts: Record<string, [heading: Key, content: (props: Props) => JSX.Element | null]> = {
   name: ["web/settings-name-ask", Name],
   rule: ["web/usual", Rule],
-  facilitators: ["web/settings-facilitators", Facilitators],
   publication: ["web/settings-public-ask", Publication],
   minutes: ["web/minutes-names-title", MinutesNames],
   subject: ["web/settings-subject", Subject],
   invitations: ["web/invitations", Invite],
-  access: ["web/grants", Access],
-  duplicates: ["web/twice", ({ group }) => <Twice {...group} />],
   erasure: ["web/forget-other", Erase],
   end: ["web/end-group-ask", End],
 };
 
+const peopleAddress = ({ workspace, initiative }: Group) => `${address.initiative(workspace, initiative)}/people`;
+
+// Earlier versions had these parts. Each person's page has them now.
+const movedToPeople = ["facilitators", "access", "duplicates"];
+
 export function Settings({ group, part }: Props & { part: string | undefined }) {
   const name = location.hash === "#invite" ? "invitations" : (part ?? "");
   const [heading, Content] = (Object.hasOwn(parts, name) && parts[name]) || ["web/settings-title", Overview];
+  useEffect(() => {
+    if (movedToPeople.includes(name)) go(peopleAddress(group), true);
+  }, [name]);
 
   return (
     <div class={Content === Overview ? "group-screen wide" : "group-screen"}>
@@ -104,7 +107,7 @@ function Overview({ group }: Props) {
         <Fact
           name="web/settings-facilitators"
           lines={[facilitators ? list(facilitators) || t("web/facilitators-none") : t("web/loading")]}
-          change={change("facilitators", true)}
+          change={peopleAddress(group)}
         />
         <Fact
           name="web/settings-public"
@@ -182,8 +185,6 @@ function More({ group }: Props) {
       <ul class="rows">
         {!group.view.initiative?.endedAt && row(settingsAddress(group, "invitations"), "web/invitations")}
         {row(`${address.initiative(group.workspace, group.initiative)}/management`, "web/settings-management")}
-        {row(settingsAddress(group, "access"), "web/grants")}
-        {row(settingsAddress(group, "duplicates"), "web/twice")}
         {administers && row(settingsAddress(group, "erasure"), "web/forget-other")}
         {administers && row(`/w/${encodeURIComponent(group.workspace)}/influence`, "web/settings-influence")}
         {row(address.following, "web/following-open")}

@@ -1,14 +1,10 @@
 // Who leads the meeting when whoever usually does is away or hands it over, and what waits for whoever leads. Fetched when there is something of it to show.
-import { useState } from "preact/hooks";
-import { ask } from "../api";
 import type { LeadAskJson, WaitingJson } from "../gen/tavolo/api/v1/record_pb";
-import { announce } from "../parts/announce";
-import { Button, Notice, Refused, Select, useSending } from "../parts/form";
+import { Button, Notice } from "../parts/form";
 import { Many, enumerate } from "../parts/many";
-import { called, named, toChoose } from "../parts/people";
-import { SamePerson } from "../parts/same";
-import { A, Loading, Problem } from "../parts/screen";
-import { useGroup } from "../live";
+import { called, named } from "../parts/people";
+import { ClaimInMeeting, Double, doubleQuestion } from "../entering/arrivals";
+import { A } from "../parts/screen";
 import { runs } from "../me";
 import { address } from "../route";
 import { type Key, t } from "../words";
@@ -104,42 +100,15 @@ function Waits({ here, list }: { here: Here; list: WaitingJson[] }) {
 
 function One({ here, w, all }: { here: Here; w: WaitingJson; all: string[] }) {
   const item = (here.view.items ?? []).find((i) => i.id === w.item), n = all.length, who = enumerate(all.map((p) => named(here.all, p))), title = item?.title ?? "";
+  const group = { workspace: here.workspace, initiative: here.initiative };
   const decision = <A href={address.liveDecision(here.workspace, w.decision ?? "")}>{t("web/waits-look")}</A>;
   switch (w.kind) {
-    case "WAITING_KIND_TWICE": return (
-      <>
-        <p><strong>{t("web/waiting-kind-twice", { one: named(here.all, w.with), other: named(here.all, w.participant) })}</strong></p>
-        {runs(here.workspace, here.initiative) ? <SamePerson workspace={here.workspace} initiative={here.initiative} one={w.participant ?? ""} other={w.with ?? ""} /> : null}
-      </>
-    );
-    case "WAITING_KIND_RETURN": return runs(here.workspace, here.initiative) ? <Return here={here} w={w} /> : <p>{t("web/waiting-return-ask", { name: w.name ?? "" })}</p>;
+    case "WAITING_KIND_TWICE": return runs(here.workspace, here.initiative) ? <Double group={group} double={w} all={here.all} /> : <p>{doubleQuestion({ double: w, all: here.all })}</p>;
+    case "WAITING_KIND_RETURN": return runs(here.workspace, here.initiative) ? <ClaimInMeeting group={group} id={w.returnId} waiting={JSON.stringify(here.view.waiting?.filter((other) => other.returnId))} /> : <p>{t("web/waiting-return-ask", { name: w.name ?? "" })}</p>;
     case "WAITING_KIND_HAND": return <>{t("web/waiting-kind-hand", { n, who, title })} {item && <TurnTo here={here} item={item} />}</>;
     case "WAITING_KIND_WITHOUT_VOTE": return <>{t("web/waiting-kind-without-vote", { n, who })} {w.decision && decision}</>;
     case "WAITING_KIND_ENTERED_REFUSED": return <>{t("web/waiting-kind-entered-refused", { who })} {w.decision && decision}</>;
     case "WAITING_KIND_DISPUTE": return <>{t("web/waiting-kind-dispute")} {decision}</>;
     default: return <Proposed here={here} w={w} />;
   }
-}
-
-// Return is somebody on a new device who waits to be recognised.
-function Return({ here, w }: { here: Here; w: WaitingJson }) {
-  const roll = useGroup(here.workspace, here.initiative);
-  const [who, choose] = useState(""), sending = useSending(), id = `same-${w.returnId}`;
-  const answer = (participant: string) => void sending.send(async () => {
-    await ask("AccountService/ConfirmReturn", { workspace: here.workspace, initiative: here.initiative, returnId: w.returnId ?? "", participant });
-    announce({ key: participant ? "web/waits-done" : "web/waits-done-unknown" });
-  });
-  return (
-    <>
-      <p><strong>{t("web/waiting-kind-return", { name: w.name ?? "" })}</strong></p>
-      {roll.problem ? <Problem asked={roll} /> : !roll.data ? <Loading /> : (
-        <Select id={id} label={t("web/waits-person")} value={who} set={choose} hint={t("web/waits-person-sure")} options={[{ value: "", label: t("web/room-choose") }, ...toChoose((roll.data.participants ?? []).filter((p) => !p.mergedInto), called)]} />
-      )}
-      <div class="acts">
-        <Button busy={sending.busy} disabled={who === ""} onClick={() => answer(who)}>{t("web/waits-person-same")}</Button>
-        <Button look="plain" busy={sending.busy} onClick={() => answer("")}>{t("web/waits-person-unknown")}</Button>
-      </div>
-      <Refused sending={sending} />
-    </>
-  );
 }

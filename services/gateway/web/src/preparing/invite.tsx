@@ -11,7 +11,7 @@ import { Empty, Loading, Problem } from "../parts/screen";
 import { type Key, dayAndTime, t } from "../words";
 import { Fold } from "./fold";
 
-export const mayWords: Record<string, Key> = {
+const mayWords: Record<string, Key> = {
   GRANT_READ: "web/may-read", GRANT_TAKE_PART: "web/may-take-part", GRANT_FACILITATE: "web/may-facilitate", GRANT_ADMINISTER: "web/may-administer",
 };
 

@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { ask, noAnswer, useAsked } from "../api";
 import { came, kind } from "../entering/device";
 import { hereNoMore } from "../entering/news";
-import { WayBack } from "../entering/wayback";
+import { needsWords } from "../entering/wayback";
 import { passing } from "../entering/who";
 import type { DeviceJson } from "../gen/tavolo/api/v1/account_pb";
 import { me } from "../me";
@@ -42,7 +42,7 @@ export function Devices() {
       me.value = after;
       if (after.account) setReloads(reloads + 1);
     });
-  const hasWords = me.value?.hasWayBack;
+  const hasWords = !needsWords();
 
   return (
     <>
@@ -72,7 +72,6 @@ export function Devices() {
       {leaving && (
         <div class="notice" role="alert">
           {!hasWords && <p>{t("web/device-out-no-words")}</p>}
-          {!hasWords && <WayBack />}
           <Button look="away" onClick={() => signOut(leaving)}>
             {t("web/device-out-anyway")}
           </Button>

@@ -16,7 +16,7 @@ interface Props {
 
 const create = () => import("../preparing/create");
 const checklist = () => withWords(import("../group/checklist"), "group");
-const settings = () => withWords(import("../group/settings"), "group", "leading");
+const settings = () => withWords(import("../group/settings"), "group");
 
 export const Settings = ({ workspace, id, part }: Props & { part?: string | undefined }) => (
   <ForFacilitators workspace={workspace} id={id} heading="web/settings">

@@ -1,0 +1,152 @@
+// A facilitator's two questions about newcomers, on her start page and in a meeting (docs/rules/ownership.md, 8).
+import { useState } from "preact/hooks";
+import { ask, useAsked } from "../api";
+import type { ListArrivalsResponseJson, SeatClaimJson } from "../gen/tavolo/api/v1/arrival_pb";
+import { announce } from "../parts/announce";
+import { Button, Refused, Select, useSending } from "../parts/form";
+import { type People, called, named, people, toChoose } from "../parts/people";
+import { Problem } from "../parts/screen";
+import { Settle } from "../parts/settle";
+import { own } from "../typed";
+import { day, dayAndTime, t } from "../words";
+import "./cards.css";
+
+interface Props {
+  group: { workspace: string; initiative: string };
+  done?: (() => void) | undefined;
+}
+
+interface ListProps extends Props {
+  list: ListArrivalsResponseJson;
+}
+
+// A card that moves into the place of an answered one ignores the second half of a double tap.
+export function Arrivals({ title, ...props }: ListProps & { title: string | undefined }) {
+  const { claims = [], doubles = [], members } = props.list;
+  const groupName = title && <p class="small">{own(title)}</p>;
+  return (
+    <>
+      {claims.map((claim, i) => (
+        <div key={claim.returnId} class="waiting-card">
+          {groupName}
+          <Settle by={i}>
+            <Claim {...props} claim={claim} isNext={i === 0} />
+          </Settle>
+        </div>
+      ))}
+      {doubles.map((double, i) => (
+        <div key={`${double.participant} ${double.with}`} class="waiting-card">
+          {groupName}
+          <Settle by={claims.length + i}>
+            <Double {...props} double={double} all={people(members)} />
+          </Settle>
+        </div>
+      ))}
+    </>
+  );
+}
+
+// ClaimInMeeting reads again whenever `waiting` changes, because a second claim adds a warning.
+export function ClaimInMeeting({ group, id, waiting }: Props & { id: string | undefined; waiting: string }) {
+  const asked = useAsked(waiting, (signal) => ask("AccountService/ListArrivals", group, signal));
+  const claim = asked.data?.claims?.find((c) => c.returnId === id);
+  return asked.data && claim ? (
+    <Claim group={group} list={asked.data} claim={claim} isNext />
+  ) : (
+    <Problem asked={asked} />
+  );
+}
+
+function Claim({
+  group,
+  list: { members = [] },
+  claim,
+  isNext,
+  done,
+}: ListProps & { claim: SeatClaimJson; isNext: boolean }) {
+  const { returnId = "", name = "", at = "", contested } = claim;
+  const [chosen, choose] = useState("");
+  const sending = useSending();
+  const seat = claim.participant ?? chosen;
+  const hasDevice = members.find((m) => m.participant === seat)?.hasDevice;
+
+  const answer = (participant: string) =>
+    void sending.send(async () => {
+      await ask("AccountService/ConfirmReturn", { ...group, returnId, participant });
+      announce({ key: participant ? "web/arrival-admitted" : "web/arrival-refused", with: { name } });
+      done?.();
+    });
+
+  return (
+    <>
+      <p>
+        <b>{t("web/arrival", { name })}</b>
+      </p>
+      <p class="small">{t("web/arrival-check", { name, when: dayAndTime(at) })}</p>
+      {(contested || hasDevice) && (
+        <p class="notice bad">{t(contested ? "web/arrival-contested" : "web/arrival-has-device", { name })}</p>
+      )}
+      {!claim.participant && (
+        <Select
+          id={`claim-${returnId}`}
+          label={t("web/waits-person")}
+          value={chosen}
+          set={choose}
+          options={[{ value: "", label: t("web/room-choose") }, ...toChoose(members, called)]}
+        />
+      )}
+      <div class="acts">
+        <Button
+          look={isNext && !contested && !hasDevice ? "main" : "plain"}
+          busy={sending.busy}
+          disabled={!seat}
+          onClick={() => answer(seat)}
+        >
+          {t("web/arrival-admit")}
+        </Button>
+        <Button look="plain" busy={sending.busy} onClick={() => answer("")}>
+          {t("web/arrival-refuse", { name })}
+        </Button>
+      </div>
+      <Refused sending={sending} />
+    </>
+  );
+}
+
+interface DoubleProps extends Props {
+  double: { participant?: string; with?: string; at?: string };
+  all: People;
+}
+
+export const doubleQuestion = ({ double, all }: Omit<DoubleProps, "group">): string =>
+  t("web/waiting-kind-twice", { one: named(all, double.participant), other: named(all, double.with) });
+
+export function Double({ group, double, all, done }: DoubleProps) {
+  const { participant = "", with: earlier = "", at } = double;
+  const sending = useSending();
+  const answer = (isSame: boolean) =>
+    void sending.send(async () => {
+      if (isSame) await ask("AccountService/MergeSeats", { ...group, participant, with: earlier });
+      else await ask("AccountService/SplitSeats", { ...group, participant, from: earlier });
+      announce({ key: isSame ? "web/twice-merged" : "web/twice-split" });
+      done?.();
+    });
+
+  return (
+    <>
+      <p>
+        <b>{doubleQuestion({ double, all })}</b>
+      </p>
+      {at && <p class="small">{t("web/twice-since", { day: day(at), name: named(all, earlier) })}</p>}
+      <div class="acts">
+        <Button look="plain" busy={sending.busy} onClick={() => answer(true)}>
+          {t("web/twice-one")}
+        </Button>
+        <Button look="plain" busy={sending.busy} onClick={() => answer(false)}>
+          {t("web/twice-two")}
+        </Button>
+      </div>
+      <Refused sending={sending} />
+    </>
+  );
+}

@@ -1,0 +1,36 @@
+// Why a device is no longer signed in, and the greeting once it is again.
+import type { MeViewJson } from "../gen/tavolo/api/v1/account_pb";
+import { goAs, me } from "../me";
+import { announce } from "../parts/announce";
+import { Notice } from "../parts/form";
+import { address, secret } from "../route";
+import { type Key, t } from "../words";
+
+const reasons: Record<string, Key> = {
+  SIGNED_OUT_UNUSED: "web/out-unused",
+  SIGNED_OUT_SHARED: "web/out-shared",
+  SIGNED_OUT_ELSEWHERE: "web/out-elsewhere",
+  SIGNED_OUT_CARD: "web/out-card",
+};
+
+function explanation({ account, signedOut, askedBack, people }: MeViewJson): string {
+  if (account) return "";
+  if (people) return t("web/out-idle", { button: t("web/pass") });
+  if (askedBack && !askedBack.refused) return t("web/wait-what");
+  return signedOut ? `${t(reasons[signedOut] ?? "web/out-unknown")} ${t("web/out-return")}` : "";
+}
+
+export function WhySignedOut() {
+  const text = explanation(me.value ?? {});
+  return text ? (
+    <Notice look="know">
+      <p>{text}</p>
+    </Notice>
+  ) : null;
+}
+
+export function cameBack(after: MeViewJson, back: string | undefined): void {
+  secret.value = "";
+  goAs(after, back ?? (after.card?.heldHere ? address.me : address.home));
+  announce({ key: "web/back-done", with: { name: after.name ?? "" } });
+}
