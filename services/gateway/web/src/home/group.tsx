@@ -58,7 +58,7 @@ export function GroupStart({ start, group }: { start: Start; group: GroupRef }) 
       )}
       <Requests entries={start.view.requests} />
       <News entries={start.view.news} />
-      <OwnWords printable={facilitates} />
+      <OwnWords />
       <More
         start={start}
         links={[

@@ -21,7 +21,7 @@ const retryAfter = 3_000; // milliseconds
 const arrivedKey = "tavolo-arrived";
 
 // These pages only show the record. Others may be the answer to a form, which cannot be loaded again.
-const showsRecord = /^\/w\/[^/]+\/(i\/[^/]+(\/(meetings|decisions))?|s\/[^/]+\/minutes.*|d\/[^/]+)$/;
+const showsRecord = /^\/w\/[^/]+\/(i\/[^/]+\/(meetings|decisions)|s\/[^/]+\/minutes(?!\/send).*|d\/[^/]+)$/;
 
 const meetingOfPage = decodeURIComponent(/^\/w\/[^/]+\/s\/([^/]+)\/minutes/.exec(location.pathname)?.[1] ?? "");
 
