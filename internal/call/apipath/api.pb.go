@@ -232,6 +232,7 @@ const (
 	SessionServiceAgreeToLead         = "/tavolo.api.v1.SessionService/AgreeToLead"
 	SessionServiceHandOverLead        = "/tavolo.api.v1.SessionService/HandOverLead"
 	SessionServiceAdoptMinutes        = "/tavolo.api.v1.SessionService/AdoptMinutes"
+	SessionServiceMarkMinutesSent     = "/tavolo.api.v1.SessionService/MarkMinutesSent"
 	SessionServiceApproveMinutes      = "/tavolo.api.v1.SessionService/ApproveMinutes"
 	SessionServiceWithdrawDocument    = "/tavolo.api.v1.SessionService/WithdrawDocument"
 	SessionServiceHideDocument        = "/tavolo.api.v1.SessionService/HideDocument"

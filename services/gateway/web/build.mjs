@@ -12,7 +12,7 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  decision: 63.2, enter: 54.9, following: 54.2, home: 62.3, settings: 62.1, me: 63.9, nowhere: 47.6, past: 81.1, projector: 62.2, session: 59.5,
+  decision: 63.2, enter: 54.9, following: 54.2, home: 62.8, settings: 62.1, me: 63.9, nowhere: 47.6, past: 81.1, projector: 62.2, session: 59.5,
   "session with preparing": 77.8, "session with charter": 80.3,
 };
 

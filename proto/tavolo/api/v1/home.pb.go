@@ -64,6 +64,12 @@ const (
 	HomeEntryKind_HOME_ENTRY_KIND_COUNT HomeEntryKind = 14
 	// For facilitators: a decision waits for the management, and the request is unsent, or no one can answer it.
 	HomeEntryKind_HOME_ENTRY_KIND_REQUEST HomeEntryKind = 40
+	// For facilitators: a member's proposal has no answer, and is on no agenda.
+	HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL HomeEntryKind = 870
+	// For facilitators: the draft minutes of the last meeting were not sent to the group.
+	HomeEntryKind_HOME_ENTRY_KIND_UNSENT_MINUTES HomeEntryKind = 871
+	// For facilitators: `number` members were not asked whether evaluators may see their roles.
+	HomeEntryKind_HOME_ENTRY_KIND_UNASKED_MEMBERS HomeEntryKind = 872
 	// The person attended a meeting with a decision, and can say how much influence service users had. The answers are
 	// secret, so the entry stays after them.
 	HomeEntryKind_HOME_ENTRY_KIND_INFLUENCE HomeEntryKind = 125
@@ -108,6 +114,9 @@ var (
 		940: "HOME_ENTRY_KIND_UNCONFIRMED_END",
 		14:  "HOME_ENTRY_KIND_COUNT",
 		40:  "HOME_ENTRY_KIND_REQUEST",
+		870: "HOME_ENTRY_KIND_PROPOSAL",
+		871: "HOME_ENTRY_KIND_UNSENT_MINUTES",
+		872: "HOME_ENTRY_KIND_UNASKED_MEMBERS",
 		125: "HOME_ENTRY_KIND_INFLUENCE",
 		800: "HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT",
 		15:  "HOME_ENTRY_KIND_DECIDED",
@@ -138,6 +147,9 @@ var (
 		"HOME_ENTRY_KIND_UNCONFIRMED_END":        940,
 		"HOME_ENTRY_KIND_COUNT":                  14,
 		"HOME_ENTRY_KIND_REQUEST":                40,
+		"HOME_ENTRY_KIND_PROPOSAL":               870,
+		"HOME_ENTRY_KIND_UNSENT_MINUTES":         871,
+		"HOME_ENTRY_KIND_UNASKED_MEMBERS":        872,
 		"HOME_ENTRY_KIND_INFLUENCE":              125,
 		"HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT": 800,
 		"HOME_ENTRY_KIND_DECIDED":                15,
@@ -184,7 +196,13 @@ type GetHomeRequest struct {
 	// The caller's memberships. The gateway sets them and ignores the client's value.
 	Memberships []*Membership `protobuf:"bytes,1,rep,name=memberships,proto3" json:"memberships,omitempty"`
 	// The caller administers all workspaces. The gateway sets this too.
-	Administers   bool `protobuf:"varint,2,opt,name=administers,proto3" json:"administers,omitempty"`
+	Administers bool `protobuf:"varint,2,opt,name=administers,proto3" json:"administers,omitempty"`
+	// Limits the response to one group.
+	Only *HomeScope `protobuf:"bytes,3,opt,name=only,proto3" json:"only,omitempty"`
+	// Asks for what Tavolo's own start page shows. It has `requests` and the kinds from 870 on, and the next meeting of
+	// each group that has none in progress. It asks no one to approve minutes, asks about agreements only after their
+	// meeting, and has no news of what the caller did or the last minutes say.
+	AsShown       bool `protobuf:"varint,4,opt,name=as_shown,json=asShown,proto3" json:"as_shown,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -233,6 +251,85 @@ func (x *GetHomeRequest) GetAdministers() bool {
 	return false
 }
 
+func (x *GetHomeRequest) GetOnly() *HomeScope {
+	if x != nil {
+		return x.Only
+	}
+	return nil
+}
+
+func (x *GetHomeRequest) GetAsShown() bool {
+	if x != nil {
+		return x.AsShown
+	}
+	return false
+}
+
+// HomeScope names the one group of a start page.
+type HomeScope struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Id of the initiative.
+	Initiative string `protobuf:"bytes,2,opt,name=initiative,proto3" json:"initiative,omitempty"`
+	// Sequence number from a receipt: the server waits up to 10 seconds until the response includes that commit. 0: no
+	// wait.
+	AtLeastSequence uint64 `protobuf:"varint,3,opt,name=at_least_sequence,json=atLeastSequence,proto3" json:"at_least_sequence,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *HomeScope) Reset() {
+	*x = HomeScope{}
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HomeScope) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HomeScope) ProtoMessage() {}
+
+func (x *HomeScope) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HomeScope.ProtoReflect.Descriptor instead.
+func (*HomeScope) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *HomeScope) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *HomeScope) GetInitiative() string {
+	if x != nil {
+		return x.Initiative
+	}
+	return ""
+}
+
+func (x *HomeScope) GetAtLeastSequence() uint64 {
+	if x != nil {
+		return x.AtLeastSequence
+	}
+	return 0
+}
+
 // HomeView is the start page of a person. It covers the groups of which they are a member, and those that they
 // facilitate through a right in a whole workspace if these are at most twelve.
 type HomeView struct {
@@ -245,14 +342,17 @@ type HomeView struct {
 	// What happened recently and asks for nothing, the latest first.
 	News []*HomeEntry `protobuf:"bytes,3,rep,name=news,proto3" json:"news,omitempty"`
 	// The groups that the page covers.
-	Groups        []*HomeGroup `protobuf:"bytes,4,rep,name=groups,proto3" json:"groups,omitempty"`
+	Groups []*HomeGroup `protobuf:"bytes,4,rep,name=groups,proto3" json:"groups,omitempty"`
+	// Only with `as_shown`: at most five requests of each group, the latest change first. Their kind is
+	// HOME_ENTRY_KIND_DECIDED. A request that waits for the caller is in `waiting` instead.
+	Requests      []*HomeEntry `protobuf:"bytes,5,rep,name=requests,proto3" json:"requests,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HomeView) Reset() {
 	*x = HomeView{}
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[1]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -264,7 +364,7 @@ func (x *HomeView) String() string {
 func (*HomeView) ProtoMessage() {}
 
 func (x *HomeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[1]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -277,7 +377,7 @@ func (x *HomeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeView.ProtoReflect.Descriptor instead.
 func (*HomeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{1}
+	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *HomeView) GetWaiting() []*HomeEntry {
@@ -308,6 +408,13 @@ func (x *HomeView) GetGroups() []*HomeGroup {
 	return nil
 }
 
+func (x *HomeView) GetRequests() []*HomeEntry {
+	if x != nil {
+		return x.Requests
+	}
+	return nil
+}
+
 // HomeEntry is one thing that waits for a person, or one piece of news.
 type HomeEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -327,6 +434,8 @@ type HomeEntry struct {
 	Late bool `protobuf:"varint,7,opt,name=late,proto3" json:"late,omitempty"`
 	// Number of the task, or of the version of the joint document.
 	Number uint32 `protobuf:"varint,8,opt,name=number,proto3" json:"number,omitempty"`
+	// Only for the oldest HOME_ENTRY_KIND_REQUEST of each addressee: how many such entries one letter settles.
+	LetterRequests uint32 `protobuf:"varint,1100,opt,name=letter_requests,json=letterRequests,proto3" json:"letter_requests,omitempty"`
 	// Only for a date poll: the secret part of its link.
 	Link string `protobuf:"bytes,9,opt,name=link,proto3" json:"link,omitempty"`
 	// Only for a refused proposal: the reason.
@@ -334,14 +443,16 @@ type HomeEntry struct {
 	// Only for HOME_ENTRY_KIND_DECIDED: outcome and state of the decision, without anything about a person.
 	Decision *DecisionSummary `protobuf:"bytes,11,opt,name=decision,proto3" json:"decision,omitempty"`
 	// Only for HOME_ENTRY_KIND_AGREEMENT: the agreement, with the person's own answer.
-	Agreement     *OwnAgreement `protobuf:"bytes,100,opt,name=agreement,proto3" json:"agreement,omitempty"`
+	Agreement *OwnAgreement `protobuf:"bytes,100,opt,name=agreement,proto3" json:"agreement,omitempty"`
+	// Only for HOME_ENTRY_KIND_PROPOSAL: the proposer's name. Empty: not known.
+	Proposer      string `protobuf:"bytes,870,opt,name=proposer,proto3" json:"proposer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HomeEntry) Reset() {
 	*x = HomeEntry{}
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[2]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -353,7 +464,7 @@ func (x *HomeEntry) String() string {
 func (*HomeEntry) ProtoMessage() {}
 
 func (x *HomeEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[2]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -366,7 +477,7 @@ func (x *HomeEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeEntry.ProtoReflect.Descriptor instead.
 func (*HomeEntry) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{2}
+	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *HomeEntry) GetKind() HomeEntryKind {
@@ -425,6 +536,13 @@ func (x *HomeEntry) GetNumber() uint32 {
 	return 0
 }
 
+func (x *HomeEntry) GetLetterRequests() uint32 {
+	if x != nil {
+		return x.LetterRequests
+	}
+	return 0
+}
+
 func (x *HomeEntry) GetLink() string {
 	if x != nil {
 		return x.Link
@@ -453,6 +571,13 @@ func (x *HomeEntry) GetAgreement() *OwnAgreement {
 	return nil
 }
 
+func (x *HomeEntry) GetProposer() string {
+	if x != nil {
+		return x.Proposer
+	}
+	return ""
+}
+
 // HomeMeeting is a meeting on the start page.
 type HomeMeeting struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -461,14 +586,16 @@ type HomeMeeting struct {
 	// Title, phase, start and place.
 	Session *SessionSummary `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
 	// The person can write on its agenda items beforehand.
-	TakesWords    bool `protobuf:"varint,3,opt,name=takes_words,json=takesWords,proto3" json:"takes_words,omitempty"`
+	TakesWords bool `protobuf:"varint,3,opt,name=takes_words,json=takesWords,proto3" json:"takes_words,omitempty"`
+	// The person has sent their apologies.
+	Excused       bool `protobuf:"varint,4,opt,name=excused,proto3" json:"excused,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HomeMeeting) Reset() {
 	*x = HomeMeeting{}
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -480,7 +607,7 @@ func (x *HomeMeeting) String() string {
 func (*HomeMeeting) ProtoMessage() {}
 
 func (x *HomeMeeting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -493,7 +620,7 @@ func (x *HomeMeeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeMeeting.ProtoReflect.Descriptor instead.
 func (*HomeMeeting) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *HomeMeeting) GetWorkspace() string {
@@ -517,6 +644,13 @@ func (x *HomeMeeting) GetTakesWords() bool {
 	return false
 }
 
+func (x *HomeMeeting) GetExcused() bool {
+	if x != nil {
+		return x.Excused
+	}
+	return false
+}
+
 // HomeGroup is a group that the start page covers.
 type HomeGroup struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -531,14 +665,16 @@ type HomeGroup struct {
 	// The group has never announced a meeting.
 	IsNew bool `protobuf:"varint,125,opt,name=is_new,json=isNew,proto3" json:"is_new,omitempty"`
 	// The group has ended.
-	Ended         bool `protobuf:"varint,126,opt,name=ended,proto3" json:"ended,omitempty"`
+	Ended bool `protobuf:"varint,126,opt,name=ended,proto3" json:"ended,omitempty"`
+	// Only with `as_shown`: full id of the last meeting, for 60 days after its end.
+	LastMeeting   string `protobuf:"bytes,870,opt,name=last_meeting,json=lastMeeting,proto3" json:"last_meeting,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HomeGroup) Reset() {
 	*x = HomeGroup{}
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -550,7 +686,7 @@ func (x *HomeGroup) String() string {
 func (*HomeGroup) ProtoMessage() {}
 
 func (x *HomeGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -563,7 +699,7 @@ func (x *HomeGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeGroup.ProtoReflect.Descriptor instead.
 func (*HomeGroup) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *HomeGroup) GetWorkspace() string {
@@ -608,6 +744,13 @@ func (x *HomeGroup) GetEnded() bool {
 	return false
 }
 
+func (x *HomeGroup) GetLastMeeting() string {
+	if x != nil {
+		return x.LastMeeting
+	}
+	return ""
+}
+
 // GetHomeChangeRequest asks when an initiative last changed in a way that start pages may show.
 type GetHomeChangeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -624,7 +767,7 @@ type GetHomeChangeRequest struct {
 
 func (x *GetHomeChangeRequest) Reset() {
 	*x = GetHomeChangeRequest{}
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -636,7 +779,7 @@ func (x *GetHomeChangeRequest) String() string {
 func (*GetHomeChangeRequest) ProtoMessage() {}
 
 func (x *GetHomeChangeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -649,7 +792,7 @@ func (x *GetHomeChangeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetHomeChangeRequest.ProtoReflect.Descriptor instead.
 func (*GetHomeChangeRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *GetHomeChangeRequest) GetWorkspace() string {
@@ -686,7 +829,7 @@ type HomeChange struct {
 
 func (x *HomeChange) Reset() {
 	*x = HomeChange{}
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[6]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -698,7 +841,7 @@ func (x *HomeChange) String() string {
 func (*HomeChange) ProtoMessage() {}
 
 func (x *HomeChange) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_home_proto_msgTypes[6]
+	mi := &file_tavolo_api_v1_home_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -711,7 +854,7 @@ func (x *HomeChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeChange.ProtoReflect.Descriptor instead.
 func (*HomeChange) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_api_v1_home_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *HomeChange) GetChanged() uint64 {
@@ -732,15 +875,24 @@ var File_tavolo_api_v1_home_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\n" +
-	"\x18tavolo/api/v1/home.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/api/v1/account.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/record.proto\"o\n" +
+	"\x18tavolo/api/v1/home.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1btavolo/api/v1/account.proto\x1a\x1dtavolo/api/v1/agreement.proto\x1a\x1atavolo/api/v1/record.proto\"\xb8\x01\n" +
 	"\x0eGetHomeRequest\x12;\n" +
 	"\vmemberships\x18\x01 \x03(\v2\x19.tavolo.api.v1.MembershipR\vmemberships\x12 \n" +
-	"\vadministers\x18\x02 \x01(\bR\vadministers\"\xd6\x01\n" +
+	"\vadministers\x18\x02 \x01(\bR\vadministers\x12,\n" +
+	"\x04only\x18\x03 \x01(\v2\x18.tavolo.api.v1.HomeScopeR\x04only\x12\x19\n" +
+	"\bas_shown\x18\x04 \x01(\bR\aasShown\"u\n" +
+	"\tHomeScope\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
+	"\n" +
+	"initiative\x18\x02 \x01(\tR\n" +
+	"initiative\x12*\n" +
+	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\"\x8c\x02\n" +
 	"\bHomeView\x122\n" +
 	"\awaiting\x18\x01 \x03(\v2\x18.tavolo.api.v1.HomeEntryR\awaiting\x126\n" +
 	"\bmeetings\x18\x02 \x03(\v2\x1a.tavolo.api.v1.HomeMeetingR\bmeetings\x12,\n" +
 	"\x04news\x18\x03 \x03(\v2\x18.tavolo.api.v1.HomeEntryR\x04news\x120\n" +
-	"\x06groups\x18\x04 \x03(\v2\x18.tavolo.api.v1.HomeGroupR\x06groups\"\x99\x03\n" +
+	"\x06groups\x18\x04 \x03(\v2\x18.tavolo.api.v1.HomeGroupR\x06groups\x124\n" +
+	"\brequests\x18\x05 \x03(\v2\x18.tavolo.api.v1.HomeEntryR\brequests\"\xe0\x03\n" +
 	"\tHomeEntry\x120\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1c.tavolo.api.v1.HomeEntryKindR\x04kind\x12\x1c\n" +
 	"\tworkspace\x18\x02 \x01(\tR\tworkspace\x12\x0e\n" +
@@ -749,17 +901,20 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x1b\n" +
 	"\twhole_day\x18\x06 \x01(\bR\bwholeDay\x12\x12\n" +
 	"\x04late\x18\a \x01(\bR\x04late\x12\x16\n" +
-	"\x06number\x18\b \x01(\rR\x06number\x12\x12\n" +
+	"\x06number\x18\b \x01(\rR\x06number\x12(\n" +
+	"\x0fletter_requests\x18\xcc\b \x01(\rR\x0eletterRequests\x12\x12\n" +
 	"\x04link\x18\t \x01(\tR\x04link\x12\x16\n" +
 	"\x06reason\x18\n" +
 	" \x01(\tR\x06reason\x12:\n" +
 	"\bdecision\x18\v \x01(\v2\x1e.tavolo.api.v1.DecisionSummaryR\bdecision\x129\n" +
-	"\tagreement\x18d \x01(\v2\x1b.tavolo.api.v1.OwnAgreementR\tagreement\"\x85\x01\n" +
+	"\tagreement\x18d \x01(\v2\x1b.tavolo.api.v1.OwnAgreementR\tagreement\x12\x1b\n" +
+	"\bproposer\x18\xe6\x06 \x01(\tR\bproposer\"\x9f\x01\n" +
 	"\vHomeMeeting\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x127\n" +
 	"\asession\x18\x02 \x01(\v2\x1d.tavolo.api.v1.SessionSummaryR\asession\x12\x1f\n" +
 	"\vtakes_words\x18\x03 \x01(\bR\n" +
-	"takesWords\"\xa8\x01\n" +
+	"takesWords\x12\x18\n" +
+	"\aexcused\x18\x04 \x01(\bR\aexcused\"\xcc\x01\n" +
 	"\tHomeGroup\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -768,7 +923,8 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\x06people\x18\x03 \x01(\rR\x06people\x12\x18\n" +
 	"\achanged\x18\x04 \x01(\x04R\achanged\x12\x15\n" +
 	"\x06is_new\x18} \x01(\bR\x05isNew\x12\x14\n" +
-	"\x05ended\x18~ \x01(\bR\x05ended\"\x80\x01\n" +
+	"\x05ended\x18~ \x01(\bR\x05ended\x12\"\n" +
+	"\flast_meeting\x18\xe6\x06 \x01(\tR\vlastMeeting\"\x80\x01\n" +
 	"\x14GetHomeChangeRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -778,7 +934,7 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\n" +
 	"HomeChange\x12\x18\n" +
 	"\achanged\x18\x01 \x01(\x04R\achanged\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence*\xa4\a\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence*\x8e\b\n" +
 	"\rHomeEntryKind\x12\x1f\n" +
 	"\x1bHOME_ENTRY_KIND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14HOME_ENTRY_KIND_VOTE\x10\x01\x12\x1b\n" +
@@ -799,6 +955,9 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\x1fHOME_ENTRY_KIND_UNCONFIRMED_END\x10\xac\a\x12\x19\n" +
 	"\x15HOME_ENTRY_KIND_COUNT\x10\x0e\x12\x1b\n" +
 	"\x17HOME_ENTRY_KIND_REQUEST\x10(\x12\x1d\n" +
+	"\x18HOME_ENTRY_KIND_PROPOSAL\x10\xe6\x06\x12#\n" +
+	"\x1eHOME_ENTRY_KIND_UNSENT_MINUTES\x10\xe7\x06\x12$\n" +
+	"\x1fHOME_ENTRY_KIND_UNASKED_MEMBERS\x10\xe8\x06\x12\x1d\n" +
 	"\x19HOME_ENTRY_KIND_INFLUENCE\x10}\x12+\n" +
 	"&HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT\x10\xa0\x06\x12\x1b\n" +
 	"\x17HOME_ENTRY_KIND_DECIDED\x10\x0f\x12\"\n" +
@@ -823,38 +982,41 @@ func file_tavolo_api_v1_home_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_api_v1_home_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_tavolo_api_v1_home_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_tavolo_api_v1_home_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_tavolo_api_v1_home_proto_goTypes = []any{
 	(HomeEntryKind)(0),            // 0: tavolo.api.v1.HomeEntryKind
 	(*GetHomeRequest)(nil),        // 1: tavolo.api.v1.GetHomeRequest
-	(*HomeView)(nil),              // 2: tavolo.api.v1.HomeView
-	(*HomeEntry)(nil),             // 3: tavolo.api.v1.HomeEntry
-	(*HomeMeeting)(nil),           // 4: tavolo.api.v1.HomeMeeting
-	(*HomeGroup)(nil),             // 5: tavolo.api.v1.HomeGroup
-	(*GetHomeChangeRequest)(nil),  // 6: tavolo.api.v1.GetHomeChangeRequest
-	(*HomeChange)(nil),            // 7: tavolo.api.v1.HomeChange
-	(*Membership)(nil),            // 8: tavolo.api.v1.Membership
-	(*timestamppb.Timestamp)(nil), // 9: google.protobuf.Timestamp
-	(*DecisionSummary)(nil),       // 10: tavolo.api.v1.DecisionSummary
-	(*OwnAgreement)(nil),          // 11: tavolo.api.v1.OwnAgreement
-	(*SessionSummary)(nil),        // 12: tavolo.api.v1.SessionSummary
+	(*HomeScope)(nil),             // 2: tavolo.api.v1.HomeScope
+	(*HomeView)(nil),              // 3: tavolo.api.v1.HomeView
+	(*HomeEntry)(nil),             // 4: tavolo.api.v1.HomeEntry
+	(*HomeMeeting)(nil),           // 5: tavolo.api.v1.HomeMeeting
+	(*HomeGroup)(nil),             // 6: tavolo.api.v1.HomeGroup
+	(*GetHomeChangeRequest)(nil),  // 7: tavolo.api.v1.GetHomeChangeRequest
+	(*HomeChange)(nil),            // 8: tavolo.api.v1.HomeChange
+	(*Membership)(nil),            // 9: tavolo.api.v1.Membership
+	(*timestamppb.Timestamp)(nil), // 10: google.protobuf.Timestamp
+	(*DecisionSummary)(nil),       // 11: tavolo.api.v1.DecisionSummary
+	(*OwnAgreement)(nil),          // 12: tavolo.api.v1.OwnAgreement
+	(*SessionSummary)(nil),        // 13: tavolo.api.v1.SessionSummary
 }
 var file_tavolo_api_v1_home_proto_depIdxs = []int32{
-	8,  // 0: tavolo.api.v1.GetHomeRequest.memberships:type_name -> tavolo.api.v1.Membership
-	3,  // 1: tavolo.api.v1.HomeView.waiting:type_name -> tavolo.api.v1.HomeEntry
-	4,  // 2: tavolo.api.v1.HomeView.meetings:type_name -> tavolo.api.v1.HomeMeeting
-	3,  // 3: tavolo.api.v1.HomeView.news:type_name -> tavolo.api.v1.HomeEntry
-	5,  // 4: tavolo.api.v1.HomeView.groups:type_name -> tavolo.api.v1.HomeGroup
-	0,  // 5: tavolo.api.v1.HomeEntry.kind:type_name -> tavolo.api.v1.HomeEntryKind
-	9,  // 6: tavolo.api.v1.HomeEntry.at:type_name -> google.protobuf.Timestamp
-	10, // 7: tavolo.api.v1.HomeEntry.decision:type_name -> tavolo.api.v1.DecisionSummary
-	11, // 8: tavolo.api.v1.HomeEntry.agreement:type_name -> tavolo.api.v1.OwnAgreement
-	12, // 9: tavolo.api.v1.HomeMeeting.session:type_name -> tavolo.api.v1.SessionSummary
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	9,  // 0: tavolo.api.v1.GetHomeRequest.memberships:type_name -> tavolo.api.v1.Membership
+	2,  // 1: tavolo.api.v1.GetHomeRequest.only:type_name -> tavolo.api.v1.HomeScope
+	4,  // 2: tavolo.api.v1.HomeView.waiting:type_name -> tavolo.api.v1.HomeEntry
+	5,  // 3: tavolo.api.v1.HomeView.meetings:type_name -> tavolo.api.v1.HomeMeeting
+	4,  // 4: tavolo.api.v1.HomeView.news:type_name -> tavolo.api.v1.HomeEntry
+	6,  // 5: tavolo.api.v1.HomeView.groups:type_name -> tavolo.api.v1.HomeGroup
+	4,  // 6: tavolo.api.v1.HomeView.requests:type_name -> tavolo.api.v1.HomeEntry
+	0,  // 7: tavolo.api.v1.HomeEntry.kind:type_name -> tavolo.api.v1.HomeEntryKind
+	10, // 8: tavolo.api.v1.HomeEntry.at:type_name -> google.protobuf.Timestamp
+	11, // 9: tavolo.api.v1.HomeEntry.decision:type_name -> tavolo.api.v1.DecisionSummary
+	12, // 10: tavolo.api.v1.HomeEntry.agreement:type_name -> tavolo.api.v1.OwnAgreement
+	13, // 11: tavolo.api.v1.HomeMeeting.session:type_name -> tavolo.api.v1.SessionSummary
+	12, // [12:12] is the sub-list for method output_type
+	12, // [12:12] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_home_proto_init() }
@@ -871,7 +1033,7 @@ func file_tavolo_api_v1_home_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_home_proto_rawDesc), len(file_tavolo_api_v1_home_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   7,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2225,8 +2225,10 @@ type SessionSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Full id of the session.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// Title.
+	// Title. A session without its own is named after its day, as in "Meeting of 2027-02-15", or "Meeting without a day".
 	Title string `protobuf:"bytes,2,opt,name=title,proto3" json:"title,omitempty"`
+	// The title is derived from the day, so DescribeSession should not send it back.
+	Untitled bool `protobuf:"varint,870,opt,name=untitled,proto3" json:"untitled,omitempty"`
 	// Kind of meeting.
 	Kind v1.SessionKind `protobuf:"varint,3,opt,name=kind,proto3,enum=tavolo.event.v1.SessionKind" json:"kind,omitempty"`
 	// Phase of the session.
@@ -2310,6 +2312,13 @@ func (x *SessionSummary) GetTitle() string {
 		return x.Title
 	}
 	return ""
+}
+
+func (x *SessionSummary) GetUntitled() bool {
+	if x != nil {
+		return x.Untitled
+	}
+	return false
 }
 
 func (x *SessionSummary) GetKind() v1.SessionKind {
@@ -10301,10 +10310,11 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\v2\x1b.tavolo.api.v1.AnswerSourceR\x05value:\x028\x01\"D\n" +
 	"\x0eDelegationView\x12\x1c\n" +
 	"\tdelegates\x18\x01 \x03(\tR\tdelegates\x12\x14\n" +
-	"\x05seats\x18\x02 \x01(\rR\x05seats\"\xc6\x06\n" +
+	"\x05seats\x18\x02 \x01(\rR\x05seats\"\xe3\x06\n" +
 	"\x0eSessionSummary\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
-	"\x05title\x18\x02 \x01(\tR\x05title\x120\n" +
+	"\x05title\x18\x02 \x01(\tR\x05title\x12\x1b\n" +
+	"\buntitled\x18\xe6\x06 \x01(\bR\buntitled\x120\n" +
 	"\x04kind\x18\x03 \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\x04kind\x121\n" +
 	"\x05phase\x18\x04 \x01(\x0e2\x1b.tavolo.api.v1.SessionPhaseR\x05phase\x127\n" +
 	"\tstarts_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bstartsAt\x127\n" +

@@ -275,7 +275,7 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\vGetTutoring\x12!.tavolo.api.v1.GetTutoringRequest\x1a\".tavolo.api.v1.GetTutoringResponse\"\t\xea\xf9\x18\x02\b\x02\x90\x02\x01\x12^\n" +
 	"\rGetInitiative\x12#.tavolo.api.v1.GetInitiativeRequest\x1a\x1d.tavolo.api.v1.InitiativeView\"\t\xea\xf9\x18\x02\b\x01\x90\x02\x01\x12Q\n" +
 	"\vRecordVisit\x12\x1e.tavolo.command.v1.RecordVisit\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x01\x12U\n" +
-	"\rWithdrawVisit\x12 .tavolo.command.v1.WithdrawVisit\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x012\xfd \n" +
+	"\rWithdrawVisit\x12 .tavolo.command.v1.WithdrawVisit\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x012\xd8!\n" +
 	"\x0eSessionService\x12W\n" +
 	"\x0ePrepareSession\x12!.tavolo.command.v1.PrepareSession\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Q\n" +
 	"\vOpenSession\x12\x1e.tavolo.command.v1.OpenSession\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12[\n" +
@@ -314,7 +314,8 @@ const file_tavolo_api_v1_services_proto_rawDesc = "" +
 	"\tAskToLead\x12\x1c.tavolo.command.v1.AskToLead\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12Q\n" +
 	"\vAgreeToLead\x12\x1e.tavolo.command.v1.AgreeToLead\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12S\n" +
 	"\fHandOverLead\x12\x1f.tavolo.command.v1.HandOverLead\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12S\n" +
-	"\fAdoptMinutes\x12\x1f.tavolo.command.v1.AdoptMinutes\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12W\n" +
+	"\fAdoptMinutes\x12\x1f.tavolo.command.v1.AdoptMinutes\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12Y\n" +
+	"\x0fMarkMinutesSent\x12\".tavolo.command.v1.MarkMinutesSent\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12W\n" +
 	"\x0eApproveMinutes\x12!.tavolo.command.v1.ApproveMinutes\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12[\n" +
 	"\x10WithdrawDocument\x12#.tavolo.command.v1.WithdrawDocument\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x02\x12S\n" +
 	"\fHideDocument\x12\x1f.tavolo.command.v1.HideDocument\x1a\x1a.tavolo.command.v1.Receipt\"\x06\xea\xf9\x18\x02\b\x03\x12W\n" +
@@ -508,117 +509,118 @@ var file_tavolo_api_v1_services_proto_goTypes = []any{
 	(*v1.AgreeToLead)(nil),            // 81: tavolo.command.v1.AgreeToLead
 	(*v1.HandOverLead)(nil),           // 82: tavolo.command.v1.HandOverLead
 	(*v1.AdoptMinutes)(nil),           // 83: tavolo.command.v1.AdoptMinutes
-	(*v1.ApproveMinutes)(nil),         // 84: tavolo.command.v1.ApproveMinutes
-	(*v1.WithdrawDocument)(nil),       // 85: tavolo.command.v1.WithdrawDocument
-	(*v1.HideDocument)(nil),           // 86: tavolo.command.v1.HideDocument
-	(*v1.ForgetDocument)(nil),         // 87: tavolo.command.v1.ForgetDocument
-	(*v1.AskDates)(nil),               // 88: tavolo.command.v1.AskDates
-	(*v1.TakeBackDatesAnswer)(nil),    // 89: tavolo.command.v1.TakeBackDatesAnswer
-	(*v1.MergeDatesAnswers)(nil),      // 90: tavolo.command.v1.MergeDatesAnswers
-	(*v1.ChooseDate)(nil),             // 91: tavolo.command.v1.ChooseDate
-	(*v1.EndDates)(nil),               // 92: tavolo.command.v1.EndDates
-	(*GetSessionRequest)(nil),         // 93: tavolo.api.v1.GetSessionRequest
-	(*ListProposalsRequest)(nil),      // 94: tavolo.api.v1.ListProposalsRequest
-	(*ListVoteRulesRequest)(nil),      // 95: tavolo.api.v1.ListVoteRulesRequest
-	(*v1.ProposeItem)(nil),            // 96: tavolo.command.v1.ProposeItem
-	(*v1.AdmitItem)(nil),              // 97: tavolo.command.v1.AdmitItem
-	(*v1.RefuseItem)(nil),             // 98: tavolo.command.v1.RefuseItem
-	(*v1.WithdrawItem)(nil),           // 99: tavolo.command.v1.WithdrawItem
-	(*v1.LinkSource)(nil),             // 100: tavolo.command.v1.LinkSource
-	(*v1.StateSources)(nil),           // 101: tavolo.command.v1.StateSources
-	(*v1.DescribeItem)(nil),           // 102: tavolo.command.v1.DescribeItem
-	(*v1.RecordContributions)(nil),    // 103: tavolo.command.v1.RecordContributions
-	(*ListContributionsRequest)(nil),  // 104: tavolo.api.v1.ListContributionsRequest
-	(*v1.LinkAttachment)(nil),         // 105: tavolo.command.v1.LinkAttachment
-	(*v1.RemoveAttachment)(nil),       // 106: tavolo.command.v1.RemoveAttachment
-	(*v1.RaiseHand)(nil),              // 107: tavolo.command.v1.RaiseHand
-	(*v1.LowerHand)(nil),              // 108: tavolo.command.v1.LowerHand
-	(*v1.GiveFloor)(nil),              // 109: tavolo.command.v1.GiveFloor
-	(*v1.ReturnFloor)(nil),            // 110: tavolo.command.v1.ReturnFloor
-	(*v1.WordContribution)(nil),       // 111: tavolo.command.v1.WordContribution
-	(*v1.WithdrawContribution)(nil),   // 112: tavolo.command.v1.WithdrawContribution
-	(*v1.HideContribution)(nil),       // 113: tavolo.command.v1.HideContribution
-	(*v1.ForgetContribution)(nil),     // 114: tavolo.command.v1.ForgetContribution
-	(*v1.CorrectContributions)(nil),   // 115: tavolo.command.v1.CorrectContributions
-	(*v1.PoseDecision)(nil),           // 116: tavolo.command.v1.PoseDecision
-	(*v1.WriteCharter)(nil),           // 117: tavolo.command.v1.WriteCharter
-	(*v1.OpenVoting)(nil),             // 118: tavolo.command.v1.OpenVoting
-	(*v1.NotePresence)(nil),           // 119: tavolo.command.v1.NotePresence
-	(*v1.CastBallots)(nil),            // 120: tavolo.command.v1.CastBallots
-	(*v1.CastSecretBallot)(nil),       // 121: tavolo.command.v1.CastSecretBallot
-	(*v1.TakeBallotPaper)(nil),        // 122: tavolo.command.v1.TakeBallotPaper
-	(*v1.UnlockBox)(nil),              // 123: tavolo.command.v1.UnlockBox
-	(*GetBallotPapersRequest)(nil),    // 124: tavolo.api.v1.GetBallotPapersRequest
-	(*v1.GiveProxy)(nil),              // 125: tavolo.command.v1.GiveProxy
-	(*v1.TakeBackProxy)(nil),          // 126: tavolo.command.v1.TakeBackProxy
-	(*v1.GiveAdvice)(nil),             // 127: tavolo.command.v1.GiveAdvice
-	(*v1.ReportTally)(nil),            // 128: tavolo.command.v1.ReportTally
-	(*v1.ClaimConsensus)(nil),         // 129: tavolo.command.v1.ClaimConsensus
-	(*v1.RecordAgreement)(nil),        // 130: tavolo.command.v1.RecordAgreement
-	(*v1.RecordMemberRequest)(nil),    // 131: tavolo.command.v1.RecordMemberRequest
-	(*v1.RecordFollowUp)(nil),         // 132: tavolo.command.v1.RecordFollowUp
-	(*v1.TakeBackStep)(nil),           // 133: tavolo.command.v1.TakeBackStep
-	(*v1.DoubtOutcome)(nil),           // 134: tavolo.command.v1.DoubtOutcome
-	(*v1.RecordOutsideDecision)(nil),  // 135: tavolo.command.v1.RecordOutsideDecision
-	(*v1.TakeBackOutcome)(nil),        // 136: tavolo.command.v1.TakeBackOutcome
-	(*v1.AnswerAgreement)(nil),        // 137: tavolo.command.v1.AnswerAgreement
-	(*ListOwnAgreementsRequest)(nil),  // 138: tavolo.api.v1.ListOwnAgreementsRequest
-	(*v1.CloseVoting)(nil),            // 139: tavolo.command.v1.CloseVoting
-	(*v1.CancelVoting)(nil),           // 140: tavolo.command.v1.CancelVoting
-	(*v1.RequestConfirmation)(nil),    // 141: tavolo.command.v1.RequestConfirmation
-	(*v1.AnswerConfirmation)(nil),     // 142: tavolo.command.v1.AnswerConfirmation
-	(*v1.RecordAct)(nil),              // 143: tavolo.command.v1.RecordAct
-	(*v1.MakeInquiry)(nil),            // 144: tavolo.command.v1.MakeInquiry
-	(*v1.AnswerInquiry)(nil),          // 145: tavolo.command.v1.AnswerInquiry
-	(*v1.CorrectDecision)(nil),        // 146: tavolo.command.v1.CorrectDecision
-	(*v1.StrikeDecision)(nil),         // 147: tavolo.command.v1.StrikeDecision
-	(*v1.ContestMinutes)(nil),         // 148: tavolo.command.v1.ContestMinutes
-	(*v1.AnswerBallotClaim)(nil),      // 149: tavolo.command.v1.AnswerBallotClaim
-	(*v1.SettleDispute)(nil),          // 150: tavolo.command.v1.SettleDispute
-	(*v1.AnswerSettlement)(nil),       // 151: tavolo.command.v1.AnswerSettlement
-	(*v1.WithdrawDispute)(nil),        // 152: tavolo.command.v1.WithdrawDispute
-	(*v1.BeginRound)(nil),             // 153: tavolo.command.v1.BeginRound
-	(*v1.AmendProposal)(nil),          // 154: tavolo.command.v1.AmendProposal
-	(*GetOwnBallotsRequest)(nil),      // 155: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetDecisionRequest)(nil),        // 156: tavolo.api.v1.GetDecisionRequest
-	(*ListRolesRequest)(nil),          // 157: tavolo.api.v1.ListRolesRequest
-	(*WhyRequest)(nil),                // 158: tavolo.api.v1.WhyRequest
-	(*PowerRequest)(nil),              // 159: tavolo.api.v1.PowerRequest
-	(*GetPeopleTableRequest)(nil),     // 160: tavolo.api.v1.GetPeopleTableRequest
-	(*ListPersonRolesRequest)(nil),    // 161: tavolo.api.v1.ListPersonRolesRequest
-	(*SummariseRolesRequest)(nil),     // 162: tavolo.api.v1.SummariseRolesRequest
-	(*ImportMinutesRequest)(nil),      // 163: tavolo.api.v1.ImportMinutesRequest
-	(*ReadDocumentRequest)(nil),       // 164: tavolo.api.v1.ReadDocumentRequest
-	(*PreviewMinutesRequest)(nil),     // 165: tavolo.api.v1.PreviewMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 166: tavolo.api.v1.ExportMinutesRequest
-	(*v1.Receipt)(nil),                // 167: tavolo.command.v1.Receipt
-	(*RetentionView)(nil),             // 168: tavolo.api.v1.RetentionView
-	(*ListWorkspacesResponse)(nil),    // 169: tavolo.api.v1.ListWorkspacesResponse
-	(*HomeView)(nil),                  // 170: tavolo.api.v1.HomeView
-	(*HomeChange)(nil),                // 171: tavolo.api.v1.HomeChange
-	(*ListWordingsResponse)(nil),      // 172: tavolo.api.v1.ListWordingsResponse
-	(*OwnYear)(nil),                   // 173: tavolo.api.v1.OwnYear
-	(*GetTutoringResponse)(nil),       // 174: tavolo.api.v1.GetTutoringResponse
-	(*InitiativeView)(nil),            // 175: tavolo.api.v1.InitiativeView
-	(*NotebookView)(nil),              // 176: tavolo.api.v1.NotebookView
-	(*NotesView)(nil),                 // 177: tavolo.api.v1.NotesView
-	(*SessionView)(nil),               // 178: tavolo.api.v1.SessionView
-	(*ProposalsView)(nil),             // 179: tavolo.api.v1.ProposalsView
-	(*ListVoteRulesResponse)(nil),     // 180: tavolo.api.v1.ListVoteRulesResponse
-	(*ListContributionsResponse)(nil), // 181: tavolo.api.v1.ListContributionsResponse
-	(*GetBallotPapersResponse)(nil),   // 182: tavolo.api.v1.GetBallotPapersResponse
-	(*ListOwnAgreementsResponse)(nil), // 183: tavolo.api.v1.ListOwnAgreementsResponse
-	(*GetOwnBallotsResponse)(nil),     // 184: tavolo.api.v1.GetOwnBallotsResponse
-	(*DecisionView)(nil),              // 185: tavolo.api.v1.DecisionView
-	(*ListRolesResponse)(nil),         // 186: tavolo.api.v1.ListRolesResponse
-	(*WhyResponse)(nil),               // 187: tavolo.api.v1.WhyResponse
-	(*PowerResponse)(nil),             // 188: tavolo.api.v1.PowerResponse
-	(*PeopleTable)(nil),               // 189: tavolo.api.v1.PeopleTable
-	(*ListPersonRolesResponse)(nil),   // 190: tavolo.api.v1.ListPersonRolesResponse
-	(*SummariseRolesResponse)(nil),    // 191: tavolo.api.v1.SummariseRolesResponse
-	(*ReadDocumentResponse)(nil),      // 192: tavolo.api.v1.ReadDocumentResponse
-	(*PreviewMinutesResponse)(nil),    // 193: tavolo.api.v1.PreviewMinutesResponse
-	(*ExportMinutesResponse)(nil),     // 194: tavolo.api.v1.ExportMinutesResponse
+	(*v1.MarkMinutesSent)(nil),        // 84: tavolo.command.v1.MarkMinutesSent
+	(*v1.ApproveMinutes)(nil),         // 85: tavolo.command.v1.ApproveMinutes
+	(*v1.WithdrawDocument)(nil),       // 86: tavolo.command.v1.WithdrawDocument
+	(*v1.HideDocument)(nil),           // 87: tavolo.command.v1.HideDocument
+	(*v1.ForgetDocument)(nil),         // 88: tavolo.command.v1.ForgetDocument
+	(*v1.AskDates)(nil),               // 89: tavolo.command.v1.AskDates
+	(*v1.TakeBackDatesAnswer)(nil),    // 90: tavolo.command.v1.TakeBackDatesAnswer
+	(*v1.MergeDatesAnswers)(nil),      // 91: tavolo.command.v1.MergeDatesAnswers
+	(*v1.ChooseDate)(nil),             // 92: tavolo.command.v1.ChooseDate
+	(*v1.EndDates)(nil),               // 93: tavolo.command.v1.EndDates
+	(*GetSessionRequest)(nil),         // 94: tavolo.api.v1.GetSessionRequest
+	(*ListProposalsRequest)(nil),      // 95: tavolo.api.v1.ListProposalsRequest
+	(*ListVoteRulesRequest)(nil),      // 96: tavolo.api.v1.ListVoteRulesRequest
+	(*v1.ProposeItem)(nil),            // 97: tavolo.command.v1.ProposeItem
+	(*v1.AdmitItem)(nil),              // 98: tavolo.command.v1.AdmitItem
+	(*v1.RefuseItem)(nil),             // 99: tavolo.command.v1.RefuseItem
+	(*v1.WithdrawItem)(nil),           // 100: tavolo.command.v1.WithdrawItem
+	(*v1.LinkSource)(nil),             // 101: tavolo.command.v1.LinkSource
+	(*v1.StateSources)(nil),           // 102: tavolo.command.v1.StateSources
+	(*v1.DescribeItem)(nil),           // 103: tavolo.command.v1.DescribeItem
+	(*v1.RecordContributions)(nil),    // 104: tavolo.command.v1.RecordContributions
+	(*ListContributionsRequest)(nil),  // 105: tavolo.api.v1.ListContributionsRequest
+	(*v1.LinkAttachment)(nil),         // 106: tavolo.command.v1.LinkAttachment
+	(*v1.RemoveAttachment)(nil),       // 107: tavolo.command.v1.RemoveAttachment
+	(*v1.RaiseHand)(nil),              // 108: tavolo.command.v1.RaiseHand
+	(*v1.LowerHand)(nil),              // 109: tavolo.command.v1.LowerHand
+	(*v1.GiveFloor)(nil),              // 110: tavolo.command.v1.GiveFloor
+	(*v1.ReturnFloor)(nil),            // 111: tavolo.command.v1.ReturnFloor
+	(*v1.WordContribution)(nil),       // 112: tavolo.command.v1.WordContribution
+	(*v1.WithdrawContribution)(nil),   // 113: tavolo.command.v1.WithdrawContribution
+	(*v1.HideContribution)(nil),       // 114: tavolo.command.v1.HideContribution
+	(*v1.ForgetContribution)(nil),     // 115: tavolo.command.v1.ForgetContribution
+	(*v1.CorrectContributions)(nil),   // 116: tavolo.command.v1.CorrectContributions
+	(*v1.PoseDecision)(nil),           // 117: tavolo.command.v1.PoseDecision
+	(*v1.WriteCharter)(nil),           // 118: tavolo.command.v1.WriteCharter
+	(*v1.OpenVoting)(nil),             // 119: tavolo.command.v1.OpenVoting
+	(*v1.NotePresence)(nil),           // 120: tavolo.command.v1.NotePresence
+	(*v1.CastBallots)(nil),            // 121: tavolo.command.v1.CastBallots
+	(*v1.CastSecretBallot)(nil),       // 122: tavolo.command.v1.CastSecretBallot
+	(*v1.TakeBallotPaper)(nil),        // 123: tavolo.command.v1.TakeBallotPaper
+	(*v1.UnlockBox)(nil),              // 124: tavolo.command.v1.UnlockBox
+	(*GetBallotPapersRequest)(nil),    // 125: tavolo.api.v1.GetBallotPapersRequest
+	(*v1.GiveProxy)(nil),              // 126: tavolo.command.v1.GiveProxy
+	(*v1.TakeBackProxy)(nil),          // 127: tavolo.command.v1.TakeBackProxy
+	(*v1.GiveAdvice)(nil),             // 128: tavolo.command.v1.GiveAdvice
+	(*v1.ReportTally)(nil),            // 129: tavolo.command.v1.ReportTally
+	(*v1.ClaimConsensus)(nil),         // 130: tavolo.command.v1.ClaimConsensus
+	(*v1.RecordAgreement)(nil),        // 131: tavolo.command.v1.RecordAgreement
+	(*v1.RecordMemberRequest)(nil),    // 132: tavolo.command.v1.RecordMemberRequest
+	(*v1.RecordFollowUp)(nil),         // 133: tavolo.command.v1.RecordFollowUp
+	(*v1.TakeBackStep)(nil),           // 134: tavolo.command.v1.TakeBackStep
+	(*v1.DoubtOutcome)(nil),           // 135: tavolo.command.v1.DoubtOutcome
+	(*v1.RecordOutsideDecision)(nil),  // 136: tavolo.command.v1.RecordOutsideDecision
+	(*v1.TakeBackOutcome)(nil),        // 137: tavolo.command.v1.TakeBackOutcome
+	(*v1.AnswerAgreement)(nil),        // 138: tavolo.command.v1.AnswerAgreement
+	(*ListOwnAgreementsRequest)(nil),  // 139: tavolo.api.v1.ListOwnAgreementsRequest
+	(*v1.CloseVoting)(nil),            // 140: tavolo.command.v1.CloseVoting
+	(*v1.CancelVoting)(nil),           // 141: tavolo.command.v1.CancelVoting
+	(*v1.RequestConfirmation)(nil),    // 142: tavolo.command.v1.RequestConfirmation
+	(*v1.AnswerConfirmation)(nil),     // 143: tavolo.command.v1.AnswerConfirmation
+	(*v1.RecordAct)(nil),              // 144: tavolo.command.v1.RecordAct
+	(*v1.MakeInquiry)(nil),            // 145: tavolo.command.v1.MakeInquiry
+	(*v1.AnswerInquiry)(nil),          // 146: tavolo.command.v1.AnswerInquiry
+	(*v1.CorrectDecision)(nil),        // 147: tavolo.command.v1.CorrectDecision
+	(*v1.StrikeDecision)(nil),         // 148: tavolo.command.v1.StrikeDecision
+	(*v1.ContestMinutes)(nil),         // 149: tavolo.command.v1.ContestMinutes
+	(*v1.AnswerBallotClaim)(nil),      // 150: tavolo.command.v1.AnswerBallotClaim
+	(*v1.SettleDispute)(nil),          // 151: tavolo.command.v1.SettleDispute
+	(*v1.AnswerSettlement)(nil),       // 152: tavolo.command.v1.AnswerSettlement
+	(*v1.WithdrawDispute)(nil),        // 153: tavolo.command.v1.WithdrawDispute
+	(*v1.BeginRound)(nil),             // 154: tavolo.command.v1.BeginRound
+	(*v1.AmendProposal)(nil),          // 155: tavolo.command.v1.AmendProposal
+	(*GetOwnBallotsRequest)(nil),      // 156: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetDecisionRequest)(nil),        // 157: tavolo.api.v1.GetDecisionRequest
+	(*ListRolesRequest)(nil),          // 158: tavolo.api.v1.ListRolesRequest
+	(*WhyRequest)(nil),                // 159: tavolo.api.v1.WhyRequest
+	(*PowerRequest)(nil),              // 160: tavolo.api.v1.PowerRequest
+	(*GetPeopleTableRequest)(nil),     // 161: tavolo.api.v1.GetPeopleTableRequest
+	(*ListPersonRolesRequest)(nil),    // 162: tavolo.api.v1.ListPersonRolesRequest
+	(*SummariseRolesRequest)(nil),     // 163: tavolo.api.v1.SummariseRolesRequest
+	(*ImportMinutesRequest)(nil),      // 164: tavolo.api.v1.ImportMinutesRequest
+	(*ReadDocumentRequest)(nil),       // 165: tavolo.api.v1.ReadDocumentRequest
+	(*PreviewMinutesRequest)(nil),     // 166: tavolo.api.v1.PreviewMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 167: tavolo.api.v1.ExportMinutesRequest
+	(*v1.Receipt)(nil),                // 168: tavolo.command.v1.Receipt
+	(*RetentionView)(nil),             // 169: tavolo.api.v1.RetentionView
+	(*ListWorkspacesResponse)(nil),    // 170: tavolo.api.v1.ListWorkspacesResponse
+	(*HomeView)(nil),                  // 171: tavolo.api.v1.HomeView
+	(*HomeChange)(nil),                // 172: tavolo.api.v1.HomeChange
+	(*ListWordingsResponse)(nil),      // 173: tavolo.api.v1.ListWordingsResponse
+	(*OwnYear)(nil),                   // 174: tavolo.api.v1.OwnYear
+	(*GetTutoringResponse)(nil),       // 175: tavolo.api.v1.GetTutoringResponse
+	(*InitiativeView)(nil),            // 176: tavolo.api.v1.InitiativeView
+	(*NotebookView)(nil),              // 177: tavolo.api.v1.NotebookView
+	(*NotesView)(nil),                 // 178: tavolo.api.v1.NotesView
+	(*SessionView)(nil),               // 179: tavolo.api.v1.SessionView
+	(*ProposalsView)(nil),             // 180: tavolo.api.v1.ProposalsView
+	(*ListVoteRulesResponse)(nil),     // 181: tavolo.api.v1.ListVoteRulesResponse
+	(*ListContributionsResponse)(nil), // 182: tavolo.api.v1.ListContributionsResponse
+	(*GetBallotPapersResponse)(nil),   // 183: tavolo.api.v1.GetBallotPapersResponse
+	(*ListOwnAgreementsResponse)(nil), // 184: tavolo.api.v1.ListOwnAgreementsResponse
+	(*GetOwnBallotsResponse)(nil),     // 185: tavolo.api.v1.GetOwnBallotsResponse
+	(*DecisionView)(nil),              // 186: tavolo.api.v1.DecisionView
+	(*ListRolesResponse)(nil),         // 187: tavolo.api.v1.ListRolesResponse
+	(*WhyResponse)(nil),               // 188: tavolo.api.v1.WhyResponse
+	(*PowerResponse)(nil),             // 189: tavolo.api.v1.PowerResponse
+	(*PeopleTable)(nil),               // 190: tavolo.api.v1.PeopleTable
+	(*ListPersonRolesResponse)(nil),   // 191: tavolo.api.v1.ListPersonRolesResponse
+	(*SummariseRolesResponse)(nil),    // 192: tavolo.api.v1.SummariseRolesResponse
+	(*ReadDocumentResponse)(nil),      // 193: tavolo.api.v1.ReadDocumentResponse
+	(*PreviewMinutesResponse)(nil),    // 194: tavolo.api.v1.PreviewMinutesResponse
+	(*ExportMinutesResponse)(nil),     // 195: tavolo.api.v1.ExportMinutesResponse
 }
 var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	2,   // 0: tavolo.api.v1.ListWorkingGroupsResponse.groups:type_name -> tavolo.api.v1.WorkingGroupView
@@ -704,255 +706,257 @@ var file_tavolo_api_v1_services_proto_depIdxs = []int32{
 	81,  // 80: tavolo.api.v1.SessionService.AgreeToLead:input_type -> tavolo.command.v1.AgreeToLead
 	82,  // 81: tavolo.api.v1.SessionService.HandOverLead:input_type -> tavolo.command.v1.HandOverLead
 	83,  // 82: tavolo.api.v1.SessionService.AdoptMinutes:input_type -> tavolo.command.v1.AdoptMinutes
-	84,  // 83: tavolo.api.v1.SessionService.ApproveMinutes:input_type -> tavolo.command.v1.ApproveMinutes
-	85,  // 84: tavolo.api.v1.SessionService.WithdrawDocument:input_type -> tavolo.command.v1.WithdrawDocument
-	86,  // 85: tavolo.api.v1.SessionService.HideDocument:input_type -> tavolo.command.v1.HideDocument
-	87,  // 86: tavolo.api.v1.SessionService.ForgetDocument:input_type -> tavolo.command.v1.ForgetDocument
-	88,  // 87: tavolo.api.v1.SessionService.AskDates:input_type -> tavolo.command.v1.AskDates
-	89,  // 88: tavolo.api.v1.SessionService.TakeBackDatesAnswer:input_type -> tavolo.command.v1.TakeBackDatesAnswer
-	90,  // 89: tavolo.api.v1.SessionService.MergeDatesAnswers:input_type -> tavolo.command.v1.MergeDatesAnswers
-	91,  // 90: tavolo.api.v1.SessionService.ChooseDate:input_type -> tavolo.command.v1.ChooseDate
-	92,  // 91: tavolo.api.v1.SessionService.EndDates:input_type -> tavolo.command.v1.EndDates
-	93,  // 92: tavolo.api.v1.SessionService.GetSession:input_type -> tavolo.api.v1.GetSessionRequest
-	94,  // 93: tavolo.api.v1.SessionService.ListProposals:input_type -> tavolo.api.v1.ListProposalsRequest
-	95,  // 94: tavolo.api.v1.SessionService.ListVoteRules:input_type -> tavolo.api.v1.ListVoteRulesRequest
-	96,  // 95: tavolo.api.v1.ItemService.ProposeItem:input_type -> tavolo.command.v1.ProposeItem
-	97,  // 96: tavolo.api.v1.ItemService.AdmitItem:input_type -> tavolo.command.v1.AdmitItem
-	98,  // 97: tavolo.api.v1.ItemService.RefuseItem:input_type -> tavolo.command.v1.RefuseItem
-	99,  // 98: tavolo.api.v1.ItemService.WithdrawItem:input_type -> tavolo.command.v1.WithdrawItem
-	100, // 99: tavolo.api.v1.ItemService.LinkSource:input_type -> tavolo.command.v1.LinkSource
-	101, // 100: tavolo.api.v1.ItemService.StateSources:input_type -> tavolo.command.v1.StateSources
-	102, // 101: tavolo.api.v1.ItemService.DescribeItem:input_type -> tavolo.command.v1.DescribeItem
-	103, // 102: tavolo.api.v1.ItemService.RecordContributions:input_type -> tavolo.command.v1.RecordContributions
-	104, // 103: tavolo.api.v1.ItemService.ListContributions:input_type -> tavolo.api.v1.ListContributionsRequest
-	105, // 104: tavolo.api.v1.ItemService.LinkAttachment:input_type -> tavolo.command.v1.LinkAttachment
-	106, // 105: tavolo.api.v1.ItemService.RemoveAttachment:input_type -> tavolo.command.v1.RemoveAttachment
-	107, // 106: tavolo.api.v1.ItemService.RaiseHand:input_type -> tavolo.command.v1.RaiseHand
-	108, // 107: tavolo.api.v1.ItemService.LowerHand:input_type -> tavolo.command.v1.LowerHand
-	109, // 108: tavolo.api.v1.ItemService.GiveFloor:input_type -> tavolo.command.v1.GiveFloor
-	110, // 109: tavolo.api.v1.ItemService.ReturnFloor:input_type -> tavolo.command.v1.ReturnFloor
-	111, // 110: tavolo.api.v1.ItemService.WordContribution:input_type -> tavolo.command.v1.WordContribution
-	112, // 111: tavolo.api.v1.ItemService.WithdrawContribution:input_type -> tavolo.command.v1.WithdrawContribution
-	113, // 112: tavolo.api.v1.ItemService.HideContribution:input_type -> tavolo.command.v1.HideContribution
-	114, // 113: tavolo.api.v1.ItemService.ForgetContribution:input_type -> tavolo.command.v1.ForgetContribution
-	115, // 114: tavolo.api.v1.ItemService.CorrectContributions:input_type -> tavolo.command.v1.CorrectContributions
-	116, // 115: tavolo.api.v1.DecisionService.PoseDecision:input_type -> tavolo.command.v1.PoseDecision
-	117, // 116: tavolo.api.v1.DecisionService.WriteCharter:input_type -> tavolo.command.v1.WriteCharter
-	118, // 117: tavolo.api.v1.DecisionService.OpenVoting:input_type -> tavolo.command.v1.OpenVoting
-	119, // 118: tavolo.api.v1.DecisionService.NotePresence:input_type -> tavolo.command.v1.NotePresence
-	120, // 119: tavolo.api.v1.DecisionService.CastBallots:input_type -> tavolo.command.v1.CastBallots
-	121, // 120: tavolo.api.v1.DecisionService.CastSecretBallot:input_type -> tavolo.command.v1.CastSecretBallot
-	122, // 121: tavolo.api.v1.DecisionService.TakeBallotPaper:input_type -> tavolo.command.v1.TakeBallotPaper
-	123, // 122: tavolo.api.v1.DecisionService.UnlockBox:input_type -> tavolo.command.v1.UnlockBox
-	124, // 123: tavolo.api.v1.DecisionService.GetBallotPapers:input_type -> tavolo.api.v1.GetBallotPapersRequest
-	125, // 124: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
-	126, // 125: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
-	127, // 126: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
-	128, // 127: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
-	129, // 128: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
-	130, // 129: tavolo.api.v1.DecisionService.RecordAgreement:input_type -> tavolo.command.v1.RecordAgreement
-	131, // 130: tavolo.api.v1.DecisionService.RecordMemberRequest:input_type -> tavolo.command.v1.RecordMemberRequest
-	132, // 131: tavolo.api.v1.DecisionService.RecordFollowUp:input_type -> tavolo.command.v1.RecordFollowUp
-	133, // 132: tavolo.api.v1.DecisionService.TakeBackStep:input_type -> tavolo.command.v1.TakeBackStep
-	134, // 133: tavolo.api.v1.DecisionService.DoubtOutcome:input_type -> tavolo.command.v1.DoubtOutcome
-	135, // 134: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
-	136, // 135: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
-	137, // 136: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
-	138, // 137: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
-	139, // 138: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
-	140, // 139: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
-	141, // 140: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
-	142, // 141: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
-	143, // 142: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
-	144, // 143: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
-	145, // 144: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
-	146, // 145: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
-	147, // 146: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
-	148, // 147: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
-	149, // 148: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
-	150, // 149: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
-	151, // 150: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
-	152, // 151: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
-	153, // 152: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
-	154, // 153: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
-	155, // 154: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
-	156, // 155: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
-	157, // 156: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
-	158, // 157: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
-	159, // 158: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
-	160, // 159: tavolo.api.v1.RoleService.GetPeopleTable:input_type -> tavolo.api.v1.GetPeopleTableRequest
-	161, // 160: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
-	162, // 161: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
-	163, // 162: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
-	164, // 163: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
-	165, // 164: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
-	166, // 165: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
-	167, // 166: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
-	167, // 167: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
-	167, // 168: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
-	167, // 169: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
-	167, // 170: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
-	167, // 171: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
-	167, // 172: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
-	168, // 173: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
-	169, // 174: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
-	170, // 175: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
-	171, // 176: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
-	167, // 177: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
-	167, // 178: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
-	167, // 179: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
-	167, // 180: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
-	167, // 181: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
-	167, // 182: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
-	167, // 183: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
-	167, // 184: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
-	167, // 185: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
-	167, // 186: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
-	167, // 187: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
-	167, // 188: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
-	167, // 189: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
-	167, // 190: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
-	167, // 191: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
-	167, // 192: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
-	167, // 193: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
-	167, // 194: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
-	167, // 195: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
-	167, // 196: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
-	167, // 197: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
-	167, // 198: tavolo.api.v1.InitiativeService.ExplainRequest:output_type -> tavolo.command.v1.Receipt
-	167, // 199: tavolo.api.v1.InitiativeService.SendLetter:output_type -> tavolo.command.v1.Receipt
-	167, // 200: tavolo.api.v1.InitiativeService.TakeBackLetter:output_type -> tavolo.command.v1.Receipt
-	167, // 201: tavolo.api.v1.InitiativeService.RevokeLetterLink:output_type -> tavolo.command.v1.Receipt
-	167, // 202: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
-	167, // 203: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
-	172, // 204: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
-	167, // 205: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
-	173, // 206: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
-	174, // 207: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
-	175, // 208: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
-	167, // 209: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
-	167, // 210: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
-	167, // 211: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
-	167, // 212: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
-	167, // 213: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
-	167, // 214: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
-	167, // 215: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
-	167, // 216: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
-	167, // 217: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
-	167, // 218: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
-	176, // 219: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
-	177, // 220: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
-	167, // 221: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
-	167, // 222: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
-	167, // 223: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
-	1,   // 224: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
-	167, // 225: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
-	167, // 226: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
-	167, // 227: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
-	167, // 228: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
-	167, // 229: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
-	167, // 230: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
-	167, // 231: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
-	167, // 232: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
-	167, // 233: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
-	167, // 234: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
-	167, // 235: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
-	167, // 236: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
-	167, // 237: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
-	167, // 238: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
-	167, // 239: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
-	167, // 240: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
-	167, // 241: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
-	167, // 242: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
-	167, // 243: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
-	167, // 244: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
-	167, // 245: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
-	167, // 246: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
-	167, // 247: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
-	167, // 248: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
-	167, // 249: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
-	167, // 250: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
-	167, // 251: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
-	167, // 252: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
-	167, // 253: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
-	167, // 254: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
-	167, // 255: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
-	178, // 256: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
-	179, // 257: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
-	180, // 258: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
-	167, // 259: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
-	167, // 260: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
-	167, // 261: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
-	167, // 262: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
-	167, // 263: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
-	167, // 264: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
-	167, // 265: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
-	167, // 266: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
-	181, // 267: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
-	167, // 268: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
-	167, // 269: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
-	167, // 270: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
-	167, // 271: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
-	167, // 272: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
-	167, // 273: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
-	167, // 274: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
-	167, // 275: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
-	167, // 276: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
-	167, // 277: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
-	167, // 278: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
-	167, // 279: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
-	167, // 280: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
-	167, // 281: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
-	167, // 282: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
-	167, // 283: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
-	167, // 284: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
-	167, // 285: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
-	167, // 286: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
-	182, // 287: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
-	167, // 288: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
-	167, // 289: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
-	167, // 290: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
-	167, // 291: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
-	167, // 292: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
-	167, // 293: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
-	167, // 294: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
-	167, // 295: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
-	167, // 296: tavolo.api.v1.DecisionService.TakeBackStep:output_type -> tavolo.command.v1.Receipt
-	167, // 297: tavolo.api.v1.DecisionService.DoubtOutcome:output_type -> tavolo.command.v1.Receipt
-	167, // 298: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
-	167, // 299: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
-	167, // 300: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
-	183, // 301: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
-	167, // 302: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
-	167, // 303: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
-	167, // 304: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
-	167, // 305: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
-	167, // 306: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
-	167, // 307: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
-	167, // 308: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
-	167, // 309: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
-	167, // 310: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
-	167, // 311: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
-	167, // 312: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
-	167, // 313: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
-	167, // 314: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
-	167, // 315: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
-	167, // 316: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
-	167, // 317: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
-	184, // 318: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
-	185, // 319: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
-	186, // 320: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
-	187, // 321: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
-	188, // 322: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
-	189, // 323: tavolo.api.v1.RoleService.GetPeopleTable:output_type -> tavolo.api.v1.PeopleTable
-	190, // 324: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
-	191, // 325: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
-	167, // 326: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
-	192, // 327: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
-	193, // 328: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
-	194, // 329: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
-	166, // [166:330] is the sub-list for method output_type
-	2,   // [2:166] is the sub-list for method input_type
+	84,  // 83: tavolo.api.v1.SessionService.MarkMinutesSent:input_type -> tavolo.command.v1.MarkMinutesSent
+	85,  // 84: tavolo.api.v1.SessionService.ApproveMinutes:input_type -> tavolo.command.v1.ApproveMinutes
+	86,  // 85: tavolo.api.v1.SessionService.WithdrawDocument:input_type -> tavolo.command.v1.WithdrawDocument
+	87,  // 86: tavolo.api.v1.SessionService.HideDocument:input_type -> tavolo.command.v1.HideDocument
+	88,  // 87: tavolo.api.v1.SessionService.ForgetDocument:input_type -> tavolo.command.v1.ForgetDocument
+	89,  // 88: tavolo.api.v1.SessionService.AskDates:input_type -> tavolo.command.v1.AskDates
+	90,  // 89: tavolo.api.v1.SessionService.TakeBackDatesAnswer:input_type -> tavolo.command.v1.TakeBackDatesAnswer
+	91,  // 90: tavolo.api.v1.SessionService.MergeDatesAnswers:input_type -> tavolo.command.v1.MergeDatesAnswers
+	92,  // 91: tavolo.api.v1.SessionService.ChooseDate:input_type -> tavolo.command.v1.ChooseDate
+	93,  // 92: tavolo.api.v1.SessionService.EndDates:input_type -> tavolo.command.v1.EndDates
+	94,  // 93: tavolo.api.v1.SessionService.GetSession:input_type -> tavolo.api.v1.GetSessionRequest
+	95,  // 94: tavolo.api.v1.SessionService.ListProposals:input_type -> tavolo.api.v1.ListProposalsRequest
+	96,  // 95: tavolo.api.v1.SessionService.ListVoteRules:input_type -> tavolo.api.v1.ListVoteRulesRequest
+	97,  // 96: tavolo.api.v1.ItemService.ProposeItem:input_type -> tavolo.command.v1.ProposeItem
+	98,  // 97: tavolo.api.v1.ItemService.AdmitItem:input_type -> tavolo.command.v1.AdmitItem
+	99,  // 98: tavolo.api.v1.ItemService.RefuseItem:input_type -> tavolo.command.v1.RefuseItem
+	100, // 99: tavolo.api.v1.ItemService.WithdrawItem:input_type -> tavolo.command.v1.WithdrawItem
+	101, // 100: tavolo.api.v1.ItemService.LinkSource:input_type -> tavolo.command.v1.LinkSource
+	102, // 101: tavolo.api.v1.ItemService.StateSources:input_type -> tavolo.command.v1.StateSources
+	103, // 102: tavolo.api.v1.ItemService.DescribeItem:input_type -> tavolo.command.v1.DescribeItem
+	104, // 103: tavolo.api.v1.ItemService.RecordContributions:input_type -> tavolo.command.v1.RecordContributions
+	105, // 104: tavolo.api.v1.ItemService.ListContributions:input_type -> tavolo.api.v1.ListContributionsRequest
+	106, // 105: tavolo.api.v1.ItemService.LinkAttachment:input_type -> tavolo.command.v1.LinkAttachment
+	107, // 106: tavolo.api.v1.ItemService.RemoveAttachment:input_type -> tavolo.command.v1.RemoveAttachment
+	108, // 107: tavolo.api.v1.ItemService.RaiseHand:input_type -> tavolo.command.v1.RaiseHand
+	109, // 108: tavolo.api.v1.ItemService.LowerHand:input_type -> tavolo.command.v1.LowerHand
+	110, // 109: tavolo.api.v1.ItemService.GiveFloor:input_type -> tavolo.command.v1.GiveFloor
+	111, // 110: tavolo.api.v1.ItemService.ReturnFloor:input_type -> tavolo.command.v1.ReturnFloor
+	112, // 111: tavolo.api.v1.ItemService.WordContribution:input_type -> tavolo.command.v1.WordContribution
+	113, // 112: tavolo.api.v1.ItemService.WithdrawContribution:input_type -> tavolo.command.v1.WithdrawContribution
+	114, // 113: tavolo.api.v1.ItemService.HideContribution:input_type -> tavolo.command.v1.HideContribution
+	115, // 114: tavolo.api.v1.ItemService.ForgetContribution:input_type -> tavolo.command.v1.ForgetContribution
+	116, // 115: tavolo.api.v1.ItemService.CorrectContributions:input_type -> tavolo.command.v1.CorrectContributions
+	117, // 116: tavolo.api.v1.DecisionService.PoseDecision:input_type -> tavolo.command.v1.PoseDecision
+	118, // 117: tavolo.api.v1.DecisionService.WriteCharter:input_type -> tavolo.command.v1.WriteCharter
+	119, // 118: tavolo.api.v1.DecisionService.OpenVoting:input_type -> tavolo.command.v1.OpenVoting
+	120, // 119: tavolo.api.v1.DecisionService.NotePresence:input_type -> tavolo.command.v1.NotePresence
+	121, // 120: tavolo.api.v1.DecisionService.CastBallots:input_type -> tavolo.command.v1.CastBallots
+	122, // 121: tavolo.api.v1.DecisionService.CastSecretBallot:input_type -> tavolo.command.v1.CastSecretBallot
+	123, // 122: tavolo.api.v1.DecisionService.TakeBallotPaper:input_type -> tavolo.command.v1.TakeBallotPaper
+	124, // 123: tavolo.api.v1.DecisionService.UnlockBox:input_type -> tavolo.command.v1.UnlockBox
+	125, // 124: tavolo.api.v1.DecisionService.GetBallotPapers:input_type -> tavolo.api.v1.GetBallotPapersRequest
+	126, // 125: tavolo.api.v1.DecisionService.GiveProxy:input_type -> tavolo.command.v1.GiveProxy
+	127, // 126: tavolo.api.v1.DecisionService.TakeBackProxy:input_type -> tavolo.command.v1.TakeBackProxy
+	128, // 127: tavolo.api.v1.DecisionService.GiveAdvice:input_type -> tavolo.command.v1.GiveAdvice
+	129, // 128: tavolo.api.v1.DecisionService.ReportTally:input_type -> tavolo.command.v1.ReportTally
+	130, // 129: tavolo.api.v1.DecisionService.ClaimConsensus:input_type -> tavolo.command.v1.ClaimConsensus
+	131, // 130: tavolo.api.v1.DecisionService.RecordAgreement:input_type -> tavolo.command.v1.RecordAgreement
+	132, // 131: tavolo.api.v1.DecisionService.RecordMemberRequest:input_type -> tavolo.command.v1.RecordMemberRequest
+	133, // 132: tavolo.api.v1.DecisionService.RecordFollowUp:input_type -> tavolo.command.v1.RecordFollowUp
+	134, // 133: tavolo.api.v1.DecisionService.TakeBackStep:input_type -> tavolo.command.v1.TakeBackStep
+	135, // 134: tavolo.api.v1.DecisionService.DoubtOutcome:input_type -> tavolo.command.v1.DoubtOutcome
+	136, // 135: tavolo.api.v1.DecisionService.RecordOutsideDecision:input_type -> tavolo.command.v1.RecordOutsideDecision
+	137, // 136: tavolo.api.v1.DecisionService.TakeBackOutcome:input_type -> tavolo.command.v1.TakeBackOutcome
+	138, // 137: tavolo.api.v1.DecisionService.AnswerAgreement:input_type -> tavolo.command.v1.AnswerAgreement
+	139, // 138: tavolo.api.v1.DecisionService.ListOwnAgreements:input_type -> tavolo.api.v1.ListOwnAgreementsRequest
+	140, // 139: tavolo.api.v1.DecisionService.CloseVoting:input_type -> tavolo.command.v1.CloseVoting
+	141, // 140: tavolo.api.v1.DecisionService.CancelVoting:input_type -> tavolo.command.v1.CancelVoting
+	142, // 141: tavolo.api.v1.DecisionService.RequestConfirmation:input_type -> tavolo.command.v1.RequestConfirmation
+	143, // 142: tavolo.api.v1.DecisionService.AnswerConfirmation:input_type -> tavolo.command.v1.AnswerConfirmation
+	144, // 143: tavolo.api.v1.DecisionService.RecordAct:input_type -> tavolo.command.v1.RecordAct
+	145, // 144: tavolo.api.v1.DecisionService.MakeInquiry:input_type -> tavolo.command.v1.MakeInquiry
+	146, // 145: tavolo.api.v1.DecisionService.AnswerInquiry:input_type -> tavolo.command.v1.AnswerInquiry
+	147, // 146: tavolo.api.v1.DecisionService.CorrectDecision:input_type -> tavolo.command.v1.CorrectDecision
+	148, // 147: tavolo.api.v1.DecisionService.StrikeDecision:input_type -> tavolo.command.v1.StrikeDecision
+	149, // 148: tavolo.api.v1.DecisionService.ContestMinutes:input_type -> tavolo.command.v1.ContestMinutes
+	150, // 149: tavolo.api.v1.DecisionService.AnswerBallotClaim:input_type -> tavolo.command.v1.AnswerBallotClaim
+	151, // 150: tavolo.api.v1.DecisionService.SettleDispute:input_type -> tavolo.command.v1.SettleDispute
+	152, // 151: tavolo.api.v1.DecisionService.AnswerSettlement:input_type -> tavolo.command.v1.AnswerSettlement
+	153, // 152: tavolo.api.v1.DecisionService.WithdrawDispute:input_type -> tavolo.command.v1.WithdrawDispute
+	154, // 153: tavolo.api.v1.DecisionService.BeginRound:input_type -> tavolo.command.v1.BeginRound
+	155, // 154: tavolo.api.v1.DecisionService.AmendProposal:input_type -> tavolo.command.v1.AmendProposal
+	156, // 155: tavolo.api.v1.DecisionService.GetOwnBallots:input_type -> tavolo.api.v1.GetOwnBallotsRequest
+	157, // 156: tavolo.api.v1.DecisionService.GetDecision:input_type -> tavolo.api.v1.GetDecisionRequest
+	158, // 157: tavolo.api.v1.RoleService.ListRoles:input_type -> tavolo.api.v1.ListRolesRequest
+	159, // 158: tavolo.api.v1.RoleService.Why:input_type -> tavolo.api.v1.WhyRequest
+	160, // 159: tavolo.api.v1.RoleService.Power:input_type -> tavolo.api.v1.PowerRequest
+	161, // 160: tavolo.api.v1.RoleService.GetPeopleTable:input_type -> tavolo.api.v1.GetPeopleTableRequest
+	162, // 161: tavolo.api.v1.RoleService.ListPersonRoles:input_type -> tavolo.api.v1.ListPersonRolesRequest
+	163, // 162: tavolo.api.v1.RoleService.SummariseRoles:input_type -> tavolo.api.v1.SummariseRolesRequest
+	164, // 163: tavolo.api.v1.MinutesService.ImportMinutes:input_type -> tavolo.api.v1.ImportMinutesRequest
+	165, // 164: tavolo.api.v1.MinutesService.ReadDocument:input_type -> tavolo.api.v1.ReadDocumentRequest
+	166, // 165: tavolo.api.v1.MinutesService.PreviewMinutes:input_type -> tavolo.api.v1.PreviewMinutesRequest
+	167, // 166: tavolo.api.v1.MinutesService.ExportMinutes:input_type -> tavolo.api.v1.ExportMinutesRequest
+	168, // 167: tavolo.api.v1.WorkspaceService.FoundWorkspace:output_type -> tavolo.command.v1.Receipt
+	168, // 168: tavolo.api.v1.WorkspaceService.DescribeWorkspace:output_type -> tavolo.command.v1.Receipt
+	168, // 169: tavolo.api.v1.WorkspaceService.StateRetention:output_type -> tavolo.command.v1.Receipt
+	168, // 170: tavolo.api.v1.WorkspaceService.SetSmallCells:output_type -> tavolo.command.v1.Receipt
+	168, // 171: tavolo.api.v1.WorkspaceService.WriteNotice:output_type -> tavolo.command.v1.Receipt
+	168, // 172: tavolo.api.v1.WorkspaceService.PublishContact:output_type -> tavolo.command.v1.Receipt
+	168, // 173: tavolo.api.v1.WorkspaceService.ExplainRestore:output_type -> tavolo.command.v1.Receipt
+	169, // 174: tavolo.api.v1.WorkspaceService.GetRetention:output_type -> tavolo.api.v1.RetentionView
+	170, // 175: tavolo.api.v1.WorkspaceService.ListWorkspaces:output_type -> tavolo.api.v1.ListWorkspacesResponse
+	171, // 176: tavolo.api.v1.WorkspaceService.GetHome:output_type -> tavolo.api.v1.HomeView
+	172, // 177: tavolo.api.v1.WorkspaceService.GetHomeChange:output_type -> tavolo.api.v1.HomeChange
+	168, // 178: tavolo.api.v1.InitiativeService.OpenInitiative:output_type -> tavolo.command.v1.Receipt
+	168, // 179: tavolo.api.v1.InitiativeService.DescribeInitiative:output_type -> tavolo.command.v1.Receipt
+	168, // 180: tavolo.api.v1.InitiativeService.EndInitiative:output_type -> tavolo.command.v1.Receipt
+	168, // 181: tavolo.api.v1.InitiativeService.ReopenInitiative:output_type -> tavolo.command.v1.Receipt
+	168, // 182: tavolo.api.v1.InitiativeService.EnrolParticipants:output_type -> tavolo.command.v1.Receipt
+	168, // 183: tavolo.api.v1.InitiativeService.DeclareCapacity:output_type -> tavolo.command.v1.Receipt
+	168, // 184: tavolo.api.v1.InitiativeService.NameParticipant:output_type -> tavolo.command.v1.Receipt
+	168, // 185: tavolo.api.v1.InitiativeService.StateConsents:output_type -> tavolo.command.v1.Receipt
+	168, // 186: tavolo.api.v1.InitiativeService.AskRoom:output_type -> tavolo.command.v1.Receipt
+	168, // 187: tavolo.api.v1.InitiativeService.PublishPlaces:output_type -> tavolo.command.v1.Receipt
+	168, // 188: tavolo.api.v1.InitiativeService.SetPublication:output_type -> tavolo.command.v1.Receipt
+	168, // 189: tavolo.api.v1.InitiativeService.ReportUnloggedDecision:output_type -> tavolo.command.v1.Receipt
+	168, // 190: tavolo.api.v1.InitiativeService.ChooseTutor:output_type -> tavolo.command.v1.Receipt
+	168, // 191: tavolo.api.v1.InitiativeService.EndMembership:output_type -> tavolo.command.v1.Receipt
+	168, // 192: tavolo.api.v1.InitiativeService.ResumeMembership:output_type -> tavolo.command.v1.Receipt
+	168, // 193: tavolo.api.v1.InitiativeService.SetDelegation:output_type -> tavolo.command.v1.Receipt
+	168, // 194: tavolo.api.v1.InitiativeService.SetStandingRule:output_type -> tavolo.command.v1.Receipt
+	168, // 195: tavolo.api.v1.InitiativeService.TakeTask:output_type -> tavolo.command.v1.Receipt
+	168, // 196: tavolo.api.v1.InitiativeService.ChangeTask:output_type -> tavolo.command.v1.Receipt
+	168, // 197: tavolo.api.v1.InitiativeService.ReviewTask:output_type -> tavolo.command.v1.Receipt
+	168, // 198: tavolo.api.v1.InitiativeService.WriteLetterhead:output_type -> tavolo.command.v1.Receipt
+	168, // 199: tavolo.api.v1.InitiativeService.ExplainRequest:output_type -> tavolo.command.v1.Receipt
+	168, // 200: tavolo.api.v1.InitiativeService.SendLetter:output_type -> tavolo.command.v1.Receipt
+	168, // 201: tavolo.api.v1.InitiativeService.TakeBackLetter:output_type -> tavolo.command.v1.Receipt
+	168, // 202: tavolo.api.v1.InitiativeService.RevokeLetterLink:output_type -> tavolo.command.v1.Receipt
+	168, // 203: tavolo.api.v1.InitiativeService.NameManagement:output_type -> tavolo.command.v1.Receipt
+	168, // 204: tavolo.api.v1.InitiativeService.EndTask:output_type -> tavolo.command.v1.Receipt
+	173, // 205: tavolo.api.v1.InitiativeService.ListWordings:output_type -> tavolo.api.v1.ListWordingsResponse
+	168, // 206: tavolo.api.v1.InitiativeService.ForgetWording:output_type -> tavolo.command.v1.Receipt
+	174, // 207: tavolo.api.v1.InitiativeService.GetOwnYear:output_type -> tavolo.api.v1.OwnYear
+	175, // 208: tavolo.api.v1.InitiativeService.GetTutoring:output_type -> tavolo.api.v1.GetTutoringResponse
+	176, // 209: tavolo.api.v1.InitiativeService.GetInitiative:output_type -> tavolo.api.v1.InitiativeView
+	168, // 210: tavolo.api.v1.InitiativeService.RecordVisit:output_type -> tavolo.command.v1.Receipt
+	168, // 211: tavolo.api.v1.InitiativeService.WithdrawVisit:output_type -> tavolo.command.v1.Receipt
+	168, // 212: tavolo.api.v1.SessionService.PrepareSession:output_type -> tavolo.command.v1.Receipt
+	168, // 213: tavolo.api.v1.SessionService.OpenSession:output_type -> tavolo.command.v1.Receipt
+	168, // 214: tavolo.api.v1.SessionService.SeatParticipants:output_type -> tavolo.command.v1.Receipt
+	168, // 215: tavolo.api.v1.SessionService.CorrectAttendance:output_type -> tavolo.command.v1.Receipt
+	168, // 216: tavolo.api.v1.SessionService.UnseatParticipant:output_type -> tavolo.command.v1.Receipt
+	168, // 217: tavolo.api.v1.SessionService.TakeNotes:output_type -> tavolo.command.v1.Receipt
+	168, // 218: tavolo.api.v1.SessionService.ForgetNotes:output_type -> tavolo.command.v1.Receipt
+	168, // 219: tavolo.api.v1.SessionService.PostponeItem:output_type -> tavolo.command.v1.Receipt
+	177, // 220: tavolo.api.v1.SessionService.GetNotebook:output_type -> tavolo.api.v1.NotebookView
+	178, // 221: tavolo.api.v1.SessionService.GetNotes:output_type -> tavolo.api.v1.NotesView
+	168, // 222: tavolo.api.v1.SessionService.SetAgenda:output_type -> tavolo.command.v1.Receipt
+	168, // 223: tavolo.api.v1.SessionService.AssignWorkingGroups:output_type -> tavolo.command.v1.Receipt
+	168, // 224: tavolo.api.v1.SessionService.ChooseWorkingGroup:output_type -> tavolo.command.v1.Receipt
+	1,   // 225: tavolo.api.v1.SessionService.ListWorkingGroups:output_type -> tavolo.api.v1.ListWorkingGroupsResponse
+	168, // 226: tavolo.api.v1.SessionService.CloseSession:output_type -> tavolo.command.v1.Receipt
+	168, // 227: tavolo.api.v1.SessionService.CallOffSession:output_type -> tavolo.command.v1.Receipt
+	168, // 228: tavolo.api.v1.SessionService.ReopenSession:output_type -> tavolo.command.v1.Receipt
+	168, // 229: tavolo.api.v1.SessionService.TakeBackOpening:output_type -> tavolo.command.v1.Receipt
+	168, // 230: tavolo.api.v1.SessionService.CorrectSession:output_type -> tavolo.command.v1.Receipt
+	168, // 231: tavolo.api.v1.SessionService.DescribeSession:output_type -> tavolo.command.v1.Receipt
+	168, // 232: tavolo.api.v1.SessionService.SetCurrentItem:output_type -> tavolo.command.v1.Receipt
+	168, // 233: tavolo.api.v1.SessionService.PauseSession:output_type -> tavolo.command.v1.Receipt
+	168, // 234: tavolo.api.v1.SessionService.ResumeSession:output_type -> tavolo.command.v1.Receipt
+	168, // 235: tavolo.api.v1.SessionService.AskClarity:output_type -> tavolo.command.v1.Receipt
+	168, // 236: tavolo.api.v1.SessionService.GiveClarity:output_type -> tavolo.command.v1.Receipt
+	168, // 237: tavolo.api.v1.SessionService.BeginWriting:output_type -> tavolo.command.v1.Receipt
+	168, // 238: tavolo.api.v1.SessionService.WriteNote:output_type -> tavolo.command.v1.Receipt
+	168, // 239: tavolo.api.v1.SessionService.EndWriting:output_type -> tavolo.command.v1.Receipt
+	168, // 240: tavolo.api.v1.SessionService.CallTutor:output_type -> tavolo.command.v1.Receipt
+	168, // 241: tavolo.api.v1.SessionService.BeginCircle:output_type -> tavolo.command.v1.Receipt
+	168, // 242: tavolo.api.v1.SessionService.AnswerCircle:output_type -> tavolo.command.v1.Receipt
+	168, // 243: tavolo.api.v1.SessionService.TakeTemperature:output_type -> tavolo.command.v1.Receipt
+	168, // 244: tavolo.api.v1.SessionService.AskToLead:output_type -> tavolo.command.v1.Receipt
+	168, // 245: tavolo.api.v1.SessionService.AgreeToLead:output_type -> tavolo.command.v1.Receipt
+	168, // 246: tavolo.api.v1.SessionService.HandOverLead:output_type -> tavolo.command.v1.Receipt
+	168, // 247: tavolo.api.v1.SessionService.AdoptMinutes:output_type -> tavolo.command.v1.Receipt
+	168, // 248: tavolo.api.v1.SessionService.MarkMinutesSent:output_type -> tavolo.command.v1.Receipt
+	168, // 249: tavolo.api.v1.SessionService.ApproveMinutes:output_type -> tavolo.command.v1.Receipt
+	168, // 250: tavolo.api.v1.SessionService.WithdrawDocument:output_type -> tavolo.command.v1.Receipt
+	168, // 251: tavolo.api.v1.SessionService.HideDocument:output_type -> tavolo.command.v1.Receipt
+	168, // 252: tavolo.api.v1.SessionService.ForgetDocument:output_type -> tavolo.command.v1.Receipt
+	168, // 253: tavolo.api.v1.SessionService.AskDates:output_type -> tavolo.command.v1.Receipt
+	168, // 254: tavolo.api.v1.SessionService.TakeBackDatesAnswer:output_type -> tavolo.command.v1.Receipt
+	168, // 255: tavolo.api.v1.SessionService.MergeDatesAnswers:output_type -> tavolo.command.v1.Receipt
+	168, // 256: tavolo.api.v1.SessionService.ChooseDate:output_type -> tavolo.command.v1.Receipt
+	168, // 257: tavolo.api.v1.SessionService.EndDates:output_type -> tavolo.command.v1.Receipt
+	179, // 258: tavolo.api.v1.SessionService.GetSession:output_type -> tavolo.api.v1.SessionView
+	180, // 259: tavolo.api.v1.SessionService.ListProposals:output_type -> tavolo.api.v1.ProposalsView
+	181, // 260: tavolo.api.v1.SessionService.ListVoteRules:output_type -> tavolo.api.v1.ListVoteRulesResponse
+	168, // 261: tavolo.api.v1.ItemService.ProposeItem:output_type -> tavolo.command.v1.Receipt
+	168, // 262: tavolo.api.v1.ItemService.AdmitItem:output_type -> tavolo.command.v1.Receipt
+	168, // 263: tavolo.api.v1.ItemService.RefuseItem:output_type -> tavolo.command.v1.Receipt
+	168, // 264: tavolo.api.v1.ItemService.WithdrawItem:output_type -> tavolo.command.v1.Receipt
+	168, // 265: tavolo.api.v1.ItemService.LinkSource:output_type -> tavolo.command.v1.Receipt
+	168, // 266: tavolo.api.v1.ItemService.StateSources:output_type -> tavolo.command.v1.Receipt
+	168, // 267: tavolo.api.v1.ItemService.DescribeItem:output_type -> tavolo.command.v1.Receipt
+	168, // 268: tavolo.api.v1.ItemService.RecordContributions:output_type -> tavolo.command.v1.Receipt
+	182, // 269: tavolo.api.v1.ItemService.ListContributions:output_type -> tavolo.api.v1.ListContributionsResponse
+	168, // 270: tavolo.api.v1.ItemService.LinkAttachment:output_type -> tavolo.command.v1.Receipt
+	168, // 271: tavolo.api.v1.ItemService.RemoveAttachment:output_type -> tavolo.command.v1.Receipt
+	168, // 272: tavolo.api.v1.ItemService.RaiseHand:output_type -> tavolo.command.v1.Receipt
+	168, // 273: tavolo.api.v1.ItemService.LowerHand:output_type -> tavolo.command.v1.Receipt
+	168, // 274: tavolo.api.v1.ItemService.GiveFloor:output_type -> tavolo.command.v1.Receipt
+	168, // 275: tavolo.api.v1.ItemService.ReturnFloor:output_type -> tavolo.command.v1.Receipt
+	168, // 276: tavolo.api.v1.ItemService.WordContribution:output_type -> tavolo.command.v1.Receipt
+	168, // 277: tavolo.api.v1.ItemService.WithdrawContribution:output_type -> tavolo.command.v1.Receipt
+	168, // 278: tavolo.api.v1.ItemService.HideContribution:output_type -> tavolo.command.v1.Receipt
+	168, // 279: tavolo.api.v1.ItemService.ForgetContribution:output_type -> tavolo.command.v1.Receipt
+	168, // 280: tavolo.api.v1.ItemService.CorrectContributions:output_type -> tavolo.command.v1.Receipt
+	168, // 281: tavolo.api.v1.DecisionService.PoseDecision:output_type -> tavolo.command.v1.Receipt
+	168, // 282: tavolo.api.v1.DecisionService.WriteCharter:output_type -> tavolo.command.v1.Receipt
+	168, // 283: tavolo.api.v1.DecisionService.OpenVoting:output_type -> tavolo.command.v1.Receipt
+	168, // 284: tavolo.api.v1.DecisionService.NotePresence:output_type -> tavolo.command.v1.Receipt
+	168, // 285: tavolo.api.v1.DecisionService.CastBallots:output_type -> tavolo.command.v1.Receipt
+	168, // 286: tavolo.api.v1.DecisionService.CastSecretBallot:output_type -> tavolo.command.v1.Receipt
+	168, // 287: tavolo.api.v1.DecisionService.TakeBallotPaper:output_type -> tavolo.command.v1.Receipt
+	168, // 288: tavolo.api.v1.DecisionService.UnlockBox:output_type -> tavolo.command.v1.Receipt
+	183, // 289: tavolo.api.v1.DecisionService.GetBallotPapers:output_type -> tavolo.api.v1.GetBallotPapersResponse
+	168, // 290: tavolo.api.v1.DecisionService.GiveProxy:output_type -> tavolo.command.v1.Receipt
+	168, // 291: tavolo.api.v1.DecisionService.TakeBackProxy:output_type -> tavolo.command.v1.Receipt
+	168, // 292: tavolo.api.v1.DecisionService.GiveAdvice:output_type -> tavolo.command.v1.Receipt
+	168, // 293: tavolo.api.v1.DecisionService.ReportTally:output_type -> tavolo.command.v1.Receipt
+	168, // 294: tavolo.api.v1.DecisionService.ClaimConsensus:output_type -> tavolo.command.v1.Receipt
+	168, // 295: tavolo.api.v1.DecisionService.RecordAgreement:output_type -> tavolo.command.v1.Receipt
+	168, // 296: tavolo.api.v1.DecisionService.RecordMemberRequest:output_type -> tavolo.command.v1.Receipt
+	168, // 297: tavolo.api.v1.DecisionService.RecordFollowUp:output_type -> tavolo.command.v1.Receipt
+	168, // 298: tavolo.api.v1.DecisionService.TakeBackStep:output_type -> tavolo.command.v1.Receipt
+	168, // 299: tavolo.api.v1.DecisionService.DoubtOutcome:output_type -> tavolo.command.v1.Receipt
+	168, // 300: tavolo.api.v1.DecisionService.RecordOutsideDecision:output_type -> tavolo.command.v1.Receipt
+	168, // 301: tavolo.api.v1.DecisionService.TakeBackOutcome:output_type -> tavolo.command.v1.Receipt
+	168, // 302: tavolo.api.v1.DecisionService.AnswerAgreement:output_type -> tavolo.command.v1.Receipt
+	184, // 303: tavolo.api.v1.DecisionService.ListOwnAgreements:output_type -> tavolo.api.v1.ListOwnAgreementsResponse
+	168, // 304: tavolo.api.v1.DecisionService.CloseVoting:output_type -> tavolo.command.v1.Receipt
+	168, // 305: tavolo.api.v1.DecisionService.CancelVoting:output_type -> tavolo.command.v1.Receipt
+	168, // 306: tavolo.api.v1.DecisionService.RequestConfirmation:output_type -> tavolo.command.v1.Receipt
+	168, // 307: tavolo.api.v1.DecisionService.AnswerConfirmation:output_type -> tavolo.command.v1.Receipt
+	168, // 308: tavolo.api.v1.DecisionService.RecordAct:output_type -> tavolo.command.v1.Receipt
+	168, // 309: tavolo.api.v1.DecisionService.MakeInquiry:output_type -> tavolo.command.v1.Receipt
+	168, // 310: tavolo.api.v1.DecisionService.AnswerInquiry:output_type -> tavolo.command.v1.Receipt
+	168, // 311: tavolo.api.v1.DecisionService.CorrectDecision:output_type -> tavolo.command.v1.Receipt
+	168, // 312: tavolo.api.v1.DecisionService.StrikeDecision:output_type -> tavolo.command.v1.Receipt
+	168, // 313: tavolo.api.v1.DecisionService.ContestMinutes:output_type -> tavolo.command.v1.Receipt
+	168, // 314: tavolo.api.v1.DecisionService.AnswerBallotClaim:output_type -> tavolo.command.v1.Receipt
+	168, // 315: tavolo.api.v1.DecisionService.SettleDispute:output_type -> tavolo.command.v1.Receipt
+	168, // 316: tavolo.api.v1.DecisionService.AnswerSettlement:output_type -> tavolo.command.v1.Receipt
+	168, // 317: tavolo.api.v1.DecisionService.WithdrawDispute:output_type -> tavolo.command.v1.Receipt
+	168, // 318: tavolo.api.v1.DecisionService.BeginRound:output_type -> tavolo.command.v1.Receipt
+	168, // 319: tavolo.api.v1.DecisionService.AmendProposal:output_type -> tavolo.command.v1.Receipt
+	185, // 320: tavolo.api.v1.DecisionService.GetOwnBallots:output_type -> tavolo.api.v1.GetOwnBallotsResponse
+	186, // 321: tavolo.api.v1.DecisionService.GetDecision:output_type -> tavolo.api.v1.DecisionView
+	187, // 322: tavolo.api.v1.RoleService.ListRoles:output_type -> tavolo.api.v1.ListRolesResponse
+	188, // 323: tavolo.api.v1.RoleService.Why:output_type -> tavolo.api.v1.WhyResponse
+	189, // 324: tavolo.api.v1.RoleService.Power:output_type -> tavolo.api.v1.PowerResponse
+	190, // 325: tavolo.api.v1.RoleService.GetPeopleTable:output_type -> tavolo.api.v1.PeopleTable
+	191, // 326: tavolo.api.v1.RoleService.ListPersonRoles:output_type -> tavolo.api.v1.ListPersonRolesResponse
+	192, // 327: tavolo.api.v1.RoleService.SummariseRoles:output_type -> tavolo.api.v1.SummariseRolesResponse
+	168, // 328: tavolo.api.v1.MinutesService.ImportMinutes:output_type -> tavolo.command.v1.Receipt
+	193, // 329: tavolo.api.v1.MinutesService.ReadDocument:output_type -> tavolo.api.v1.ReadDocumentResponse
+	194, // 330: tavolo.api.v1.MinutesService.PreviewMinutes:output_type -> tavolo.api.v1.PreviewMinutesResponse
+	195, // 331: tavolo.api.v1.MinutesService.ExportMinutes:output_type -> tavolo.api.v1.ExportMinutesResponse
+	167, // [167:332] is the sub-list for method output_type
+	2,   // [2:167] is the sub-list for method input_type
 	2,   // [2:2] is the sub-list for extension type_name
 	2,   // [2:2] is the sub-list for extension extendee
 	0,   // [0:2] is the sub-list for field type_name

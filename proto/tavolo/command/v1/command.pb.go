@@ -89,6 +89,7 @@ type Command struct {
 	//	*Command_PauseSession
 	//	*Command_ResumeSession
 	//	*Command_ApproveMinutes
+	//	*Command_MarkMinutesSent
 	//	*Command_CallOffSession
 	//	*Command_ReopenSession
 	//	*Command_TakeBackOpening
@@ -657,6 +658,15 @@ func (x *Command) GetApproveMinutes() *ApproveMinutes {
 	if x != nil {
 		if x, ok := x.Of.(*Command_ApproveMinutes); ok {
 			return x.ApproveMinutes
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetMarkMinutesSent() *MarkMinutesSent {
+	if x != nil {
+		if x, ok := x.Of.(*Command_MarkMinutesSent); ok {
+			return x.MarkMinutesSent
 		}
 	}
 	return nil
@@ -2129,6 +2139,11 @@ type Command_ApproveMinutes struct {
 	ApproveMinutes *ApproveMinutes `protobuf:"bytes,51,opt,name=approve_minutes,json=approveMinutes,proto3,oneof"`
 }
 
+type Command_MarkMinutesSent struct {
+	// See MarkMinutesSent.
+	MarkMinutesSent *MarkMinutesSent `protobuf:"bytes,870,opt,name=mark_minutes_sent,json=markMinutesSent,proto3,oneof"`
+}
+
 type Command_CallOffSession struct {
 	// See CallOffSession.
 	CallOffSession *CallOffSession `protobuf:"bytes,52,opt,name=call_off_session,json=callOffSession,proto3,oneof"`
@@ -2912,6 +2927,8 @@ func (*Command_PauseSession) isCommand_Of() {}
 func (*Command_ResumeSession) isCommand_Of() {}
 
 func (*Command_ApproveMinutes) isCommand_Of() {}
+
+func (*Command_MarkMinutesSent) isCommand_Of() {}
 
 func (*Command_CallOffSession) isCommand_Of() {}
 
@@ -5789,7 +5806,8 @@ func (x *HandOverLead) GetParticipant() string {
 	return ""
 }
 
-// SeatParticipants records who attends the session, and which offices they hold in it.
+// SeatParticipants records who attends the session, and which offices they hold in it. An entry with `absent` and
+// `excused` is an apology, which lapses if the session moves to another day.
 type SeatParticipants struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Id of the workspace.
@@ -10616,6 +10634,62 @@ func (x *ResumeSession) GetSession() string {
 	return ""
 }
 
+// MarkMinutesSent ends the facilitators' reminder to send the minutes of a closed session. It delivers nothing, and
+// sending it again changes nothing.
+type MarkMinutesSent struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Full id of the session.
+	Session       string `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MarkMinutesSent) Reset() {
+	*x = MarkMinutesSent{}
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MarkMinutesSent) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MarkMinutesSent) ProtoMessage() {}
+
+func (x *MarkMinutesSent) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MarkMinutesSent.ProtoReflect.Descriptor instead.
+func (*MarkMinutesSent) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
+}
+
+func (x *MarkMinutesSent) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *MarkMinutesSent) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
+}
+
 // ApproveMinutes approves the minutes of a closed session as they are recorded now.
 type ApproveMinutes struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -10631,7 +10705,7 @@ type ApproveMinutes struct {
 
 func (x *ApproveMinutes) Reset() {
 	*x = ApproveMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10643,7 +10717,7 @@ func (x *ApproveMinutes) String() string {
 func (*ApproveMinutes) ProtoMessage() {}
 
 func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10656,7 +10730,7 @@ func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApproveMinutes.ProtoReflect.Descriptor instead.
 func (*ApproveMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ApproveMinutes) GetWorkspace() string {
@@ -10706,7 +10780,7 @@ type AddDocument struct {
 
 func (x *AddDocument) Reset() {
 	*x = AddDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10718,7 +10792,7 @@ func (x *AddDocument) String() string {
 func (*AddDocument) ProtoMessage() {}
 
 func (x *AddDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10731,7 +10805,7 @@ func (x *AddDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDocument.ProtoReflect.Descriptor instead.
 func (*AddDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *AddDocument) GetWorkspace() string {
@@ -10806,7 +10880,7 @@ type WithdrawDocument struct {
 
 func (x *WithdrawDocument) Reset() {
 	*x = WithdrawDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10818,7 +10892,7 @@ func (x *WithdrawDocument) String() string {
 func (*WithdrawDocument) ProtoMessage() {}
 
 func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10831,7 +10905,7 @@ func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDocument.ProtoReflect.Descriptor instead.
 func (*WithdrawDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *WithdrawDocument) GetWorkspace() string {
@@ -10874,7 +10948,7 @@ type HideDocument struct {
 
 func (x *HideDocument) Reset() {
 	*x = HideDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10886,7 +10960,7 @@ func (x *HideDocument) String() string {
 func (*HideDocument) ProtoMessage() {}
 
 func (x *HideDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10899,7 +10973,7 @@ func (x *HideDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideDocument.ProtoReflect.Descriptor instead.
 func (*HideDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *HideDocument) GetWorkspace() string {
@@ -10957,7 +11031,7 @@ type AskDates struct {
 
 func (x *AskDates) Reset() {
 	*x = AskDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10969,7 +11043,7 @@ func (x *AskDates) String() string {
 func (*AskDates) ProtoMessage() {}
 
 func (x *AskDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10982,7 +11056,7 @@ func (x *AskDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskDates.ProtoReflect.Descriptor instead.
 func (*AskDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *AskDates) GetWorkspace() string {
@@ -11039,7 +11113,7 @@ type AnswerDates struct {
 
 func (x *AnswerDates) Reset() {
 	*x = AnswerDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11051,7 +11125,7 @@ func (x *AnswerDates) String() string {
 func (*AnswerDates) ProtoMessage() {}
 
 func (x *AnswerDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11064,7 +11138,7 @@ func (x *AnswerDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerDates.ProtoReflect.Descriptor instead.
 func (*AnswerDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *AnswerDates) GetWorkspace() string {
@@ -11118,7 +11192,7 @@ type TakeBackDatesAnswer struct {
 
 func (x *TakeBackDatesAnswer) Reset() {
 	*x = TakeBackDatesAnswer{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11130,7 +11204,7 @@ func (x *TakeBackDatesAnswer) String() string {
 func (*TakeBackDatesAnswer) ProtoMessage() {}
 
 func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11143,7 +11217,7 @@ func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackDatesAnswer.ProtoReflect.Descriptor instead.
 func (*TakeBackDatesAnswer) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *TakeBackDatesAnswer) GetWorkspace() string {
@@ -11185,7 +11259,7 @@ type MergeDatesAnswers struct {
 
 func (x *MergeDatesAnswers) Reset() {
 	*x = MergeDatesAnswers{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11197,7 +11271,7 @@ func (x *MergeDatesAnswers) String() string {
 func (*MergeDatesAnswers) ProtoMessage() {}
 
 func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11210,7 +11284,7 @@ func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MergeDatesAnswers.ProtoReflect.Descriptor instead.
 func (*MergeDatesAnswers) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *MergeDatesAnswers) GetWorkspace() string {
@@ -11256,7 +11330,7 @@ type ChooseDate struct {
 
 func (x *ChooseDate) Reset() {
 	*x = ChooseDate{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11268,7 +11342,7 @@ func (x *ChooseDate) String() string {
 func (*ChooseDate) ProtoMessage() {}
 
 func (x *ChooseDate) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11281,7 +11355,7 @@ func (x *ChooseDate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseDate.ProtoReflect.Descriptor instead.
 func (*ChooseDate) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ChooseDate) GetWorkspace() string {
@@ -11318,7 +11392,7 @@ type EndDates struct {
 
 func (x *EndDates) Reset() {
 	*x = EndDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11330,7 +11404,7 @@ func (x *EndDates) String() string {
 func (*EndDates) ProtoMessage() {}
 
 func (x *EndDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11343,7 +11417,7 @@ func (x *EndDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndDates.ProtoReflect.Descriptor instead.
 func (*EndDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *EndDates) GetWorkspace() string {
@@ -11379,7 +11453,7 @@ type LinkAttachment struct {
 
 func (x *LinkAttachment) Reset() {
 	*x = LinkAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11391,7 +11465,7 @@ func (x *LinkAttachment) String() string {
 func (*LinkAttachment) ProtoMessage() {}
 
 func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11404,7 +11478,7 @@ func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkAttachment.ProtoReflect.Descriptor instead.
 func (*LinkAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *LinkAttachment) GetWorkspace() string {
@@ -11459,7 +11533,7 @@ type LinkSource struct {
 
 func (x *LinkSource) Reset() {
 	*x = LinkSource{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11471,7 +11545,7 @@ func (x *LinkSource) String() string {
 func (*LinkSource) ProtoMessage() {}
 
 func (x *LinkSource) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11484,7 +11558,7 @@ func (x *LinkSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkSource.ProtoReflect.Descriptor instead.
 func (*LinkSource) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *LinkSource) GetWorkspace() string {
@@ -11530,7 +11604,7 @@ type RemoveAttachment struct {
 
 func (x *RemoveAttachment) Reset() {
 	*x = RemoveAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11542,7 +11616,7 @@ func (x *RemoveAttachment) String() string {
 func (*RemoveAttachment) ProtoMessage() {}
 
 func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11555,7 +11629,7 @@ func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveAttachment.ProtoReflect.Descriptor instead.
 func (*RemoveAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *RemoveAttachment) GetWorkspace() string {
@@ -11596,7 +11670,7 @@ type RaiseHand struct {
 
 func (x *RaiseHand) Reset() {
 	*x = RaiseHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11608,7 +11682,7 @@ func (x *RaiseHand) String() string {
 func (*RaiseHand) ProtoMessage() {}
 
 func (x *RaiseHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11621,7 +11695,7 @@ func (x *RaiseHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseHand.ProtoReflect.Descriptor instead.
 func (*RaiseHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *RaiseHand) GetWorkspace() string {
@@ -11669,7 +11743,7 @@ type LowerHand struct {
 
 func (x *LowerHand) Reset() {
 	*x = LowerHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11681,7 +11755,7 @@ func (x *LowerHand) String() string {
 func (*LowerHand) ProtoMessage() {}
 
 func (x *LowerHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11694,7 +11768,7 @@ func (x *LowerHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LowerHand.ProtoReflect.Descriptor instead.
 func (*LowerHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *LowerHand) GetWorkspace() string {
@@ -11742,7 +11816,7 @@ type GiveFloor struct {
 
 func (x *GiveFloor) Reset() {
 	*x = GiveFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11754,7 +11828,7 @@ func (x *GiveFloor) String() string {
 func (*GiveFloor) ProtoMessage() {}
 
 func (x *GiveFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11767,7 +11841,7 @@ func (x *GiveFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveFloor.ProtoReflect.Descriptor instead.
 func (*GiveFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *GiveFloor) GetWorkspace() string {
@@ -11825,7 +11899,7 @@ type ReturnFloor struct {
 
 func (x *ReturnFloor) Reset() {
 	*x = ReturnFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11837,7 +11911,7 @@ func (x *ReturnFloor) String() string {
 func (*ReturnFloor) ProtoMessage() {}
 
 func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11850,7 +11924,7 @@ func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnFloor.ProtoReflect.Descriptor instead.
 func (*ReturnFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *ReturnFloor) GetWorkspace() string {
@@ -11935,7 +12009,7 @@ type WithdrawContribution struct {
 
 func (x *WithdrawContribution) Reset() {
 	*x = WithdrawContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11947,7 +12021,7 @@ func (x *WithdrawContribution) String() string {
 func (*WithdrawContribution) ProtoMessage() {}
 
 func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11960,7 +12034,7 @@ func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawContribution.ProtoReflect.Descriptor instead.
 func (*WithdrawContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *WithdrawContribution) GetWorkspace() string {
@@ -12019,7 +12093,7 @@ type HideContribution struct {
 
 func (x *HideContribution) Reset() {
 	*x = HideContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12031,7 +12105,7 @@ func (x *HideContribution) String() string {
 func (*HideContribution) ProtoMessage() {}
 
 func (x *HideContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12044,7 +12118,7 @@ func (x *HideContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideContribution.ProtoReflect.Descriptor instead.
 func (*HideContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *HideContribution) GetWorkspace() string {
@@ -12115,7 +12189,7 @@ type WordContribution struct {
 
 func (x *WordContribution) Reset() {
 	*x = WordContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12127,7 +12201,7 @@ func (x *WordContribution) String() string {
 func (*WordContribution) ProtoMessage() {}
 
 func (x *WordContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12140,7 +12214,7 @@ func (x *WordContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordContribution.ProtoReflect.Descriptor instead.
 func (*WordContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *WordContribution) GetWorkspace() string {
@@ -12214,7 +12288,7 @@ type BeginRound struct {
 
 func (x *BeginRound) Reset() {
 	*x = BeginRound{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12226,7 +12300,7 @@ func (x *BeginRound) String() string {
 func (*BeginRound) ProtoMessage() {}
 
 func (x *BeginRound) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12239,7 +12313,7 @@ func (x *BeginRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginRound.ProtoReflect.Descriptor instead.
 func (*BeginRound) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *BeginRound) GetWorkspace() string {
@@ -12282,7 +12356,7 @@ type AmendProposal struct {
 
 func (x *AmendProposal) Reset() {
 	*x = AmendProposal{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12294,7 +12368,7 @@ func (x *AmendProposal) String() string {
 func (*AmendProposal) ProtoMessage() {}
 
 func (x *AmendProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12307,7 +12381,7 @@ func (x *AmendProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendProposal.ProtoReflect.Descriptor instead.
 func (*AmendProposal) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *AmendProposal) GetWorkspace() string {
@@ -12365,7 +12439,7 @@ type ForgetParticipant struct {
 
 func (x *ForgetParticipant) Reset() {
 	*x = ForgetParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12377,7 +12451,7 @@ func (x *ForgetParticipant) String() string {
 func (*ForgetParticipant) ProtoMessage() {}
 
 func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12390,7 +12464,7 @@ func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetParticipant.ProtoReflect.Descriptor instead.
 func (*ForgetParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *ForgetParticipant) GetWorkspace() string {
@@ -12448,7 +12522,7 @@ type ForgetContribution struct {
 
 func (x *ForgetContribution) Reset() {
 	*x = ForgetContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12460,7 +12534,7 @@ func (x *ForgetContribution) String() string {
 func (*ForgetContribution) ProtoMessage() {}
 
 func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12473,7 +12547,7 @@ func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetContribution.ProtoReflect.Descriptor instead.
 func (*ForgetContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ForgetContribution) GetWorkspace() string {
@@ -12529,7 +12603,7 @@ type ForgetDocument struct {
 
 func (x *ForgetDocument) Reset() {
 	*x = ForgetDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12541,7 +12615,7 @@ func (x *ForgetDocument) String() string {
 func (*ForgetDocument) ProtoMessage() {}
 
 func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12554,7 +12628,7 @@ func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDocument.ProtoReflect.Descriptor instead.
 func (*ForgetDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *ForgetDocument) GetWorkspace() string {
@@ -12589,7 +12663,7 @@ var File_tavolo_command_v1_command_proto protoreflect.FileDescriptor
 
 const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\n" +
-	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\xc9n\n" +
+	"\x1ftavolo/command/v1/command.proto\x12\x11tavolo.command.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!tavolo/command/v1/agreement.proto\x1a\"tavolo/command/v1/attendance.proto\x1a\x1dtavolo/command/v1/blind.proto\x1a#tavolo/command/v1/commitments.proto\x1a\x1etavolo/command/v1/ending.proto\x1a tavolo/command/v1/headline.proto\x1a!tavolo/command/v1/influence.proto\x1a%tavolo/command/v1/jointdocument.proto\x1a\x1etavolo/command/v1/letter.proto\x1a\"tavolo/command/v1/letterhead.proto\x1a\x1dtavolo/command/v1/notes.proto\x1a\x1etavolo/command/v1/notice.proto\x1a%tavolo/command/v1/questionnaire.proto\x1a\x1ftavolo/command/v1/request.proto\x1a\x1etavolo/command/v1/source.proto\x1a\x1ctavolo/command/v1/text.proto\x1a\x1dtavolo/command/v1/visit.proto\x1a\x1ftavolo/command/v1/wording.proto\x1a\x1btavolo/event/v1/blind.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a#tavolo/event/v1/questionnaire.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ftavolo/event/v1/workspace.proto\"\x9co\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.tavolo.event.v1.ActorR\x05actor\x12;\n" +
@@ -12643,7 +12717,8 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x10set_current_item\x180 \x01(\v2!.tavolo.command.v1.SetCurrentItemH\x00R\x0esetCurrentItem\x12F\n" +
 	"\rpause_session\x181 \x01(\v2\x1f.tavolo.command.v1.PauseSessionH\x00R\fpauseSession\x12I\n" +
 	"\x0eresume_session\x182 \x01(\v2 .tavolo.command.v1.ResumeSessionH\x00R\rresumeSession\x12L\n" +
-	"\x0fapprove_minutes\x183 \x01(\v2!.tavolo.command.v1.ApproveMinutesH\x00R\x0eapproveMinutes\x12M\n" +
+	"\x0fapprove_minutes\x183 \x01(\v2!.tavolo.command.v1.ApproveMinutesH\x00R\x0eapproveMinutes\x12Q\n" +
+	"\x11mark_minutes_sent\x18\xe6\x06 \x01(\v2\".tavolo.command.v1.MarkMinutesSentH\x00R\x0fmarkMinutesSent\x12M\n" +
 	"\x10call_off_session\x184 \x01(\v2!.tavolo.command.v1.CallOffSessionH\x00R\x0ecallOffSession\x12I\n" +
 	"\x0ereopen_session\x185 \x01(\v2 .tavolo.command.v1.ReopenSessionH\x00R\rreopenSession\x12P\n" +
 	"\x11take_back_opening\x186 \x01(\v2\".tavolo.command.v1.TakeBackOpeningH\x00R\x0ftakeBackOpening\x12>\n" +
@@ -13408,6 +13483,9 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\asession\x18\x02 \x01(\tR\asession\"G\n" +
 	"\rResumeSession\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
+	"\asession\x18\x02 \x01(\tR\asession\"I\n" +
+	"\x0fMarkMinutesSent\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
 	"\asession\x18\x02 \x01(\tR\asession\"j\n" +
 	"\x0eApproveMinutes\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x18\n" +
@@ -13569,7 +13647,7 @@ func file_tavolo_command_v1_command_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_command_proto_rawDescData
 }
 
-var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 127)
+var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 128)
 var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*Command)(nil),                // 0: tavolo.command.v1.Command
 	(*CommandBatch)(nil),           // 1: tavolo.command.v1.CommandBatch
@@ -13668,143 +13746,144 @@ var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*SetCurrentItem)(nil),         // 94: tavolo.command.v1.SetCurrentItem
 	(*PauseSession)(nil),           // 95: tavolo.command.v1.PauseSession
 	(*ResumeSession)(nil),          // 96: tavolo.command.v1.ResumeSession
-	(*ApproveMinutes)(nil),         // 97: tavolo.command.v1.ApproveMinutes
-	(*AddDocument)(nil),            // 98: tavolo.command.v1.AddDocument
-	(*WithdrawDocument)(nil),       // 99: tavolo.command.v1.WithdrawDocument
-	(*HideDocument)(nil),           // 100: tavolo.command.v1.HideDocument
-	(*AskDates)(nil),               // 101: tavolo.command.v1.AskDates
-	(*AnswerDates)(nil),            // 102: tavolo.command.v1.AnswerDates
-	(*TakeBackDatesAnswer)(nil),    // 103: tavolo.command.v1.TakeBackDatesAnswer
-	(*MergeDatesAnswers)(nil),      // 104: tavolo.command.v1.MergeDatesAnswers
-	(*ChooseDate)(nil),             // 105: tavolo.command.v1.ChooseDate
-	(*EndDates)(nil),               // 106: tavolo.command.v1.EndDates
-	(*LinkAttachment)(nil),         // 107: tavolo.command.v1.LinkAttachment
-	(*LinkSource)(nil),             // 108: tavolo.command.v1.LinkSource
-	(*RemoveAttachment)(nil),       // 109: tavolo.command.v1.RemoveAttachment
-	(*RaiseHand)(nil),              // 110: tavolo.command.v1.RaiseHand
-	(*LowerHand)(nil),              // 111: tavolo.command.v1.LowerHand
-	(*GiveFloor)(nil),              // 112: tavolo.command.v1.GiveFloor
-	(*ReturnFloor)(nil),            // 113: tavolo.command.v1.ReturnFloor
-	(*WithdrawContribution)(nil),   // 114: tavolo.command.v1.WithdrawContribution
-	(*HideContribution)(nil),       // 115: tavolo.command.v1.HideContribution
-	(*WordContribution)(nil),       // 116: tavolo.command.v1.WordContribution
-	(*BeginRound)(nil),             // 117: tavolo.command.v1.BeginRound
-	(*AmendProposal)(nil),          // 118: tavolo.command.v1.AmendProposal
-	(*ForgetParticipant)(nil),      // 119: tavolo.command.v1.ForgetParticipant
-	(*ForgetContribution)(nil),     // 120: tavolo.command.v1.ForgetContribution
-	(*ForgetDocument)(nil),         // 121: tavolo.command.v1.ForgetDocument
-	nil,                            // 122: tavolo.command.v1.BallotResult.ArgsEntry
-	nil,                            // 123: tavolo.command.v1.Drawn.WithCodeEntry
-	nil,                            // 124: tavolo.command.v1.OpenSession.UnnamedEntry
-	nil,                            // 125: tavolo.command.v1.CorrectSession.UnnamedEntry
-	nil,                            // 126: tavolo.command.v1.OpenVoting.UnnamedEntry
-	(*v1.Actor)(nil),               // 127: tavolo.event.v1.Actor
-	(*timestamppb.Timestamp)(nil),  // 128: google.protobuf.Timestamp
-	(*WriteNotice)(nil),            // 129: tavolo.command.v1.WriteNotice
-	(*CorrectAttendance)(nil),      // 130: tavolo.command.v1.CorrectAttendance
-	(*TakeNotes)(nil),              // 131: tavolo.command.v1.TakeNotes
-	(*ForgetNotes)(nil),            // 132: tavolo.command.v1.ForgetNotes
-	(*PostponeItem)(nil),           // 133: tavolo.command.v1.PostponeItem
-	(*RecordAgreement)(nil),        // 134: tavolo.command.v1.RecordAgreement
-	(*RecordOutsideDecision)(nil),  // 135: tavolo.command.v1.RecordOutsideDecision
-	(*TakeBackOutcome)(nil),        // 136: tavolo.command.v1.TakeBackOutcome
-	(*AnswerAgreement)(nil),        // 137: tavolo.command.v1.AnswerAgreement
-	(*CountAgreementAnswers)(nil),  // 138: tavolo.command.v1.CountAgreementAnswers
-	(*ForgetWording)(nil),          // 139: tavolo.command.v1.ForgetWording
-	(*ReleaseVote)(nil),            // 140: tavolo.command.v1.ReleaseVote
-	(*PublishContact)(nil),         // 141: tavolo.command.v1.PublishContact
-	(*TakeBallotPaper)(nil),        // 142: tavolo.command.v1.TakeBallotPaper
-	(*UnlockBox)(nil),              // 143: tavolo.command.v1.UnlockBox
-	(*OpenQuestionnaire)(nil),      // 144: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 145: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 146: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 147: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 148: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 149: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 150: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 151: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 152: tavolo.command.v1.MoveClosingTime
-	(*CorrectWording)(nil),         // 153: tavolo.command.v1.CorrectWording
-	(*RemindRespondents)(nil),      // 154: tavolo.command.v1.RemindRespondents
-	(*MovePassage)(nil),            // 155: tavolo.command.v1.MovePassage
-	(*OpenInfluencePeriod)(nil),    // 156: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 157: tavolo.command.v1.CloseInfluencePeriod
-	(*SwitchInfluence)(nil),        // 158: tavolo.command.v1.SwitchInfluence
-	(*SubmitInfluence)(nil),        // 159: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 160: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 161: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 162: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 163: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 164: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 165: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 166: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 167: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 168: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 169: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 170: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 171: tavolo.command.v1.StateEndorsement
-	(*MarkItem)(nil),               // 172: tavolo.command.v1.MarkItem
-	(*AnswerCaution)(nil),          // 173: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 174: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 175: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 176: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 177: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 178: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 179: tavolo.command.v1.RecordFollowUp
-	(*TakeBackStep)(nil),           // 180: tavolo.command.v1.TakeBackStep
-	(*DoubtOutcome)(nil),           // 181: tavolo.command.v1.DoubtOutcome
-	(*NameManagement)(nil),         // 182: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 183: tavolo.command.v1.WriteLetterhead
-	(*ExplainRequest)(nil),         // 184: tavolo.command.v1.ExplainRequest
-	(*SendLetter)(nil),             // 185: tavolo.command.v1.SendLetter
-	(*TakeBackLetter)(nil),         // 186: tavolo.command.v1.TakeBackLetter
-	(*RevokeLetterLink)(nil),       // 187: tavolo.command.v1.RevokeLetterLink
-	(*ChangeTask)(nil),             // 188: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 189: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 190: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 191: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 192: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 193: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 194: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 195: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 196: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 197: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 198: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 199: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 200: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 201: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 202: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 203: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 204: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 205: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 206: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 207: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 208: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 209: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 210: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 211: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 212: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 213: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 214: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 215: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 216: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 217: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 218: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 219: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 220: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 221: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 222: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 223: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 224: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 225: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 226: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 227: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 228: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 229: tavolo.event.v1.Round
+	(*MarkMinutesSent)(nil),        // 97: tavolo.command.v1.MarkMinutesSent
+	(*ApproveMinutes)(nil),         // 98: tavolo.command.v1.ApproveMinutes
+	(*AddDocument)(nil),            // 99: tavolo.command.v1.AddDocument
+	(*WithdrawDocument)(nil),       // 100: tavolo.command.v1.WithdrawDocument
+	(*HideDocument)(nil),           // 101: tavolo.command.v1.HideDocument
+	(*AskDates)(nil),               // 102: tavolo.command.v1.AskDates
+	(*AnswerDates)(nil),            // 103: tavolo.command.v1.AnswerDates
+	(*TakeBackDatesAnswer)(nil),    // 104: tavolo.command.v1.TakeBackDatesAnswer
+	(*MergeDatesAnswers)(nil),      // 105: tavolo.command.v1.MergeDatesAnswers
+	(*ChooseDate)(nil),             // 106: tavolo.command.v1.ChooseDate
+	(*EndDates)(nil),               // 107: tavolo.command.v1.EndDates
+	(*LinkAttachment)(nil),         // 108: tavolo.command.v1.LinkAttachment
+	(*LinkSource)(nil),             // 109: tavolo.command.v1.LinkSource
+	(*RemoveAttachment)(nil),       // 110: tavolo.command.v1.RemoveAttachment
+	(*RaiseHand)(nil),              // 111: tavolo.command.v1.RaiseHand
+	(*LowerHand)(nil),              // 112: tavolo.command.v1.LowerHand
+	(*GiveFloor)(nil),              // 113: tavolo.command.v1.GiveFloor
+	(*ReturnFloor)(nil),            // 114: tavolo.command.v1.ReturnFloor
+	(*WithdrawContribution)(nil),   // 115: tavolo.command.v1.WithdrawContribution
+	(*HideContribution)(nil),       // 116: tavolo.command.v1.HideContribution
+	(*WordContribution)(nil),       // 117: tavolo.command.v1.WordContribution
+	(*BeginRound)(nil),             // 118: tavolo.command.v1.BeginRound
+	(*AmendProposal)(nil),          // 119: tavolo.command.v1.AmendProposal
+	(*ForgetParticipant)(nil),      // 120: tavolo.command.v1.ForgetParticipant
+	(*ForgetContribution)(nil),     // 121: tavolo.command.v1.ForgetContribution
+	(*ForgetDocument)(nil),         // 122: tavolo.command.v1.ForgetDocument
+	nil,                            // 123: tavolo.command.v1.BallotResult.ArgsEntry
+	nil,                            // 124: tavolo.command.v1.Drawn.WithCodeEntry
+	nil,                            // 125: tavolo.command.v1.OpenSession.UnnamedEntry
+	nil,                            // 126: tavolo.command.v1.CorrectSession.UnnamedEntry
+	nil,                            // 127: tavolo.command.v1.OpenVoting.UnnamedEntry
+	(*v1.Actor)(nil),               // 128: tavolo.event.v1.Actor
+	(*timestamppb.Timestamp)(nil),  // 129: google.protobuf.Timestamp
+	(*WriteNotice)(nil),            // 130: tavolo.command.v1.WriteNotice
+	(*CorrectAttendance)(nil),      // 131: tavolo.command.v1.CorrectAttendance
+	(*TakeNotes)(nil),              // 132: tavolo.command.v1.TakeNotes
+	(*ForgetNotes)(nil),            // 133: tavolo.command.v1.ForgetNotes
+	(*PostponeItem)(nil),           // 134: tavolo.command.v1.PostponeItem
+	(*RecordAgreement)(nil),        // 135: tavolo.command.v1.RecordAgreement
+	(*RecordOutsideDecision)(nil),  // 136: tavolo.command.v1.RecordOutsideDecision
+	(*TakeBackOutcome)(nil),        // 137: tavolo.command.v1.TakeBackOutcome
+	(*AnswerAgreement)(nil),        // 138: tavolo.command.v1.AnswerAgreement
+	(*CountAgreementAnswers)(nil),  // 139: tavolo.command.v1.CountAgreementAnswers
+	(*ForgetWording)(nil),          // 140: tavolo.command.v1.ForgetWording
+	(*ReleaseVote)(nil),            // 141: tavolo.command.v1.ReleaseVote
+	(*PublishContact)(nil),         // 142: tavolo.command.v1.PublishContact
+	(*TakeBallotPaper)(nil),        // 143: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 144: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 145: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 146: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 147: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 148: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 149: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 150: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 151: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 152: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 153: tavolo.command.v1.MoveClosingTime
+	(*CorrectWording)(nil),         // 154: tavolo.command.v1.CorrectWording
+	(*RemindRespondents)(nil),      // 155: tavolo.command.v1.RemindRespondents
+	(*MovePassage)(nil),            // 156: tavolo.command.v1.MovePassage
+	(*OpenInfluencePeriod)(nil),    // 157: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 158: tavolo.command.v1.CloseInfluencePeriod
+	(*SwitchInfluence)(nil),        // 159: tavolo.command.v1.SwitchInfluence
+	(*SubmitInfluence)(nil),        // 160: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 161: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 162: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 163: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 164: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 165: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 166: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 167: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 168: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 169: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 170: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 171: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 172: tavolo.command.v1.StateEndorsement
+	(*MarkItem)(nil),               // 173: tavolo.command.v1.MarkItem
+	(*AnswerCaution)(nil),          // 174: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 175: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 176: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 177: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 178: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 179: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 180: tavolo.command.v1.RecordFollowUp
+	(*TakeBackStep)(nil),           // 181: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),           // 182: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),         // 183: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 184: tavolo.command.v1.WriteLetterhead
+	(*ExplainRequest)(nil),         // 185: tavolo.command.v1.ExplainRequest
+	(*SendLetter)(nil),             // 186: tavolo.command.v1.SendLetter
+	(*TakeBackLetter)(nil),         // 187: tavolo.command.v1.TakeBackLetter
+	(*RevokeLetterLink)(nil),       // 188: tavolo.command.v1.RevokeLetterLink
+	(*ChangeTask)(nil),             // 189: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 190: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 191: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 192: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 193: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 194: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 195: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 196: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 197: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 198: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 199: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 200: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 201: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 202: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 203: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 204: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 205: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 206: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 207: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 208: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 209: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 210: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 211: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 212: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 213: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 214: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 215: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 216: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 217: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 218: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 219: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 220: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 221: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 222: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 223: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 224: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 225: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 226: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 227: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 228: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 229: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 230: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
-	127, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
-	128, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
+	128, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
+	129, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
 	5,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
 	8,   // 3: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
 	9,   // 4: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
@@ -13812,7 +13891,7 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	16,  // 6: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
 	17,  // 7: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
 	87,  // 8: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
-	129, // 9: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
+	130, // 9: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
 	19,  // 10: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
 	20,  // 11: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
 	86,  // 12: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
@@ -13831,290 +13910,291 @@ var file_tavolo_command_v1_command_proto_depIdxs = []int32{
 	26,  // 25: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
 	33,  // 26: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
 	34,  // 27: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
-	130, // 28: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
+	131, // 28: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
 	35,  // 29: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
 	36,  // 30: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
 	40,  // 31: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
 	93,  // 32: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
-	131, // 33: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
-	132, // 34: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
-	133, // 35: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
+	132, // 33: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
+	133, // 34: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
+	134, // 35: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
 	94,  // 36: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
 	95,  // 37: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
 	96,  // 38: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
-	97,  // 39: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
-	37,  // 40: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
-	38,  // 41: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
-	39,  // 42: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
-	30,  // 43: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
-	31,  // 44: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
-	32,  // 45: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
-	41,  // 46: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
-	42,  // 47: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
-	47,  // 48: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
-	48,  // 49: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
-	49,  // 50: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
-	50,  // 51: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
-	51,  // 52: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
-	52,  // 53: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
-	53,  // 54: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
-	54,  // 55: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
-	55,  // 56: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
-	56,  // 57: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
-	107, // 58: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
-	109, // 59: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
-	110, // 60: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
-	111, // 61: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
-	112, // 62: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
-	113, // 63: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
-	116, // 64: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
-	114, // 65: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
-	115, // 66: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
-	58,  // 67: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
-	59,  // 68: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
-	62,  // 69: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
-	63,  // 70: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
-	69,  // 71: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
-	70,  // 72: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
-	71,  // 73: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
-	134, // 74: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
-	135, // 75: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
-	136, // 76: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
-	137, // 77: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
-	138, // 78: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
-	72,  // 79: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
-	73,  // 80: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
-	76,  // 81: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
-	78,  // 82: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
-	79,  // 83: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
-	81,  // 84: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
-	85,  // 85: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
-	117, // 86: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
-	118, // 87: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
-	77,  // 88: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
-	82,  // 89: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
-	83,  // 90: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
-	84,  // 91: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
-	64,  // 92: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
-	66,  // 93: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
-	65,  // 94: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
-	80,  // 95: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
-	101, // 96: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
-	102, // 97: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
-	103, // 98: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
-	105, // 99: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
-	106, // 100: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
-	60,  // 101: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
-	98,  // 102: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
-	99,  // 103: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
-	100, // 104: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
-	119, // 105: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
-	120, // 106: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
-	121, // 107: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
-	139, // 108: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
-	140, // 109: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
-	10,  // 110: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
-	12,  // 111: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
-	13,  // 112: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
-	14,  // 113: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
-	141, // 114: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
-	11,  // 115: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
-	67,  // 116: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
-	68,  // 117: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
-	142, // 118: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
-	143, // 119: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
-	28,  // 120: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
-	29,  // 121: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	104, // 122: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	144, // 123: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	145, // 124: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	146, // 125: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	147, // 126: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	148, // 127: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	149, // 128: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	150, // 129: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	151, // 130: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	152, // 131: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	153, // 132: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
-	154, // 133: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
-	155, // 134: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
-	108, // 135: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	156, // 136: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	157, // 137: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	158, // 138: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
-	159, // 139: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	160, // 140: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	161, // 141: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	162, // 142: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	163, // 143: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	164, // 144: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	165, // 145: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	166, // 146: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	167, // 147: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	168, // 148: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	169, // 149: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	170, // 150: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	171, // 151: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	172, // 152: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
-	173, // 153: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	174, // 154: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
-	21,  // 155: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	175, // 156: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	176, // 157: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	177, // 158: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	178, // 159: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	179, // 160: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	180, // 161: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
-	181, // 162: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
-	182, // 163: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	183, // 164: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	184, // 165: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
-	185, // 166: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
-	186, // 167: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
-	187, // 168: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
-	188, // 169: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	189, // 170: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	190, // 171: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	191, // 172: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	192, // 173: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	193, // 174: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	194, // 175: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	195, // 176: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	196, // 177: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	74,  // 178: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	75,  // 179: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	24,  // 180: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	25,  // 181: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
-	0,   // 182: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
-	0,   // 183: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
-	3,   // 184: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
-	4,   // 185: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	122, // 186: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	197, // 187: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	6,   // 188: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	198, // 189: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	199, // 190: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	7,   // 191: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	200, // 192: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	123, // 193: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	201, // 194: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	202, // 195: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	203, // 196: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	203, // 197: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	128, // 198: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	204, // 199: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	205, // 200: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	203, // 201: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	205, // 202: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	203, // 203: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	206, // 204: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	207, // 205: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	208, // 206: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	203, // 207: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	206, // 208: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	207, // 209: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	208, // 210: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	18,  // 211: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	203, // 212: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	203, // 213: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	209, // 214: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	203, // 215: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	210, // 216: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	203, // 217: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	128, // 218: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	211, // 219: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	203, // 220: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	212, // 221: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 222: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	203, // 223: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	124, // 224: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	213, // 225: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	128, // 226: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	203, // 227: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	203, // 228: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	212, // 229: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 230: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	128, // 231: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	213, // 232: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	125, // 233: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	203, // 234: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	214, // 235: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	203, // 236: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	215, // 237: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	203, // 238: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	203, // 239: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	203, // 240: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	215, // 241: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	57,  // 242: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	57,  // 243: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	216, // 244: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	203, // 245: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	217, // 246: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	203, // 247: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	218, // 248: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	219, // 249: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	203, // 250: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	61,  // 251: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	203, // 252: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	203, // 253: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	219, // 254: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	128, // 255: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	126, // 256: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	220, // 257: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	221, // 258: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	201, // 259: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	202, // 260: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	222, // 261: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	223, // 262: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	224, // 263: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	224, // 264: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	225, // 265: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	203, // 266: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	203, // 267: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	203, // 268: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	203, // 269: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 270: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	203, // 271: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	203, // 272: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	203, // 273: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	226, // 274: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	203, // 275: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	203, // 276: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	203, // 277: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	209, // 278: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	203, // 279: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	203, // 280: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	227, // 281: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	203, // 282: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	212, // 283: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	128, // 284: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	203, // 285: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	203, // 286: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	228, // 287: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	203, // 288: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	203, // 289: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	128, // 290: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	203, // 291: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	203, // 292: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	128, // 293: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	128, // 294: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	203, // 295: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	203, // 296: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	216, // 297: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	203, // 298: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	203, // 299: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	216, // 300: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	203, // 301: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	229, // 302: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	203, // 303: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	203, // 304: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	203, // 305: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	203, // 306: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	307, // [307:307] is the sub-list for method output_type
-	307, // [307:307] is the sub-list for method input_type
-	307, // [307:307] is the sub-list for extension type_name
-	307, // [307:307] is the sub-list for extension extendee
-	0,   // [0:307] is the sub-list for field type_name
+	98,  // 39: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
+	97,  // 40: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
+	37,  // 41: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
+	38,  // 42: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
+	39,  // 43: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
+	30,  // 44: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
+	31,  // 45: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
+	32,  // 46: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
+	41,  // 47: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
+	42,  // 48: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
+	47,  // 49: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
+	48,  // 50: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
+	49,  // 51: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
+	50,  // 52: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
+	51,  // 53: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
+	52,  // 54: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
+	53,  // 55: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
+	54,  // 56: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
+	55,  // 57: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
+	56,  // 58: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
+	108, // 59: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
+	110, // 60: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
+	111, // 61: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
+	112, // 62: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
+	113, // 63: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
+	114, // 64: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
+	117, // 65: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
+	115, // 66: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
+	116, // 67: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
+	58,  // 68: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
+	59,  // 69: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
+	62,  // 70: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
+	63,  // 71: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
+	69,  // 72: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
+	70,  // 73: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
+	71,  // 74: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
+	135, // 75: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
+	136, // 76: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
+	137, // 77: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
+	138, // 78: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
+	139, // 79: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
+	72,  // 80: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
+	73,  // 81: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
+	76,  // 82: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
+	78,  // 83: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
+	79,  // 84: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
+	81,  // 85: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
+	85,  // 86: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
+	118, // 87: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
+	119, // 88: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
+	77,  // 89: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
+	82,  // 90: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
+	83,  // 91: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
+	84,  // 92: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
+	64,  // 93: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
+	66,  // 94: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
+	65,  // 95: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
+	80,  // 96: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
+	102, // 97: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
+	103, // 98: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
+	104, // 99: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
+	106, // 100: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
+	107, // 101: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
+	60,  // 102: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
+	99,  // 103: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
+	100, // 104: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
+	101, // 105: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
+	120, // 106: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
+	121, // 107: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
+	122, // 108: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
+	140, // 109: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
+	141, // 110: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
+	10,  // 111: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
+	12,  // 112: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
+	13,  // 113: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
+	14,  // 114: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
+	142, // 115: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
+	11,  // 116: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
+	67,  // 117: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
+	68,  // 118: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
+	143, // 119: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	144, // 120: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	28,  // 121: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
+	29,  // 122: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
+	105, // 123: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	145, // 124: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	146, // 125: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	147, // 126: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	148, // 127: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	149, // 128: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	150, // 129: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	151, // 130: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	152, // 131: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	153, // 132: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	154, // 133: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
+	155, // 134: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
+	156, // 135: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
+	109, // 136: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	157, // 137: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	158, // 138: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	159, // 139: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
+	160, // 140: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	161, // 141: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	162, // 142: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	163, // 143: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	164, // 144: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	165, // 145: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	166, // 146: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	167, // 147: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	168, // 148: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	169, // 149: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	170, // 150: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	171, // 151: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	172, // 152: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	173, // 153: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
+	174, // 154: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	175, // 155: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	21,  // 156: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	176, // 157: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	177, // 158: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	178, // 159: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	179, // 160: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	180, // 161: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	181, // 162: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
+	182, // 163: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
+	183, // 164: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	184, // 165: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	185, // 166: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
+	186, // 167: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
+	187, // 168: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
+	188, // 169: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
+	189, // 170: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	190, // 171: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	191, // 172: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	192, // 173: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	193, // 174: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	194, // 175: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	195, // 176: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	196, // 177: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	197, // 178: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	74,  // 179: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	75,  // 180: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	24,  // 181: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	25,  // 182: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	0,   // 183: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
+	0,   // 184: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
+	3,   // 185: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
+	4,   // 186: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
+	123, // 187: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	198, // 188: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	6,   // 189: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	199, // 190: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	200, // 191: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	7,   // 192: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	201, // 193: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	124, // 194: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	202, // 195: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	203, // 196: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	204, // 197: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	204, // 198: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	129, // 199: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	205, // 200: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	206, // 201: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	204, // 202: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	206, // 203: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	204, // 204: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	207, // 205: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	208, // 206: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	209, // 207: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	204, // 208: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	207, // 209: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	208, // 210: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	209, // 211: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	18,  // 212: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	204, // 213: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	204, // 214: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	210, // 215: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	204, // 216: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	211, // 217: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	204, // 218: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	129, // 219: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	212, // 220: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	204, // 221: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	213, // 222: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	129, // 223: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	204, // 224: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	125, // 225: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	214, // 226: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	129, // 227: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	204, // 228: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	204, // 229: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	213, // 230: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	129, // 231: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	129, // 232: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	214, // 233: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	126, // 234: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	204, // 235: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	215, // 236: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	204, // 237: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	216, // 238: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	204, // 239: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	204, // 240: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	204, // 241: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	216, // 242: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	57,  // 243: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	57,  // 244: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	217, // 245: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	204, // 246: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	218, // 247: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	204, // 248: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	219, // 249: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	220, // 250: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	204, // 251: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	61,  // 252: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	204, // 253: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	204, // 254: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	220, // 255: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	129, // 256: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	127, // 257: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	221, // 258: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	222, // 259: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	202, // 260: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	203, // 261: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	223, // 262: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	224, // 263: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	225, // 264: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	225, // 265: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	226, // 266: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	204, // 267: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	204, // 268: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	204, // 269: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	204, // 270: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 271: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	204, // 272: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	204, // 273: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	204, // 274: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	227, // 275: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	204, // 276: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	204, // 277: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	204, // 278: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	210, // 279: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	204, // 280: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	204, // 281: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	228, // 282: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	204, // 283: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	213, // 284: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	129, // 285: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	204, // 286: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	204, // 287: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	229, // 288: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	204, // 289: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	204, // 290: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	129, // 291: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	204, // 292: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	204, // 293: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	129, // 294: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	129, // 295: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	204, // 296: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	204, // 297: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	217, // 298: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	204, // 299: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	204, // 300: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	217, // 301: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	204, // 302: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	230, // 303: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	204, // 304: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	204, // 305: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	204, // 306: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	204, // 307: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	308, // [308:308] is the sub-list for method output_type
+	308, // [308:308] is the sub-list for method input_type
+	308, // [308:308] is the sub-list for extension type_name
+	308, // [308:308] is the sub-list for extension extendee
+	0,   // [0:308] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -14178,6 +14258,7 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_PauseSession)(nil),
 		(*Command_ResumeSession)(nil),
 		(*Command_ApproveMinutes)(nil),
+		(*Command_MarkMinutesSent)(nil),
 		(*Command_CallOffSession)(nil),
 		(*Command_ReopenSession)(nil),
 		(*Command_TakeBackOpening)(nil),
@@ -14329,7 +14410,7 @@ func file_tavolo_command_v1_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_command_proto_rawDesc), len(file_tavolo_command_v1_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   127,
+			NumMessages:   128,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

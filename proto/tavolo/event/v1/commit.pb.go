@@ -358,6 +358,7 @@ type Event struct {
 	//	*Event_SessionPaused
 	//	*Event_SessionResumed
 	//	*Event_MinutesApproved
+	//	*Event_MinutesSent
 	//	*Event_SessionCalledOff
 	//	*Event_SessionReopened
 	//	*Event_OpeningTakenBack
@@ -931,6 +932,15 @@ func (x *Event) GetMinutesApproved() *MinutesApproved {
 	if x != nil {
 		if x, ok := x.Fact.(*Event_MinutesApproved); ok {
 			return x.MinutesApproved
+		}
+	}
+	return nil
+}
+
+func (x *Event) GetMinutesSent() *MinutesSent {
+	if x != nil {
+		if x, ok := x.Fact.(*Event_MinutesSent); ok {
+			return x.MinutesSent
 		}
 	}
 	return nil
@@ -2446,6 +2456,11 @@ type Event_MinutesApproved struct {
 	MinutesApproved *MinutesApproved `protobuf:"bytes,51,opt,name=minutes_approved,json=minutesApproved,proto3,oneof"`
 }
 
+type Event_MinutesSent struct {
+	// See MinutesSent.
+	MinutesSent *MinutesSent `protobuf:"bytes,870,opt,name=minutes_sent,json=minutesSent,proto3,oneof"`
+}
+
 type Event_SessionCalledOff struct {
 	// See SessionCalledOff.
 	SessionCalledOff *SessionCalledOff `protobuf:"bytes,52,opt,name=session_called_off,json=sessionCalledOff,proto3,oneof"`
@@ -3251,6 +3266,8 @@ func (*Event_SessionResumed) isEvent_Fact() {}
 
 func (*Event_MinutesApproved) isEvent_Fact() {}
 
+func (*Event_MinutesSent) isEvent_Fact() {}
+
 func (*Event_SessionCalledOff) isEvent_Fact() {}
 
 func (*Event_SessionReopened) isEvent_Fact() {}
@@ -3644,7 +3661,7 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x125\n" +
 	"\bcapacity\x18\x02 \x01(\x0e2\x19.tavolo.event.v1.CapacityR\bcapacity\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x17\n" +
-	"\aby_card\x18x \x01(\bR\x06byCard\"\xf1r\n" +
+	"\aby_card\x18x \x01(\bR\x06byCard\"\xb5s\n" +
 	"\x05Event\x12;\n" +
 	"\voccurred_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"occurredAt\x12=\n" +
@@ -3697,7 +3714,8 @@ const file_tavolo_event_v1_commit_proto_rawDesc = "" +
 	"\x10current_item_set\x180 \x01(\v2\x1f.tavolo.event.v1.CurrentItemSetH\x00R\x0ecurrentItemSet\x12G\n" +
 	"\x0esession_paused\x181 \x01(\v2\x1e.tavolo.event.v1.SessionPausedH\x00R\rsessionPaused\x12J\n" +
 	"\x0fsession_resumed\x182 \x01(\v2\x1f.tavolo.event.v1.SessionResumedH\x00R\x0esessionResumed\x12M\n" +
-	"\x10minutes_approved\x183 \x01(\v2 .tavolo.event.v1.MinutesApprovedH\x00R\x0fminutesApproved\x12Q\n" +
+	"\x10minutes_approved\x183 \x01(\v2 .tavolo.event.v1.MinutesApprovedH\x00R\x0fminutesApproved\x12B\n" +
+	"\fminutes_sent\x18\xe6\x06 \x01(\v2\x1c.tavolo.event.v1.MinutesSentH\x00R\vminutesSent\x12Q\n" +
 	"\x12session_called_off\x184 \x01(\v2!.tavolo.event.v1.SessionCalledOffH\x00R\x10sessionCalledOff\x12M\n" +
 	"\x10session_reopened\x185 \x01(\v2 .tavolo.event.v1.SessionReopenedH\x00R\x0fsessionReopened\x12Q\n" +
 	"\x12opening_taken_back\x186 \x01(\v2!.tavolo.event.v1.OpeningTakenBackH\x00R\x10openingTakenBack\x12;\n" +
@@ -3938,149 +3956,150 @@ var file_tavolo_event_v1_commit_proto_goTypes = []any{
 	(*SessionPaused)(nil),            // 46: tavolo.event.v1.SessionPaused
 	(*SessionResumed)(nil),           // 47: tavolo.event.v1.SessionResumed
 	(*MinutesApproved)(nil),          // 48: tavolo.event.v1.MinutesApproved
-	(*SessionCalledOff)(nil),         // 49: tavolo.event.v1.SessionCalledOff
-	(*SessionReopened)(nil),          // 50: tavolo.event.v1.SessionReopened
-	(*OpeningTakenBack)(nil),         // 51: tavolo.event.v1.OpeningTakenBack
-	(*VoteBegun)(nil),                // 52: tavolo.event.v1.VoteBegun
-	(*LeadAsked)(nil),                // 53: tavolo.event.v1.LeadAsked
-	(*LeadAgreed)(nil),               // 54: tavolo.event.v1.LeadAgreed
-	(*LeadGiven)(nil),                // 55: tavolo.event.v1.LeadGiven
-	(*ClarityAsked)(nil),             // 56: tavolo.event.v1.ClarityAsked
-	(*ClarityGiven)(nil),             // 57: tavolo.event.v1.ClarityGiven
-	(*CircleBegun)(nil),              // 58: tavolo.event.v1.CircleBegun
-	(*CircleAnswered)(nil),           // 59: tavolo.event.v1.CircleAnswered
-	(*TemperatureTaken)(nil),         // 60: tavolo.event.v1.TemperatureTaken
-	(*ItemProposed)(nil),             // 61: tavolo.event.v1.ItemProposed
-	(*ItemAdmitted)(nil),             // 62: tavolo.event.v1.ItemAdmitted
-	(*ItemRefused)(nil),              // 63: tavolo.event.v1.ItemRefused
-	(*ItemWithdrawn)(nil),            // 64: tavolo.event.v1.ItemWithdrawn
-	(*ItemDescribed)(nil),            // 65: tavolo.event.v1.ItemDescribed
-	(*ContributionRecorded)(nil),     // 66: tavolo.event.v1.ContributionRecorded
-	(*SpokeInRound)(nil),             // 67: tavolo.event.v1.SpokeInRound
-	(*ContributionsCorrected)(nil),   // 68: tavolo.event.v1.ContributionsCorrected
-	(*AttachmentLinked)(nil),         // 69: tavolo.event.v1.AttachmentLinked
-	(*AttachmentRemoved)(nil),        // 70: tavolo.event.v1.AttachmentRemoved
-	(*HandRaised)(nil),               // 71: tavolo.event.v1.HandRaised
-	(*HandLowered)(nil),              // 72: tavolo.event.v1.HandLowered
-	(*FloorGiven)(nil),               // 73: tavolo.event.v1.FloorGiven
-	(*FloorReturned)(nil),            // 74: tavolo.event.v1.FloorReturned
-	(*ContributionWorded)(nil),       // 75: tavolo.event.v1.ContributionWorded
-	(*ContributionWithdrawn)(nil),    // 76: tavolo.event.v1.ContributionWithdrawn
-	(*ContributionHidden)(nil),       // 77: tavolo.event.v1.ContributionHidden
-	(*DecisionPosed)(nil),            // 78: tavolo.event.v1.DecisionPosed
-	(*CharterWritten)(nil),           // 79: tavolo.event.v1.CharterWritten
-	(*VotingOpened)(nil),             // 80: tavolo.event.v1.VotingOpened
-	(*BallotCast)(nil),               // 81: tavolo.event.v1.BallotCast
-	(*AdviceGiven)(nil),              // 82: tavolo.event.v1.AdviceGiven
-	(*TallyReported)(nil),            // 83: tavolo.event.v1.TallyReported
-	(*ConsensusClaimed)(nil),         // 84: tavolo.event.v1.ConsensusClaimed
-	(*AgreementAnswered)(nil),        // 85: tavolo.event.v1.AgreementAnswered
-	(*AgreementAnswersCounted)(nil),  // 86: tavolo.event.v1.AgreementAnswersCounted
-	(*SidesAdded)(nil),               // 87: tavolo.event.v1.SidesAdded
-	(*VotingClosed)(nil),             // 88: tavolo.event.v1.VotingClosed
-	(*ActRecorded)(nil),              // 89: tavolo.event.v1.ActRecorded
-	(*DecisionCorrected)(nil),        // 90: tavolo.event.v1.DecisionCorrected
-	(*DecisionStruck)(nil),           // 91: tavolo.event.v1.DecisionStruck
-	(*MinutesContested)(nil),         // 92: tavolo.event.v1.MinutesContested
-	(*DisputeSettled)(nil),           // 93: tavolo.event.v1.DisputeSettled
-	(*PresenceNoted)(nil),            // 94: tavolo.event.v1.PresenceNoted
-	(*RoundBegun)(nil),               // 95: tavolo.event.v1.RoundBegun
-	(*ProposalAmended)(nil),          // 96: tavolo.event.v1.ProposalAmended
-	(*VotingCancelled)(nil),          // 97: tavolo.event.v1.VotingCancelled
-	(*VotingStopped)(nil),            // 98: tavolo.event.v1.VotingStopped
-	(*VotingResumed)(nil),            // 99: tavolo.event.v1.VotingResumed
-	(*SettlementProposed)(nil),       // 100: tavolo.event.v1.SettlementProposed
-	(*SettlementDeclined)(nil),       // 101: tavolo.event.v1.SettlementDeclined
-	(*ElectorJoined)(nil),            // 102: tavolo.event.v1.ElectorJoined
-	(*ProxyTakenBack)(nil),           // 103: tavolo.event.v1.ProxyTakenBack
-	(*ProxyGiven)(nil),               // 104: tavolo.event.v1.ProxyGiven
-	(*StandingRuleApplied)(nil),      // 105: tavolo.event.v1.StandingRuleApplied
-	(*DatesAsked)(nil),               // 106: tavolo.event.v1.DatesAsked
-	(*DatesAnswered)(nil),            // 107: tavolo.event.v1.DatesAnswered
-	(*DatesAnswerTakenBack)(nil),     // 108: tavolo.event.v1.DatesAnswerTakenBack
-	(*DateChosen)(nil),               // 109: tavolo.event.v1.DateChosen
-	(*DatesEnded)(nil),               // 110: tavolo.event.v1.DatesEnded
-	(*LotDrawn)(nil),                 // 111: tavolo.event.v1.LotDrawn
-	(*DocumentAdded)(nil),            // 112: tavolo.event.v1.DocumentAdded
-	(*DocumentWithdrawn)(nil),        // 113: tavolo.event.v1.DocumentWithdrawn
-	(*DocumentHidden)(nil),           // 114: tavolo.event.v1.DocumentHidden
-	(*ParticipantForgotten)(nil),     // 115: tavolo.event.v1.ParticipantForgotten
-	(*ContributionForgotten)(nil),    // 116: tavolo.event.v1.ContributionForgotten
-	(*DocumentForgotten)(nil),        // 117: tavolo.event.v1.DocumentForgotten
-	(*WordingForgotten)(nil),         // 118: tavolo.event.v1.WordingForgotten
-	(*VoteReleased)(nil),             // 119: tavolo.event.v1.VoteReleased
-	(*RestoreReported)(nil),          // 120: tavolo.event.v1.RestoreReported
-	(*RetentionStated)(nil),          // 121: tavolo.event.v1.RetentionStated
-	(*RetentionReported)(nil),        // 122: tavolo.event.v1.RetentionReported
-	(*SmallCellsSet)(nil),            // 123: tavolo.event.v1.SmallCellsSet
-	(*ContactPublished)(nil),         // 124: tavolo.event.v1.ContactPublished
-	(*PaperCodeGiven)(nil),           // 125: tavolo.event.v1.PaperCodeGiven
-	(*PaperCodeTakenBack)(nil),       // 126: tavolo.event.v1.PaperCodeTakenBack
-	(*BallotPaperTaken)(nil),         // 127: tavolo.event.v1.BallotPaperTaken
-	(*BoxUnlocked)(nil),              // 128: tavolo.event.v1.BoxUnlocked
-	(*BallotClaimAnswered)(nil),      // 129: tavolo.event.v1.BallotClaimAnswered
-	(*BallotCorrected)(nil),          // 130: tavolo.event.v1.BallotCorrected
-	(*SeatsMerged)(nil),              // 131: tavolo.event.v1.SeatsMerged
-	(*SeatsSplit)(nil),               // 132: tavolo.event.v1.SeatsSplit
-	(*ElectorMerged)(nil),            // 133: tavolo.event.v1.ElectorMerged
-	(*ElectorSplit)(nil),             // 134: tavolo.event.v1.ElectorSplit
-	(*DatesAnswerMerged)(nil),        // 135: tavolo.event.v1.DatesAnswerMerged
-	(*QuestionnaireCreated)(nil),     // 136: tavolo.event.v1.QuestionnaireCreated
-	(*QuestionsSet)(nil),             // 137: tavolo.event.v1.QuestionsSet
-	(*QuestionnaireOpened)(nil),      // 138: tavolo.event.v1.QuestionnaireOpened
-	(*AnswersSubmitted)(nil),         // 139: tavolo.event.v1.AnswersSubmitted
-	(*AnswersWithdrawn)(nil),         // 140: tavolo.event.v1.AnswersWithdrawn
-	(*QuestionnaireClosed)(nil),      // 141: tavolo.event.v1.QuestionnaireClosed
-	(*QuestionnaireCancelled)(nil),   // 142: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),           // 143: tavolo.event.v1.ReplyPublished
-	(*RecipientsAdded)(nil),          // 144: tavolo.event.v1.RecipientsAdded
-	(*AnswerCodesGiven)(nil),         // 145: tavolo.event.v1.AnswerCodesGiven
-	(*ClosingTimeMoved)(nil),         // 146: tavolo.event.v1.ClosingTimeMoved
-	(*WordingCorrected)(nil),         // 147: tavolo.event.v1.WordingCorrected
-	(*ReminderRequested)(nil),        // 148: tavolo.event.v1.ReminderRequested
-	(*PassageMoved)(nil),             // 149: tavolo.event.v1.PassageMoved
-	(*ItemMarked)(nil),               // 150: tavolo.event.v1.ItemMarked
-	(*CautionAnswered)(nil),          // 151: tavolo.event.v1.CautionAnswered
-	(*PlacesPublished)(nil),          // 152: tavolo.event.v1.PlacesPublished
-	(*SourceLinked)(nil),             // 153: tavolo.event.v1.SourceLinked
-	(*SourcesConsulted)(nil),         // 154: tavolo.event.v1.SourcesConsulted
-	(*InfluencePeriodOpened)(nil),    // 155: tavolo.event.v1.InfluencePeriodOpened
-	(*InfluencePeriodClosed)(nil),    // 156: tavolo.event.v1.InfluencePeriodClosed
-	(*InfluenceSwitched)(nil),        // 157: tavolo.event.v1.InfluenceSwitched
-	(*ThemesRecorded)(nil),           // 158: tavolo.event.v1.ThemesRecorded
-	(*AnswerBoxReplaced)(nil),        // 159: tavolo.event.v1.AnswerBoxReplaced
-	(*SourcesStated)(nil),            // 160: tavolo.event.v1.SourcesStated
-	(*AnswerTextDeleted)(nil),        // 161: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),         // 162: tavolo.event.v1.AnswersForgotten
-	(*JointDocumentCreated)(nil),     // 163: tavolo.event.v1.JointDocumentCreated
-	(*PassageWritten)(nil),           // 164: tavolo.event.v1.PassageWritten
-	(*PassageRemoved)(nil),           // 165: tavolo.event.v1.PassageRemoved
-	(*PassageTabled)(nil),            // 166: tavolo.event.v1.PassageTabled
-	(*VersionPublished)(nil),         // 167: tavolo.event.v1.VersionPublished
-	(*EndorsementStated)(nil),        // 168: tavolo.event.v1.EndorsementStated
-	(*DelegationSet)(nil),            // 169: tavolo.event.v1.DelegationSet
-	(*ConfirmationRequested)(nil),    // 170: tavolo.event.v1.ConfirmationRequested
-	(*DeadlineMissed)(nil),           // 171: tavolo.event.v1.DeadlineMissed
-	(*MemberAsked)(nil),              // 172: tavolo.event.v1.MemberAsked
-	(*ActTakenBack)(nil),             // 173: tavolo.event.v1.ActTakenBack
-	(*ManagementNamed)(nil),          // 174: tavolo.event.v1.ManagementNamed
-	(*LetterheadWritten)(nil),        // 175: tavolo.event.v1.LetterheadWritten
-	(*RequestExplained)(nil),         // 176: tavolo.event.v1.RequestExplained
-	(*LetterSent)(nil),               // 177: tavolo.event.v1.LetterSent
-	(*LetterLinked)(nil),             // 178: tavolo.event.v1.LetterLinked
-	(*LetterLinkRevoked)(nil),        // 179: tavolo.event.v1.LetterLinkRevoked
-	(*LetterTakenBack)(nil),          // 180: tavolo.event.v1.LetterTakenBack
-	(*TaskReviewed)(nil),             // 181: tavolo.event.v1.TaskReviewed
-	(*VisitRecorded)(nil),            // 182: tavolo.event.v1.VisitRecorded
-	(*VisitWithdrawn)(nil),           // 183: tavolo.event.v1.VisitWithdrawn
-	(*MinutesAdopted)(nil),           // 184: tavolo.event.v1.MinutesAdopted
-	(*InitiativeEnded)(nil),          // 185: tavolo.event.v1.InitiativeEnded
-	(*InitiativeReopened)(nil),       // 186: tavolo.event.v1.InitiativeReopened
-	(*MembershipEnded)(nil),          // 187: tavolo.event.v1.MembershipEnded
-	(*MembershipResumed)(nil),        // 188: tavolo.event.v1.MembershipResumed
-	(*InquiryMade)(nil),              // 189: tavolo.event.v1.InquiryMade
-	(*InquiryAnswered)(nil),          // 190: tavolo.event.v1.InquiryAnswered
-	(*WorkingGroupsAssigned)(nil),    // 191: tavolo.event.v1.WorkingGroupsAssigned
+	(*MinutesSent)(nil),              // 49: tavolo.event.v1.MinutesSent
+	(*SessionCalledOff)(nil),         // 50: tavolo.event.v1.SessionCalledOff
+	(*SessionReopened)(nil),          // 51: tavolo.event.v1.SessionReopened
+	(*OpeningTakenBack)(nil),         // 52: tavolo.event.v1.OpeningTakenBack
+	(*VoteBegun)(nil),                // 53: tavolo.event.v1.VoteBegun
+	(*LeadAsked)(nil),                // 54: tavolo.event.v1.LeadAsked
+	(*LeadAgreed)(nil),               // 55: tavolo.event.v1.LeadAgreed
+	(*LeadGiven)(nil),                // 56: tavolo.event.v1.LeadGiven
+	(*ClarityAsked)(nil),             // 57: tavolo.event.v1.ClarityAsked
+	(*ClarityGiven)(nil),             // 58: tavolo.event.v1.ClarityGiven
+	(*CircleBegun)(nil),              // 59: tavolo.event.v1.CircleBegun
+	(*CircleAnswered)(nil),           // 60: tavolo.event.v1.CircleAnswered
+	(*TemperatureTaken)(nil),         // 61: tavolo.event.v1.TemperatureTaken
+	(*ItemProposed)(nil),             // 62: tavolo.event.v1.ItemProposed
+	(*ItemAdmitted)(nil),             // 63: tavolo.event.v1.ItemAdmitted
+	(*ItemRefused)(nil),              // 64: tavolo.event.v1.ItemRefused
+	(*ItemWithdrawn)(nil),            // 65: tavolo.event.v1.ItemWithdrawn
+	(*ItemDescribed)(nil),            // 66: tavolo.event.v1.ItemDescribed
+	(*ContributionRecorded)(nil),     // 67: tavolo.event.v1.ContributionRecorded
+	(*SpokeInRound)(nil),             // 68: tavolo.event.v1.SpokeInRound
+	(*ContributionsCorrected)(nil),   // 69: tavolo.event.v1.ContributionsCorrected
+	(*AttachmentLinked)(nil),         // 70: tavolo.event.v1.AttachmentLinked
+	(*AttachmentRemoved)(nil),        // 71: tavolo.event.v1.AttachmentRemoved
+	(*HandRaised)(nil),               // 72: tavolo.event.v1.HandRaised
+	(*HandLowered)(nil),              // 73: tavolo.event.v1.HandLowered
+	(*FloorGiven)(nil),               // 74: tavolo.event.v1.FloorGiven
+	(*FloorReturned)(nil),            // 75: tavolo.event.v1.FloorReturned
+	(*ContributionWorded)(nil),       // 76: tavolo.event.v1.ContributionWorded
+	(*ContributionWithdrawn)(nil),    // 77: tavolo.event.v1.ContributionWithdrawn
+	(*ContributionHidden)(nil),       // 78: tavolo.event.v1.ContributionHidden
+	(*DecisionPosed)(nil),            // 79: tavolo.event.v1.DecisionPosed
+	(*CharterWritten)(nil),           // 80: tavolo.event.v1.CharterWritten
+	(*VotingOpened)(nil),             // 81: tavolo.event.v1.VotingOpened
+	(*BallotCast)(nil),               // 82: tavolo.event.v1.BallotCast
+	(*AdviceGiven)(nil),              // 83: tavolo.event.v1.AdviceGiven
+	(*TallyReported)(nil),            // 84: tavolo.event.v1.TallyReported
+	(*ConsensusClaimed)(nil),         // 85: tavolo.event.v1.ConsensusClaimed
+	(*AgreementAnswered)(nil),        // 86: tavolo.event.v1.AgreementAnswered
+	(*AgreementAnswersCounted)(nil),  // 87: tavolo.event.v1.AgreementAnswersCounted
+	(*SidesAdded)(nil),               // 88: tavolo.event.v1.SidesAdded
+	(*VotingClosed)(nil),             // 89: tavolo.event.v1.VotingClosed
+	(*ActRecorded)(nil),              // 90: tavolo.event.v1.ActRecorded
+	(*DecisionCorrected)(nil),        // 91: tavolo.event.v1.DecisionCorrected
+	(*DecisionStruck)(nil),           // 92: tavolo.event.v1.DecisionStruck
+	(*MinutesContested)(nil),         // 93: tavolo.event.v1.MinutesContested
+	(*DisputeSettled)(nil),           // 94: tavolo.event.v1.DisputeSettled
+	(*PresenceNoted)(nil),            // 95: tavolo.event.v1.PresenceNoted
+	(*RoundBegun)(nil),               // 96: tavolo.event.v1.RoundBegun
+	(*ProposalAmended)(nil),          // 97: tavolo.event.v1.ProposalAmended
+	(*VotingCancelled)(nil),          // 98: tavolo.event.v1.VotingCancelled
+	(*VotingStopped)(nil),            // 99: tavolo.event.v1.VotingStopped
+	(*VotingResumed)(nil),            // 100: tavolo.event.v1.VotingResumed
+	(*SettlementProposed)(nil),       // 101: tavolo.event.v1.SettlementProposed
+	(*SettlementDeclined)(nil),       // 102: tavolo.event.v1.SettlementDeclined
+	(*ElectorJoined)(nil),            // 103: tavolo.event.v1.ElectorJoined
+	(*ProxyTakenBack)(nil),           // 104: tavolo.event.v1.ProxyTakenBack
+	(*ProxyGiven)(nil),               // 105: tavolo.event.v1.ProxyGiven
+	(*StandingRuleApplied)(nil),      // 106: tavolo.event.v1.StandingRuleApplied
+	(*DatesAsked)(nil),               // 107: tavolo.event.v1.DatesAsked
+	(*DatesAnswered)(nil),            // 108: tavolo.event.v1.DatesAnswered
+	(*DatesAnswerTakenBack)(nil),     // 109: tavolo.event.v1.DatesAnswerTakenBack
+	(*DateChosen)(nil),               // 110: tavolo.event.v1.DateChosen
+	(*DatesEnded)(nil),               // 111: tavolo.event.v1.DatesEnded
+	(*LotDrawn)(nil),                 // 112: tavolo.event.v1.LotDrawn
+	(*DocumentAdded)(nil),            // 113: tavolo.event.v1.DocumentAdded
+	(*DocumentWithdrawn)(nil),        // 114: tavolo.event.v1.DocumentWithdrawn
+	(*DocumentHidden)(nil),           // 115: tavolo.event.v1.DocumentHidden
+	(*ParticipantForgotten)(nil),     // 116: tavolo.event.v1.ParticipantForgotten
+	(*ContributionForgotten)(nil),    // 117: tavolo.event.v1.ContributionForgotten
+	(*DocumentForgotten)(nil),        // 118: tavolo.event.v1.DocumentForgotten
+	(*WordingForgotten)(nil),         // 119: tavolo.event.v1.WordingForgotten
+	(*VoteReleased)(nil),             // 120: tavolo.event.v1.VoteReleased
+	(*RestoreReported)(nil),          // 121: tavolo.event.v1.RestoreReported
+	(*RetentionStated)(nil),          // 122: tavolo.event.v1.RetentionStated
+	(*RetentionReported)(nil),        // 123: tavolo.event.v1.RetentionReported
+	(*SmallCellsSet)(nil),            // 124: tavolo.event.v1.SmallCellsSet
+	(*ContactPublished)(nil),         // 125: tavolo.event.v1.ContactPublished
+	(*PaperCodeGiven)(nil),           // 126: tavolo.event.v1.PaperCodeGiven
+	(*PaperCodeTakenBack)(nil),       // 127: tavolo.event.v1.PaperCodeTakenBack
+	(*BallotPaperTaken)(nil),         // 128: tavolo.event.v1.BallotPaperTaken
+	(*BoxUnlocked)(nil),              // 129: tavolo.event.v1.BoxUnlocked
+	(*BallotClaimAnswered)(nil),      // 130: tavolo.event.v1.BallotClaimAnswered
+	(*BallotCorrected)(nil),          // 131: tavolo.event.v1.BallotCorrected
+	(*SeatsMerged)(nil),              // 132: tavolo.event.v1.SeatsMerged
+	(*SeatsSplit)(nil),               // 133: tavolo.event.v1.SeatsSplit
+	(*ElectorMerged)(nil),            // 134: tavolo.event.v1.ElectorMerged
+	(*ElectorSplit)(nil),             // 135: tavolo.event.v1.ElectorSplit
+	(*DatesAnswerMerged)(nil),        // 136: tavolo.event.v1.DatesAnswerMerged
+	(*QuestionnaireCreated)(nil),     // 137: tavolo.event.v1.QuestionnaireCreated
+	(*QuestionsSet)(nil),             // 138: tavolo.event.v1.QuestionsSet
+	(*QuestionnaireOpened)(nil),      // 139: tavolo.event.v1.QuestionnaireOpened
+	(*AnswersSubmitted)(nil),         // 140: tavolo.event.v1.AnswersSubmitted
+	(*AnswersWithdrawn)(nil),         // 141: tavolo.event.v1.AnswersWithdrawn
+	(*QuestionnaireClosed)(nil),      // 142: tavolo.event.v1.QuestionnaireClosed
+	(*QuestionnaireCancelled)(nil),   // 143: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),           // 144: tavolo.event.v1.ReplyPublished
+	(*RecipientsAdded)(nil),          // 145: tavolo.event.v1.RecipientsAdded
+	(*AnswerCodesGiven)(nil),         // 146: tavolo.event.v1.AnswerCodesGiven
+	(*ClosingTimeMoved)(nil),         // 147: tavolo.event.v1.ClosingTimeMoved
+	(*WordingCorrected)(nil),         // 148: tavolo.event.v1.WordingCorrected
+	(*ReminderRequested)(nil),        // 149: tavolo.event.v1.ReminderRequested
+	(*PassageMoved)(nil),             // 150: tavolo.event.v1.PassageMoved
+	(*ItemMarked)(nil),               // 151: tavolo.event.v1.ItemMarked
+	(*CautionAnswered)(nil),          // 152: tavolo.event.v1.CautionAnswered
+	(*PlacesPublished)(nil),          // 153: tavolo.event.v1.PlacesPublished
+	(*SourceLinked)(nil),             // 154: tavolo.event.v1.SourceLinked
+	(*SourcesConsulted)(nil),         // 155: tavolo.event.v1.SourcesConsulted
+	(*InfluencePeriodOpened)(nil),    // 156: tavolo.event.v1.InfluencePeriodOpened
+	(*InfluencePeriodClosed)(nil),    // 157: tavolo.event.v1.InfluencePeriodClosed
+	(*InfluenceSwitched)(nil),        // 158: tavolo.event.v1.InfluenceSwitched
+	(*ThemesRecorded)(nil),           // 159: tavolo.event.v1.ThemesRecorded
+	(*AnswerBoxReplaced)(nil),        // 160: tavolo.event.v1.AnswerBoxReplaced
+	(*SourcesStated)(nil),            // 161: tavolo.event.v1.SourcesStated
+	(*AnswerTextDeleted)(nil),        // 162: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),         // 163: tavolo.event.v1.AnswersForgotten
+	(*JointDocumentCreated)(nil),     // 164: tavolo.event.v1.JointDocumentCreated
+	(*PassageWritten)(nil),           // 165: tavolo.event.v1.PassageWritten
+	(*PassageRemoved)(nil),           // 166: tavolo.event.v1.PassageRemoved
+	(*PassageTabled)(nil),            // 167: tavolo.event.v1.PassageTabled
+	(*VersionPublished)(nil),         // 168: tavolo.event.v1.VersionPublished
+	(*EndorsementStated)(nil),        // 169: tavolo.event.v1.EndorsementStated
+	(*DelegationSet)(nil),            // 170: tavolo.event.v1.DelegationSet
+	(*ConfirmationRequested)(nil),    // 171: tavolo.event.v1.ConfirmationRequested
+	(*DeadlineMissed)(nil),           // 172: tavolo.event.v1.DeadlineMissed
+	(*MemberAsked)(nil),              // 173: tavolo.event.v1.MemberAsked
+	(*ActTakenBack)(nil),             // 174: tavolo.event.v1.ActTakenBack
+	(*ManagementNamed)(nil),          // 175: tavolo.event.v1.ManagementNamed
+	(*LetterheadWritten)(nil),        // 176: tavolo.event.v1.LetterheadWritten
+	(*RequestExplained)(nil),         // 177: tavolo.event.v1.RequestExplained
+	(*LetterSent)(nil),               // 178: tavolo.event.v1.LetterSent
+	(*LetterLinked)(nil),             // 179: tavolo.event.v1.LetterLinked
+	(*LetterLinkRevoked)(nil),        // 180: tavolo.event.v1.LetterLinkRevoked
+	(*LetterTakenBack)(nil),          // 181: tavolo.event.v1.LetterTakenBack
+	(*TaskReviewed)(nil),             // 182: tavolo.event.v1.TaskReviewed
+	(*VisitRecorded)(nil),            // 183: tavolo.event.v1.VisitRecorded
+	(*VisitWithdrawn)(nil),           // 184: tavolo.event.v1.VisitWithdrawn
+	(*MinutesAdopted)(nil),           // 185: tavolo.event.v1.MinutesAdopted
+	(*InitiativeEnded)(nil),          // 186: tavolo.event.v1.InitiativeEnded
+	(*InitiativeReopened)(nil),       // 187: tavolo.event.v1.InitiativeReopened
+	(*MembershipEnded)(nil),          // 188: tavolo.event.v1.MembershipEnded
+	(*MembershipResumed)(nil),        // 189: tavolo.event.v1.MembershipResumed
+	(*InquiryMade)(nil),              // 190: tavolo.event.v1.InquiryMade
+	(*InquiryAnswered)(nil),          // 191: tavolo.event.v1.InquiryAnswered
+	(*WorkingGroupsAssigned)(nil),    // 192: tavolo.event.v1.WorkingGroupsAssigned
 }
 var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	2,   // 0: tavolo.event.v1.Commit.actor:type_name -> tavolo.event.v1.Actor
@@ -4131,157 +4150,158 @@ var file_tavolo_event_v1_commit_proto_depIdxs = []int32{
 	46,  // 45: tavolo.event.v1.Event.session_paused:type_name -> tavolo.event.v1.SessionPaused
 	47,  // 46: tavolo.event.v1.Event.session_resumed:type_name -> tavolo.event.v1.SessionResumed
 	48,  // 47: tavolo.event.v1.Event.minutes_approved:type_name -> tavolo.event.v1.MinutesApproved
-	49,  // 48: tavolo.event.v1.Event.session_called_off:type_name -> tavolo.event.v1.SessionCalledOff
-	50,  // 49: tavolo.event.v1.Event.session_reopened:type_name -> tavolo.event.v1.SessionReopened
-	51,  // 50: tavolo.event.v1.Event.opening_taken_back:type_name -> tavolo.event.v1.OpeningTakenBack
-	52,  // 51: tavolo.event.v1.Event.vote_begun:type_name -> tavolo.event.v1.VoteBegun
-	53,  // 52: tavolo.event.v1.Event.lead_asked:type_name -> tavolo.event.v1.LeadAsked
-	54,  // 53: tavolo.event.v1.Event.lead_agreed:type_name -> tavolo.event.v1.LeadAgreed
-	55,  // 54: tavolo.event.v1.Event.lead_given:type_name -> tavolo.event.v1.LeadGiven
-	56,  // 55: tavolo.event.v1.Event.clarity_asked:type_name -> tavolo.event.v1.ClarityAsked
-	57,  // 56: tavolo.event.v1.Event.clarity_given:type_name -> tavolo.event.v1.ClarityGiven
-	58,  // 57: tavolo.event.v1.Event.circle_begun:type_name -> tavolo.event.v1.CircleBegun
-	59,  // 58: tavolo.event.v1.Event.circle_answered:type_name -> tavolo.event.v1.CircleAnswered
-	60,  // 59: tavolo.event.v1.Event.temperature_taken:type_name -> tavolo.event.v1.TemperatureTaken
-	61,  // 60: tavolo.event.v1.Event.item_proposed:type_name -> tavolo.event.v1.ItemProposed
-	62,  // 61: tavolo.event.v1.Event.item_admitted:type_name -> tavolo.event.v1.ItemAdmitted
-	63,  // 62: tavolo.event.v1.Event.item_refused:type_name -> tavolo.event.v1.ItemRefused
-	64,  // 63: tavolo.event.v1.Event.item_withdrawn:type_name -> tavolo.event.v1.ItemWithdrawn
-	65,  // 64: tavolo.event.v1.Event.item_described:type_name -> tavolo.event.v1.ItemDescribed
-	66,  // 65: tavolo.event.v1.Event.contribution_recorded:type_name -> tavolo.event.v1.ContributionRecorded
-	67,  // 66: tavolo.event.v1.Event.spoke_in_round:type_name -> tavolo.event.v1.SpokeInRound
-	68,  // 67: tavolo.event.v1.Event.contributions_corrected:type_name -> tavolo.event.v1.ContributionsCorrected
-	69,  // 68: tavolo.event.v1.Event.attachment_linked:type_name -> tavolo.event.v1.AttachmentLinked
-	70,  // 69: tavolo.event.v1.Event.attachment_removed:type_name -> tavolo.event.v1.AttachmentRemoved
-	71,  // 70: tavolo.event.v1.Event.hand_raised:type_name -> tavolo.event.v1.HandRaised
-	72,  // 71: tavolo.event.v1.Event.hand_lowered:type_name -> tavolo.event.v1.HandLowered
-	73,  // 72: tavolo.event.v1.Event.floor_given:type_name -> tavolo.event.v1.FloorGiven
-	74,  // 73: tavolo.event.v1.Event.floor_returned:type_name -> tavolo.event.v1.FloorReturned
-	75,  // 74: tavolo.event.v1.Event.contribution_worded:type_name -> tavolo.event.v1.ContributionWorded
-	76,  // 75: tavolo.event.v1.Event.contribution_withdrawn:type_name -> tavolo.event.v1.ContributionWithdrawn
-	77,  // 76: tavolo.event.v1.Event.contribution_hidden:type_name -> tavolo.event.v1.ContributionHidden
-	78,  // 77: tavolo.event.v1.Event.decision_posed:type_name -> tavolo.event.v1.DecisionPosed
-	79,  // 78: tavolo.event.v1.Event.charter_written:type_name -> tavolo.event.v1.CharterWritten
-	80,  // 79: tavolo.event.v1.Event.voting_opened:type_name -> tavolo.event.v1.VotingOpened
-	81,  // 80: tavolo.event.v1.Event.ballot_cast:type_name -> tavolo.event.v1.BallotCast
-	82,  // 81: tavolo.event.v1.Event.advice_given:type_name -> tavolo.event.v1.AdviceGiven
-	83,  // 82: tavolo.event.v1.Event.tally_reported:type_name -> tavolo.event.v1.TallyReported
-	84,  // 83: tavolo.event.v1.Event.consensus_claimed:type_name -> tavolo.event.v1.ConsensusClaimed
-	85,  // 84: tavolo.event.v1.Event.agreement_answered:type_name -> tavolo.event.v1.AgreementAnswered
-	86,  // 85: tavolo.event.v1.Event.agreement_answers_counted:type_name -> tavolo.event.v1.AgreementAnswersCounted
-	87,  // 86: tavolo.event.v1.Event.sides_added:type_name -> tavolo.event.v1.SidesAdded
-	88,  // 87: tavolo.event.v1.Event.voting_closed:type_name -> tavolo.event.v1.VotingClosed
-	89,  // 88: tavolo.event.v1.Event.act_recorded:type_name -> tavolo.event.v1.ActRecorded
-	90,  // 89: tavolo.event.v1.Event.decision_corrected:type_name -> tavolo.event.v1.DecisionCorrected
-	91,  // 90: tavolo.event.v1.Event.decision_struck:type_name -> tavolo.event.v1.DecisionStruck
-	92,  // 91: tavolo.event.v1.Event.minutes_contested:type_name -> tavolo.event.v1.MinutesContested
-	93,  // 92: tavolo.event.v1.Event.dispute_settled:type_name -> tavolo.event.v1.DisputeSettled
-	94,  // 93: tavolo.event.v1.Event.presence_noted:type_name -> tavolo.event.v1.PresenceNoted
-	95,  // 94: tavolo.event.v1.Event.round_begun:type_name -> tavolo.event.v1.RoundBegun
-	96,  // 95: tavolo.event.v1.Event.proposal_amended:type_name -> tavolo.event.v1.ProposalAmended
-	97,  // 96: tavolo.event.v1.Event.voting_cancelled:type_name -> tavolo.event.v1.VotingCancelled
-	98,  // 97: tavolo.event.v1.Event.voting_stopped:type_name -> tavolo.event.v1.VotingStopped
-	99,  // 98: tavolo.event.v1.Event.voting_resumed:type_name -> tavolo.event.v1.VotingResumed
-	100, // 99: tavolo.event.v1.Event.settlement_proposed:type_name -> tavolo.event.v1.SettlementProposed
-	101, // 100: tavolo.event.v1.Event.settlement_declined:type_name -> tavolo.event.v1.SettlementDeclined
-	102, // 101: tavolo.event.v1.Event.elector_joined:type_name -> tavolo.event.v1.ElectorJoined
-	103, // 102: tavolo.event.v1.Event.proxy_taken_back:type_name -> tavolo.event.v1.ProxyTakenBack
-	104, // 103: tavolo.event.v1.Event.proxy_given:type_name -> tavolo.event.v1.ProxyGiven
-	105, // 104: tavolo.event.v1.Event.standing_rule_applied:type_name -> tavolo.event.v1.StandingRuleApplied
-	106, // 105: tavolo.event.v1.Event.dates_asked:type_name -> tavolo.event.v1.DatesAsked
-	107, // 106: tavolo.event.v1.Event.dates_answered:type_name -> tavolo.event.v1.DatesAnswered
-	108, // 107: tavolo.event.v1.Event.dates_answer_taken_back:type_name -> tavolo.event.v1.DatesAnswerTakenBack
-	109, // 108: tavolo.event.v1.Event.date_chosen:type_name -> tavolo.event.v1.DateChosen
-	110, // 109: tavolo.event.v1.Event.dates_ended:type_name -> tavolo.event.v1.DatesEnded
-	111, // 110: tavolo.event.v1.Event.lot_drawn:type_name -> tavolo.event.v1.LotDrawn
-	112, // 111: tavolo.event.v1.Event.document_added:type_name -> tavolo.event.v1.DocumentAdded
-	113, // 112: tavolo.event.v1.Event.document_withdrawn:type_name -> tavolo.event.v1.DocumentWithdrawn
-	114, // 113: tavolo.event.v1.Event.document_hidden:type_name -> tavolo.event.v1.DocumentHidden
-	115, // 114: tavolo.event.v1.Event.participant_forgotten:type_name -> tavolo.event.v1.ParticipantForgotten
-	116, // 115: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
-	117, // 116: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
-	118, // 117: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
-	119, // 118: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
-	120, // 119: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
-	121, // 120: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
-	122, // 121: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
-	123, // 122: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
-	124, // 123: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
-	125, // 124: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
-	126, // 125: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
-	127, // 126: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
-	128, // 127: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
-	129, // 128: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
-	130, // 129: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
-	131, // 130: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
-	132, // 131: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
-	133, // 132: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
-	134, // 133: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
-	135, // 134: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
-	136, // 135: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
-	137, // 136: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
-	138, // 137: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
-	139, // 138: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
-	140, // 139: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
-	141, // 140: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
-	142, // 141: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
-	143, // 142: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
-	144, // 143: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
-	145, // 144: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
-	146, // 145: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
-	147, // 146: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
-	148, // 147: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
-	149, // 148: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
-	150, // 149: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
-	151, // 150: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
-	152, // 151: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
-	153, // 152: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
-	154, // 153: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
-	155, // 154: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
-	156, // 155: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	157, // 156: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
-	158, // 157: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
-	159, // 158: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
-	160, // 159: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
-	161, // 160: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
-	162, // 161: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
-	163, // 162: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
-	164, // 163: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
-	165, // 164: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
-	166, // 165: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
-	167, // 166: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
-	168, // 167: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
-	169, // 168: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
-	170, // 169: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
-	171, // 170: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
-	172, // 171: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
-	173, // 172: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
-	4,   // 173: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
-	174, // 174: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
-	175, // 175: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
-	176, // 176: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
-	177, // 177: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
-	178, // 178: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
-	179, // 179: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
-	180, // 180: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
-	181, // 181: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
-	182, // 182: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
-	183, // 183: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
-	184, // 184: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
-	185, // 185: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
-	186, // 186: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
-	187, // 187: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
-	188, // 188: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
-	189, // 189: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
-	190, // 190: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
-	191, // 191: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
-	89,  // 192: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
-	2,   // 193: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
-	194, // [194:194] is the sub-list for method output_type
-	194, // [194:194] is the sub-list for method input_type
-	194, // [194:194] is the sub-list for extension type_name
-	194, // [194:194] is the sub-list for extension extendee
-	0,   // [0:194] is the sub-list for field type_name
+	49,  // 48: tavolo.event.v1.Event.minutes_sent:type_name -> tavolo.event.v1.MinutesSent
+	50,  // 49: tavolo.event.v1.Event.session_called_off:type_name -> tavolo.event.v1.SessionCalledOff
+	51,  // 50: tavolo.event.v1.Event.session_reopened:type_name -> tavolo.event.v1.SessionReopened
+	52,  // 51: tavolo.event.v1.Event.opening_taken_back:type_name -> tavolo.event.v1.OpeningTakenBack
+	53,  // 52: tavolo.event.v1.Event.vote_begun:type_name -> tavolo.event.v1.VoteBegun
+	54,  // 53: tavolo.event.v1.Event.lead_asked:type_name -> tavolo.event.v1.LeadAsked
+	55,  // 54: tavolo.event.v1.Event.lead_agreed:type_name -> tavolo.event.v1.LeadAgreed
+	56,  // 55: tavolo.event.v1.Event.lead_given:type_name -> tavolo.event.v1.LeadGiven
+	57,  // 56: tavolo.event.v1.Event.clarity_asked:type_name -> tavolo.event.v1.ClarityAsked
+	58,  // 57: tavolo.event.v1.Event.clarity_given:type_name -> tavolo.event.v1.ClarityGiven
+	59,  // 58: tavolo.event.v1.Event.circle_begun:type_name -> tavolo.event.v1.CircleBegun
+	60,  // 59: tavolo.event.v1.Event.circle_answered:type_name -> tavolo.event.v1.CircleAnswered
+	61,  // 60: tavolo.event.v1.Event.temperature_taken:type_name -> tavolo.event.v1.TemperatureTaken
+	62,  // 61: tavolo.event.v1.Event.item_proposed:type_name -> tavolo.event.v1.ItemProposed
+	63,  // 62: tavolo.event.v1.Event.item_admitted:type_name -> tavolo.event.v1.ItemAdmitted
+	64,  // 63: tavolo.event.v1.Event.item_refused:type_name -> tavolo.event.v1.ItemRefused
+	65,  // 64: tavolo.event.v1.Event.item_withdrawn:type_name -> tavolo.event.v1.ItemWithdrawn
+	66,  // 65: tavolo.event.v1.Event.item_described:type_name -> tavolo.event.v1.ItemDescribed
+	67,  // 66: tavolo.event.v1.Event.contribution_recorded:type_name -> tavolo.event.v1.ContributionRecorded
+	68,  // 67: tavolo.event.v1.Event.spoke_in_round:type_name -> tavolo.event.v1.SpokeInRound
+	69,  // 68: tavolo.event.v1.Event.contributions_corrected:type_name -> tavolo.event.v1.ContributionsCorrected
+	70,  // 69: tavolo.event.v1.Event.attachment_linked:type_name -> tavolo.event.v1.AttachmentLinked
+	71,  // 70: tavolo.event.v1.Event.attachment_removed:type_name -> tavolo.event.v1.AttachmentRemoved
+	72,  // 71: tavolo.event.v1.Event.hand_raised:type_name -> tavolo.event.v1.HandRaised
+	73,  // 72: tavolo.event.v1.Event.hand_lowered:type_name -> tavolo.event.v1.HandLowered
+	74,  // 73: tavolo.event.v1.Event.floor_given:type_name -> tavolo.event.v1.FloorGiven
+	75,  // 74: tavolo.event.v1.Event.floor_returned:type_name -> tavolo.event.v1.FloorReturned
+	76,  // 75: tavolo.event.v1.Event.contribution_worded:type_name -> tavolo.event.v1.ContributionWorded
+	77,  // 76: tavolo.event.v1.Event.contribution_withdrawn:type_name -> tavolo.event.v1.ContributionWithdrawn
+	78,  // 77: tavolo.event.v1.Event.contribution_hidden:type_name -> tavolo.event.v1.ContributionHidden
+	79,  // 78: tavolo.event.v1.Event.decision_posed:type_name -> tavolo.event.v1.DecisionPosed
+	80,  // 79: tavolo.event.v1.Event.charter_written:type_name -> tavolo.event.v1.CharterWritten
+	81,  // 80: tavolo.event.v1.Event.voting_opened:type_name -> tavolo.event.v1.VotingOpened
+	82,  // 81: tavolo.event.v1.Event.ballot_cast:type_name -> tavolo.event.v1.BallotCast
+	83,  // 82: tavolo.event.v1.Event.advice_given:type_name -> tavolo.event.v1.AdviceGiven
+	84,  // 83: tavolo.event.v1.Event.tally_reported:type_name -> tavolo.event.v1.TallyReported
+	85,  // 84: tavolo.event.v1.Event.consensus_claimed:type_name -> tavolo.event.v1.ConsensusClaimed
+	86,  // 85: tavolo.event.v1.Event.agreement_answered:type_name -> tavolo.event.v1.AgreementAnswered
+	87,  // 86: tavolo.event.v1.Event.agreement_answers_counted:type_name -> tavolo.event.v1.AgreementAnswersCounted
+	88,  // 87: tavolo.event.v1.Event.sides_added:type_name -> tavolo.event.v1.SidesAdded
+	89,  // 88: tavolo.event.v1.Event.voting_closed:type_name -> tavolo.event.v1.VotingClosed
+	90,  // 89: tavolo.event.v1.Event.act_recorded:type_name -> tavolo.event.v1.ActRecorded
+	91,  // 90: tavolo.event.v1.Event.decision_corrected:type_name -> tavolo.event.v1.DecisionCorrected
+	92,  // 91: tavolo.event.v1.Event.decision_struck:type_name -> tavolo.event.v1.DecisionStruck
+	93,  // 92: tavolo.event.v1.Event.minutes_contested:type_name -> tavolo.event.v1.MinutesContested
+	94,  // 93: tavolo.event.v1.Event.dispute_settled:type_name -> tavolo.event.v1.DisputeSettled
+	95,  // 94: tavolo.event.v1.Event.presence_noted:type_name -> tavolo.event.v1.PresenceNoted
+	96,  // 95: tavolo.event.v1.Event.round_begun:type_name -> tavolo.event.v1.RoundBegun
+	97,  // 96: tavolo.event.v1.Event.proposal_amended:type_name -> tavolo.event.v1.ProposalAmended
+	98,  // 97: tavolo.event.v1.Event.voting_cancelled:type_name -> tavolo.event.v1.VotingCancelled
+	99,  // 98: tavolo.event.v1.Event.voting_stopped:type_name -> tavolo.event.v1.VotingStopped
+	100, // 99: tavolo.event.v1.Event.voting_resumed:type_name -> tavolo.event.v1.VotingResumed
+	101, // 100: tavolo.event.v1.Event.settlement_proposed:type_name -> tavolo.event.v1.SettlementProposed
+	102, // 101: tavolo.event.v1.Event.settlement_declined:type_name -> tavolo.event.v1.SettlementDeclined
+	103, // 102: tavolo.event.v1.Event.elector_joined:type_name -> tavolo.event.v1.ElectorJoined
+	104, // 103: tavolo.event.v1.Event.proxy_taken_back:type_name -> tavolo.event.v1.ProxyTakenBack
+	105, // 104: tavolo.event.v1.Event.proxy_given:type_name -> tavolo.event.v1.ProxyGiven
+	106, // 105: tavolo.event.v1.Event.standing_rule_applied:type_name -> tavolo.event.v1.StandingRuleApplied
+	107, // 106: tavolo.event.v1.Event.dates_asked:type_name -> tavolo.event.v1.DatesAsked
+	108, // 107: tavolo.event.v1.Event.dates_answered:type_name -> tavolo.event.v1.DatesAnswered
+	109, // 108: tavolo.event.v1.Event.dates_answer_taken_back:type_name -> tavolo.event.v1.DatesAnswerTakenBack
+	110, // 109: tavolo.event.v1.Event.date_chosen:type_name -> tavolo.event.v1.DateChosen
+	111, // 110: tavolo.event.v1.Event.dates_ended:type_name -> tavolo.event.v1.DatesEnded
+	112, // 111: tavolo.event.v1.Event.lot_drawn:type_name -> tavolo.event.v1.LotDrawn
+	113, // 112: tavolo.event.v1.Event.document_added:type_name -> tavolo.event.v1.DocumentAdded
+	114, // 113: tavolo.event.v1.Event.document_withdrawn:type_name -> tavolo.event.v1.DocumentWithdrawn
+	115, // 114: tavolo.event.v1.Event.document_hidden:type_name -> tavolo.event.v1.DocumentHidden
+	116, // 115: tavolo.event.v1.Event.participant_forgotten:type_name -> tavolo.event.v1.ParticipantForgotten
+	117, // 116: tavolo.event.v1.Event.contribution_forgotten:type_name -> tavolo.event.v1.ContributionForgotten
+	118, // 117: tavolo.event.v1.Event.document_forgotten:type_name -> tavolo.event.v1.DocumentForgotten
+	119, // 118: tavolo.event.v1.Event.wording_forgotten:type_name -> tavolo.event.v1.WordingForgotten
+	120, // 119: tavolo.event.v1.Event.vote_released:type_name -> tavolo.event.v1.VoteReleased
+	121, // 120: tavolo.event.v1.Event.restore_reported:type_name -> tavolo.event.v1.RestoreReported
+	122, // 121: tavolo.event.v1.Event.retention_stated:type_name -> tavolo.event.v1.RetentionStated
+	123, // 122: tavolo.event.v1.Event.retention_reported:type_name -> tavolo.event.v1.RetentionReported
+	124, // 123: tavolo.event.v1.Event.small_cells_set:type_name -> tavolo.event.v1.SmallCellsSet
+	125, // 124: tavolo.event.v1.Event.contact_published:type_name -> tavolo.event.v1.ContactPublished
+	126, // 125: tavolo.event.v1.Event.paper_code_given:type_name -> tavolo.event.v1.PaperCodeGiven
+	127, // 126: tavolo.event.v1.Event.paper_code_taken_back:type_name -> tavolo.event.v1.PaperCodeTakenBack
+	128, // 127: tavolo.event.v1.Event.ballot_paper_taken:type_name -> tavolo.event.v1.BallotPaperTaken
+	129, // 128: tavolo.event.v1.Event.box_unlocked:type_name -> tavolo.event.v1.BoxUnlocked
+	130, // 129: tavolo.event.v1.Event.ballot_claim_answered:type_name -> tavolo.event.v1.BallotClaimAnswered
+	131, // 130: tavolo.event.v1.Event.ballot_corrected:type_name -> tavolo.event.v1.BallotCorrected
+	132, // 131: tavolo.event.v1.Event.seats_merged:type_name -> tavolo.event.v1.SeatsMerged
+	133, // 132: tavolo.event.v1.Event.seats_split:type_name -> tavolo.event.v1.SeatsSplit
+	134, // 133: tavolo.event.v1.Event.elector_merged:type_name -> tavolo.event.v1.ElectorMerged
+	135, // 134: tavolo.event.v1.Event.elector_split:type_name -> tavolo.event.v1.ElectorSplit
+	136, // 135: tavolo.event.v1.Event.dates_answer_merged:type_name -> tavolo.event.v1.DatesAnswerMerged
+	137, // 136: tavolo.event.v1.Event.questionnaire_created:type_name -> tavolo.event.v1.QuestionnaireCreated
+	138, // 137: tavolo.event.v1.Event.questions_set:type_name -> tavolo.event.v1.QuestionsSet
+	139, // 138: tavolo.event.v1.Event.questionnaire_opened:type_name -> tavolo.event.v1.QuestionnaireOpened
+	140, // 139: tavolo.event.v1.Event.answers_submitted:type_name -> tavolo.event.v1.AnswersSubmitted
+	141, // 140: tavolo.event.v1.Event.answers_withdrawn:type_name -> tavolo.event.v1.AnswersWithdrawn
+	142, // 141: tavolo.event.v1.Event.questionnaire_closed:type_name -> tavolo.event.v1.QuestionnaireClosed
+	143, // 142: tavolo.event.v1.Event.questionnaire_cancelled:type_name -> tavolo.event.v1.QuestionnaireCancelled
+	144, // 143: tavolo.event.v1.Event.reply_published:type_name -> tavolo.event.v1.ReplyPublished
+	145, // 144: tavolo.event.v1.Event.recipients_added:type_name -> tavolo.event.v1.RecipientsAdded
+	146, // 145: tavolo.event.v1.Event.answer_codes_given:type_name -> tavolo.event.v1.AnswerCodesGiven
+	147, // 146: tavolo.event.v1.Event.closing_time_moved:type_name -> tavolo.event.v1.ClosingTimeMoved
+	148, // 147: tavolo.event.v1.Event.wording_corrected:type_name -> tavolo.event.v1.WordingCorrected
+	149, // 148: tavolo.event.v1.Event.reminder_requested:type_name -> tavolo.event.v1.ReminderRequested
+	150, // 149: tavolo.event.v1.Event.passage_moved:type_name -> tavolo.event.v1.PassageMoved
+	151, // 150: tavolo.event.v1.Event.item_marked:type_name -> tavolo.event.v1.ItemMarked
+	152, // 151: tavolo.event.v1.Event.caution_answered:type_name -> tavolo.event.v1.CautionAnswered
+	153, // 152: tavolo.event.v1.Event.places_published:type_name -> tavolo.event.v1.PlacesPublished
+	154, // 153: tavolo.event.v1.Event.source_linked:type_name -> tavolo.event.v1.SourceLinked
+	155, // 154: tavolo.event.v1.Event.sources_consulted:type_name -> tavolo.event.v1.SourcesConsulted
+	156, // 155: tavolo.event.v1.Event.influence_period_opened:type_name -> tavolo.event.v1.InfluencePeriodOpened
+	157, // 156: tavolo.event.v1.Event.influence_period_closed:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	158, // 157: tavolo.event.v1.Event.influence_switched:type_name -> tavolo.event.v1.InfluenceSwitched
+	159, // 158: tavolo.event.v1.Event.themes_recorded:type_name -> tavolo.event.v1.ThemesRecorded
+	160, // 159: tavolo.event.v1.Event.answer_box_replaced:type_name -> tavolo.event.v1.AnswerBoxReplaced
+	161, // 160: tavolo.event.v1.Event.sources_stated:type_name -> tavolo.event.v1.SourcesStated
+	162, // 161: tavolo.event.v1.Event.answer_text_deleted:type_name -> tavolo.event.v1.AnswerTextDeleted
+	163, // 162: tavolo.event.v1.Event.answers_forgotten:type_name -> tavolo.event.v1.AnswersForgotten
+	164, // 163: tavolo.event.v1.Event.joint_document_created:type_name -> tavolo.event.v1.JointDocumentCreated
+	165, // 164: tavolo.event.v1.Event.passage_written:type_name -> tavolo.event.v1.PassageWritten
+	166, // 165: tavolo.event.v1.Event.passage_removed:type_name -> tavolo.event.v1.PassageRemoved
+	167, // 166: tavolo.event.v1.Event.passage_tabled:type_name -> tavolo.event.v1.PassageTabled
+	168, // 167: tavolo.event.v1.Event.version_published:type_name -> tavolo.event.v1.VersionPublished
+	169, // 168: tavolo.event.v1.Event.endorsement_stated:type_name -> tavolo.event.v1.EndorsementStated
+	170, // 169: tavolo.event.v1.Event.delegation_set:type_name -> tavolo.event.v1.DelegationSet
+	171, // 170: tavolo.event.v1.Event.confirmation_requested:type_name -> tavolo.event.v1.ConfirmationRequested
+	172, // 171: tavolo.event.v1.Event.deadline_missed:type_name -> tavolo.event.v1.DeadlineMissed
+	173, // 172: tavolo.event.v1.Event.member_asked:type_name -> tavolo.event.v1.MemberAsked
+	174, // 173: tavolo.event.v1.Event.act_taken_back:type_name -> tavolo.event.v1.ActTakenBack
+	4,   // 174: tavolo.event.v1.Event.act_carried_over:type_name -> tavolo.event.v1.ActCarriedOver
+	175, // 175: tavolo.event.v1.Event.management_named:type_name -> tavolo.event.v1.ManagementNamed
+	176, // 176: tavolo.event.v1.Event.letterhead_written:type_name -> tavolo.event.v1.LetterheadWritten
+	177, // 177: tavolo.event.v1.Event.request_explained:type_name -> tavolo.event.v1.RequestExplained
+	178, // 178: tavolo.event.v1.Event.letter_sent:type_name -> tavolo.event.v1.LetterSent
+	179, // 179: tavolo.event.v1.Event.letter_linked:type_name -> tavolo.event.v1.LetterLinked
+	180, // 180: tavolo.event.v1.Event.letter_link_revoked:type_name -> tavolo.event.v1.LetterLinkRevoked
+	181, // 181: tavolo.event.v1.Event.letter_taken_back:type_name -> tavolo.event.v1.LetterTakenBack
+	182, // 182: tavolo.event.v1.Event.task_reviewed:type_name -> tavolo.event.v1.TaskReviewed
+	183, // 183: tavolo.event.v1.Event.visit_recorded:type_name -> tavolo.event.v1.VisitRecorded
+	184, // 184: tavolo.event.v1.Event.visit_withdrawn:type_name -> tavolo.event.v1.VisitWithdrawn
+	185, // 185: tavolo.event.v1.Event.minutes_adopted:type_name -> tavolo.event.v1.MinutesAdopted
+	186, // 186: tavolo.event.v1.Event.initiative_ended:type_name -> tavolo.event.v1.InitiativeEnded
+	187, // 187: tavolo.event.v1.Event.initiative_reopened:type_name -> tavolo.event.v1.InitiativeReopened
+	188, // 188: tavolo.event.v1.Event.membership_ended:type_name -> tavolo.event.v1.MembershipEnded
+	189, // 189: tavolo.event.v1.Event.membership_resumed:type_name -> tavolo.event.v1.MembershipResumed
+	190, // 190: tavolo.event.v1.Event.inquiry_made:type_name -> tavolo.event.v1.InquiryMade
+	191, // 191: tavolo.event.v1.Event.inquiry_answered:type_name -> tavolo.event.v1.InquiryAnswered
+	192, // 192: tavolo.event.v1.Event.working_groups_assigned:type_name -> tavolo.event.v1.WorkingGroupsAssigned
+	90,  // 193: tavolo.event.v1.ActCarriedOver.act:type_name -> tavolo.event.v1.ActRecorded
+	2,   // 194: tavolo.event.v1.ActCarriedOver.actor:type_name -> tavolo.event.v1.Actor
+	195, // [195:195] is the sub-list for method output_type
+	195, // [195:195] is the sub-list for method input_type
+	195, // [195:195] is the sub-list for extension type_name
+	195, // [195:195] is the sub-list for extension extendee
+	0,   // [0:195] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_commit_proto_init() }
@@ -4354,6 +4374,7 @@ func file_tavolo_event_v1_commit_proto_init() {
 		(*Event_SessionPaused)(nil),
 		(*Event_SessionResumed)(nil),
 		(*Event_MinutesApproved)(nil),
+		(*Event_MinutesSent)(nil),
 		(*Event_SessionCalledOff)(nil),
 		(*Event_SessionReopened)(nil),
 		(*Event_OpeningTakenBack)(nil),

@@ -973,6 +973,8 @@ type ParticipantSeated struct {
 	Absent bool `protobuf:"varint,5,opt,name=absent,proto3" json:"absent,omitempty"`
 	// The participant is absent and gave notice.
 	Excused bool `protobuf:"varint,6,opt,name=excused,proto3" json:"excused,omitempty"`
+	// With `absent`: the person's apologies no longer hold, and they leave the attendance list.
+	ApologyWithdrawn bool `protobuf:"varint,870,opt,name=apology_withdrawn,json=apologyWithdrawn,proto3" json:"apology_withdrawn,omitempty"`
 	// When the participant arrived, if the minutes state a late arrival. For votes and agreements the time of the event
 	// applies.
 	CameAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=came_at,json=cameAt,proto3" json:"came_at,omitempty"`
@@ -1059,6 +1061,13 @@ func (x *ParticipantSeated) GetAbsent() bool {
 func (x *ParticipantSeated) GetExcused() bool {
 	if x != nil {
 		return x.Excused
+	}
+	return false
+}
+
+func (x *ParticipantSeated) GetApologyWithdrawn() bool {
+	if x != nil {
+		return x.ApologyWithdrawn
 	}
 	return false
 }
@@ -2619,6 +2628,43 @@ func (x *DocumentForgotten) GetDestroyedKeys() [][]byte {
 	return nil
 }
 
+// MinutesSent says that a facilitator took the minutes to pass them on to the group. It changes nothing in them.
+type MinutesSent struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MinutesSent) Reset() {
+	*x = MinutesSent{}
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MinutesSent) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MinutesSent) ProtoMessage() {}
+
+func (x *MinutesSent) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_session_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MinutesSent.ProtoReflect.Descriptor instead.
+func (*MinutesSent) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_session_proto_rawDescGZIP(), []int{40}
+}
+
 var File_tavolo_event_v1_session_proto protoreflect.FileDescriptor
 
 const file_tavolo_event_v1_session_proto_rawDesc = "" +
@@ -2664,14 +2710,15 @@ const file_tavolo_event_v1_session_proto_rawDesc = "" +
 	"\aunnamed\x18\x02 \x03(\v2+.tavolo.event.v1.SessionOpened.UnnamedEntryR\aunnamed\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xd3\x03\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\x81\x04\n" +
 	"\x11ParticipantSeated\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x121\n" +
 	"\aoffices\x18\x02 \x03(\x0e2\x17.tavolo.event.v1.OfficeR\aoffices\x12\"\n" +
 	"\fconstituency\x18\x03 \x01(\tR\fconstituency\x124\n" +
 	"\x16employed_by_department\x18\x04 \x01(\bR\x14employedByDepartment\x12\x16\n" +
 	"\x06absent\x18\x05 \x01(\bR\x06absent\x12\x18\n" +
-	"\aexcused\x18\x06 \x01(\bR\aexcused\x123\n" +
+	"\aexcused\x18\x06 \x01(\bR\aexcused\x12,\n" +
+	"\x11apology_withdrawn\x18\xe6\x06 \x01(\bR\x10apologyWithdrawn\x123\n" +
 	"\acame_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\x06cameAt\x123\n" +
 	"\aleft_at\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06leftAt\x12\x1d\n" +
 	"\n" +
@@ -2770,7 +2817,8 @@ const file_tavolo_event_v1_session_proto_rawDesc = "" +
 	"\x11DocumentForgotten\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12/\n" +
 	"\x06reason\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12%\n" +
-	"\x0edestroyed_keys\x18\x03 \x03(\fR\rdestroyedKeys*\xfc\x01\n" +
+	"\x0edestroyed_keys\x18\x03 \x03(\fR\rdestroyedKeys\"\r\n" +
+	"\vMinutesSent*\xfc\x01\n" +
 	"\vSessionKind\x12\x1c\n" +
 	"\x18SESSION_KIND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14SESSION_KIND_MEETING\x10\x01\x12\x18\n" +
@@ -2813,7 +2861,7 @@ func file_tavolo_event_v1_session_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_event_v1_session_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_tavolo_event_v1_session_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
+var file_tavolo_event_v1_session_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
 var file_tavolo_event_v1_session_proto_goTypes = []any{
 	(SessionKind)(0),              // 0: tavolo.event.v1.SessionKind
 	(DocumentKind)(0),             // 1: tavolo.event.v1.DocumentKind
@@ -2859,44 +2907,45 @@ var file_tavolo_event_v1_session_proto_goTypes = []any{
 	(*DateChosen)(nil),            // 41: tavolo.event.v1.DateChosen
 	(*DatesEnded)(nil),            // 42: tavolo.event.v1.DatesEnded
 	(*DocumentForgotten)(nil),     // 43: tavolo.event.v1.DocumentForgotten
-	nil,                           // 44: tavolo.event.v1.SessionOpened.UnnamedEntry
-	nil,                           // 45: tavolo.event.v1.SessionCorrected.UnnamedEntry
-	(*Sealed)(nil),                // 46: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil), // 47: google.protobuf.Timestamp
+	(*MinutesSent)(nil),           // 44: tavolo.event.v1.MinutesSent
+	nil,                           // 45: tavolo.event.v1.SessionOpened.UnnamedEntry
+	nil,                           // 46: tavolo.event.v1.SessionCorrected.UnnamedEntry
+	(*Sealed)(nil),                // 47: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil), // 48: google.protobuf.Timestamp
 }
 var file_tavolo_event_v1_session_proto_depIdxs = []int32{
-	46, // 0: tavolo.event.v1.SessionPrepared.title:type_name -> tavolo.event.v1.Sealed
+	47, // 0: tavolo.event.v1.SessionPrepared.title:type_name -> tavolo.event.v1.Sealed
 	0,  // 1: tavolo.event.v1.SessionPrepared.kind:type_name -> tavolo.event.v1.SessionKind
-	47, // 2: tavolo.event.v1.SessionPrepared.starts_at:type_name -> google.protobuf.Timestamp
-	46, // 3: tavolo.event.v1.SessionPrepared.place:type_name -> tavolo.event.v1.Sealed
+	48, // 2: tavolo.event.v1.SessionPrepared.starts_at:type_name -> google.protobuf.Timestamp
+	47, // 3: tavolo.event.v1.SessionPrepared.place:type_name -> tavolo.event.v1.Sealed
 	6,  // 4: tavolo.event.v1.WorkingGroupsAssigned.groups:type_name -> tavolo.event.v1.WorkingGroup
-	46, // 5: tavolo.event.v1.SessionDescribed.title:type_name -> tavolo.event.v1.Sealed
+	47, // 5: tavolo.event.v1.SessionDescribed.title:type_name -> tavolo.event.v1.Sealed
 	0,  // 6: tavolo.event.v1.SessionDescribed.kind:type_name -> tavolo.event.v1.SessionKind
-	47, // 7: tavolo.event.v1.SessionDescribed.starts_at:type_name -> google.protobuf.Timestamp
-	46, // 8: tavolo.event.v1.SessionDescribed.place:type_name -> tavolo.event.v1.Sealed
-	44, // 9: tavolo.event.v1.SessionOpened.unnamed:type_name -> tavolo.event.v1.SessionOpened.UnnamedEntry
+	48, // 7: tavolo.event.v1.SessionDescribed.starts_at:type_name -> google.protobuf.Timestamp
+	47, // 8: tavolo.event.v1.SessionDescribed.place:type_name -> tavolo.event.v1.Sealed
+	45, // 9: tavolo.event.v1.SessionOpened.unnamed:type_name -> tavolo.event.v1.SessionOpened.UnnamedEntry
 	2,  // 10: tavolo.event.v1.ParticipantSeated.offices:type_name -> tavolo.event.v1.Office
-	47, // 11: tavolo.event.v1.ParticipantSeated.came_at:type_name -> google.protobuf.Timestamp
-	47, // 12: tavolo.event.v1.ParticipantSeated.left_at:type_name -> google.protobuf.Timestamp
-	46, // 13: tavolo.event.v1.SessionCalledOff.reason:type_name -> tavolo.event.v1.Sealed
-	46, // 14: tavolo.event.v1.DocumentAdded.title:type_name -> tavolo.event.v1.Sealed
+	48, // 11: tavolo.event.v1.ParticipantSeated.came_at:type_name -> google.protobuf.Timestamp
+	48, // 12: tavolo.event.v1.ParticipantSeated.left_at:type_name -> google.protobuf.Timestamp
+	47, // 13: tavolo.event.v1.SessionCalledOff.reason:type_name -> tavolo.event.v1.Sealed
+	47, // 14: tavolo.event.v1.DocumentAdded.title:type_name -> tavolo.event.v1.Sealed
 	1,  // 15: tavolo.event.v1.DocumentAdded.kind:type_name -> tavolo.event.v1.DocumentKind
-	46, // 16: tavolo.event.v1.DocumentAdded.key:type_name -> tavolo.event.v1.Sealed
-	46, // 17: tavolo.event.v1.DocumentHidden.reason:type_name -> tavolo.event.v1.Sealed
-	46, // 18: tavolo.event.v1.SessionCorrected.title:type_name -> tavolo.event.v1.Sealed
+	47, // 16: tavolo.event.v1.DocumentAdded.key:type_name -> tavolo.event.v1.Sealed
+	47, // 17: tavolo.event.v1.DocumentHidden.reason:type_name -> tavolo.event.v1.Sealed
+	47, // 18: tavolo.event.v1.SessionCorrected.title:type_name -> tavolo.event.v1.Sealed
 	0,  // 19: tavolo.event.v1.SessionCorrected.kind:type_name -> tavolo.event.v1.SessionKind
-	47, // 20: tavolo.event.v1.SessionCorrected.opened_at:type_name -> google.protobuf.Timestamp
-	47, // 21: tavolo.event.v1.SessionCorrected.closed_at:type_name -> google.protobuf.Timestamp
+	48, // 20: tavolo.event.v1.SessionCorrected.opened_at:type_name -> google.protobuf.Timestamp
+	48, // 21: tavolo.event.v1.SessionCorrected.closed_at:type_name -> google.protobuf.Timestamp
 	16, // 22: tavolo.event.v1.SessionCorrected.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	45, // 23: tavolo.event.v1.SessionCorrected.unnamed:type_name -> tavolo.event.v1.SessionCorrected.UnnamedEntry
-	46, // 24: tavolo.event.v1.SessionCorrected.place:type_name -> tavolo.event.v1.Sealed
+	46, // 23: tavolo.event.v1.SessionCorrected.unnamed:type_name -> tavolo.event.v1.SessionCorrected.UnnamedEntry
+	47, // 24: tavolo.event.v1.SessionCorrected.place:type_name -> tavolo.event.v1.Sealed
 	3,  // 25: tavolo.event.v1.CircleBegun.form:type_name -> tavolo.event.v1.CircleForm
-	47, // 26: tavolo.event.v1.DatesAsked.starts_at:type_name -> google.protobuf.Timestamp
-	46, // 27: tavolo.event.v1.DatesAsked.link:type_name -> tavolo.event.v1.Sealed
-	46, // 28: tavolo.event.v1.DatesAnswered.name:type_name -> tavolo.event.v1.Sealed
-	47, // 29: tavolo.event.v1.DatesAnswered.can:type_name -> google.protobuf.Timestamp
-	47, // 30: tavolo.event.v1.DateChosen.starts_at:type_name -> google.protobuf.Timestamp
-	46, // 31: tavolo.event.v1.DocumentForgotten.reason:type_name -> tavolo.event.v1.Sealed
+	48, // 26: tavolo.event.v1.DatesAsked.starts_at:type_name -> google.protobuf.Timestamp
+	47, // 27: tavolo.event.v1.DatesAsked.link:type_name -> tavolo.event.v1.Sealed
+	47, // 28: tavolo.event.v1.DatesAnswered.name:type_name -> tavolo.event.v1.Sealed
+	48, // 29: tavolo.event.v1.DatesAnswered.can:type_name -> google.protobuf.Timestamp
+	48, // 30: tavolo.event.v1.DateChosen.starts_at:type_name -> google.protobuf.Timestamp
+	47, // 31: tavolo.event.v1.DocumentForgotten.reason:type_name -> tavolo.event.v1.Sealed
 	32, // [32:32] is the sub-list for method output_type
 	32, // [32:32] is the sub-list for method input_type
 	32, // [32:32] is the sub-list for extension type_name
@@ -2916,7 +2965,7 @@ func file_tavolo_event_v1_session_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_session_proto_rawDesc), len(file_tavolo_event_v1_session_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   42,
+			NumMessages:   43,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

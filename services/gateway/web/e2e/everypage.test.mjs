@@ -182,7 +182,8 @@ const notPages = {
 };
 
 // Only these pages are about the group or the department as a whole.
-const namedAfterPlace = /^\/({\$}|w\/{workspace}\/(i\/{initiative}|i\/{id}\/start|audit.*|report)|public\/{workspace})$/;
+const namedAfterPlace =
+  /^\/({\$}|w\/{workspace}\/(i\/{initiative}|i\/{id}\/start|audit.*|report)|public\/{workspace})$/;
 const places = ["Orari del Centro diurno", "DSM Esempio"];
 
 // Matches ids, versions such as roles/2, names such as charter_written, and keys of the catalogue. The example minutes

@@ -96,7 +96,10 @@ test("From home, three taps and one word lead to a decision of years ago", async
 
 test("From home, two taps lead to the house rules", async () => {
   await visit("/");
-  await tap(page.getByRole("link", { name: "Documenti comuni" }), page.getByRole("link", { name: "Come stiamo insieme" }));
+  await tap(
+    page.getByRole("link", { name: "Documenti comuni" }),
+    page.getByRole("link", { name: "Come stiamo insieme" }),
+  );
   await page.getByText("In cucina si lava ciò che si usa.").waitFor();
 });
 

@@ -90,7 +90,7 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership, asSh
 		}
 	})
 
-	view.Waiting = append(view.Waiting, p.withOneEntryPerLetter()...)
+	view.Waiting = append(view.Waiting, p.withLetterCounts()...)
 	view.News = append(view.News, p.news...)
 	view.Requests = append(view.Requests, p.requests...)
 	view.Meetings = append(view.Meetings, p.meetings...)

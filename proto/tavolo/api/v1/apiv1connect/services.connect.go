@@ -292,6 +292,9 @@ const (
 	// SessionServiceAdoptMinutesProcedure is the fully-qualified name of the SessionService's
 	// AdoptMinutes RPC.
 	SessionServiceAdoptMinutesProcedure = "/tavolo.api.v1.SessionService/AdoptMinutes"
+	// SessionServiceMarkMinutesSentProcedure is the fully-qualified name of the SessionService's
+	// MarkMinutesSent RPC.
+	SessionServiceMarkMinutesSentProcedure = "/tavolo.api.v1.SessionService/MarkMinutesSent"
 	// SessionServiceApproveMinutesProcedure is the fully-qualified name of the SessionService's
 	// ApproveMinutes RPC.
 	SessionServiceApproveMinutesProcedure = "/tavolo.api.v1.SessionService/ApproveMinutes"
@@ -2152,6 +2155,8 @@ type SessionServiceClient interface {
 	HandOverLead(context.Context, *v1.HandOverLead) (*v1.Receipt, error)
 	// AdoptMinutes records that a later session approved the minutes of a session.
 	AdoptMinutes(context.Context, *v1.AdoptMinutes) (*v1.Receipt, error)
+	// MarkMinutesSent records that the minutes were passed on to the group.
+	MarkMinutesSent(context.Context, *v1.MarkMinutesSent) (*v1.Receipt, error)
 	// ApproveMinutes approves the minutes of a session for the caller.
 	ApproveMinutes(context.Context, *v1.ApproveMinutes) (*v1.Receipt, error)
 	// WithdrawDocument deletes a picture or a PDF that the caller added.
@@ -2409,6 +2414,12 @@ func NewSessionServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(sessionServiceMethods.ByName("AdoptMinutes")),
 			connect.WithClientOptions(opts...),
 		),
+		markMinutesSent: connect.NewClient[v1.MarkMinutesSent, v1.Receipt](
+			httpClient,
+			baseURL+SessionServiceMarkMinutesSentProcedure,
+			connect.WithSchema(sessionServiceMethods.ByName("MarkMinutesSent")),
+			connect.WithClientOptions(opts...),
+		),
 		approveMinutes: connect.NewClient[v1.ApproveMinutes, v1.Receipt](
 			httpClient,
 			baseURL+SessionServiceApproveMinutesProcedure,
@@ -2525,6 +2536,7 @@ type sessionServiceClient struct {
 	agreeToLead         *connect.Client[v1.AgreeToLead, v1.Receipt]
 	handOverLead        *connect.Client[v1.HandOverLead, v1.Receipt]
 	adoptMinutes        *connect.Client[v1.AdoptMinutes, v1.Receipt]
+	markMinutesSent     *connect.Client[v1.MarkMinutesSent, v1.Receipt]
 	approveMinutes      *connect.Client[v1.ApproveMinutes, v1.Receipt]
 	withdrawDocument    *connect.Client[v1.WithdrawDocument, v1.Receipt]
 	hideDocument        *connect.Client[v1.HideDocument, v1.Receipt]
@@ -2863,6 +2875,15 @@ func (c *sessionServiceClient) AdoptMinutes(ctx context.Context, req *v1.AdoptMi
 	return nil, err
 }
 
+// MarkMinutesSent calls tavolo.api.v1.SessionService.MarkMinutesSent.
+func (c *sessionServiceClient) MarkMinutesSent(ctx context.Context, req *v1.MarkMinutesSent) (*v1.Receipt, error) {
+	response, err := c.markMinutesSent.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
+}
+
 // ApproveMinutes calls tavolo.api.v1.SessionService.ApproveMinutes.
 func (c *sessionServiceClient) ApproveMinutes(ctx context.Context, req *v1.ApproveMinutes) (*v1.Receipt, error) {
 	response, err := c.approveMinutes.CallUnary(ctx, connect.NewRequest(req))
@@ -3045,6 +3066,8 @@ type SessionServiceHandler interface {
 	HandOverLead(context.Context, *v1.HandOverLead) (*v1.Receipt, error)
 	// AdoptMinutes records that a later session approved the minutes of a session.
 	AdoptMinutes(context.Context, *v1.AdoptMinutes) (*v1.Receipt, error)
+	// MarkMinutesSent records that the minutes were passed on to the group.
+	MarkMinutesSent(context.Context, *v1.MarkMinutesSent) (*v1.Receipt, error)
 	// ApproveMinutes approves the minutes of a session for the caller.
 	ApproveMinutes(context.Context, *v1.ApproveMinutes) (*v1.Receipt, error)
 	// WithdrawDocument deletes a picture or a PDF that the caller added.
@@ -3298,6 +3321,12 @@ func NewSessionServiceHandler(svc SessionServiceHandler, opts ...connect.Handler
 		connect.WithSchema(sessionServiceMethods.ByName("AdoptMinutes")),
 		connect.WithHandlerOptions(opts...),
 	)
+	sessionServiceMarkMinutesSentHandler := connect.NewUnaryHandlerSimple(
+		SessionServiceMarkMinutesSentProcedure,
+		svc.MarkMinutesSent,
+		connect.WithSchema(sessionServiceMethods.ByName("MarkMinutesSent")),
+		connect.WithHandlerOptions(opts...),
+	)
 	sessionServiceApproveMinutesHandler := connect.NewUnaryHandlerSimple(
 		SessionServiceApproveMinutesProcedure,
 		svc.ApproveMinutes,
@@ -3447,6 +3476,8 @@ func NewSessionServiceHandler(svc SessionServiceHandler, opts ...connect.Handler
 			sessionServiceHandOverLeadHandler.ServeHTTP(w, r)
 		case SessionServiceAdoptMinutesProcedure:
 			sessionServiceAdoptMinutesHandler.ServeHTTP(w, r)
+		case SessionServiceMarkMinutesSentProcedure:
+			sessionServiceMarkMinutesSentHandler.ServeHTTP(w, r)
 		case SessionServiceApproveMinutesProcedure:
 			sessionServiceApproveMinutesHandler.ServeHTTP(w, r)
 		case SessionServiceWithdrawDocumentProcedure:
@@ -3622,6 +3653,10 @@ func (UnimplementedSessionServiceHandler) HandOverLead(context.Context, *v1.Hand
 
 func (UnimplementedSessionServiceHandler) AdoptMinutes(context.Context, *v1.AdoptMinutes) (*v1.Receipt, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.SessionService.AdoptMinutes is not implemented"))
+}
+
+func (UnimplementedSessionServiceHandler) MarkMinutesSent(context.Context, *v1.MarkMinutesSent) (*v1.Receipt, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("tavolo.api.v1.SessionService.MarkMinutesSent is not implemented"))
 }
 
 func (UnimplementedSessionServiceHandler) ApproveMinutes(context.Context, *v1.ApproveMinutes) (*v1.Receipt, error) {

@@ -62,7 +62,10 @@ export function GroupStart({ start, group }: { start: Start; group: GroupRef }) 
       <More
         start={start}
         links={[
-          summary?.lastMeeting && ["web/home-last-minutes", `${address.session(workspace, summary.lastMeeting)}/minutes`],
+          summary?.lastMeeting && [
+            "web/home-last-minutes",
+            `${address.session(workspace, summary.lastMeeting)}/minutes`,
+          ],
           summary && !hasFirstSteps && ["web/home-tasks", `${path}/tasks`],
           takesPart && !hasFirstSteps && ["web/home-documents", `${path}/documents/texts`],
           !hasFirstSteps && ["web/home-roles", `${path}/roles`],

@@ -50,7 +50,10 @@ export function NextMeeting({ start: { view, reload }, group }: { start: Start; 
       <div role="status">{next?.excused && <span class="status go i-check">{t("web/home-excused")}</span>}</div>
       <div class="in-a-row text-buttons">
         {facilitates && (
-          <A class="link" href={next ? `${address.session(workspace, next.session?.id ?? "")}#plan-invite` : `${path}/meetings/new`}>
+          <A
+            class="link"
+            href={next ? `${address.session(workspace, next.session?.id ?? "")}#plan-invite` : `${path}/meetings/new`}
+          >
             {t(next ? "web/home-invite" : "web/home-new-meeting")}
           </A>
         )}
@@ -59,7 +62,9 @@ export function NextMeeting({ start: { view, reload }, group }: { start: Start; 
             {t("web/home-propose")}
           </a>
         )}
-        {next && (next.excused || (takesPart && startOf(next))) && <Apology group={group} meeting={next} done={reload} />}
+        {next && (next.excused || (takesPart && startOf(next))) && (
+          <Apology group={group} meeting={next} done={reload} />
+        )}
       </div>
     </Section>
   );

@@ -21,7 +21,10 @@ export function More({ start: { view }, links = [] }: { start: Start; links?: Li
     ...links,
     oversees() && workspaces.length > 0 && ["web/home-admin", address.admin],
     ...(me.value?.formerMemberships ?? []).map(
-      ({ workspace = "", initiative = "" }): Link => ["web/home-former", `${address.initiative(workspace, initiative)}/membership`],
+      ({ workspace = "", initiative = "" }): Link => [
+        "web/home-former",
+        `${address.initiative(workspace, initiative)}/membership`,
+      ],
     ),
     ["web/home-join", address.enter()],
   ];

@@ -30,4 +30,3 @@ export function Notices({ start: { workspaces, view } }: { start: Start }) {
     </>
   );
 }
-

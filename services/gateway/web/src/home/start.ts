@@ -1,7 +1,13 @@
 // The data of the start pages: one query, which is asked again when a group changes.
 import { useEffect, useState } from "preact/hooks";
 import { type Asked, ask, useAsked } from "../api";
-import type { HomeChangeJson, HomeEntryJson, HomeGroupJson, HomeScopeJson, HomeViewJson } from "../gen/tavolo/api/v1/home_pb";
+import type {
+  HomeChangeJson,
+  HomeEntryJson,
+  HomeGroupJson,
+  HomeScopeJson,
+  HomeViewJson,
+} from "../gen/tavolo/api/v1/home_pb";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { follow } from "../live";
 import { me, recognise, signedIn } from "../me";
@@ -71,7 +77,6 @@ function useChanges(groups: HomeGroupJson[], reload: () => void): void {
     };
   }, [followed.map((g) => `${g.workspace} ${g.initiative}`).join()]);
 }
-
 
 export function groupTitle({ workspaces }: Start, { workspace, initiative }: GroupRef): string {
   const groups = workspaces.find((w) => w.id === workspace)?.initiatives ?? [];

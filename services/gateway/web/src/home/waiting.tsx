@@ -95,7 +95,9 @@ export function Entry({ entry, nextMeeting, isNextStep }: EntryProps) {
 
 function subjectOf(entry: HomeEntryJson): string {
   if (entry.agreement) return meetingTitle({ openedAt: entry.agreement.decidedAt ?? "" });
-  return entry.kind === "HOME_ENTRY_KIND_UNASKED_MEMBERS" ? t("web/home-unasked", { n: entry.number ?? 0 }) : titleOf(entry);
+  return entry.kind === "HOME_ENTRY_KIND_UNASKED_MEMBERS"
+    ? t("web/home-unasked", { n: entry.number ?? 0 })
+    : titleOf(entry);
 }
 
 function OnPaper({ entry: { workspace = "", id = "" } }: { entry: HomeEntryJson }) {

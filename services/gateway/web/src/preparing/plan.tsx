@@ -45,7 +45,7 @@ export function Plan({ here }: { here: Here }) {
           </section>
         )}
         <WhenAndWhere here={here} />
-{excused.length > 0 && <p>{t("web/plan-excused", { n: excused.length, names: list(excused) })}</p>}
+        {excused.length > 0 && <p>{t("web/plan-excused", { n: excused.length, names: list(excused) })}</p>}
         {(view.dates || !startsAt) && <Dates workspace={workspace} initiative={initiative} view={view} isNext />}
         <Prepare workspace={workspace} view={view} isPlan />
         {hasDocuments && (

@@ -28,6 +28,51 @@ export declare type GetHomeRequestJson = {
    * @generated from field: bool administers = 2;
    */
   administers?: boolean;
+
+  /**
+   * Limits the response to one group.
+   *
+   * @generated from field: tavolo.api.v1.HomeScope only = 3;
+   */
+  only?: HomeScopeJson;
+
+  /**
+   * Asks for what Tavolo's own start page shows. It has `requests` and the kinds from 870 on, and the next meeting of
+   * each group that has none in progress. It asks no one to approve minutes, asks about agreements only after their
+   * meeting, and has no news of what the caller did or the last minutes say.
+   *
+   * @generated from field: bool as_shown = 4;
+   */
+  asShown?: boolean;
+};
+
+/**
+ * HomeScope names the one group of a start page.
+ *
+ * @generated from message tavolo.api.v1.HomeScope
+ */
+export declare type HomeScopeJson = {
+  /**
+   * Id of the workspace.
+   *
+   * @generated from field: string workspace = 1;
+   */
+  workspace?: string;
+
+  /**
+   * Id of the initiative.
+   *
+   * @generated from field: string initiative = 2;
+   */
+  initiative?: string;
+
+  /**
+   * Sequence number from a receipt: the server waits up to 10 seconds until the response includes that commit. 0: no
+   * wait.
+   *
+   * @generated from field: uint64 at_least_sequence = 3;
+   */
+  atLeastSequence?: string;
 };
 
 /**
@@ -65,6 +110,14 @@ export declare type HomeViewJson = {
    * @generated from field: repeated tavolo.api.v1.HomeGroup groups = 4;
    */
   groups?: HomeGroupJson[];
+
+  /**
+   * Only with `as_shown`: at most five requests of each group, the latest change first. Their kind is
+   * HOME_ENTRY_KIND_DECIDED. A request that waits for the caller is in `waiting` instead.
+   *
+   * @generated from field: repeated tavolo.api.v1.HomeEntry requests = 5;
+   */
+  requests?: HomeEntryJson[];
 };
 
 /**
@@ -130,6 +183,13 @@ export declare type HomeEntryJson = {
   number?: number;
 
   /**
+   * Only for the oldest HOME_ENTRY_KIND_REQUEST of each addressee: how many such entries one letter settles.
+   *
+   * @generated from field: uint32 letter_requests = 1100;
+   */
+  letterRequests?: number;
+
+  /**
    * Only for a date poll: the secret part of its link.
    *
    * @generated from field: string link = 9;
@@ -156,6 +216,13 @@ export declare type HomeEntryJson = {
    * @generated from field: tavolo.api.v1.OwnAgreement agreement = 100;
    */
   agreement?: OwnAgreementJson;
+
+  /**
+   * Only for HOME_ENTRY_KIND_PROPOSAL: the proposer's name. Empty: not known.
+   *
+   * @generated from field: string proposer = 870;
+   */
+  proposer?: string;
 };
 
 /**
@@ -184,6 +251,13 @@ export declare type HomeMeetingJson = {
    * @generated from field: bool takes_words = 3;
    */
   takesWords?: boolean;
+
+  /**
+   * The person has sent their apologies.
+   *
+   * @generated from field: bool excused = 4;
+   */
+  excused?: boolean;
 };
 
 /**
@@ -233,6 +307,13 @@ export declare type HomeGroupJson = {
    * @generated from field: bool ended = 126;
    */
   ended?: boolean;
+
+  /**
+   * Only with `as_shown`: full id of the last meeting, for 60 days after its end.
+   *
+   * @generated from field: string last_meeting = 870;
+   */
+  lastMeeting?: string;
 };
 
 /**
@@ -290,5 +371,5 @@ export declare type HomeChangeJson = {
  *
  * @generated from enum tavolo.api.v1.HomeEntryKind
  */
-export declare type HomeEntryKindJson = "HOME_ENTRY_KIND_UNSPECIFIED" | "HOME_ENTRY_KIND_VOTE" | "HOME_ENTRY_KIND_MINUTES" | "HOME_ENTRY_KIND_DATES" | "HOME_ENTRY_KIND_QUESTIONNAIRE" | "HOME_ENTRY_KIND_TASK" | "HOME_ENTRY_KIND_IMPLEMENTATION" | "HOME_ENTRY_KIND_CONFIRMATION" | "HOME_ENTRY_KIND_ENDORSEMENT" | "HOME_ENTRY_KIND_SETTLEMENT" | "HOME_ENTRY_KIND_BALLOT_CLAIM" | "HOME_ENTRY_KIND_AGREEMENT" | "HOME_ENTRY_KIND_DISPUTE" | "HOME_ENTRY_KIND_INQUIRY" | "HOME_ENTRY_KIND_FORGOTTEN_MEETING" | "HOME_ENTRY_KIND_UNCONFIRMED_END" | "HOME_ENTRY_KIND_COUNT" | "HOME_ENTRY_KIND_REQUEST" | "HOME_ENTRY_KIND_INFLUENCE" | "HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT" | "HOME_ENTRY_KIND_DECIDED" | "HOME_ENTRY_KIND_VOTE_CANCELLED" | "HOME_ENTRY_KIND_BALLOT_CORRECTED" | "HOME_ENTRY_KIND_ANSWERED" | "HOME_ENTRY_KIND_RESULT" | "HOME_ENTRY_KIND_PROPOSAL_WAITS" | "HOME_ENTRY_KIND_PROPOSAL_ACCEPTED" | "HOME_ENTRY_KIND_PROPOSAL_REFUSED";
+export declare type HomeEntryKindJson = "HOME_ENTRY_KIND_UNSPECIFIED" | "HOME_ENTRY_KIND_VOTE" | "HOME_ENTRY_KIND_MINUTES" | "HOME_ENTRY_KIND_DATES" | "HOME_ENTRY_KIND_QUESTIONNAIRE" | "HOME_ENTRY_KIND_TASK" | "HOME_ENTRY_KIND_IMPLEMENTATION" | "HOME_ENTRY_KIND_CONFIRMATION" | "HOME_ENTRY_KIND_ENDORSEMENT" | "HOME_ENTRY_KIND_SETTLEMENT" | "HOME_ENTRY_KIND_BALLOT_CLAIM" | "HOME_ENTRY_KIND_AGREEMENT" | "HOME_ENTRY_KIND_DISPUTE" | "HOME_ENTRY_KIND_INQUIRY" | "HOME_ENTRY_KIND_FORGOTTEN_MEETING" | "HOME_ENTRY_KIND_UNCONFIRMED_END" | "HOME_ENTRY_KIND_COUNT" | "HOME_ENTRY_KIND_REQUEST" | "HOME_ENTRY_KIND_PROPOSAL" | "HOME_ENTRY_KIND_UNSENT_MINUTES" | "HOME_ENTRY_KIND_UNASKED_MEMBERS" | "HOME_ENTRY_KIND_INFLUENCE" | "HOME_ENTRY_KIND_WRITTEN_FOR_MANAGEMENT" | "HOME_ENTRY_KIND_DECIDED" | "HOME_ENTRY_KIND_VOTE_CANCELLED" | "HOME_ENTRY_KIND_BALLOT_CORRECTED" | "HOME_ENTRY_KIND_ANSWERED" | "HOME_ENTRY_KIND_RESULT" | "HOME_ENTRY_KIND_PROPOSAL_WAITS" | "HOME_ENTRY_KIND_PROPOSAL_ACCEPTED" | "HOME_ENTRY_KIND_PROPOSAL_REFUSED";
 

@@ -1049,11 +1049,18 @@ export declare type SessionSummaryJson = {
   id?: string;
 
   /**
-   * Title.
+   * Title. A session without its own is named after its day, as in "Meeting of 2027-02-15", or "Meeting without a day".
    *
    * @generated from field: string title = 2;
    */
   title?: string;
+
+  /**
+   * The title is derived from the day, so DescribeSession should not send it back.
+   *
+   * @generated from field: bool untitled = 870;
+   */
+  untitled?: boolean;
 
   /**
    * Kind of meeting.

@@ -358,6 +358,13 @@ export declare type CommandJson = {
   approveMinutes?: ApproveMinutesJson;
 
   /**
+   * See MarkMinutesSent.
+   *
+   * @generated from field: tavolo.command.v1.MarkMinutesSent mark_minutes_sent = 870;
+   */
+  markMinutesSent?: MarkMinutesSentJson;
+
+  /**
    * See CallOffSession.
    *
    * @generated from field: tavolo.command.v1.CallOffSession call_off_session = 52;
@@ -2679,7 +2686,8 @@ export declare type HandOverLeadJson = {
 };
 
 /**
- * SeatParticipants records who attends the session, and which offices they hold in it.
+ * SeatParticipants records who attends the session, and which offices they hold in it. An entry with `absent` and
+ * `excused` is an apology, which lapses if the session moves to another day.
  *
  * @generated from message tavolo.command.v1.SeatParticipants
  */
@@ -5030,6 +5038,28 @@ export declare type PauseSessionJson = {
  * @generated from message tavolo.command.v1.ResumeSession
  */
 export declare type ResumeSessionJson = {
+  /**
+   * Id of the workspace.
+   *
+   * @generated from field: string workspace = 1;
+   */
+  workspace?: string;
+
+  /**
+   * Full id of the session.
+   *
+   * @generated from field: string session = 2;
+   */
+  session?: string;
+};
+
+/**
+ * MarkMinutesSent ends the facilitators' reminder to send the minutes of a closed session. It delivers nothing, and
+ * sending it again changes nothing.
+ *
+ * @generated from message tavolo.command.v1.MarkMinutesSent
+ */
+export declare type MarkMinutesSentJson = {
   /**
    * Id of the workspace.
    *

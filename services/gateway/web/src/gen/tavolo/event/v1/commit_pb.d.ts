@@ -10,7 +10,7 @@ import type { AfterCloseJson, ApprovalEndedJson, ItemPostponedJson, NotesForgott
 import type { ContactPublishedJson, RestoreReportedJson, RetentionReportedJson, RetentionStatedJson, SmallCellsSetJson, WorkspaceDescribedJson, WorkspaceFoundedJson } from "./workspace_pb";
 import type { CapacityDeclaredJson, CapacityNotedJson, ConsentStatedJson, DelegationSetJson, InitiativeDescribedJson, InitiativeOpenedJson, ParticipantEnrolledJson, ParticipantForgottenJson, ParticipantNamedJson, PersonConfirmedJson, PublicationSetJson, RoomAskedJson, SeatsMergedJson, SeatsSplitJson, StandingRuleSetJson, TaskEndedJson, TaskTakenJson, TutorChosenJson, UnloggedDecisionReportedJson } from "./initiative_pb";
 import type { NoticeEntryWrittenJson } from "./notice_pb";
-import type { AgendaSetJson, CircleAnsweredJson, CircleBegunJson, ClarityAskedJson, ClarityGivenJson, CurrentItemSetJson, DateChosenJson, DatesAnsweredJson, DatesAnswerMergedJson, DatesAnswerTakenBackJson, DatesAskedJson, DatesEndedJson, DocumentAddedJson, DocumentForgottenJson, DocumentHiddenJson, DocumentWithdrawnJson, LeadAgreedJson, LeadAskedJson, LeadGivenJson, MinutesApprovedJson, NoteWrittenJson, OpeningTakenBackJson, ParticipantLeftJson, ParticipantSeatedJson, SessionCalledOffJson, SessionClosedJson, SessionCorrectedJson, SessionDescribedJson, SessionOpenedJson, SessionPausedJson, SessionPreparedJson, SessionReopenedJson, SessionResumedJson, TemperatureTakenJson, TutorCalledJson, VoteBegunJson, WorkingGroupsAssignedJson, WritingBegunJson, WritingEndedJson } from "./session_pb";
+import type { AgendaSetJson, CircleAnsweredJson, CircleBegunJson, ClarityAskedJson, ClarityGivenJson, CurrentItemSetJson, DateChosenJson, DatesAnsweredJson, DatesAnswerMergedJson, DatesAnswerTakenBackJson, DatesAskedJson, DatesEndedJson, DocumentAddedJson, DocumentForgottenJson, DocumentHiddenJson, DocumentWithdrawnJson, LeadAgreedJson, LeadAskedJson, LeadGivenJson, MinutesApprovedJson, MinutesSentJson, NoteWrittenJson, OpeningTakenBackJson, ParticipantLeftJson, ParticipantSeatedJson, SessionCalledOffJson, SessionClosedJson, SessionCorrectedJson, SessionDescribedJson, SessionOpenedJson, SessionPausedJson, SessionPreparedJson, SessionReopenedJson, SessionResumedJson, TemperatureTakenJson, TutorCalledJson, VoteBegunJson, WorkingGroupsAssignedJson, WritingBegunJson, WritingEndedJson } from "./session_pb";
 import type { AttendanceCorrectedJson } from "./attendance_pb";
 import type { ApprovalLapsedJson, ConfirmationRequestedJson, DeadlineMissedJson, MembershipEndedJson, MembershipResumedJson, MinutesAdoptedJson } from "./commitments_pb";
 import type { AttachmentLinkedJson, AttachmentRemovedJson, ContributionForgottenJson, ContributionHiddenJson, ContributionRecordedJson, ContributionsCorrectedJson, ContributionWithdrawnJson, ContributionWordedJson, FloorGivenJson, FloorReturnedJson, HandLoweredJson, HandRaisedJson, ItemAdmittedJson, ItemDescribedJson, ItemProposedJson, ItemRefusedJson, ItemWithdrawnJson, SourceLinkedJson } from "./item_pb";
@@ -463,6 +463,13 @@ export declare type EventJson = {
    * @generated from field: tavolo.event.v1.MinutesApproved minutes_approved = 51;
    */
   minutesApproved?: MinutesApprovedJson;
+
+  /**
+   * See MinutesSent.
+   *
+   * @generated from field: tavolo.event.v1.MinutesSent minutes_sent = 870;
+   */
+  minutesSent?: MinutesSentJson;
 
   /**
    * See SessionCalledOff.

@@ -326,6 +326,13 @@ export declare type ParticipantSeatedJson = {
   excused?: boolean;
 
   /**
+   * With `absent`: the person's apologies no longer hold, and they leave the attendance list.
+   *
+   * @generated from field: bool apology_withdrawn = 870;
+   */
+  apologyWithdrawn?: boolean;
+
+  /**
    * When the participant arrived, if the minutes state a late arrival. For votes and agreements the time of the event
    * applies.
    *
@@ -964,6 +971,14 @@ export declare type DocumentForgottenJson = {
    * @generated from field: repeated bytes destroyed_keys = 3;
    */
   destroyedKeys?: string[];
+};
+
+/**
+ * MinutesSent says that a facilitator took the minutes to pass them on to the group. It changes nothing in them.
+ *
+ * @generated from message tavolo.event.v1.MinutesSent
+ */
+export declare type MinutesSentJson = {
 };
 
 /**
