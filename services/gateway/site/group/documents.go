@@ -9,6 +9,9 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
+// maxRankedDocuments is the largest page size that the views service allows.
+const maxRankedDocuments = 200
+
 // maxDocumentsOnTab limits each of the two lists on the documents tab: joint documents and questionnaires.
 const maxDocumentsOnTab = 4
 

@@ -7,7 +7,9 @@ import (
 	"strings"
 	"unicode"
 
+	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -131,11 +133,11 @@ func (s pageState) memberRow(people doc.People, member *apiv1.ParticipantView, a
 }
 
 func (s pageState) memberState(member *apiv1.ParticipantView, account *apiv1.GrantLine) string {
-	open := int(member.OpenQuestions) + countUnaskedForResearch([]*apiv1.ParticipantView{member})
+	lacksResearch := func(c *eventv1.ConsentStated) bool { return c.Consent == initiative.Research && c.Unasked }
 	switch {
 	case account.GetGrant() >= apiv1.Grant_GRANT_FACILITATE:
 		return s.Say("page/person-facilitates")
-	case open > 0:
+	case member.OpenQuestions > 0, member.OrganisationKind() == "" && slices.ContainsFunc(member.Consents, lacksResearch):
 		return s.Say("page/person-open-questions")
 	case member.OrganisationKind() == "" && !account.GetHasDevice():
 		return s.Say("page/person-without-phone")

@@ -6,6 +6,7 @@ import { beginElection } from "./console.mjs";
 import { handOver } from "./entering.mjs";
 import { endGroup, found } from "./founding.mjs";
 import { inspect, listen, settled, tidy, turn } from "./screens.mjs";
+import { countTaps, tapsIn } from "./taps.mjs";
 import { becomes, enterAs, open, startBrowser, startTavolo, until } from "./tavolo.mjs";
 
 const names = ["Ada", "Bruno", "Enzo", "Franca", "Giorgio", "Hanna", "Irene", "Mino"];
@@ -26,6 +27,7 @@ let liaId;
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo({ demo: false }), startBrowser()]);
   const context = await browser.newContext({ permissions: ["clipboard-read", "clipboard-write"] });
+  await countTaps(context);
   page = await open(context, tavolo.link, "", "it", []);
   complaints = listen(page);
 });
@@ -40,18 +42,9 @@ async function look(name) {
 }
 
 test("From the first link to a meeting of nine named members in at most 15 taps", async (t) => {
-  // Reaching a field counts as a tap too, but only once: the page may move the focus away while the test fills it.
-  await page.evaluate(() => {
-    globalThis.taps = 0;
-    addEventListener("pointerdown", () => globalThis.taps++, true);
-    globalThis.fields = new Set();
-    addEventListener("focusin", ({ target }) => {
-      if (target.matches("textarea, input:not([type=radio])")) globalThis.fields.add(target);
-    });
+  const taps = await tapsIn(page, async () => {
+    ids = await found(page, { names, day: "2099-01-07", place: "Sala grande", look });
   });
-  ids = await found(page, { names, day: "2099-01-07", place: "Sala grande", look });
-
-  const taps = await page.evaluate(() => globalThis.taps + globalThis.fields.size);
   t.diagnostic(`${taps} taps`);
   assert.ok(taps >= 7 && taps <= 15, `got ${taps} taps, want 7 to 15`);
   const { participants, standingRules, sessions } = await group();

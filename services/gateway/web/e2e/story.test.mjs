@@ -1,11 +1,13 @@
-// The journey of a group of nine without phones, from an empty server to its evaluator and its end. It uses only the
+// The journey of a group of nine, from an empty server to its evaluator and its end. It uses only the
 // screens and their defaults, and calls no method of the API. Each test continues the one before.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { activeItem, agree, endMeeting, markPresent, notesOf, openVote } from "./console.mjs";
-import { askInPrivate, endGroup, found, handOver } from "./founding.mjs";
+import { acceptInstallation, askToEnter, handOver, letIn } from "./entering.mjs";
+import { askInPrivate, endGroup, found } from "./founding.mjs";
 import { inspect, photograph } from "./screens.mjs";
-import { becomes, open, startBrowser, startTavolo } from "./tavolo.mjs";
+import { countTaps, tapsIn } from "./taps.mjs";
+import { becomes, open, read, startBrowser, startTavolo } from "./tavolo.mjs";
 
 const [user, family, professional] = ["Uso i servizi", "Sono un familiare", "Lavoro nei servizi"];
 const answers = {
@@ -21,8 +23,11 @@ const answers = {
 };
 const members = Object.keys(answers).slice(1);
 const laptop = { width: 1280, height: 800 };
+const phone = { width: 360, height: 740 };
+const inDays = (n) => new Date(Date.now() + n * 864e5);
+const dayIn = (n) => inDays(n).toISOString().slice(0, 10);
 
-let tavolo, browser, marta, paola, director, ids;
+let tavolo, browser, marta, paola, director, ada, ids, invitation;
 before(async () => {
   [tavolo, browser] = await Promise.all([startTavolo({ demo: false }), startBrowser()]);
 });
@@ -40,7 +45,7 @@ const onNewLaptop = async (address) => open(await browser.newContext({ viewport:
 
 async function toGroup(page) {
   await page.locator("a.brand").click();
-  await page.locator(`main a[href="${ids.group}"]`).first().click();
+  await page.locator(".start #next").waitFor();
 }
 
 async function beginItem(title) {
@@ -93,23 +98,40 @@ async function signInByCard(name) {
 }
 
 async function look(t, page, name) {
+  const size = page.viewportSize();
   await inspect(page, "it", (note) => t.diagnostic(note));
   await photograph(page, name);
-  await page.setViewportSize(laptop);
+  await page.setViewportSize(size);
 }
 
-test("A secretary founds a group of nine, and asks each in private", async () => {
-  marta = await onNewLaptop(tavolo.link);
-  ids = await found(marta, { names: members, day: "now" });
-  await toGroup(marta);
-  await follow(marta, "Chiedi in privato");
-  await askInPrivate(marta, answers);
+test("A secretary founds a group of nine, asks each in private, and begins within 15 taps", async (t) => {
+  const context = await browser.newContext({ viewport: laptop });
+  await countTaps(context);
+  marta = await open(context, tavolo.link, "", "it");
+
+  let ownAnswers = 0;
+  const all = await tapsIn(marta, async () => {
+    ids = await found(marta, { names: members, day: "now" });
+    await press(marta, "Ci sono tutti");
+    await marta.getByText("9 persone non hanno ancora detto").waitFor();
+    await follow(marta, "Chiedi in privato");
+    await marta.waitForURL(/people/);
+    ownAnswers += await tapsIn(marta, () => askInPrivate(marta, answers));
+
+    await marta.locator(".room-question button").click();
+    ownAnswers += await tapsIn(marta, async () => {
+      for (const name of Object.keys(answers)) await press(marta.getByRole("dialog"), name);
+    });
+    await press(marta, "Salva");
+    await marta.locator("#there:focus").waitFor();
+  });
+
+  const taps = all - ownAnswers;
+  t.diagnostic(`first evening: ${taps} taps, and ${ownAnswers} for the members' answers`);
+  assert.ok(taps >= 10 && taps <= 15, `got ${taps} taps, want 10 to 15`);
 });
 
 test("The group agrees, votes, asks and is told, in three meetings", async () => {
-  await toGroup(marta);
-  await marta.locator('main a[href*="/s/"]').first().click();
-  await press(marta, "Ci sono tutti");
   await beginItem("Gita di primavera");
   await agree(marta, { wording: "Si va al lago." });
   await endMeeting(marta);
@@ -139,8 +161,7 @@ test("The group agrees, votes, asks and is told, in three meetings", async () =>
 
 test("An invited evaluator reads each role by matter, and a reason within three taps", async (t) => {
   await toGroup(marta);
-  await follow(marta, "Impostazioni");
-  await follow(marta, "Cambia: Chi facilita");
+  await follow(marta, "Dipartimento e gestione");
   await marta.locator('main a[href$="/rights"]').click();
   await press(marta, "Crea l'invito");
   paola = await onNewLaptop(await marta.locator("#link").innerText());
@@ -226,12 +247,116 @@ test("The other is answered on paper, called done, and opened again", async (t) 
   await look(t, marta, "story-history");
 });
 
-test("A member reads her own year in the same form, takes over and ends the group", async () => {
+test("A listed member enters by phone, proposes an item, and sends an apology", async (t) => {
+  await toGroup(marta);
+  await follow(marta, "Nuovo incontro");
+  await marta.getByLabel("Giorno", { exact: true }).fill("2099-02-08");
+  await marta.getByLabel("Ora di inizio").fill("15:00");
+  await press(marta, "Prepara l'incontro");
+  await marta.getByRole("heading", { name: "Incontro dell'8 febbraio" }).waitFor();
+  await marta.getByLabel("Giorno", { exact: true }).fill("2099-02-15");
+  await press(marta, "Copia l'invito");
+  await marta.getByRole("heading", { name: "Incontro del 15 febbraio" }).waitFor();
+  [invitation] = /http\S+/.exec(await marta.getByLabel("Il testo dell'invito").inputValue());
+
+  ada = await (await browser.newContext({ viewport: phone })).newPage();
+  await askToEnter(ada, invitation, "Ada");
+  await letIn(marta, ids.group);
+  await ada.getByRole("heading", { name: "Incontro del 15 febbraio" }).waitFor();
+
+  await toGroup(ada);
+  await follow(ada, "Proponi un punto");
+  await ada.locator("main textarea").fill("Un orto");
+  await ada.locator("main [type=submit]").click();
+  await ada.waitForURL(/items\?/);
+  await toGroup(ada);
+  for (const name of ["Non posso venire", "Annulla: posso venire", "Non posso venire"]) await press(ada, name);
+  await becomes(() => text(ada), /15 febbraio.*Hai avvisato.*Ti aspetta.*Leggi il verbale.*Le nostre richieste.*doccia/s);
+  assert.doesNotMatch(await text(ada), /Un orto|Approva|Richiesta o parere/);
+  await look(t, ada, "story-start");
+
+  await follow(ada, "Leggi il verbale: è giusto?");
+  await press(ada, "Sì, è andata così");
+  await ada.getByText("Hai risposto: è andata così.").waitFor();
+
+  await becomes(() => text(marta), /Su carta per Bruno.*Ada propone un punto/s);
+  await look(t, marta, "story-secretary");
+  await follow(marta, "Ada propone un punto");
+  await becomes(() => text(marta), /1 persona non può venire: Ada.*Un orto/s);
+});
+
+test("A later evening takes at most 22 taps, from the start page to the minutes", async (t) => {
+  await toGroup(marta);
+  const taps = await tapsIn(marta, async () => {
+    await follow(marta, "15 febbraio");
+    await press(marta, "Apri l'incontro");
+    await press(marta, "Ci sono tutti");
+    await marta.getByRole("button", { name: "Lo approviamo" }).first().click();
+    await beginItem("La festa");
+    await agree(marta, { wording: "La festa è a giugno." });
+    await beginItem("La cucina");
+    await request("Comprare un forno.");
+    await marta.getByRole("dialog").waitFor({ state: "detached" });
+    await beginItem("Varie ed eventuali");
+
+    await press(marta, "Chiudi l'incontro");
+    await marta.getByLabel("Quando vi rivedete?").selectOption("Un altro giorno…");
+    await marta.getByLabel("Giorno", { exact: true }).fill(dayIn(130));
+    assert.doesNotMatch(await marta.getByRole("dialog").innerText(), /Varie/);
+    await press(marta, "Chiudi e leggi il verbale");
+    await marta.waitForURL(/\/minutes$/);
+  });
+
+  t.diagnostic(`later evening: ${taps} taps`);
+  assert.ok(taps <= 22, `got ${taps} taps, want at most 22`);
+  assert.equal((await text(marta)).match(/Varie ed eventuali/g).length, 1, "the empty item stays open");
+});
+
+test("The minutes are sent, and the member reads them through either link", async (t) => {
+  const [file] = await Promise.all([marta.waitForEvent("download"), follow(marta, "Scarica per Word")]);
+  assert.match(file.suggestedFilename(), /^Verbale-\d{4}-\d\d-\d\d\.docx$/);
+
+  await follow(marta, "Manda il verbale");
+  await press(marta, "Prepara il messaggio");
+  const [link] = /http\S+/.exec(await marta.locator("#message").innerText());
+  assert.match(await text(marta), /da un telefono: Bruno, Enzo/);
+  await look(t, marta, "story-send");
+  await toGroup(marta);
+  await marta.getByText("Manda il verbale al gruppo").waitFor({ state: "detached" });
+
+  for (const address of [invitation, link]) {
+    await ada.goto(address);
+    await ada.getByRole("heading", { name: /^Verbale del/ }).waitFor();
+    await becomes(() => text(ada), /Ada, che ha avvisato.*La festa è a giugno/s);
+    assert.equal(await ada.locator("#answer").count(), 0, "an absent member is asked");
+  }
+});
+
+// Only the phone ages: it loses what scripts stored, and the cookies that expire. The people service tests its own clock.
+test("After four months her phone is still signed in", async () => {
+  const cookies = (await ada.context().cookies()).filter(({ expires }) => expires * 1000 > inDays(122));
+  await ada.context().close();
+  const context = await browser.newContext({ viewport: phone, storageState: { cookies, origins: [] } });
+  ada = await open(context, tavolo.base, "/");
+  await becomes(() => text(ada), /Prossimo incontro.*Non posso venire.*Le nostre richieste/s);
+});
+
+test("A member without a phone reads her own year in the evaluator's form", async () => {
   const hanna = await signInByCard("Hanna");
   await hanna.goto(`${tavolo.base}/me`);
   await follow(hanna, "Vedi l'elenco");
   await becomes(() => text(hanna), /ad agosto.*Consultivo\s+Hai preso parte alla richiesta/s);
+  await hanna.close();
+});
 
-  await handOver(marta, ids.group, "Hanna");
-  await endGroup(hanna, ids.group, "Il lavoro è finito.");
+test("The secretary hands over and reads nothing afterwards, and her successor ends the group", async () => {
+  await handOver(marta, ids.group, "Ada", { installation: true });
+  await acceptInstallation(ada);
+
+  for (const path of ["/", ids.group, `${ids.group}/decisions`, `${ids.path}/minutes`, `/w/${ids.workspace}/audit`]) {
+    await marta.goto(tavolo.base + path);
+    await read(marta);
+    assert.doesNotMatch(await text(marta), /al lago|ad agosto|forno|Bruno|Prossimo incontro/, path);
+  }
+  await endGroup(ada, ids.group, "Il lavoro è finito.");
 });

@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { Refusal, ask } from "../api";
 import type { EnterRequestJson, InvitationViewJson } from "../gen/tavolo/api/v1/account_pb";
 import { entered, goAs, me, signedIn } from "../me";
-import { Button, Check, Field, Form, type Problems, Refused, useSending } from "../parts/form";
+import { Button, Check, Field, Form, type Problems, Refused, focusOn, useSending } from "../parts/form";
 import { NoticeLink } from "../parts/noticelink";
 import { Screen } from "../parts/screen";
 import { address, secret } from "../route";
@@ -35,6 +35,9 @@ export function Join({ invitation: i, brought, back, thisLink }: Props) {
   const sending = useSending();
   const name = typed.trim();
   const shared = saysShared || signedIn();
+  useEffect(() => {
+    if (isFirst) focusOn("name");
+  }, []);
 
   const enter = async (as: EnterRequestJson) => {
     const after = await ask("AccountService/Enter", {

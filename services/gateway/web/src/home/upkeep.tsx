@@ -1,4 +1,4 @@
-// What founding leaves for the administrator of a department: its privacy notice, its periods and its region.
+// What founding leaves for the administrator of a department: its privacy notice, its rights, its periods and its region.
 import { useState } from "preact/hooks";
 import { tell } from "../api";
 import type { WorkspaceViewJson } from "../gen/tavolo/api/v1/record_pb";
@@ -24,6 +24,11 @@ export function Upkeep({ workspace: { id = "", name = "", region } }: { workspac
   return (
     <div class="text-buttons">
       <NoticeDue workspace={id} retention={retention} />
+      <p>
+        <a class="link" href={`/w/${encodeURIComponent(id)}/rights`}>
+          {t("web/home-rights")}
+        </a>
+      </p>
       {retention && !retention.rules?.some((rule) => rule.months) && (
         <p>
           <a class="link" href={`/w/${encodeURIComponent(id)}/data`}>
