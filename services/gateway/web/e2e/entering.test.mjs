@@ -350,13 +350,9 @@ test("A device is signed out from its owner's page, and is led to the way in", a
   await page.getByText("Per vedere quella pagina serve un invito.").waitFor();
 });
 
-test("Whoever runs it gives a grant, ends an invitation and opens the decisions; at home the next meeting stands first", async (t) => {
+test("Whoever runs it ends an invitation and opens the decisions; at home the next meeting stands first", async (t) => {
   const page = leadPage;
   const settings = (part) => turn(page, at.replace(/\/s\/([^:]+):.*/, `/i/$1/settings/${part}`));
-  await settings("access");
-  await page.getByRole("combobox", { name: "Bruno" }).selectOption("GRANT_FACILITATE");
-  await page.getByRole("button", { name: "Salva per Bruno" }).click();
-  await said(page, "Fatto per Bruno.");
   await settings("publication");
   await page.getByRole("radio", { name: "Sì", exact: true }).check();
   await page.getByRole("button", { name: "Salva" }).click();

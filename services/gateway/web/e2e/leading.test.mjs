@@ -211,11 +211,12 @@ test("Without words the facilitator confirms a person, whose own phone names her
   const anew = await open(fresh, tavolo.base, "/enter", "it");
   await anew.getByLabel("Codice di sei caratteri").fill(code);
   await anew.getByRole("button", { name: "Avanti" }).click();
-  await anew.getByLabel("Come ti chiami?").fill("Elio");
+  await anew.getByLabel("Come ti chiami?").fill("Elietto");
   await anew.getByText("Hai già usato Tavolo?").click();
   await anew.getByRole("button", { name: "Chiedi a chi facilita" }).click();
-  await sees(anew, "Elio, ci sei quasi");
-  await sees(giulia.page, "Elio entra già da un altro telefono");
+  await sees(anew, "Elietto, ci sei quasi");
+  await giulia.page.getByLabel("Scegli la persona").selectOption({ label: "Elio" });
+  await sees(giulia.page, "entra già da un altro telefono");
   await photograph(giulia.page, "back-confirm");
   await press(giulia.page, "Fai entrare");
   await sees(anew, "Ciao Elio, ora sei al tuo posto.");

@@ -67,7 +67,7 @@ function Claim({
   const { returnId = "", name = "", at = "", contested } = claim;
   const [chosen, choose] = useState("");
   const sending = useSending();
-  const seat = claim.participant ?? chosen;
+  const seat = claim.participant || chosen;
   const hasDevice = members.find((m) => m.participant === seat)?.hasDevice;
 
   const answer = (participant: string) =>

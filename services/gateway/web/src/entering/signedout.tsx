@@ -11,17 +11,21 @@ const reasons: Record<string, Key> = {
   SIGNED_OUT_SHARED: "web/out-shared",
   SIGNED_OUT_ELSEWHERE: "web/out-elsewhere",
   SIGNED_OUT_CARD: "web/out-card",
+  SIGNED_OUT_UNKNOWN: "web/out-unknown",
 };
 
-function explanation({ account, signedOut, askedBack, people }: MeViewJson): string {
+export function whySignedOut(): string {
+  const { account, signedOut, askedBack, people } = me.value ?? {};
   if (account) return "";
-  if (people) return t("web/out-idle", { button: t("web/pass") });
+  if (people?.length) return t("web/out-idle", { button: t("web/pass") });
   if (askedBack && !askedBack.refused) return t("web/wait-what");
-  return signedOut ? `${t(reasons[signedOut] ?? "web/out-unknown")} ${t("web/out-return")}` : "";
+
+  const reason = reasons[signedOut ?? ""];
+  return reason ? `${t(reason)} ${t("web/out-return")}` : "";
 }
 
 export function WhySignedOut() {
-  const text = explanation(me.value ?? {});
+  const text = whySignedOut();
   return text ? (
     <Notice look="know">
       <p>{text}</p>

@@ -8,9 +8,9 @@ import { ByIcon, isIcon } from "../entering/icon";
 import { Join } from "../entering/join";
 import { Left } from "../entering/left";
 import { Been, ByPicture, isPicture } from "../entering/return";
-import { cameBack } from "../entering/signedout";
+import { cameBack, whySignedOut } from "../entering/signedout";
 import { Wait } from "../entering/wait";
-import type { InvitationViewJson } from "../gen/tavolo/api/v1/account_pb";
+import type { AskedBackJson, InvitationViewJson } from "../gen/tavolo/api/v1/account_pb";
 import { me, signedIn } from "../me";
 import { Notice } from "../parts/form";
 import { Loaded } from "../parts/loaded";
@@ -56,9 +56,9 @@ async function lookAtCode(code: string): Promise<void> {
 
 // useRequest returns this device's request to be let in, until the next person at a shared device sets it aside.
 function useRequest() {
-  const [asideFor, setAside] = useState<string>();
+  const [asideFor, setAside] = useState<AskedBackJson>();
   const request = me.value?.askedBack;
-  return [request?.name === asideFor ? undefined : request, () => setAside(request?.name)] as const;
+  return [request === asideFor ? undefined : request, () => setAside(request)] as const;
 }
 
 function ByCode({ back, hasSignedIn }: Props & { hasSignedIn: boolean }) {
@@ -73,7 +73,7 @@ function ByCode({ back, hasSignedIn }: Props & { hasSignedIn: boolean }) {
   return (
     <Screen kind={t("web/enter-title")}>
       {fromLogin && <Loaded file={login}>{(m) => <m.ByLogin cameBack={cameBack} />}</Loaded>}
-      {back && !signedIn() && !me.value?.signedOut && (
+      {back && !signedIn() && !whySignedOut() && (
         <Notice look="know">
           <p>{t("web/enter-needed")}</p>
         </Notice>
