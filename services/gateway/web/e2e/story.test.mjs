@@ -255,8 +255,10 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
   await press(marta, "Prepara l'incontro");
   await marta.getByRole("heading", { name: "Incontro dell'8 febbraio" }).waitFor();
   await marta.getByLabel("Giorno", { exact: true }).fill("2099-02-15");
-  await press(marta, "Copia l'invito");
+  await marta.getByLabel("Giorno", { exact: true }).blur();
   await marta.getByRole("heading", { name: "Incontro del 15 febbraio" }).waitFor();
+  await marta.getByText("L'incontro è spostato").waitFor();
+  await press(marta, "Copia l'invito");
   [invitation] = /http\S+/.exec(await marta.getByLabel("Il testo dell'invito").inputValue());
 
   ada = await (await browser.newContext({ viewport: phone })).newPage();
@@ -279,6 +281,7 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
   await press(ada, "Sì, è andata così");
   await ada.getByText("Hai risposto: è andata così.").waitFor();
 
+  await marta.reload();
   await becomes(() => text(marta), /Su carta per Bruno.*Ada propone un punto/s);
   await look(t, marta, "story-secretary");
   await follow(marta, "Ada propone un punto");
