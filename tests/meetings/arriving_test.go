@@ -132,13 +132,23 @@ func TestMergedBrowsersReadOnlyTheirOwnAnswers(t *testing.T) {
 	seat := func(name string) string { return browsers[name].Me().Memberships[0].Participant }
 	answer := func(name string) {
 		sequence = MustCallAs[commandv1.Receipt](browsers[name], &commandv1.SubmitAnswers{
-			Workspace: DSM, Questionnaire: questionnaire, Respondent: seat(name), Unfinished: true,
+			Workspace: DSM, Questionnaire: questionnaire, Respondent: seat(name),
 			Answers: []*commandv1.GivenAnswer{{Question: "q1", By: seat(name), Text: ClearText("idea-" + name)}},
 		}).Sequence
 	}
+	withoutDrafts := func(browser *Browser) *http.Client {
+		client, root := NewPhone(), MustURL(t, server)
+		client.Jar.SetCookies(root, browser.Client.Jar.Cookies(root))
+		return client
+	}
 	expectAnswer := func(reader, author string) {
 		t.Helper()
-		page := browsers[reader].ExpectPage(fmt.Sprintf("/ask/%s/%s?at=%d", DSM, questionnaire, sequence), nil, http.StatusOK)
+		address := fmt.Sprintf("%s/ask/%s/%s?at=%d", server.URL(), DSM, questionnaire, sequence)
+		tab := OpenTab(t, withoutDrafts(browsers[reader]), address)
+		if len(tab.All("button", "value", "change")) > 0 {
+			tab.Do("change")
+		}
+		page := strings.Join(tab.Values("q1"), "")
 		for name := range browsers {
 			if got := strings.Contains(page, "idea-"+name); got != (name == author) {
 				t.Errorf("%s reads the answer of %s: %t, want %t", reader, name, got, !got)
