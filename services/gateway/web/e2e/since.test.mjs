@@ -221,6 +221,10 @@ test("A stand-in's answers arrive after the close, and a refused one says what i
     for (const name of ["No", "In parte"]) await press(shuttle, name);
     await row(page, shuttle).getByRole("textbox").fill(reason);
     await press(prices, "Fatto");
+    // Only an entry that has failed once is sent as one from before the close.
+    await until("both entries to wait", () =>
+      page.evaluate(() => !Object.values(localStorage).some((stored) => stored.includes('"failed":false'))),
+    );
   };
 
   await until("the copy of the page", () => hasCopy(page, shuttle));
