@@ -6,6 +6,7 @@ import (
 
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // The kinds of marks. They are part of the API.
@@ -52,6 +53,8 @@ func (p *person) mark(d *Decision) *apiv1.RoleMark {
 		mark.Kind = DidNotVote
 	case isInRoom:
 		mark.Kind = LeftOut
+	case WasOnlyTold(d.Summary) && len(d.Vote.Electors) > 0: // coming would have given her no say
+		mark.Kind, mark.Reason = LeftOut, string(role.InformedOnly)
 	case p.attended(d.Meeting) || p.attended(d.Plenary):
 		mark.Kind, mark.Reason = Absent, NotInRoom
 	case judgement == nil && p.isAttendanceUnknown(d.Meeting):
@@ -60,6 +63,11 @@ func (p *person) mark(d *Decision) *apiv1.RoleMark {
 		mark.Kind, mark.Reason = Absent, NotAtMeeting
 	}
 	return mark
+}
+
+// WasOnlyTold reports whether others decided without hearing the group. That leaves out its absent members too.
+func WasOnlyTold(summary *feedv1.Summary) bool {
+	return summary.GetOutside() != nil && !summary.Outside.Heard
 }
 
 func (p *person) wasInRoom(d *Decision) bool {

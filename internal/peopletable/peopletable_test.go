@@ -51,6 +51,11 @@ func (s *scene) excuse() {
 
 func (s *scene) unlist() { s.Meeting.Seats = s.Meeting.Seats[:1] }
 
+func (s *scene) decideOutside(heard bool) {
+	s.Summary = &feedv1.Summary{Outside: &feedv1.OutsideSummary{Heard: heard}}
+	s.Vote.Electors = []*eventv1.Elector{{Participant: "luca", Present: true}}
+}
+
 func describe(table *apiv1.MarkTable, isIncomplete bool) string {
 	var words []string
 	add := func(applies bool, word string) {
@@ -95,6 +100,9 @@ func TestOfUsers(t *testing.T) {
 			func(s *scene) { s.unlist(); s.Meeting.Unnamed = map[string]uint32{"user": 2} },
 			"0/0 other:other:participation_unknown incomplete",
 		},
+		"away when told":    {func(s *scene) { s.unlist(); s.decideOutside(false) }, "0/1 left_out:none:informed_only"},
+		"excused when told": {func(s *scene) { s.excuse(); s.decideOutside(false) }, "0/1 left_out:none:informed_only"},
+		"away when heard":   {func(s *scene) { s.unlist(); s.decideOutside(true) }, "0/1 absent:none:not_at_meeting"},
 		"lot while on no list": {
 			func(s *scene) { s.unlist(); s.Judgements[0] = &apiv1.Judgement{Role: "other", Reason: "drawn_by_lot"} },
 			"0/1 other:other:drawn_by_lot",

@@ -63,7 +63,9 @@ func personProofPage(loc doc.Locale, input Input, part people.Part, proof []*api
 	case peopletable.Decisive, peopletable.Consultative:
 		entries = append(entries, loc.Plain("page/marks-proof-took-part"))
 	case peopletable.LeftOut, peopletable.DidNotVote:
-		entries = append(entries, loc.Plain("page/marks-proof-present"))
+		if !peopletable.WasOnlyTold(b.Decision.Summary) {
+			entries = append(entries, loc.Plain("page/marks-proof-present"))
+		}
 	case peopletable.Absent:
 		entries = append(entries, loc.Plain("page/marks-proof-absent"))
 	}

@@ -39,3 +39,12 @@ func TestYear_FoldsAllButTheLatestTen(t *testing.T) {
 		t.Errorf("got %d folded and %d shown decisions, want 2 and 10", len(part.Earlier), len(part.Latest))
 	}
 }
+
+func TestCell_StatesLeftOutBesideAbsences(t *testing.T) {
+	t.Parallel()
+
+	marks := &apiv1.MarkCell{Counts: []*apiv1.MarkCount{{Kind: "left_out", Decisions: 2}, {Kind: "absent", Decisions: 4}}}
+	if got := newWriter("en").cell(column{}, marks).Counts[1]; got.IsMinor {
+		t.Errorf("%q is hidden, want it shown", got.Text)
+	}
+}

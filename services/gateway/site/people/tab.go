@@ -203,8 +203,10 @@ func (w writer) months(decisions []*apiv1.MarkedDecision) []string {
 func (w writer) cell(heading column, marks *apiv1.MarkCell) cell {
 	texts, total := w.words.Counts(marks), len(marks.Marks)
 	drawn := cell{Column: heading, Alt: strings.Join(texts, ", ")}
-	for i, c := range peopletext.LargestFirst(marks) {
-		isRole := c.Kind == peopletable.Decisive || c.Kind == peopletable.Consultative
+	counts := peopletext.LargestFirst(marks)
+	for i, c := range counts {
+		isRole := c.Kind == peopletable.Decisive || c.Kind == peopletable.Consultative ||
+			c.Kind == peopletable.LeftOut && (counts[0].Kind == peopletable.Absent || c.Decisions == counts[0].Decisions)
 		drawn.Counts = append(drawn.Counts, count{texts[i], w.words.Word(c.Kind) + " " + doc.Itoa(c.Decisions), i > 0 && !isRole})
 	}
 

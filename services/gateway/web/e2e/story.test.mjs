@@ -160,7 +160,7 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   const present = ["Senza voce in 1", "Consultivo in 1", "Decisionale in 2"];
   assert.deepEqual(rows, [
     ["Persona 2 3 incontri su 3", ...present],
-    ["Persona 3 2 incontri su 3", "Assente in 1", "Assente in 1", "Decisionale in 2"],
+    ["Persona 3 2 incontri su 3", "Senza voce in 1", "Assente in 1", "Decisionale in 2"],
     ["Persona 4 3 incontri su 3", ...present],
     ["Persona 5 3 incontri su 3", ...present],
   ]);
