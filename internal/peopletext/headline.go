@@ -20,6 +20,10 @@ var onMatterKeys = map[eventv1.Matter]string{
 	eventv1.Matter_MATTER_GROUP: "page/first-on-group",
 }
 
+var lowerWordKeys = map[evidence.RowWord]string{
+	evidence.WordNone: "page/marks-overall-none", evidence.WordConsultative: "page/marks-overall-consultative",
+}
+
 // Headline has a sentence for each known matter on which someone has a mark, plans first.
 func (w Writer) Headline(table *apiv1.PeopleTable) (headline []Sentence) {
 	for _, matter := range decision.Matters() {
@@ -31,11 +35,13 @@ func (w Writer) Headline(table *apiv1.PeopleTable) (headline []Sentence) {
 			continue
 		}
 
-		on := w.say(onMatterKeys[matter])
-		headline = append(headline, Sentence{
-			Lead: strings.ToUpper(on[:1]) + on[1:] + ",", Claim: w.claimAbout(cells) + ".",
-			Caveat: w.caveat(rowOn(table.Rows, matter)),
-		})
+		on, row := w.say(onMatterKeys[matter]), rowOn(table.Rows, matter)
+		claim, prevailing := w.claimAbout(cells, row)
+		sentence := Sentence{Lead: strings.ToUpper(on[:1]) + on[1:] + ",", Claim: claim + ".", Caveat: w.caveat(row)}
+		if exceeds(prevailing, row) { // other groups decided without such people
+			sentence.Caveat = w.say(lowerWordKeys[evidence.RowWord(row.Word)])
+		}
+		headline = append(headline, sentence)
 	}
 	return headline
 }
@@ -44,12 +50,18 @@ func (w Writer) Headline(table *apiv1.PeopleTable) (headline []Sentence) {
 func (w Writer) PersonHeadline(table *apiv1.MarkTable, person *apiv1.MarkRow, rows []*apiv1.MatterRow) (headline []Sentence) {
 	for _, matter := range decision.Matters() {
 		for _, cell := range cellsOn(matter, table, person) {
-			usual, decided := usualPart(cell)
+			row := rowOn(rows, matter)
+			usual, decided := usualPart(cell, row)
 			claim := w.about("usually-"+usual, "on", w.say(onMatterKeys[matter]))
 			if usual != peopletable.Decisive && decided > 0 {
 				claim += ", " + w.about("also-decided", "n", decided)
 			}
-			headline = append(headline, Sentence{Claim: claim + ".", Caveat: w.caveat(rowOn(rows, matter))})
+
+			sentence := Sentence{Claim: claim + "."}
+			if decided > 0 || evidence.RowWord(row.GetWord()) != evidence.WordNotConfirmed { // only deciding needs confirming
+				sentence.Caveat = w.caveat(row)
+			}
+			headline = append(headline, sentence)
 		}
 	}
 	return headline
@@ -66,49 +78,66 @@ func cellsOn(matter eventv1.Matter, table *apiv1.MarkTable, people ...*apiv1.Mar
 	return cells
 }
 
-// usualPart returns the median of a person's roles where they were not absent, so that one showcase vote makes no
-// headline. Absent also stands for a vote that was not used.
-func usualPart(cell *apiv1.MarkCell) (kind string, decided uint32) {
+// usualPart returns the median of a person's roles, so that one showcase vote makes no headline. Absences count only if
+// the median would otherwise exceed the first page's row, as when most decisions were taken without any service user.
+func usualPart(cell *apiv1.MarkCell, row *apiv1.MatterRow) (kind string, decided uint32) {
 	n := map[string]uint32{}
 	for _, count := range cell.Counts {
 		n[count.Kind] = count.Decisions
 	}
 
-	decided, heard := n[peopletable.Decisive], n[peopletable.Consultative]
-	known, unknown := decided+heard+n[peopletable.LeftOut]+n[peopletable.DidNotVote], n[peopletable.Other]+n[peopletable.Questioned]
-	switch {
-	case known == 0 && n[peopletable.Absent] > unknown:
-		return peopletable.Absent, decided
-	case unknown >= known:
-		return peopletable.Other, decided
-	case 2*decided >= known:
-		return peopletable.Decisive, decided
-	case 2*(decided+heard) >= known:
-		return peopletable.Consultative, decided
-	case n[peopletable.LeftOut] >= n[peopletable.DidNotVote]:
-		return peopletable.LeftOut, decided
+	if kind = median(n, n[peopletable.DidNotVote]); exceeds(kind, row) {
+		kind = median(n, n[peopletable.DidNotVote]+n[peopletable.Absent])
 	}
-	return peopletable.Absent, decided
+	return kind, n[peopletable.Decisive]
 }
 
-func (w Writer) claimAbout(cells []*apiv1.MarkCell) string {
-	byPart, deciders, prevailing := map[string]int{}, 0, ""
+// median takes the number of marks by kind, and how many decisions count as missed. Absent stands for these.
+func median(n map[string]uint32, missed uint32) string {
+	decided, heard := n[peopletable.Decisive], n[peopletable.Consultative]
+	known, unknown := decided+heard+n[peopletable.LeftOut]+missed, n[peopletable.Other]+n[peopletable.Questioned]
+	switch {
+	case known == 0 && n[peopletable.Absent] > unknown:
+		return peopletable.Absent
+	case unknown >= known:
+		return peopletable.Other
+	case 2*decided >= known:
+		return peopletable.Decisive
+	case 2*(decided+heard) >= known:
+		return peopletable.Consultative
+	case n[peopletable.LeftOut] >= missed:
+		return peopletable.LeftOut
+	}
+	return peopletable.Absent
+}
+
+func exceeds(kind string, row *apiv1.MatterRow) bool {
+	switch evidence.RowWord(row.GetWord()) {
+	case evidence.WordNone:
+		return kind == peopletable.Decisive || kind == peopletable.Consultative
+	case evidence.WordConsultative:
+		return kind == peopletable.Decisive
+	}
+	return false
+}
+
+func (w Writer) claimAbout(cells []*apiv1.MarkCell, row *apiv1.MatterRow) (claim, prevailing string) {
+	byPart, deciders := map[string]int{}, 0
 	for _, cell := range cells {
-		usual, decided := usualPart(cell)
+		usual, decided := usualPart(cell, row)
 		deciders += int(min(decided, 1))
 		if byPart[usual]++; 2*byPart[usual] > len(cells) {
 			prevailing = usual
 		}
 	}
 
-	var claim string
 	switch {
 	case prevailing == peopletable.Other:
-		return w.say("page/marks-unclear")
+		return w.say("page/marks-unclear"), prevailing
 	case prevailing == "":
 		claim = w.say("page/marks-mixed")
 	case len(cells) == 1:
-		return w.say("page/part-one-" + prevailing)
+		return w.say("page/part-one-" + prevailing), prevailing
 	case byPart[prevailing] == len(cells):
 		claim = w.say("page/part-all-" + prevailing)
 	default:
@@ -117,11 +146,11 @@ func (w Writer) claimAbout(cells []*apiv1.MarkCell) string {
 
 	switch {
 	case deciders > 0 && prevailing != peopletable.Decisive:
-		return claim + ", " + w.say("page/marks-some-decided", "n", deciders)
+		claim += ", " + w.say("page/marks-some-decided", "n", deciders)
 	case deciders == 0 && byPart[peopletable.Other] == 0 && byPart[peopletable.Consultative] > 0:
-		return claim + ", " + w.say("page/marks-none-decided")
+		claim += ", " + w.say("page/marks-none-decided")
 	}
-	return claim
+	return claim, prevailing
 }
 
 func (w Writer) caveat(row *apiv1.MatterRow) string {

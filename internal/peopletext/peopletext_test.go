@@ -89,3 +89,32 @@ func TestNotConfirmed_ReachesHeadlineAndColumn(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestHeadline_NeverContradictsTheFirstPage(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range []struct{ people, word, want string }{
+		{"DLA DLA", "none", "these people had no say, and 2 decided at least once."},
+		{"CAA CAA", "none", "these people took little or no part."},
+		{"DCA DCA", "consultative", "all of these people gave opinions, and 2 decided at least once."},
+		{"DAA AAD", "decisive", "all of these people decided with the others."},
+		{"DDD DDD", "none", "service users mostly had no say."},
+	} {
+		table := tableOf(c.people)
+		table.Rows = []*apiv1.MatterRow{{Matter: plans, Word: c.word}}
+		if got := (Writer{Language: "en"}).Headline(table)[0].String(); !strings.HasSuffix(got, c.want) {
+			t.Errorf("headline of %s beside %s = %q, want it to end with %q", c.people, c.word, got, c.want)
+		}
+	}
+}
+
+func TestPersonHeadline_DoubtsOnlyDeciding(t *testing.T) {
+	t.Parallel()
+
+	table, rows := tableOf("DLL LLL").Groups[0].Table, []*apiv1.MatterRow{{Matter: plans, Word: "not_confirmed"}}
+	for i, want := range []string{"Not confirmed.", ""} {
+		if got := (Writer{Language: "en"}).PersonHeadline(table, table.People[i], rows)[0]; got.Caveat != want {
+			t.Errorf("got %q, want the caveat %q", got, want)
+		}
+	}
+}
