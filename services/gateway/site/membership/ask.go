@@ -164,7 +164,7 @@ func addPerson(r *site.Request, people roster) error {
 	}
 	for _, q := range []question{minutesQuestion, researchQuestion} {
 		if chosen, isAnswered := q.submitted(form); isAnswered {
-			enrolment.Consents = append(enrolment.Consents, chosen.statements(nil)...)
+			enrolment.Consents = append(enrolment.Consents, chosen.statements(nil, "")...)
 		}
 	}
 

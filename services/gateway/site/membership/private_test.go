@@ -33,3 +33,14 @@ func TestPrivateRound_LeavesOwnAnswersAlone(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyItsGiverReplacesAnOwnConsent(t *testing.T) {
+	t.Parallel()
+
+	marta := &apiv1.ParticipantView{Participant: "marta", ConsentSources: map[string]*apiv1.AnswerSource{"research": {Own: true}}}
+	for writer, want := range map[string]int{"marta": 1, "luca": 0} {
+		if got := len(researchQuestion.choices[0].statements(marta, writer)); got != want {
+			t.Errorf("%s states %d consents for Marta, want %d", writer, got, want)
+		}
+	}
+}

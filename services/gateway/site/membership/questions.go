@@ -173,10 +173,12 @@ func sideSource(member *apiv1.ParticipantView) *apiv1.AnswerSource {
 	return member.SideSource
 }
 
-// statements leaves out the consents that the member answered themselves. member is nil for a new one.
-func (c choice) statements(member *apiv1.ParticipantView) (statements []*eventv1.ConsentStated) {
+// statements leaves out the consents that the member answered themselves, unless the member is the writer. member is
+// nil for a new one.
+func (c choice) statements(member *apiv1.ParticipantView, writer string) (statements []*eventv1.ConsentStated) {
 	for _, code := range []string{initiative.NameInMinutes, initiative.WordsInMinutes, initiative.Research} {
-		if given, isStated := c.consents[code]; isStated && !member.GetConsentSources()[code].GetOwn() {
+		mayReplace := !member.GetConsentSources()[code].GetOwn() || member.Participant == writer
+		if given, isStated := c.consents[code]; isStated && mayReplace {
 			statements = append(statements, &eventv1.ConsentStated{
 				Participant: member.GetParticipant(), Consent: code, Given: given, Version: wordingVersion(code),
 			})
@@ -196,7 +198,7 @@ func (p roster) recordAnswer(member *apiv1.ParticipantView, chosen choice) proto
 	if chosen.consents != nil {
 		return &commandv1.StateConsents{
 			Workspace: p.workspace, Initiative: p.initiative(), Participant: member.Participant,
-			Consents: chosen.statements(member),
+			Consents: chosen.statements(member, p.me),
 		}
 	}
 
