@@ -87,3 +87,15 @@ func TestPeopleTable_MarksNoDenialAmongFew(t *testing.T) {
 	e.operator.Evaluator("Eva").ExpectPage("/w/"+DSM+"/audit/people?initiative="+Orari, nil, http.StatusOK,
 		`aria-label="Decisive in 1"`, "1 more decision has no mark.")
 }
+
+func TestEvaluatorsPagesNameNoProposer(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	e.agree(0)
+	evaluator := e.operator.Evaluator("Eva")
+	for _, page := range []string{"/d/" + agreementID(0), "/i/" + Orari + "/items"} {
+		e.devices["Mino"].ExpectPage("/w/"+DSM+page, nil, http.StatusOK, ", by ")
+		evaluator.ExpectPage("/w/"+DSM+page, nil, http.StatusOK, "!, by ")
+	}
+}

@@ -47,9 +47,10 @@ export function Agenda({ here }: { here: Here }) {
 // Item shows one agenda item. The current item is shown in full above, so here it is a single line.
 function Item({ here, item }: { here: Here; item: ItemViewJson }) {
   const now = here.open && item.id === here.view.currentItem;
+  const isInGroup = here.mine !== undefined || here.facilitates;
   const facts = [
     (item.minutes ?? 0) > 0 && t("web/room-minutes-n", { n: item.minutes ?? 0 }),
-    item.proposedBy && t("web/proposed-by", { who: named(here.all, item.proposedBy) }),
+    isInGroup && item.proposedBy && t("web/proposed-by", { who: named(here.all, item.proposedBy) }),
   ].filter(Boolean);
   return (
     <li>

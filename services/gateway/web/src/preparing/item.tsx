@@ -21,7 +21,7 @@ export const minutesWrong = (id: string, minutes: string): Problems => Number(mi
 export function About({ item, table, step, children }: { item: ItemViewJson; table: Table; step?: ComponentChildren; children?: ComponentChildren }) {
   const [open, setOpen] = useState(false), title = titleOf(item), written = (item.contributions ?? []).filter((c) => c.beforehand && c.text).length;
   const facts = [
-    label("item_purpose", item.purpose), table.all.has(item.proposedBy ?? "") && t("web/proposed-by", { who: named(table.all, item.proposedBy) }), item.minutes && t("web/minutes-n", { n: item.minutes }),
+    label("item_purpose", item.purpose), (table.mine || table.facilitates) && table.all.has(item.proposedBy ?? "") && t("web/proposed-by", { who: named(table.all, item.proposedBy) }), item.minutes && t("web/minutes-n", { n: item.minutes }),
     written > 0 && t("web/item-written", { n: written }),
   ].filter(Boolean);
   return (
