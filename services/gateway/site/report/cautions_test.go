@@ -6,6 +6,7 @@ import (
 
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/internal/doctest"
 )
 
@@ -78,4 +79,28 @@ func TestEveryCautionHasItsTexts(t *testing.T) {
 			doctest.WantNoTexts(t, string(lang)+" "+string(code), html, "page/", "…")
 		}
 	}
+}
+
+func TestMatterHidesCautionsAboutOtherMatters(t *testing.T) {
+	t.Parallel()
+
+	const plans = eventv1.Matter_MATTER_PLANS
+	headline := &apiv1.Headline{
+		Votes: []*apiv1.VoteRow{{Decision: "budget", Matter: plans}, {Decision: "trip", Matter: eventv1.Matter_MATTER_GROUP}},
+		Cautions: []*apiv1.Caution{
+			{Code: "both", Decisions: []string{"trip", "budget"}}, {Code: "other", Decisions: []string{"trip"}}, {Code: "general"},
+			{Code: "shortened", Decisions: []string{"trip"}, Share: shareOf(300, 400, "")},
+		},
+	}
+	findings := &apiv1.ListFindingsResponse{Findings: []*apiv1.FindingView{
+		{Decisions: []string{"trip"}}, {Decisions: []string{"budget"}}, {Item: "garden"},
+	}}
+	keepCautionsOn(plans, headline, findings)
+
+	var kept []string
+	for _, caution := range headline.Cautions {
+		kept = append(append(kept, caution.Code), caution.Decisions...)
+	}
+	doctest.Want(t, "cautions", strings.Join(kept, " "), "both budget general shortened")
+	doctest.Want(t, "findings", len(findings.Findings), 2)
 }

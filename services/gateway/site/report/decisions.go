@@ -44,6 +44,10 @@ func showDecisions(s *tabs.Selection) error {
 
 	r, extent := newReport(s), s.URL.Query().Get(cautionsParameter)
 	r.input.hasWholeLists = extent == allCases
+	notes := allMattersNote(s)
+	if s.Territory == nil && s.Matter != 0 {
+		r.input.cautionsOn, notes = s.Matter, []doc.Block{r.Note("page/cautions-on-matter")}
+	}
 	if err := r.input.loadCautions(s.Request); err != nil {
 		return err
 	}
@@ -63,7 +67,7 @@ func showDecisions(s *tabs.Selection) error {
 			content.Rows[i].Where = whole.departmentName(evaluated.Decision.Workspace)
 		}
 	}
-	content.Cautions.Open, content.Cautions.Blocks = extent != "", append(content.Cautions.Blocks, allMattersNote(s)...)
+	content.Cautions.Open, content.Cautions.Blocks = extent != "", append(content.Cautions.Blocks, notes...)
 
 	return s.Show(http.StatusOK, s.Page(tabs.Decisions, decisionsTemplate, content, own...))
 }

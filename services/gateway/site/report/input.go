@@ -4,6 +4,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -31,6 +32,8 @@ type Input struct {
 	cited *apiv1.LedgerRow
 	// hasWholeLists is false if lists end after their latest entries, so that ten years are no longer than one.
 	hasWholeLists bool
+	// cautionsOn narrows the cautions of a department to one matter.
+	cautionsOn eventv1.Matter
 }
 
 // report words its input in one language.

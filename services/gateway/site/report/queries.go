@@ -1,6 +1,8 @@
 package report
 
 import (
+	"math"
+
 	"google.golang.org/protobuf/proto"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -41,14 +43,21 @@ func (in *Input) loadHeadlines(r *site.Request, request *apiv1.ListHeadlinesRequ
 // loadCautions loads the headlines and the findings. For a department they name their cases.
 func (in *Input) loadCautions(r *site.Request) (err error) {
 	headlines, findings := headlinesRequest(in.Filter), findingsRequest(in.Filter)
+	cases := uint32(in.maxCases())
+	if in.cautionsOn != 0 {
+		cases, headlines.WithRows = math.MaxInt32, true
+	}
 	if in.Filter.Workspace != "" {
-		headlines.NamedCases, findings.Latest, findings.WithQuestions = uint32(in.maxCases()), uint32(in.maxCases()), true
+		headlines.NamedCases, findings.Latest, findings.WithQuestions = cases, cases, true
 	}
 
 	if err := in.loadHeadlines(r, headlines); err != nil {
 		return err
 	}
 	in.findings, err = rpc.ListFindings.Call(r.Context(), r.API, findings)
+	if err == nil && in.cautionsOn != 0 && len(in.MainResults.Headlines) > 0 {
+		keepCautionsOn(in.cautionsOn, in.MainResults.Headlines[0], in.findings)
+	}
 	return err
 }
 

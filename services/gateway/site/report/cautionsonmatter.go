@@ -1,0 +1,30 @@
+package report
+
+import (
+	"slices"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// keepCautionsOn removes the decisions on other matters from a department's cautions and findings, and the entries
+// that have no further case. It needs the headline's rows and all findings. A share stays that of all matters, because
+// the department answers that one, and because a single matter seldom has enough cases.
+func keepCautionsOn(matter eventv1.Matter, headline *apiv1.Headline, findings *apiv1.ListFindingsResponse) {
+	onOtherMatter := map[string]bool{}
+	for _, vote := range headline.Votes {
+		onOtherMatter[vote.Decision] = vote.Matter != matter
+	}
+	narrow := func(decisions *[]string) (isEmptied bool) {
+		hadAny := len(*decisions) > 0
+		*decisions = slices.DeleteFunc(*decisions, func(id string) bool { return onOtherMatter[id] })
+		return hadAny && len(*decisions) == 0
+	}
+
+	headline.Cautions = slices.DeleteFunc(headline.Cautions, func(caution *apiv1.Caution) bool {
+		listsAllCases := len(caution.Items) == 0 && len(caution.Decisions) >= int(caution.Share.GetN())
+		return narrow(&caution.Decisions) && listsAllCases
+	})
+	findings.Findings = slices.DeleteFunc(findings.Findings, func(f *apiv1.FindingView) bool { return narrow(&f.Decisions) })
+	findings.Counts = nil
+}
