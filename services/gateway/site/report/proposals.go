@@ -36,7 +36,7 @@ func showProposals(s *tabs.Selection) error {
 		return err
 	}
 
-	table := r.Table("page/first-proposals-caption", "page/first-proposal", "page/first-group", "page/outcome")
+	table := r.Table("page/first-proposals-caption", "page/first-proposal", "page/first-group", "page/marks-outcome")
 	for _, proposal := range own {
 		group, _, _ := strings.Cut(proposal.Item, ":")
 		title := cmp.Or(titles[proposal.Item], r.Say("page/group-text-gone"))

@@ -38,6 +38,9 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	if evaluated.Kind != "" {
 		row.Mark = tabs.NewMark(r.Locale, evaluated.Kind)
 	}
+	if evidence.RowWord(evaluated.Kind) == evidence.WordQuestioned {
+		row.Reason = r.Say("page/part-they-questioned")
+	}
 	if len(r.input.Workspace.GetInitiatives()) > 1 && r.input.Filter.GetInitiative() == "" {
 		row.Where = r.groupTitle(d.Initiative)
 	}
@@ -82,7 +85,7 @@ func (row decisionRow) subject() doc.Line {
 }
 
 func (r report) decisionsTable() *doc.Table {
-	table := r.Table("page/report-decisions-caption", "page/decision", "page/outcome", "page/filter-matter", "page/group-users-role")
+	table := r.Table("page/report-decisions-caption", "page/decision", "page/marks-outcome", "page/filter-matter", "page/group-users-role")
 	for _, evaluated := range r.input.decisions.GetDecisions() {
 		row := r.decisionRow(evaluated)
 		table.AddRow(row.subject(), doc.Plain(r.DecisionState(evaluated.Decision)).Add(" ", doc.Piece{Text: row.Result, Quiet: true}),
@@ -92,7 +95,7 @@ func (r report) decisionsTable() *doc.Table {
 }
 
 func (r report) requestsTable() *doc.Table {
-	table := r.Table("page/first-requests-caption", "page/first-request", "page/outcome")
+	table := r.Table("page/first-requests-caption", "page/first-request", "page/marks-outcome")
 	for _, request := range r.input.requests.GetDecisions() {
 		table.AddRow(r.decisionRow(request).subject(), doc.Strong(r.DecisionState(request.Decision)+".").Add(" "+r.progress(request)))
 	}
