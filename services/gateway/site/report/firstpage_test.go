@@ -82,6 +82,7 @@ func TestFullFirstPageShrinksToOneSheet(t *testing.T) {
 	for _, lang := range doctest.Locales() {
 		builder := report{lang, departmentWith(long, 5, "decisive", "consultative", "none", "other", "questioned")}
 		page, points := builder.fittedFirstPage()
+		doctest.Want(t, "type of the fullest page", points, 9)
 		if height := page.height(builder.subtitle("page/report"), float64(points)); height > sheetHeight {
 			t.Errorf("the fullest page in %s is %.0f points high, want at most %d", lang, height, sheetHeight)
 		}

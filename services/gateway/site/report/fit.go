@@ -7,8 +7,9 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Page 1 of a report never takes a second sheet. A full page first gets smaller type, and then shorter wordings. The
-// lengths here are in points, and follow the print rules of firstpage.css.
+// Page 1 of a report never takes a second sheet. A full page first gets smaller type and shorter wordings, and then
+// leaves its quotations to the list of decisions, because type below 9 points is hard to read.
+// The lengths here are in points, and follow the print rules of firstpage.css.
 const (
 	sheetWidth, sheetHeight = 493, 723 // A4 without its margins
 	lineHeight              = 1.2
@@ -18,19 +19,29 @@ const (
 	longQuote = 120
 )
 
-var layouts = []struct{ points, maxQuote int }{
-	{12, longQuote}, {11, longQuote}, {11, 100}, {10, longQuote}, {10, 60}, {9, 68}, {8, 60}, {8, 35}, {7, 35},
+var layouts = []struct{ points, maxQuote, quotedRows int }{
+	{12, longQuote, 3}, {11, longQuote, 3}, {11, 100, 3}, {10, longQuote, 3}, {10, 60, 3}, {9, 68, 3}, {9, 60, 1}, {9, 35, 0},
 }
 
 // fittedFirstPage returns the printed first page with the size of its type.
 func (r report) fittedFirstPage() (page firstPage, points int) {
 	for _, layout := range layouts {
 		page, points = r.printedFirstPage(layout.maxQuote), layout.points
+		page.keepQuotes(layout.quotedRows)
 		if page.height(r.subtitle("page/report"), float64(points)) <= sheetHeight {
 			break
 		}
 	}
 	return page, points
+}
+
+// keepQuotes removes the quotations after the first rows, which begin with the plans.
+func (p firstPage) keepQuotes(rows int) {
+	for _, row := range p.Matters.Rows[min(rows, len(p.Matters.Rows)):] {
+		for i := range row.Counts {
+			row.Counts[i].Quotes = nil
+		}
+	}
 }
 
 func (p firstPage) height(subtitle string, points float64) float64 {
