@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
 
@@ -97,5 +99,44 @@ func TestEvaluatorsPagesNameNoProposer(t *testing.T) {
 	for _, page := range []string{"/d/" + agreementID(0), "/i/" + Orari + "/items"} {
 		e.devices["Mino"].ExpectPage("/w/"+DSM+page, nil, http.StatusOK, ", by ")
 		evaluator.ExpectPage("/w/"+DSM+page, nil, http.StatusOK, "!, by ")
+	}
+}
+
+func TestRolesAreTheSameWithAndWithoutPhones(t *testing.T) {
+	t.Parallel()
+
+	e := openNotedMeeting(t)
+	marta, majority := e.devices["Marta"], &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
+	onPhones, entered, byHands := agreementID(0), agreementID(1), agreementID(2)
+	for _, id := range []string{onPhones, entered} {
+		e.send(marta, &commandv1.PoseDecision{Workspace: DSM, Decision: id, Item: tripItem, Question: ClearText("Al lago?")},
+			&commandv1.WriteCharter{Workspace: DSM, Decision: id, Charter: &eventv1.Charter{
+				Rule: majority, Ratification: eventv1.Ratification_RATIFICATION_NONE,
+				Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+			}}, &commandv1.OpenVoting{Workspace: DSM, Decision: id})
+		for name, device := range e.devices {
+			ballot := &eventv1.BallotCast{Participant: e.ids[name], Choice: eventv1.Choice_CHOICE_FOR}
+			if name == "Ada" {
+				ballot.Choice = eventv1.Choice_CHOICE_AGAINST
+			}
+			if id == entered {
+				device = marta
+			}
+			e.send(device, &commandv1.CastBallots{Workspace: DSM, Decision: id, Ballots: []*eventv1.BallotCast{ballot}})
+		}
+		e.send(marta, &commandv1.CloseVoting{Workspace: DSM, Decision: id})
+	}
+	e.send(marta,
+		&commandv1.SetStandingRule{Workspace: DSM, Initiative: Orari, Rule: majority, LastWord: eventv1.LastWord_LAST_WORD_GROUP},
+		&commandv1.RecordAgreement{
+			Workspace: DSM, Decision: byHands, Item: tripItem, Wording: ClearText("Al lago."),
+			Hands: &commandv1.ShowOfHands{Against: []string{e.ids["Ada"]}},
+		})
+
+	for _, id := range []string{onPhones, entered, byHands} {
+		for _, who := range []string{"users:strict", e.ids["Ada"], e.ids["Mino"]} {
+			got := MustCallAs[apiv1.WhyResponse](marta, &apiv1.WhyRequest{Workspace: DSM, Decision: id, Who: who}).Judgement
+			ExpectCode(t, "the role of "+who+" in "+id, got.Role+" "+got.Reason, "decisive binding_vote")
+		}
 	}
 }
