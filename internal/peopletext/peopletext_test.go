@@ -63,7 +63,7 @@ func TestHeadline_FollowsEachPersonsMedian(t *testing.T) {
 	for people, want := range map[string]string{
 		"DDD DAA":     "all of these people decided with the others.",
 		"CCL CCL LAA": "most of these people gave opinions, and none decided.",
-		"DLL DLL":     "these people had no say, and 2 decided at least once.",
+		"DLL DLL":     "these people had little or no say, and 2 decided at least once.",
 		"DDD CCC":     "these people had different roles, and 1 decided at least once.",
 		"AAA VVA":     "these people took little or no part.",
 		"DQQ DQQ":     "the record cannot tell the roles.",
@@ -94,7 +94,7 @@ func TestHeadline_NeverContradictsTheFirstPage(t *testing.T) {
 	t.Parallel()
 
 	for _, c := range []struct{ people, word, want string }{
-		{"DLA DLA", "none", "these people had no say, and 2 decided at least once."},
+		{"DLA DLA", "none", "these people had little or no say, and 2 decided at least once."},
 		{"CAA CAA", "none", "these people took little or no part."},
 		{"DCA DCA", "consultative", "all of these people gave opinions, and 2 decided at least once."},
 		{"DAA AAD", "decisive", "all of these people decided with the others."},
