@@ -20,7 +20,8 @@ const (
 )
 
 var layouts = []struct{ points, maxQuote, quotedRows int }{
-	{12, longQuote, 3}, {11, longQuote, 3}, {11, 100, 3}, {10, longQuote, 3}, {10, 60, 3}, {9, 68, 3}, {9, 60, 1}, {9, 35, 0},
+	{12, longQuote, 3}, {11, longQuote, 3}, {11, 100, 3}, {10, longQuote, 3}, {10, 60, 3},
+	{9, 68, 3}, {9, 35, 3}, {9, 35, 1}, {9, 35, 0},
 }
 
 // fittedFirstPage returns the printed first page with the size of its type.
