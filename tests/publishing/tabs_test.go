@@ -169,4 +169,8 @@ func (e evaluation) memberReadsHerGroup(*testing.T) {
 		member.ExpectPage(e.audit+tab, nil, http.StatusForbidden)
 		member.ExpectPage(e.audit+tab+"?initiative="+e.group, nil, http.StatusOK, "!All groups", "!/export/", "!confirmed by them")
 	}
+
+	onPlans := e.audit + "/decisions?matter=plans&initiative=" + e.group
+	member.ExpectPage(onPlans, nil, http.StatusOK, "These cautions cover all matters")
+	e.read(onPlans, "on other matters are hidden")
 }

@@ -5,6 +5,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
 )
 
 // keepCautionsOn removes the decisions on other matters from a department's cautions and findings, and the entries
@@ -27,4 +28,12 @@ func keepCautionsOn(matter eventv1.Matter, headline *apiv1.Headline, findings *a
 	})
 	findings.Findings = slices.DeleteFunc(findings.Findings, func(f *apiv1.FindingView) bool { return narrow(&f.Decisions) })
 	findings.Counts = nil
+}
+
+// cautionsMatterNote says whether the list is narrowed. A territory's and a member's are not, because they get no rows.
+func (r report) cautionsMatterNote() doc.Block {
+	if len(r.headline().GetVotes()) == 0 {
+		return r.Note("page/cautions-of-all-matters")
+	}
+	return r.Note("page/cautions-on-matter")
 }

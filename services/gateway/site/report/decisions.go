@@ -44,9 +44,8 @@ func showDecisions(s *tabs.Selection) error {
 
 	r, extent := newReport(s), s.URL.Query().Get(cautionsParameter)
 	r.input.hasWholeLists = extent == allCases
-	notes := allMattersNote(s)
-	if s.Territory == nil && s.Matter != 0 {
-		r.input.cautionsOn, notes = s.Matter, []doc.Block{r.Note("page/cautions-on-matter")}
+	if s.Territory == nil {
+		r.input.cautionsOn = s.Matter
 	}
 	if err := r.input.loadCautions(s.Request); err != nil {
 		return err
@@ -67,7 +66,10 @@ func showDecisions(s *tabs.Selection) error {
 			content.Rows[i].Where = whole.departmentName(evaluated.Decision.Workspace)
 		}
 	}
-	content.Cautions.Open, content.Cautions.Blocks = extent != "", append(content.Cautions.Blocks, notes...)
+	content.Cautions.Open = extent != ""
+	if s.Matter != 0 {
+		content.Cautions.Blocks = append(content.Cautions.Blocks, r.cautionsMatterNote())
+	}
 
 	return s.Show(http.StatusOK, s.Page(tabs.Decisions, decisionsTemplate, content, own...))
 }
