@@ -327,6 +327,8 @@ type HomeEntry struct {
 	Late bool `protobuf:"varint,7,opt,name=late,proto3" json:"late,omitempty"`
 	// Number of the task, or of the version of the joint document.
 	Number uint32 `protobuf:"varint,8,opt,name=number,proto3" json:"number,omitempty"`
+	// Only for the oldest HOME_ENTRY_KIND_REQUEST of each addressee: how many such entries one letter settles.
+	LetterRequests uint32 `protobuf:"varint,1100,opt,name=letter_requests,json=letterRequests,proto3" json:"letter_requests,omitempty"`
 	// Only for a date poll: the secret part of its link.
 	Link string `protobuf:"bytes,9,opt,name=link,proto3" json:"link,omitempty"`
 	// Only for a refused proposal: the reason.
@@ -421,6 +423,13 @@ func (x *HomeEntry) GetLate() bool {
 func (x *HomeEntry) GetNumber() uint32 {
 	if x != nil {
 		return x.Number
+	}
+	return 0
+}
+
+func (x *HomeEntry) GetLetterRequests() uint32 {
+	if x != nil {
+		return x.LetterRequests
 	}
 	return 0
 }
@@ -740,7 +749,7 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\awaiting\x18\x01 \x03(\v2\x18.tavolo.api.v1.HomeEntryR\awaiting\x126\n" +
 	"\bmeetings\x18\x02 \x03(\v2\x1a.tavolo.api.v1.HomeMeetingR\bmeetings\x12,\n" +
 	"\x04news\x18\x03 \x03(\v2\x18.tavolo.api.v1.HomeEntryR\x04news\x120\n" +
-	"\x06groups\x18\x04 \x03(\v2\x18.tavolo.api.v1.HomeGroupR\x06groups\"\x99\x03\n" +
+	"\x06groups\x18\x04 \x03(\v2\x18.tavolo.api.v1.HomeGroupR\x06groups\"\xc3\x03\n" +
 	"\tHomeEntry\x120\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1c.tavolo.api.v1.HomeEntryKindR\x04kind\x12\x1c\n" +
 	"\tworkspace\x18\x02 \x01(\tR\tworkspace\x12\x0e\n" +
@@ -749,7 +758,8 @@ const file_tavolo_api_v1_home_proto_rawDesc = "" +
 	"\x02at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x1b\n" +
 	"\twhole_day\x18\x06 \x01(\bR\bwholeDay\x12\x12\n" +
 	"\x04late\x18\a \x01(\bR\x04late\x12\x16\n" +
-	"\x06number\x18\b \x01(\rR\x06number\x12\x12\n" +
+	"\x06number\x18\b \x01(\rR\x06number\x12(\n" +
+	"\x0fletter_requests\x18\xcc\b \x01(\rR\x0eletterRequests\x12\x12\n" +
 	"\x04link\x18\t \x01(\tR\x04link\x12\x16\n" +
 	"\x06reason\x18\n" +
 	" \x01(\tR\x06reason\x12:\n" +

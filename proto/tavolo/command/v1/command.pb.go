@@ -8764,7 +8764,10 @@ type RecordAct struct {
 	// Reason or explanation.
 	Reason *Text `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The consent round to which an objector responds. See CastBallots. 0: not stated.
-	ConsentRound  uint32 `protobuf:"varint,5,opt,name=consent_round,json=consentRound,proto3" json:"consent_round,omitempty"`
+	ConsentRound uint32 `protobuf:"varint,5,opt,name=consent_round,json=consentRound,proto3" json:"consent_round,omitempty"`
+	// Only with done and a delay, which the member who carries a decision out can report: see RecordFollowUp.day. The
+	// latest step then stands, as after RecordFollowUp. Empty: now.
+	Day           string `protobuf:"bytes,6,opt,name=day,proto3" json:"day,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8832,6 +8835,13 @@ func (x *RecordAct) GetConsentRound() uint32 {
 		return x.ConsentRound
 	}
 	return 0
+}
+
+func (x *RecordAct) GetDay() string {
+	if x != nil {
+		return x.Day
+	}
+	return ""
 }
 
 // MakeInquiry asks the department about the record of a closed decision. Everyone who reads the record can read the
@@ -13261,13 +13271,14 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x120\n" +
 	"\x06stated\x18\x03 \x01(\x0e2\x18.tavolo.event.v1.OutcomeR\x06stated\x12\x18\n" +
-	"\awinners\x18\x04 \x03(\tR\awinners\"\xcb\x01\n" +
+	"\awinners\x18\x04 \x03(\tR\awinners\"\xdd\x01\n" +
 	"\tRecordAct\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12.\n" +
 	"\x03act\x18\x03 \x01(\v2\x1c.tavolo.event.v1.ActRecordedR\x03act\x12/\n" +
 	"\x06reason\x18\x04 \x01(\v2\x17.tavolo.command.v1.TextR\x06reason\x12#\n" +
-	"\rconsent_round\x18\x05 \x01(\rR\fconsentRound\"t\n" +
+	"\rconsent_round\x18\x05 \x01(\rR\fconsentRound\x12\x10\n" +
+	"\x03day\x18\x06 \x01(\tR\x03day\"t\n" +
 	"\vMakeInquiry\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12+\n" +

@@ -370,8 +370,12 @@ type DoubtOutcome struct {
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
 	// Full id of the decision.
 	Decision string `protobuf:"bytes,2,opt,name=decision,proto3" json:"decision,omitempty"`
-	// Pseudonym of the caller. The gateway rejects any other one, and the log does not store it.
-	Participant   string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
+	// Pseudonym of the member who doubts. The log stores neither it nor the sender.
+	Participant string `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
+	// A random secret, with which the sender can take the doubt back. Empty: she cannot.
+	Secret string `protobuf:"bytes,4,opt,name=secret,proto3" json:"secret,omitempty"`
+	// Takes back the doubt with this secret. The outcome stays doubted if a second doubt has followed.
+	Undo          bool `protobuf:"varint,5,opt,name=undo,proto3" json:"undo,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -425,6 +429,20 @@ func (x *DoubtOutcome) GetParticipant() string {
 		return x.Participant
 	}
 	return ""
+}
+
+func (x *DoubtOutcome) GetSecret() string {
+	if x != nil {
+		return x.Secret
+	}
+	return ""
+}
+
+func (x *DoubtOutcome) GetUndo() bool {
+	if x != nil {
+		return x.Undo
+	}
+	return false
 }
 
 // NameManagement says who answers all requests of a group for the management. It changes only the fields that it names.
@@ -784,11 +802,13 @@ const file_tavolo_command_v1_request_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12\x1a\n" +
 	"\bsequence\x18\x03 \x01(\x04R\bsequence\x12\x12\n" +
-	"\x04link\x18\x04 \x01(\tR\x04link\"j\n" +
+	"\x04link\x18\x04 \x01(\tR\x04link\"\x96\x01\n" +
 	"\fDoubtOutcome\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12 \n" +
-	"\vparticipant\x18\x03 \x01(\tR\vparticipant\"\xb5\x01\n" +
+	"\vparticipant\x18\x03 \x01(\tR\vparticipant\x12\x16\n" +
+	"\x06secret\x18\x04 \x01(\tR\x06secret\x12\x12\n" +
+	"\x04undo\x18\x05 \x01(\bR\x04undo\"\xb5\x01\n" +
 	"\x0eNameManagement\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

@@ -2645,12 +2645,15 @@ type ActRecorded struct {
 	// files cannot change it, its reason. 0: it is new. RecordAct does not set it.
 	FirstRecorded uint64 `protobuf:"varint,805,opt,name=first_recorded,json=firstRecorded,proto3" json:"first_recorded,omitempty"`
 	// When the step was written, which can be later than its own day. Of such a step and those before it, the latest
-	// stands. Unset: it comes from RecordAct, from tasks or from an earlier version. RecordAct sets it only in imports.
+	// stands. Unset: it comes from RecordAct, from tasks or from an earlier version. RecordAct sets it only with a day, and
+	// in imports.
 	WrittenAt *timestamppb.Timestamp `protobuf:"bytes,1001,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"`
 	// The body to which the request was passed on, or that stopped or reversed the outcome. RecordAct does not set it.
 	Ratifier *Sealed `protobuf:"bytes,1002,opt,name=ratifier,proto3" json:"ratifier,omitempty"`
 	// A member gave the answer only as the holder of a link. RecordAct does not set it.
-	WithLink      bool `protobuf:"varint,1003,opt,name=with_link,json=withLink,proto3" json:"with_link,omitempty"`
+	WithLink bool `protobuf:"varint,1003,opt,name=with_link,json=withLink,proto3" json:"with_link,omitempty"`
+	// Only for a doubt: SHA-256 of the secret that takes it back. Empty: none does.
+	UndoHash      []byte `protobuf:"bytes,1004,opt,name=undo_hash,json=undoHash,proto3" json:"undo_hash,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2816,6 +2819,13 @@ func (x *ActRecorded) GetWithLink() bool {
 		return x.WithLink
 	}
 	return false
+}
+
+func (x *ActRecorded) GetUndoHash() []byte {
+	if x != nil {
+		return x.UndoHash
+	}
+	return nil
 }
 
 // DecisionCorrected voids the earlier record of this decision. The events after it in the same commit replace it. The
@@ -5330,7 +5340,7 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\"8\n" +
 	"\bLotDrawn\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x18\n" +
-	"\awinners\x18\x02 \x03(\tR\awinners\"\xae\x05\n" +
+	"\awinners\x18\x02 \x03(\tR\awinners\"\xcc\x05\n" +
 	"\vActRecorded\x12,\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x18.tavolo.event.v1.ActKindR\x04kind\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12#\n" +
@@ -5354,7 +5364,8 @@ const file_tavolo_event_v1_decision_proto_rawDesc = "" +
 	"\n" +
 	"written_at\x18\xe9\a \x01(\v2\x1a.google.protobuf.TimestampR\twrittenAt\x124\n" +
 	"\bratifier\x18\xea\a \x01(\v2\x17.tavolo.event.v1.SealedR\bratifier\x12\x1c\n" +
-	"\twith_link\x18\xeb\a \x01(\bR\bwithLink\"k\n" +
+	"\twith_link\x18\xeb\a \x01(\bR\bwithLink\x12\x1c\n" +
+	"\tundo_hash\x18\xec\a \x01(\fR\bundoHash\"k\n" +
 	"\x11DecisionCorrected\x12/\n" +
 	"\x06reason\x18\x01 \x01(\v2\x17.tavolo.event.v1.SealedR\x06reason\x12%\n" +
 	"\x0ekeeps_disputes\x18\x02 \x01(\bR\rkeepsDisputes\"R\n" +

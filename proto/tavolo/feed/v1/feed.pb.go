@@ -179,7 +179,9 @@ type Entry struct {
 	// constituency is left out if fewer people of it were asked than the threshold for small counts.
 	Asked []string `protobuf:"bytes,32,rep,name=asked,proto3" json:"asked,omitempty"`
 	// Wording and state after this commit. Show these instead of `question` and `outcome`.
-	Summary       *Summary `protobuf:"bytes,33,opt,name=summary,proto3" json:"summary,omitempty"`
+	Summary *Summary `protobuf:"bytes,33,opt,name=summary,proto3" json:"summary,omitempty"`
+	// Only with ENTRY_KIND_CORRECTED: what came of the outcome has changed, and its minutes have not.
+	CorrectsStep  bool `protobuf:"varint,34,opt,name=corrects_step,json=correctsStep,proto3" json:"corrects_step,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -436,6 +438,13 @@ func (x *Entry) GetSummary() *Summary {
 		return x.Summary
 	}
 	return nil
+}
+
+func (x *Entry) GetCorrectsStep() bool {
+	if x != nil {
+		return x.CorrectsStep
+	}
+	return false
 }
 
 // DecisionRule is a charter without people: where the charter names a participant, this message has the code of their
@@ -972,7 +981,7 @@ var File_tavolo_feed_v1_feed_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xac\n" +
+	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xd1\n" +
 	"\n" +
 	"\x05Entry\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
@@ -1014,7 +1023,8 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\x05group\x18\x1f \x01(\tR\x05group\x12\x1d\n" +
 	"\tundecided\x18\xb5\x01 \x01(\tR\tundecided\x12\x14\n" +
 	"\x05asked\x18  \x03(\tR\x05asked\x121\n" +
-	"\asummary\x18! \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x1a>\n" +
+	"\asummary\x18! \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x12#\n" +
+	"\rcorrects_step\x18\" \x01(\bR\fcorrectsStep\x1a>\n" +
 	"\x10RuleInWordsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xa2\x06\n" +

@@ -130,6 +130,13 @@ export declare type HomeEntryJson = {
   number?: number;
 
   /**
+   * Only for the oldest HOME_ENTRY_KIND_REQUEST of each addressee: how many such entries one letter settles.
+   *
+   * @generated from field: uint32 letter_requests = 1100;
+   */
+  letterRequests?: number;
+
+  /**
    * Only for a date poll: the secret part of its link.
    *
    * @generated from field: string link = 9;

@@ -4155,6 +4155,14 @@ export declare type RecordActJson = {
    * @generated from field: uint32 consent_round = 5;
    */
   consentRound?: number;
+
+  /**
+   * Only with done and a delay, which the member who carries a decision out can report: see RecordFollowUp.day. The
+   * latest step then stands, as after RecordFollowUp. Empty: now.
+   *
+   * @generated from field: string day = 6;
+   */
+  day?: string;
 };
 
 /**

@@ -227,11 +227,25 @@ export declare type DoubtOutcomeJson = {
   decision?: string;
 
   /**
-   * Pseudonym of the caller. The gateway rejects any other one, and the log does not store it.
+   * Pseudonym of the member who doubts. The log stores neither it nor the sender.
    *
    * @generated from field: string participant = 3;
    */
   participant?: string;
+
+  /**
+   * A random secret, with which the sender can take the doubt back. Empty: she cannot.
+   *
+   * @generated from field: string secret = 4;
+   */
+  secret?: string;
+
+  /**
+   * Takes back the doubt with this secret. The outcome stays doubted if a second doubt has followed.
+   *
+   * @generated from field: bool undo = 5;
+   */
+  undo?: boolean;
 };
 
 /**

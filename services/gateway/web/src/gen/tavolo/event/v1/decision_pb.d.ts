@@ -751,7 +751,8 @@ export declare type ActRecordedJson = {
 
   /**
    * When the step was written, which can be later than its own day. Of such a step and those before it, the latest
-   * stands. Unset: it comes from RecordAct, from tasks or from an earlier version. RecordAct sets it only in imports.
+   * stands. Unset: it comes from RecordAct, from tasks or from an earlier version. RecordAct sets it only with a day, and
+   * in imports.
    *
    * @generated from field: google.protobuf.Timestamp written_at = 1001;
    */
@@ -770,6 +771,13 @@ export declare type ActRecordedJson = {
    * @generated from field: bool with_link = 1003;
    */
   withLink?: boolean;
+
+  /**
+   * Only for a doubt: SHA-256 of the secret that takes it back. Empty: none does.
+   *
+   * @generated from field: bytes undo_hash = 1004;
+   */
+  undoHash?: string;
 };
 
 /**

@@ -244,6 +244,13 @@ export declare type EntryJson = {
    * @generated from field: tavolo.feed.v1.Summary summary = 33;
    */
   summary?: SummaryJson;
+
+  /**
+   * Only with ENTRY_KIND_CORRECTED: what came of the outcome has changed, and its minutes have not.
+   *
+   * @generated from field: bool corrects_step = 34;
+   */
+  correctsStep?: boolean;
 };
 
 /**
