@@ -84,7 +84,7 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 		}
 	})
 
-	view.Waiting = append(view.Waiting, p.withOneEntryPerLetter()...)
+	view.Waiting = append(view.Waiting, p.withLetterCounts()...)
 	view.News = append(view.News, p.news...)
 	view.Meetings = append(view.Meetings, p.meetings...)
 

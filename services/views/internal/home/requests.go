@@ -51,23 +51,21 @@ func (p *groupPage) addRequest(agg *aggregate.Aggregate, stage *feedv1.Summary, 
 	return isWritten || isWaiting
 }
 
-// withOneEntryPerLetter returns the to-do entries with only the oldest request for each addressee, which has their
-// number. It needs the decrypted names of the bodies.
-func (p *groupPage) withOneEntryPerLetter() []*apiv1.HomeEntry {
-	oldest, counts := map[string]*apiv1.HomeEntry{}, map[string]uint32{}
+// withLetterCounts returns the to-do entries, in which the oldest request for each addressee has their number. It needs
+// the decrypted names of the bodies.
+func (p *groupPage) withLetterCounts() []*apiv1.HomeEntry {
+	letters := map[string][]*apiv1.HomeEntry{}
 	for _, entry := range p.todos {
 		if addressee, isRequest := p.addressees[entry]; isRequest {
-			if counts[addressee]++; counts[addressee] == 1 || entry.At.AsTime().Before(oldest[addressee].At.AsTime()) {
-				oldest[addressee] = entry
-			}
-			oldest[addressee].Number = counts[addressee]
+			letters[addressee] = append(letters[addressee], entry)
 		}
 	}
 
-	return slices.DeleteFunc(p.todos, func(entry *apiv1.HomeEntry) bool {
-		addressee, isRequest := p.addressees[entry]
-		return isRequest && entry != oldest[addressee]
-	})
+	for _, entries := range letters {
+		oldest := slices.MinFunc(entries, func(a, b *apiv1.HomeEntry) int { return a.At.AsTime().Compare(b.At.AsTime()) })
+		oldest.LetterRequests = uint32(len(entries))
+	}
+	return p.todos
 }
 
 func (p *groupPage) isAddressee(request *decision.Confirmation, stage *feedv1.Summary) bool {

@@ -40,7 +40,26 @@ func TestRequestsReachThoseWhoSendAndAnswer(t *testing.T) {
 	viewstest.Equal(t, "for the management", entriesOf(server, "p1", takesPart),
 		[]string{"CONFIRMATION b 2", "WRITTEN_FOR_MANAGEMENT a 0", "DECIDED early 0"})
 	viewstest.Equal(t, "for a facilitator", entriesOf(server, "f1", facilitates),
-		[]string{"REQUEST early 1", "DECIDED a 0", "DECIDED c 0", "DECIDED b 0"})
+		[]string{"REQUEST early 0", "DECIDED a 0", "DECIDED c 0", "DECIDED b 0"})
+}
+
+func TestEachUnsentRequestHasAnEntry(t *testing.T) {
+	t.Parallel()
+
+	server := newServer(t)
+	for _, id := range []string{"csm:s1:a", "csm:s1:b"} {
+		server.Do(&commandv1.RecordMemberRequest{Workspace: "dsm", Decision: id, Item: "csm:i1", Wording: viewstest.Sealed(id)})
+	}
+	server.CatchUp("dsm")
+
+	var counts []uint32
+	for _, entry := range viewstest.Call(server, query.GetHome, member("f1", apiv1.Grant_GRANT_FACILITATE)).Waiting {
+		if entry.Kind == apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST {
+			counts = append(counts, entry.LetterRequests)
+		}
+	}
+	slices.Sort(counts)
+	viewstest.Equal(t, "requests of each entry's letter", counts, []uint32{0, 2})
 }
 
 func TestOlderOpinionHasNoEntry(t *testing.T) {

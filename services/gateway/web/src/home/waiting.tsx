@@ -46,7 +46,9 @@ const Disc = ({ icon }: { icon: string }) => <span class={`disc ${icon}`} />;
 // Waiting also lists the meetings in progress. The first vote has the filled button, or else the first such meeting.
 export function Waiting({ start }: { start: Start }) {
   const { meetings = [] } = start.view;
-  const waiting = (start.view.waiting ?? []).filter((entry) => !isInfluence(entry) || isAsked(entry.id ?? ""));
+  const waiting = (start.view.waiting ?? [])
+    .filter((entry) => !isInfluence(entry) || isAsked(entry.id ?? ""))
+    .filter((entry) => entry.kind !== "HOME_ENTRY_KIND_REQUEST" || entry.letterRequests);
   const running = meetings.filter((m) => m.session?.phase === "SESSION_PHASE_OPEN");
   const firstVote = waiting.find((entry) => entry.kind === "HOME_ENTRY_KIND_VOTE");
 
@@ -101,8 +103,9 @@ export function Waiting({ start }: { start: Start }) {
 
 function Entry({ start, entry, button }: { start: Start; entry: HomeEntryJson; button: string | undefined }) {
   const [act, icon] = acts[entry.kind ?? "HOME_ENTRY_KIND_UNSPECIFIED"] ?? ["web/home-look", "i-doc"];
+  const n = entry.letterRequests || (entry.number ?? 1);
   return (
-    <Row href={addressOf(entry)} mark={<Disc icon={icon} />} heading={t(act, { n: entry.number ?? 1 })} button={button}>
+    <Row href={addressOf(entry)} mark={<Disc icon={icon} />} heading={t(act, { n })} button={button}>
       <span>{titleOf(entry)}</span> {entry.late && <span class="status stop i-warn">{t("web/home-late")}</span>}{" "}
       <Details parts={[deadline(entry), whichGroup(start, entry.workspace, entry.id)]} />
     </Row>
