@@ -86,7 +86,7 @@ func TestEveryMethodThatTakesAwayIsListed(t *testing.T) {
 		"AskToBeForgotten": Request, "ForgetPerson": Request, "Stay": Request, "SignOut": SignIn, "StopNews": Channel,
 		"RevokeInvitation": Invitation, "WithdrawRight": Right, "EndMembership": Right, "WithdrawToken": Token,
 		"RemovePasskey": Passkey, "RemoveLogin": Login, "RevokeSubscription": Subscription, "EndWebhook": Webhook,
-		"WithdrawDocument": File, "ForgetDocument": File,
+		"WithdrawDocument": File, "ForgetDocument": File, "RevokeLetterLink": AnswerLink, "TakeBackLetter": AnswerLink,
 	}
 	listedByKeys := []protoreflect.Name{
 		"DeleteAnswerText", "ForgetAnswers", "ForgetWording", "ForgetNotes", "TakeBackDatesAnswer", "EndDates",
@@ -96,7 +96,7 @@ func TestEveryMethodThatTakesAwayIsListed(t *testing.T) {
 	steps := []protoreflect.Name{
 		"CancelQuestionnaire", "CancelVoting", "EndInitiative", "EndTask", "EndWriting", "HideContribution", "HideDocument",
 		"RemoveAttachment", "RemovePassage", "TakeBackOpening", "TakeBackProxy", "WithdrawDispute", "WithdrawItem",
-		"WithdrawVisit",
+		"WithdrawVisit", "TakeBackStep",
 	}
 
 	found := 0

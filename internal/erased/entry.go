@@ -27,6 +27,7 @@ const (
 	PublicGroup    Kind = "public"  // workspace, initiative
 	PublicPlaces   Kind = "places"  // workspace, initiative
 	NamesInMinutes Kind = "names"   // workspace, initiative
+	AnswerLink     Kind = "link"    // workspace, initiative or decision, letter or ""
 )
 
 // The kinds that the people service stores. A tag tells one secret of an account from the next.
@@ -53,7 +54,7 @@ const (
 
 // idCounts has the number of IDs of each kind.
 var idCounts = map[Kind]int{
-	File: 3, Consent: 4, PublicGroup: 2, PublicPlaces: 2, NamesInMinutes: 2,
+	File: 3, Consent: 4, PublicGroup: 2, PublicPlaces: 2, NamesInMinutes: 2, AnswerLink: 3,
 	Request: 1, SignIn: 2, Right: 3, Invitation: 1, Token: 1, Passkey: 2, Card: 2, RecoveryWords: 2, Login: 2,
 	Channel: 1, Organisation: 1, Follower: 1, Subscription: 1, Webhook: 1,
 }

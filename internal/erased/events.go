@@ -1,6 +1,8 @@
 package erased
 
 import (
+	"slices"
+
 	"tavolo/pkg/decider"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -52,6 +54,10 @@ func Stated(workspace string, seq uint64, commit *eventv1.Commit, fileName func(
 	}
 
 	for _, event := range commit.Events {
+		if letter, isGiven, ok := LinkChange(event); ok && !isGiven { // a new link does not bring the old one back
+			add(AnswerLink, false, letter)
+		}
+
 		switch fact := event.Fact.(type) {
 		case *eventv1.Event_ConsentStated:
 			if answer := fact.ConsentStated; !answer.Unasked {
@@ -72,4 +78,24 @@ func Stated(workspace string, seq uint64, commit *eventv1.Commit, fileName func(
 	}
 
 	return entries
+}
+
+// LinkChange reports whether an event gives or ends a link with which the management answers. letter is empty for the
+// link of a whole group or of one request.
+func LinkChange(event *eventv1.Event) (letter string, isGiven, ok bool) {
+	switch fact := event.Fact.(type) {
+	case *eventv1.Event_LetterLinked:
+		return fact.LetterLinked.Letter, true, true
+	case *eventv1.Event_LetterLinkRevoked:
+		return fact.LetterLinkRevoked.Letter, false, true
+	case *eventv1.Event_LetterTakenBack:
+		return fact.LetterTakenBack.Letter, false, true
+	case *eventv1.Event_ManagementNamed:
+		return "", len(fact.ManagementNamed.LinkHash) > 0, true
+	case *eventv1.Event_ConfirmationRequested:
+		if hash := fact.ConfirmationRequested.LinkHash; len(hash) > 0 {
+			return "", slices.Max(hash) != 0, true // see decision.RevokedLinkHash
+		}
+	}
+	return "", false, false
 }

@@ -58,7 +58,7 @@ func TestEveryMethodReachesItsService(t *testing.T) {
 	}
 
 	const preparingQueries = 12 // of the commands that the gateway completes from the record, such as AskToLead
-	const awaitingQueries = 23  // of the commands whose receipt waits for the list of erasures
+	const awaitingQueries = 26  // of the commands whose receipt waits for the list of erasures
 	commands, queries := server.ReceivedCommands(), server.QueryCount()-preparingQueries-awaitingQueries
 	if len(commands)+queries+imports+reads != calls || imports != 1 || reads != 1 || calls < 130 {
 		t.Errorf("%d calls became %d commands, %d queries, %d imports and %d reads; want one for each call",

@@ -73,6 +73,7 @@ var notDrawn = map[string]string{
 	"AgreementAnswersCounted": "no query shows the answers",
 	"RetentionReported":       "it needs months",
 	"organisation":            "no query shows the address",
+	"link":                    "no query of the API shows a letter's link",
 	"passkey":                 "passkeys need a host name, and the machines have only addresses",
 	"login":                   "it needs the department's login provider",
 }

@@ -20,7 +20,7 @@ import (
 const listingTimeout = 3 * time.Second
 
 // erasingVerbs begin the names of the commands that always erase or withdraw something.
-var erasingVerbs = []string{"Forget", "Withdraw", "Delete", "TakeBack"}
+var erasingVerbs = []string{"Forget", "Withdraw", "Delete", "TakeBack", "Revoke"}
 
 // awaitListed holds back the receipt of an erasure until the views have projected it, because they list it first. A
 // person who reads "erased" can then rely on that, even if the data disk fails in the next moment. If the views are
@@ -41,7 +41,8 @@ func (api *API) awaitListed(ctx context.Context, req *access.Request, receipt *c
 func mayErase(command proto.Message) bool {
 	switch c := command.(type) {
 	case *commandv1.SetPublication, *commandv1.PublishPlaces, *commandv1.EndDates, *commandv1.StrikeDecision,
-		*commandv1.TakeBackStep, *commandv1.RecordFollowUp: // a follow-up can take back a mistaken one, and erase its reason
+		*commandv1.NameManagement, *commandv1.RequestConfirmation, // they can end a link
+		*commandv1.RecordFollowUp: // a follow-up can take back a mistaken one, and erase its reason
 		return true
 	case interface{ GetReplace() bool }: // an outcome that takes the place of a mistaken one
 		return c.GetReplace()

@@ -15,6 +15,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/eventlog"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -28,7 +29,7 @@ const ledgerRetryInterval = 500 * time.Millisecond
 // recordedKinds are the withdrawals that the record states. PublicGroup precedes NamesInMinutes, whose command repeats
 // whether the group is public.
 var recordedKinds = []erased.Kind{
-	erased.PublicGroup, erased.NamesInMinutes, erased.PublicPlaces, erased.Consent, erased.File,
+	erased.PublicGroup, erased.NamesInMinutes, erased.PublicPlaces, erased.Consent, erased.File, erased.AnswerLink,
 }
 
 // repeatWithdrawals records again the withdrawals that the list of erasures has and the record has lost. It runs before
@@ -77,6 +78,8 @@ func (n *Node) recordLost(ctx context.Context, log *eventlog.Log, nc *nats.Conn,
 		kind, workspace := aggregate.Initiative, entry.IDs[0]
 		if entry.Kind == erased.File {
 			kind = aggregate.Session
+		} else if isLinkOfRequest(entry) {
+			kind = aggregate.Decision
 		}
 		commits, err := log.Load(ctx, workspace, string(kind), entry.IDs[1], 0)
 		if slices.Contains(unreadableLogCodes, decider.CodeOf(err)) {
@@ -112,6 +115,9 @@ func recordedAt(r eventlog.Recorded) int64 { return r.Commit.RecordedAt.AsTime()
 func withdrawalCommand(entry erased.Entry, commits []eventlog.Recorded) proto.Message {
 	if len(commits) == 0 || recordedAt(commits[0]) > entry.At {
 		return nil
+	}
+	if entry.Kind == erased.AnswerLink {
+		return revocationCommand(entry, commits)
 	}
 
 	workspace, id := entry.IDs[0], entry.IDs[1]
@@ -158,6 +164,33 @@ func withdrawalCommand(entry erased.Entry, commits []eventlog.Recorded) proto.Me
 	return nil
 }
 
+func isLinkOfRequest(entry erased.Entry) bool {
+	return entry.Kind == erased.AnswerLink && strings.Contains(entry.IDs[1], ":")
+}
+
+// revocationCommand returns nil unless the record's latest link is from before the revocation.
+func revocationCommand(entry erased.Entry, commits []eventlog.Recorded) proto.Message {
+	workspace, id, letter := entry.IDs[0], entry.IDs[1], entry.IDs[2]
+	isRevived := false
+	for _, recorded := range commits {
+		for _, event := range recorded.Commit.Events {
+			if changed, isGiven, ok := erased.LinkChange(event); ok && changed == letter {
+				isRevived = isGiven && recordedAt(recorded) < entry.At
+			}
+		}
+	}
+
+	switch {
+	case !isRevived:
+		return nil
+	case letter != "":
+		return &commandv1.RevokeLetterLink{Workspace: workspace, Initiative: id, Letter: letter}
+	case isLinkOfRequest(entry):
+		return &commandv1.RequestConfirmation{Workspace: workspace, Decision: id, LinkHash: decision.RevokedLinkHash()}
+	}
+	return &commandv1.NameManagement{Workspace: workspace, Initiative: id, LinkHash: []byte{}}
+}
+
 func (n *Node) recordWithdrawal(ctx context.Context, nc *nats.Conn, entry erased.Entry, body proto.Message) error {
 	command := commandv1.NewCommand(body)
 	command.Id = uuid.Must(uuid.NewV7()).String()
@@ -167,6 +200,8 @@ func (n *Node) recordWithdrawal(ctx context.Context, nc *nats.Conn, entry erased
 		receipt, err := bus.Record(ctx, nc, entry.IDs[0], command)
 		switch code := decider.CodeOf(err); {
 		case strings.HasPrefix(code, "initiative/"): // the record does not know the participant, or has erased her
+			return nil
+		case strings.HasPrefix(code, "decision/"): // the request was struck, and its link with it
 			return nil
 		case code != bus.CodeUnavailable:
 			if receipt.GetCommits() > 0 {
