@@ -32,6 +32,8 @@ func (p FirstPage) Plans() MatterRow { return p.Rows[0] }
 type Quote struct {
 	Decision string // full id
 	At       time.Time
+	// PassedOn marks a request that waits for another body.
+	PassedOn bool
 }
 
 // MatterRow is the role of service users in the decisions on one matter.
@@ -120,7 +122,7 @@ func (r PeriodData) FirstPage(asOf time.Time) FirstPage {
 	for _, matter := range decision.Matters() {
 		page.Rows = append(page.Rows, matterRow(matter, inRows, asOf))
 	}
-	page.NextSteps = page.nextSteps(inRows, asOf)
+	page.NextSteps = page.nextSteps(r.Waits, inRows, asOf)
 	return page
 }
 

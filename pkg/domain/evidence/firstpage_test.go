@@ -259,6 +259,16 @@ func TestThreeNextStepsBeginWithTheLongestWait(t *testing.T) {
 	}
 }
 
+func TestManagementOwesNoAnswerAfterPassingOn(t *testing.T) {
+	t.Parallel()
+
+	group := table().agree(1, in2026(time.March, 5), func(d *decisionFacts) { d.request = requestWaitingElsewhere })
+	page := group.period(in2026(time.January, 1), nextSpring).FirstPage(nextSpring)
+	if len(page.LongestWaits) != 1 || slices.ContainsFunc(page.NextSteps, func(s NextStep) bool { return s.Code == NextAnswer }) {
+		t.Errorf("waits = %v, next steps = %v; want the wait without a call to answer", page.LongestWaits, page.NextSteps)
+	}
+}
+
 func TestRowCountsWhatIsDone(t *testing.T) {
 	t.Parallel()
 

@@ -33,8 +33,9 @@ const (
 	ordinaryWait = 30 * 24 * time.Hour
 )
 
-func (p *FirstPage) nextSteps(latestFirst []*Vote, asOf time.Time) (steps []NextStep) {
-	if waits := p.LongestWaits; len(waits) > 0 && asOf.Sub(waits[0].At) >= ordinaryWait {
+func (p *FirstPage) nextSteps(waits []Quote, latestFirst []*Vote, asOf time.Time) (steps []NextStep) {
+	waits = slices.DeleteFunc(slices.Clone(waits), func(wait Quote) bool { return wait.PassedOn })
+	if len(waits) > 0 && asOf.Sub(waits[0].At) >= ordinaryWait {
 		steps = append(steps, NextStep{Code: NextAnswer, Initiative: initiativeOf(waits[0].Decision), Quote: waits[0]})
 	}
 

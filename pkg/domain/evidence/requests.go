@@ -107,7 +107,7 @@ func (facts *Reading) requests(from, to time.Time) (counts RequestCounts, waits 
 			counts.add(d)
 		}
 		if d.request.waits() && inPeriod(d.closedAt, time.Time{}, to) {
-			waits = append(waits, Quote{Decision: d.id, At: d.fateSince})
+			waits = append(waits, Quote{Decision: d.id, At: d.fateSince, PassedOn: d.request == requestWaitingElsewhere})
 		}
 	}
 
