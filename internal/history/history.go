@@ -41,6 +41,8 @@ type History struct {
 	FirstReply *Act
 
 	Done *Act
+	// Doubts have followed the latest "done".
+	Doubts []*Act
 	// Ending has called off, replaced, blocked or reversed the outcome.
 	Ending *Act
 	// Owner and Due are who carries it out and by when. DueAct has set them.
@@ -69,7 +71,7 @@ func Fold(terms Terms, acts []Act) History {
 	if h.Stage, h.Ending = h.ending(); h.Stage == "" {
 		h.Stage = h.progress()
 	}
-	h.IsDoubted = h.IsDoubted && h.Stage == Done
+	h.IsDoubted = len(h.Doubts) > 0 && h.Stage == Done
 	h.IsReopened = h.Stage.IsToBeDone() && first(acts, isDone) != nil
 
 	for i, act := range acts {
@@ -99,9 +101,9 @@ func (h *History) read(act *Act) {
 	case eventv1.ActKind_ACT_KIND_BEGUN, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
 		h.HasBegun = true
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTED:
-		h.Done, h.IsDoubted = cmp.Or(h.Done, act), false
+		h.Done, h.Doubts = cmp.Or(h.Done, act), nil
 	case eventv1.ActKind_ACT_KIND_DOUBTED:
-		h.IsDoubted = true
+		h.Doubts = append(h.Doubts, act)
 	}
 }
 

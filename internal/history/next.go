@@ -34,8 +34,12 @@ func (h History) Next() (steps []Step) {
 	offer(stage != Done && stage != InProgress, StepBegun)
 	offer(stage.IsToBeDone() && h.Due != "", StepDelayed)
 	offer(stage.IsToBeDone() && !terms.IsOwn, StepPromised)
-	offer(!terms.IsOutside && stage != Done && stage != CalledOff, StepCalledOff)
-	offer(!terms.IsOutside && stage != Replaced, StepReplaced)
+
+	// To give in to those who stopped it must not restore the roles. RecordAct had no other word for calling off.
+	wasStopped := (stage == Blocked || stage == Reversed) && h.Ending.WrittenAt != nil
+	mayGiveUp := !terms.IsOutside && !wasStopped
+	offer(mayGiveUp && stage != Done && stage != CalledOff, StepCalledOff)
+	offer(mayGiveUp && stage != Replaced, StepReplaced)
 	offer(stage != Done && stage != Blocked, StepBlocked)
 	offer(stage != Reversed, StepReversed)
 	return steps

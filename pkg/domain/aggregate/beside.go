@@ -23,6 +23,7 @@ import (
 //	TakeTask           gives the task's decision its due date and its result, like the other commands of tasks
 //	ForgetParticipant  does the same for the tasks that it drops
 //	RecordFollowUp     ends the members' approvals if its meeting has closed, and so does ReviewTask
+//	calling off        drops the outcome's open tasks, and TakeBackStep undoes that
 //	SendLetter         sends the letter's new requests, and TakeBackLetter undoes that
 //	AnswerCircle       notes in the item of a round that the participant spoke on it
 //	CorrectAttendance  takes people who were not there out of the session's agreements and outside decisions
@@ -118,8 +119,10 @@ func sideEffectsByCommand(
 		ofDecision, decisionErr := updateDecisionsOfTasks(target, cmd, ownEvents, load)
 		ofMeeting, meetingErr := outdateApprovals(target.Key, cmd, ownEvents[0].AfterClose, load, at)
 		return append(ofDecision, ofMeeting...), cmp.Or(decisionErr, meetingErr)
-	case *commandv1.Command_RecordFollowUp:
-		return outdateApprovals(target.Key, cmd, ownEvents[0].AfterClose, load, at)
+	case *commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep:
+		ofGroup, groupErr := updateTasksOfOutcome(target, cmd, ownEvents, load, at)
+		ofMeeting, meetingErr := outdateApprovals(target.Key, cmd, ownEvents[0].AfterClose, load, at)
+		return append(ofGroup, ofMeeting...), cmp.Or(groupErr, meetingErr)
 	case *commandv1.Command_CountAgreementAnswers:
 		return lapseIfDenied(target, ownEvents, load, at)
 	case *commandv1.Command_CorrectAttendance:
@@ -252,8 +255,8 @@ func involvesOthers(cmd *commandv1.Command) bool {
 	case *commandv1.Command_TakeTask, *commandv1.Command_ChangeTask, *commandv1.Command_EndTask,
 		*commandv1.Command_ReviewTask, *commandv1.Command_ForgetParticipant:
 		return true
-	case *commandv1.Command_RecordFollowUp:
-		return reportingSession(cmd) != ""
+	case *commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep:
+		return reportingSession(cmd) != "" || mayGiveUpOrResume(cmd)
 	case *commandv1.Command_CorrectAttendance:
 		return len(cmd.GetCorrectAttendance().Absent) > 0
 	case *commandv1.Command_AnswerCircle:
@@ -313,8 +316,12 @@ func keysOfOthers(target Key, cmd *commandv1.Command, load Load) ([]Key, error) 
 		}
 		return append(decisionsOfTasks(group, withTaskNumber(group, cmd)),
 			keysWithin(target, Session, []string{reportingSession(cmd)})...), nil
-	case *commandv1.Command_RecordFollowUp:
-		return keysWithin(target, Session, []string{reportingSession(cmd)}), nil
+	case *commandv1.Command_RecordFollowUp, *commandv1.Command_TakeBackStep:
+		keys := keysWithin(target, Session, []string{reportingSession(cmd)})
+		if groupKey, _ := target.InitiativeKey(); mayGiveUpOrResume(cmd) {
+			keys = append(keys, groupKey)
+		}
+		return keys, nil
 	case *commandv1.Command_AnswerCircle:
 		meeting, err := load(target)
 		if err != nil {

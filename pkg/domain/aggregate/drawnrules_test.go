@@ -144,7 +144,7 @@ func (d *drawing) checkWhoAnswers(before *decision.State, cmd *commandv1.Command
 
 	hasLink := cmd.GetAnswerConfirmation().GetLink()+cmd.GetTakeBackStep().GetLink() != ""
 	step := cmd.GetRecordFollowUp()
-	hasNotRead := history.Replies(step.GetStep()) && !step.Undo && step.AfterAnswer == 0
+	hasNotRead := history.Replies(step.GetStep()) && !step.Undo && step.AfterAnswer == 0 && !decision.IsCarriedOver(before, *was)
 	if is := d.history(d.id).Answer; (hasLink && was.By == "d1" || hasNotRead) && (is == nil || is.Seq != was.Seq) {
 		return "the management's own answer was replaced by a link, or by a group that had not read it"
 	}
@@ -172,6 +172,11 @@ func (d *drawing) checkTakingBack(before *decision.State, step *commandv1.Record
 func (d *drawing) checkSuccessor(before *decision.State, old *aggregate.Aggregate, id string) string {
 	group, _ := d.load(aggregate.Key{Kind: aggregate.Initiative, ID: "csm"})
 	problem := differs("tasks of the old wording", len(group.Initiative.TasksOf(old.ID)), 0)
+
+	successor, _ := d.load(aggregate.Key{Kind: aggregate.Decision, ID: id})
+	oldReason, _ := aggregate.ReasonInLetter(old, group.Initiative.Letters, d.load)
+	newReason, _ := aggregate.ReasonInLetter(successor, group.Initiative.Letters, d.load)
+	problem = cmp.Or(problem, differs("reason in the letter", newReason.Sealed, oldReason.Sealed))
 	if before.Corrections > 0 { // the file may have changed its kind
 		return problem
 	}
@@ -182,4 +187,25 @@ func (d *drawing) checkSuccessor(before *decision.State, old *aggregate.Aggregat
 	}
 	return cmp.Or(problem, differs("stage of the new wording", is.Stage, was.Stage),
 		differs("the old wording counts", decision.Counts(old.Decision), before.IsDenied()))
+}
+
+func (d *drawing) checkLinks(cmd *commandv1.Command) string {
+	if id := cmd.GetSendLetter().GetLetter() + cmd.GetTakeBackLetter().GetLetter() + cmd.GetRevokeLetterLink().GetLetter(); id != "" {
+		d.hasLink[id] = cmd.GetSendLetter() != nil
+	}
+	return differs("the link that answered is valid", d.hasLink[cmd.GetAnswerConfirmation().GetLink()], true)
+}
+
+// checkClock holds that no letter moves the day for an answer, and that nothing taken back does so after a reply.
+func (d *drawing) checkClock(before *decision.State, cmd *commandv1.Command) string {
+	was, is := before.Request(), d.decision(d.id).Request()
+	if was == nil || is == nil || was.Sending == nil {
+		return ""
+	}
+
+	takesBack := cmd.GetTakeBackLetter() != nil || cmd.GetTakeBackStep() != nil
+	if cmd.GetSendLetter() != nil || cmd.GetRevokeLetterLink() != nil || takesBack && decision.HistoryOf(before).Reply() != nil {
+		return differs("day for the answer", is.Due, was.Due)
+	}
+	return ""
 }

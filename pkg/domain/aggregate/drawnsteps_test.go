@@ -35,7 +35,7 @@ func TestDrawnStepsAgreeWithTheRules(t *testing.T) {
 	for seed := range everycheck.Choose[uint64](3000, 60_000) {
 		d := &drawing{
 			evening: evening{start.clone(), t}, Rand: rand.New(rand.NewPCG(seed, 1)), id: d1, now: decidertest.Now,
-			accepted: accepted,
+			accepted: accepted, hasLink: map[string]bool{"": true, "secret": true},
 		}
 		d.kind = d.IntN(outcomeKinds)
 		if d.oneIn(2) {
@@ -53,7 +53,8 @@ func TestDrawnStepsAgreeWithTheRules(t *testing.T) {
 
 	want := strings.Fields(`RecordAgreement RecordMemberRequest RecordOutsideDecision TakeBackOutcome CorrectDecision
 		StrikeDecision RecordFollowUp RecordAct AnswerConfirmation RequestConfirmation NameManagement TakeBackStep DoubtOutcome
-		NoteMissedDeadline AnswerAgreement CountAgreementAnswers TakeTask ChangeTask EndTask ReviewTask ForgetParticipant`)
+		NoteMissedDeadline AnswerAgreement CountAgreementAnswers TakeTask ChangeTask EndTask ReviewTask ForgetParticipant
+		ExplainRequest SendLetter TakeBackLetter RevokeLetterLink`)
 	for step := 1; step < len(eventv1.FollowUpStep_name); step++ {
 		want = append(want, history.Step(step).String())
 	}
@@ -75,6 +76,8 @@ type drawing struct {
 	onlyReleased bool
 	played       []*commandv1.Command
 	accepted     map[string]int
+	// hasLink says which secrets work.
+	hasLink map[string]bool
 }
 
 func (d *drawing) oneIn(n int) bool { return d.IntN(n) == 0 }
@@ -107,7 +110,7 @@ func (d *drawing) outcome(id, inPlaceOf string, replaces bool) proto.Message {
 }
 
 func (d *drawing) command() *commandv1.Command {
-	switch n, next := d.IntN(20), d.history(d.id).Next(); {
+	switch n, next := d.IntN(23), d.history(d.id).Next(); {
 	case d.onlyReleased, n < 2:
 		return d.releasedAct()
 	case n < 7 && len(next) > 0:
@@ -125,9 +128,23 @@ func (d *drawing) command() *commandv1.Command {
 		return d.byGroup(d.aboutTasks())
 	case n < 16:
 		return oneOf(d, d.byGroup(d.takeBackAny("")),
-			byMember("", &commandv1.DoubtOutcome{Workspace: "dsm", Decision: d.id, Participant: "u1"}))
+			byMember("", &commandv1.DoubtOutcome{Workspace: "dsm", Decision: d.id, Secret: oneOf(d, "a", "b"), Undo: d.oneIn(3)}))
+	case n < 19:
+		return d.byGroup(d.aboutLetters())
 	}
 	return d.aboutTheOutcome()
+}
+
+// aboutLetters uses a letter's id as its secret.
+func (d *drawing) aboutLetters() proto.Message {
+	id := oneOf(d, "a", "a", "b")
+	letter := letterWith(id, id, d.id)
+	if d.history(d.id).Stage == history.Waiting {
+		letter.Requests, letter.Reminders = nil, letter.Requests
+	}
+	return oneOf[proto.Message](d, letter, letter, takeBackLetter(id),
+		&commandv1.RevokeLetterLink{Workspace: "dsm", Initiative: "csm", Letter: id},
+		&commandv1.ExplainRequest{Workspace: "dsm", Initiative: "csm", Decision: d.id, Reason: reason})
 }
 
 func (d *drawing) asInTheForm(step history.Step) *commandv1.RecordFollowUp {
@@ -158,7 +175,7 @@ func (d *drawing) releasedAct() *commandv1.Command {
 }
 
 func (d *drawing) ofManagement() *commandv1.Command {
-	sender, link := oneOf(d, "", "u2"), "secret"
+	sender, link := oneOf(d, "", "u2"), oneOf(d, "secret", "secret", "a")
 	if d.oneIn(2) {
 		sender, link = "d1", ""
 	}
@@ -239,8 +256,10 @@ func (d *drawing) play(cmd *commandv1.Command) (problem string) {
 	} else if cmd.GetTakeBackOutcome() != nil && before.InPlaceOf != "" {
 		d.id = before.InPlaceOf
 	}
+	problem = cmp.Or(problem, d.checkLinks(cmd))
 	if !d.decision(d.id).IsAdopted() {
 		return problem
 	}
-	return cmp.Or(problem, d.checkStage(), d.checkRole(), d.checkWhoAnswers(before, cmd), d.checkTakingBack(before, step))
+	return cmp.Or(problem, d.checkStage(), d.checkRole(), d.checkWhoAnswers(before, cmd), d.checkTakingBack(before, step),
+		d.checkClock(before, cmd))
 }

@@ -11,9 +11,14 @@ import (
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 func (e evening) history(id string) history.History { return decision.HistoryOf(e.decision(id)) }
+
+var releasedStop = &commandv1.RecordAct{
+	Workspace: "dsm", Decision: d1, Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, By: "d1"},
+}
 
 func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
 	t.Parallel()
@@ -24,7 +29,10 @@ func TestOnlyOthersLowerARoleByStopping(t *testing.T) {
 	e.must(blocked)
 	e.wantRole("u1", role.Consultative, role.ImplementationRefused)
 
-	e.must(report("", history.StepCalledOff))
+	e.try(t, report("", history.StepCalledOff)).Refused("decision/nothing-to-follow")
+
+	e = eveningWith(t, agreement(groupDecides))
+	e.must(releasedStop, report("", history.StepCalledOff))
 	e.wantRole("u1", role.Decisive, role.Agreed)
 	if got := e.roleCase(d1).Version(); got != role.LatestVersion {
 		t.Errorf("version of the rules = %s, want %s", got, role.LatestVersion)
@@ -109,4 +117,70 @@ func TestCorrectedWordingTakesOverAndGivesBack(t *testing.T) {
 	if task := e.task(1); task.Decision != d1 || !task.Open() || !decision.Counts(e.decision(d1)) {
 		t.Errorf("task = %+v, want it open and with the first wording, which counts again", task)
 	}
+}
+
+func TestUndoLeavesAStoppedOutcomeAlone(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupAdvises))
+	e.must(report("", yes), releasedStop)
+	undoing := report("", yes)
+	undoing.Undo = true
+	e.try(t, undoing).Refused("decision/nothing-to-follow")
+}
+
+func TestSecretTakesBackOnlyItsOwnDoubt(t *testing.T) {
+	t.Parallel()
+	e := eveningWith(t, agreement(groupDecides))
+	e.must(report("", carriedOut))
+
+	for i, tap := range []struct {
+		secret string
+		undoes bool
+		stored int
+	}{
+		{"a", false, 1}, {"a", false, 1}, {"b", true, 1}, {"a", true, 0},
+		{"a", false, 1}, {"b", false, 2}, {"c", false, 2}, {"a", true, 1}, {"b", true, 1}, {"", true, 1},
+	} {
+		e.must(byMember("", &commandv1.DoubtOutcome{Workspace: "dsm", Decision: d1, Secret: tap.secret, Undo: tap.undoes}))
+		if got := len(e.history(d1).Doubts); got != tap.stored {
+			t.Fatalf("doubts after tap %d = %d, want %d", i, got, tap.stored)
+		}
+	}
+}
+
+func TestCallingOffDropsTasksUntilTakenBack(t *testing.T) {
+	t.Parallel()
+	e := closedEvening(t, agreement(groupDecides), taskOfDecision(""), taskOfDecision(""))
+	e.must(&commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 2, End: eventv1.TaskEnd_TASK_END_DROPPED})
+	before := e.task(1)
+
+	e.must(hoursAgo(-48, report("", history.StepCalledOff)))
+	if task := e.task(1); task.Open() || task.AsAgreed().End != 0 {
+		t.Errorf("task = %+v, want it dropped, except in the minutes", task)
+	}
+
+	e.must(hoursAgo(-49, &commandv1.TakeBackStep{Workspace: "dsm", Decision: d1, Sequence: e.history(d1).Ending.Seq}))
+	if first, second := e.task(1), e.task(2); !first.Open() || first.Participant != before.Participant || second.Open() {
+		t.Errorf("tasks = %+v and %+v, want only the first back", first, second)
+	}
+}
+
+func TestImplementerStatesTheDay(t *testing.T) {
+	t.Parallel()
+	terms := agreement(groupDecides)
+	terms.Implementer = "u1"
+	e, day := eveningWith(t, terms), italy.Day(decidertest.Now.AddDate(0, 0, 2))
+	done := func(member string) *commandv1.Command {
+		act := &commandv1.RecordAct{Workspace: "dsm", Decision: d1, Act: history.Event(carriedOut), Day: day}
+		cmd := hoursAgo(-9*24, act)
+		cmd.Actor = byMember(member, act).Actor
+		return cmd
+	}
+
+	e.try(t, done("u2")).Refused("decision/not-yours-to-record")
+	e.must(done("u1"))
+	if step := e.history(d1).Done; italy.Day(step.At) != day || italy.Day(step.Written()) == day {
+		t.Errorf("done at %v and written at %v, want %s and a later day", step.At, step.Written(), day)
+	}
+	e.try(t, done("u1")).Refused("decision/step-does-not-fit")
 }

@@ -60,6 +60,21 @@ func standingOutcome(vote *Aggregate, load Load) (*Aggregate, error) {
 	return vote, nil
 }
 
+// ReasonInLetter returns the group's reason for a request, which a corrected wording keeps.
+func ReasonInLetter(request *Aggregate, letters initiative.Letters, load Load) (_ decider.Words, err error) {
+	for {
+		if reason, hasOwn := letters.Reasons[request.ID]; hasOwn || request.Decision.InPlaceOf == "" {
+			return reason, nil
+		}
+
+		successorSeq := request.Decision.FirstSeq
+		request, err = load(Key{Decision, request.Decision.InPlaceOf})
+		if err != nil || request.Decision.FirstSeq >= successorSeq { // an id that was struck and used again could close a circle
+			return decider.Words{}, err
+		}
+	}
+}
+
 // MayTakeBackLetter reports whether nothing has come back yet. requests are the letter's StandingRequests.
 func MayTakeBackLetter(letter *initiative.Letter, requests []*Aggregate) bool {
 	return !slices.ContainsFunc(requests, func(request *Aggregate) bool {

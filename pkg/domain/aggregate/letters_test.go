@@ -103,6 +103,8 @@ func TestLetterIsUndoneUntilAnAnswer(t *testing.T) {
 	e.try(t, byLink(yes, "first")).Refused("decision/not-yours-to-confirm")
 	e.must(report("", yes))
 	e.try(t, takeBackLetter("b")).Refused("initiative/letter-answered")
+	e.try(t, &commandv1.TakeBackStep{Workspace: "dsm", Decision: d1, Sequence: e.history(d1).Sending.Seq}).
+		Refused("decision/step-of-another")
 }
 
 func TestLetterGivesADormantOpinionItsDay(t *testing.T) {
@@ -129,8 +131,7 @@ func TestLinkFollowsACorrectedWording(t *testing.T) {
 	corrected.InPlaceOf, answer.GetAnswerConfirmation().Decision = d1, d2
 
 	e.must(letterWith("a", "secret", d1), byLink(no, "secret"), corrected)
-	answer.GetAnswerConfirmation().AfterAnswer = e.decision(d2).Request().Answer.Seq
-	e.must(answer)
+	e.must(&commandv1.RequestConfirmation{Workspace: "dsm", Decision: d2, Sent: true}, answer) // as a released program does
 	if got := e.decision(d2).Progress(); got != decision.LabelAccepted {
 		t.Errorf("label of the corrected request = %s, want accepted", got)
 	}

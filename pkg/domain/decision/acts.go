@@ -30,7 +30,7 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Ro
 	proto.Merge(act, c.Act)
 	act.Reason = c.Reason.GetSealed()
 	act.InSession, act.FromTasks, act.Corrected, act.FirstRecorded = "", false, false, 0
-	act.Ratifier, act.WithLink = nil, false
+	act.Ratifier, act.WithLink, act.UndoHash = nil, false, nil
 	if isLive(actor) {
 		act.WrittenAt = nil
 	}

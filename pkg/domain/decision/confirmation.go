@@ -102,6 +102,8 @@ func checkConfirmer(c *eventv1.Charter, roster Roll) error {
 func (s *State) awaitedConfirmation() (*Confirmation, error) {
 	confirmation := s.Request()
 	switch {
+	case confirmation != nil && confirmation.Answer != nil && IsCarriedOver(s, *confirmation.Answer):
+		return confirmation, nil // the group may ask again about the new wording
 	case confirmation != nil && confirmation.Answer != nil:
 		return nil, decider.Refuse("decision/already-answered")
 	case confirmation == nil || !HistoryOf(s).Stage.LacksAnswer():

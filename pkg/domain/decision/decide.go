@@ -171,6 +171,9 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 	case *commandv1.Command_AnswerAgreement:
 		return emit(answerAgreement(s, c.AnswerAgreement, room))
 	case *commandv1.Command_RecordAct:
+		if c.RecordAct.Day != "" {
+			return recordDatedAct(s, c.RecordAct, cmd.Actor, room, at.AsTime())
+		}
 		return emit(recordAct(s, c.RecordAct, cmd.Actor, room.Roll))
 	case *commandv1.Command_RequestConfirmation:
 		return emit(requestConfirmation(s, c.RequestConfirmation, room, at.AsTime()))
@@ -180,7 +183,7 @@ func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestampp
 	case *commandv1.Command_RecordFollowUp:
 		return recordFollowUp(s, c.RecordFollowUp, cmd.Actor, room, at.AsTime())
 	case *commandv1.Command_DoubtOutcome:
-		return emit(doubtOutcome(s))
+		return emit(doubtOutcome(s, c.DoubtOutcome))
 	case *commandv1.Command_TakeBackStep:
 		facts, err := takeBackStep(s, c.TakeBackStep, cmd.Actor, room)
 		return decider.Events(at, facts...), err

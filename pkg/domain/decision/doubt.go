@@ -1,24 +1,39 @@
 package decision
 
 import (
+	"crypto/sha256"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/history"
 	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// doubtOutcome records only the first doubt, so that no reader can count them.
-func doubtOutcome(s *State) (proto.Message, error) {
-	switch h := HistoryOf(s); {
+// doubtOutcome records at most two doubts, so that no reader can count them. The second cannot be taken back, because
+// it stands for all later ones.
+func doubtOutcome(s *State, c *commandv1.DoubtOutcome) (proto.Message, error) {
+	h := HistoryOf(s)
+	own := slices.IndexFunc(h.Doubts, func(a *Act) bool { return IsLinkSecret(c.Secret, a.UndoHash) })
+	switch {
+	case c.Undo && own >= 0:
+		return &eventv1.ActTakenBack{Sequence: h.Doubts[own].Seq, Kind: eventv1.ActKind_ACT_KIND_DOUBTED}, nil
+	case c.Undo:
+		return nil, nil
 	case !s.IsAdopted() || h.Stage != history.Done:
 		return nil, decider.Refuse("decision/seen-before-done")
-	case h.IsDoubted:
+	case own >= 0, slices.ContainsFunc(h.Doubts, func(a *Act) bool { return len(a.UndoHash) == 0 }):
 		return nil, nil
 	}
-	return &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_DOUBTED}, nil
+
+	doubt := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_DOUBTED}
+	if c.Secret != "" && !h.IsDoubted {
+		hash := sha256.Sum256([]byte(c.Secret))
+		doubt.UndoHash = hash[:]
+	}
+	return doubt, nil
 }
 
 // FewCanDoubt reports whether a doubt would point at its author. Readers rule out those who called the outcome done or

@@ -20,20 +20,37 @@ import (
 func recordFollowUp(
 	s *State, c *commandv1.RecordFollowUp, actor *eventv1.Actor, room Room, now time.Time,
 ) ([]*eventv1.Event, error) {
-	at, err := timeOfStep(s, c.Day, now)
+	at, err := timeOfStep(s, c.Day, actor, room, now)
 	if err := cmp.Or(err, checkEnrolled(room.Roll, c.By)); err != nil {
 		return nil, err
-	}
-	if !at.Equal(now) && s.isAddressee("", actor, room) {
-		return nil, decider.Refuse("decision/day-of-addressee")
 	}
 
 	facts, err := writeDown(s, c, at, now)
 	return decider.Events(timestamppb.New(at), facts...), err
 }
 
+// recordDatedAct is for the member who carries a decision out, because RecordFollowUp needs a facilitator's right.
+func recordDatedAct(
+	s *State, c *commandv1.RecordAct, actor *eventv1.Actor, room Room, now time.Time,
+) ([]*eventv1.Event, error) {
+	fact, actErr := recordAct(s, c, actor, room.Roll)
+	at, dayErr := timeOfStep(s, c.Day, actor, room, now)
+	if err := cmp.Or(actErr, dayErr); err != nil {
+		return nil, err
+	}
+
+	act := fact.(*eventv1.ActRecorded)
+	step := termsOf(s).Step(act)
+	if step != history.StepDone && step != history.StepDelayed || !s.IsAdopted() || !HistoryOf(s).Stage.IsToBeDone() {
+		return nil, decider.Refuse("decision/step-does-not-fit")
+	}
+
+	act.WrittenAt, act.WholeDay = timestamppb.New(now), !at.Equal(now)
+	return decider.Events(timestamppb.New(at), act), nil
+}
+
 // timeOfStep dates a step of an earlier day at noon in Italy, as minutes files do, but not before its outcome.
-func timeOfStep(s *State, day string, now time.Time) (time.Time, error) {
+func timeOfStep(s *State, day string, actor *eventv1.Actor, room Room, now time.Time) (time.Time, error) {
 	if day == "" || day == italy.Day(now) {
 		return now, nil
 	}
@@ -41,6 +58,9 @@ func timeOfStep(s *State, day string, now time.Time) (time.Time, error) {
 	start, err := italy.ParseDay(day)
 	if err != nil || start.After(now) || day < italy.Day(s.ClosedAt) {
 		return now, decider.Refuse("decision/step-day")
+	}
+	if s.isAddressee("", actor, room) {
+		return now, decider.Refuse("decision/day-of-addressee")
 	}
 	if noon := time.Date(start.Year(), start.Month(), start.Day(), 12, 0, 0, 0, italy.Zone); noon.After(s.ClosedAt) {
 		return noon, nil
@@ -54,8 +74,11 @@ func writeDown(s *State, c *commandv1.RecordFollowUp, at, now time.Time) ([]prot
 	}
 
 	h := HistoryOf(s)
-	undoesEnding := c.Undo && h.Ending != nil && s.Step(*h.Ending) == c.Step
-	if (!s.IsAdopted() || h.Stage.HasEnded()) && !undoesEnding && !slices.Contains(h.Next(), c.Step) {
+	fits := slices.Contains(h.Next(), c.Step)
+	if c.Undo {
+		fits = h.Ending != nil && h.Ending.WrittenAt != nil && s.Step(*h.Ending) == c.Step
+	}
+	if (!s.IsAdopted() || h.Stage.HasEnded()) && !fits {
 		return nil, decider.Refuse("decision/nothing-to-follow")
 	}
 
@@ -69,7 +92,7 @@ func writeDown(s *State, c *commandv1.RecordFollowUp, at, now time.Time) ([]prot
 	}
 	acts[0].By = c.By
 
-	if !c.Undo && history.Replies(c.Step) && s.Request() != nil && hasOwnAnswer(h) && !hasRead(h, c.AfterAnswer) {
+	if !c.Undo && history.Replies(c.Step) && s.Request() != nil && hasOwnAnswer(h) && !hasRead(s, h, c.AfterAnswer) {
 		if c.InSession == "" {
 			return nil, decider.Refuse("decision/already-answered")
 		}

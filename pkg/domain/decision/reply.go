@@ -23,7 +23,7 @@ func answerConfirmation(
 
 	h, isAddressee := HistoryOf(s), s.isAddressee(c.Link, actor, room)
 	hasOnlyLink := c.Link != "" && !s.isAddressee("", actor, room)
-	follows := history.Replies(step) && hasRead(h, c.AfterAnswer)
+	follows := history.Replies(step) && hasRead(s, h, c.AfterAnswer)
 	corrects := isAddressee && !follows && !hasOwnAnswer(h) && !h.Stage.HasEnded()
 
 	remaining, facts := s, []proto.Message(nil)
@@ -98,7 +98,11 @@ func correctWrittenSteps(s *State, step history.Step) (remaining *State, facts [
 
 func hasOwnAnswer(h history.History) bool { return h.Answer != nil && !h.Answer.IsWrittenDown() }
 
-// hasRead reports whether a sender names an earlier reply, and has not missed an answer of those who were asked.
-func hasRead(h history.History, replySeq uint64) bool {
+// hasRead reports whether a sender names an earlier reply, and has not missed an answer of those who were asked. An
+// answer about an earlier wording need not be named, because released programs expect a corrected one to have none.
+func hasRead(s *State, h history.History, replySeq uint64) bool {
+	if h.Answer != nil && IsCarriedOver(s, *h.Answer) {
+		return true
+	}
 	return replySeq != 0 && (!hasOwnAnswer(h) || h.Answer.Seq == replySeq)
 }

@@ -14,8 +14,12 @@ import (
 // This file takes steps back: a meeting's slip without a trace, and any other step with one.
 
 // CanBeTakenBack reports whether the writer of an act can take it back. What follows from the terms, from tasks, from a
-// file or from another outcome is changed there.
+// file or from another outcome is changed there. A reply proves the sending, without which it could not be late.
 func CanBeTakenBack(s *State, a Act) bool {
+	if a.Kind == eventv1.ActKind_ACT_KIND_SENT && HasReplySince(s, a.Written()) {
+		return false
+	}
+
 	isStep := termsOf(s).Step(a.ActRecorded) != 0 || a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN
 	return isStep && a.IsLive() && !a.FromTasks && a.Seq != s.ClosedSeq && history.AnswerOf(s.Acts, a) == nil &&
 		!slices.ContainsFunc(s.Acts, history.HasSuccessor)

@@ -67,7 +67,7 @@ type letterReader struct {
 	group *initiative.State
 	load  aggregate.Load
 	now   time.Time
-	// err is the first failure of get.
+	// err is the first failure to load.
 	err error
 }
 
@@ -100,18 +100,16 @@ func (r *letterReader) requestView(request *aggregate.Aggregate, decrypt present
 	vote := request.Decision
 	view := &apiv1.RequestInLetter{
 		Id: request.ID, Summary: present.Summary(vote, r.now, decrypt), AnswerDue: decision.AnswerDueIfSent(vote, r.now),
-		ItemTitle: decrypt(r.get(aggregate.Item, vote.Item).Item.Title), Reason: reasonFor(request, r.group, decrypt),
+		ItemTitle: decrypt(r.get(aggregate.Item, vote.Item).Item.Title), Reason: r.reason(request, decrypt),
 	}
 	view.Chosen, _ = present.SealedTitles(vote).Decrypt(len(present.Winners(vote)), decrypt)
 	return view
 }
 
-// reasonFor lets a corrected wording keep the reason, and leaves out one that was erased.
-func reasonFor(request *aggregate.Aggregate, group *initiative.State, decrypt present.Decrypt) string {
-	reason, hasOwn := group.Letters.Reasons[request.ID]
-	if !hasOwn {
-		reason = group.Letters.Reasons[request.Decision.InPlaceOf]
-	}
+// reason leaves out one that was erased.
+func (r *letterReader) reason(request *aggregate.Aggregate, decrypt present.Decrypt) string {
+	reason, err := aggregate.ReasonInLetter(request, r.group.Letters, r.load)
+	r.err = cmp.Or(r.err, err)
 
 	if text := decrypt(reason); !gaptext.IsErased(text) {
 		return text

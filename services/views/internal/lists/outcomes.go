@@ -51,7 +51,8 @@ func listOutcomes(
 	}
 
 	resp, now := &apiv1.ListOutcomesResponse{Management: present.Management(group.Initiative), OfLetter: letter != nil}, ws.Now()
-	return resp, ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
+	letters := letterReader{group: group.Initiative, load: ws.Loader(ctx)}
+	err = ws.Decrypter().In(group.Initiative).Truncating().Build(ctx, func(decrypt present.Decrypt) {
 		// The summary has the reason, if it may leave the group.
 		omitReason := func(decider.Words) string { return "" }
 
@@ -60,10 +61,11 @@ func listOutcomes(
 			resp.Outcomes = append(resp.Outcomes, &apiv1.ListedOutcome{
 				Id: outcome.ID, Summary: present.Summary(outcome.Decision, now, decrypt),
 				Request:     present.Request(outcome.Decision, group.Initiative, omitReason),
-				Explanation: reasonFor(outcome, group.Initiative, decrypt),
+				Explanation: letters.reason(outcome, decrypt),
 			})
 		}
 	})
+	return resp, cmp.Or(letters.err, err)
 }
 
 func oldestFirst(a, b *aggregate.Aggregate) int {
