@@ -97,7 +97,7 @@ func (l translator) headline(e *feedv1.Entry) string {
 		}
 		return cmp.Or(label, l.label(e.Kind))
 	case feedv1.EntryKind_ENTRY_KIND_CORRECTED:
-		if summary.Request != nil { // an answer is also corrected outside the minutes
+		if summary.Request != nil || e.CorrectsStep { // an answer is also corrected outside the minutes
 			return l.text("feed/corrected-to", "label", label)
 		}
 	}

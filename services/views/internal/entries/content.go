@@ -41,6 +41,7 @@ func (r *decisionSnapshot) buildEntry(workspaceID string, decrypt present.Decryp
 	if r.isFirst() {
 		entry.Kind = feedv1.EntryKind_ENTRY_KIND_RECORDED
 	}
+	entry.CorrectsStep = entry.Kind == feedv1.EntryKind_ENTRY_KIND_CORRECTED && projector.IsStep(r.commit)
 
 	switch r.vote.Phase {
 	case decision.Struck: // withdrawn from the minutes, so the summary has no text

@@ -9,6 +9,7 @@ import (
 
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/feed"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/views/internal/viewstest"
@@ -109,6 +110,17 @@ func TestFeedEntries_TellWhatRemainsOfAMeetingsSteps(t *testing.T) {
 			viewstest.Equal(t, "entries after a rebuild", releasedEntries(server), before)
 		})
 	}
+}
+
+func TestFeedEntries_ReopeningCorrectsNoMinutes(t *testing.T) {
+	t.Parallel()
+
+	server, own := publicMeeting(t), askManagement().(*commandv1.Command)
+	own.GetRecordAgreement().LastWord = eventv1.LastWord_LAST_WORD_GROUP
+	server.Do(own, closeMeeting("csm:s1"), report("", done), report("", notYet))
+
+	headline, _, _ := strings.Cut(feed.Title("en", releasedEntries(server)[2]), ":")
+	viewstest.Equal(t, "headline", headline, "Correction (Decided)")
 }
 
 func TestFeedEntries_TellOfALongWaitOnce(t *testing.T) {

@@ -61,7 +61,7 @@ func (b *batch) writeFeedEntry(
 func (b *batch) writeDecisionEntry(
 	ctx context.Context, decisionRowID int64, agg *aggregate.Aggregate, commit *eventv1.Commit, seq int64,
 ) error {
-	kind, isStep := entryKind(commit), isStep(commit)
+	kind, isStep := entryKind(commit), IsStep(commit)
 	if isStep {
 		kind = noEntry
 	} else if kind == noEntry {

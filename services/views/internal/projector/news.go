@@ -75,10 +75,10 @@ func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
 	return noEntry
 }
 
-// isStep reports whether a commit only writes down or takes back steps, or follows from tasks. Another commit can
+// IsStep reports whether a commit only writes down or takes back steps, or follows from tasks. Another commit can
 // undo it, so it is news only by comparison with the last entry. No commit from earlier versions is a step, and their
 // entries so stay the same in a rebuild.
-func isStep(commit *eventv1.Commit) bool {
+func IsStep(commit *eventv1.Commit) bool {
 	isOtherFact := func(e *eventv1.Event) bool { return e.GetActRecorded() == nil && e.GetActTakenBack() == nil }
 	return !slices.ContainsFunc(commit.Events, isOtherFact) && slices.ContainsFunc(commit.Events, func(e *eventv1.Event) bool {
 		act := e.GetActRecorded()
