@@ -217,19 +217,22 @@ func (p openPoint) isLate(start time.Time) bool {
 	return err == nil && !start.Before(deadline)
 }
 
-// urgency is 0 for the most urgent points. Work that still has time comes last.
+// urgency is 0 for the most urgent points. The fold must not hide a doubt, or what was called off, because
+// the meeting is the only check on both. Work that still has time comes last.
 func (p openPoint) urgency(start time.Time) int {
 	const dueSoon = 7 * 24 * time.Hour
 	isWork := p.kind == apiv1.OpenPointKind_OPEN_POINT_KIND_TASK || p.kind == apiv1.OpenPointKind_OPEN_POINT_KIND_TO_DO
 	switch {
-	case p.isLate(start):
+	case p.isDoubted, p.kind == apiv1.OpenPointKind_OPEN_POINT_KIND_CALLED_OFF:
 		return 0
-	case !isWork, p.isDoubted, p.isLate(start.Add(dueSoon)):
+	case p.isLate(start):
 		return 1
-	case p.due == "":
+	case !isWork, p.isLate(start.Add(dueSoon)):
 		return 2
+	case p.due == "":
+		return 3
 	}
-	return 3
+	return 4
 }
 
 func (r *sessionRecord) openPointViews(decrypt present.Decrypt) (views []*apiv1.OpenPoint) {

@@ -77,7 +77,9 @@ export function SinceLastTime({ here, onWall = false, controls = writtenDown }: 
 function title({ workspace }: Here, { minutes, point, denied }: rows.Row, onWall: boolean): ComponentChildren {
   if (!minutes) {
     const text = point?.task ? point.task.text : (denied?.wording ?? point?.summary?.wording);
-    return text ? own(text) : t("web/text-gone");
+    const words = text ? own(text) : t("web/text-gone");
+    // The outcome's page has the rarer steps, such as passing on and calling off.
+    return point?.decision && !onWall ? <a href={address.decision(workspace, point.decision)}>{words}</a> : words;
   }
 
   const name = t("web/since-minutes", { day: day(minutes.openedAt ?? "") });
