@@ -280,7 +280,7 @@ var (
 	_ = command[*commandv1.RecordMemberRequest](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.RecordFollowUp](writtenOffline, outlastsLead).allowTempLeaderIf(isInSession)
 	_ = command[*commandv1.TakeBackStep](allowParticipants) // the ledger checks who wrote the step
-	_ = command[*commandv1.DoubtOutcome](onBehalfOf("participant"), selfOnly, withoutAuthor)
+	_ = command[*commandv1.DoubtOutcome](onBehalfOf("participant"), withoutAuthor)
 	_ = command[*commandv1.TakeBackOutcome](allowTempLeader, writtenOffline)
 	_ = command[*commandv1.AnswerAgreement](onBehalfOf("participant"), selfOnly, withoutAuthor).
 		preparedBy((*API).prepareAnswer)

@@ -7,9 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"tavolo/internal/history"
 	"tavolo/internal/outcometext"
-	"tavolo/internal/requeststage"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
@@ -68,8 +66,8 @@ type Page struct {
 	// FormHref is the address of the form "What happened?", to which the page's buttons post too.
 	FormHref, FormID string
 	OffersForm       bool
-	// SeenNote says who reads whether the reader has seen it done. It is empty if she is not asked.
-	SeenNote string
+	// Seen is nil if the reader is not asked whether it was really done.
+	Seen *seenQuestion
 	// Steps is the decision's timeline.
 	Steps        []timelineStep
 	Tasks        []doc.Row
@@ -106,7 +104,8 @@ func Decision(loc doc.Locale, input Input) Page {
 	if !input.Public {
 		page.setMainAction(loc, input)
 		page.addLinks(loc, input)
-		page.addForms(loc, input)
+		page.addForms(input)
+		page.Seen = b.seenQuestion(input)
 	}
 
 	doc.SetLevels(page.Notices, 2)
@@ -380,7 +379,7 @@ func (p *Page) addLinks(loc doc.Locale, input Input) {
 	addIf(input.MayTakePart, "page/to-report-mistake", "/change")
 }
 
-func (p *Page) addForms(loc doc.Locale, input Input) {
+func (p *Page) addForms(input Input) {
 	view := input.Decision
 	if input.GroupHasEnded || !input.MayTakePart {
 		return
@@ -388,14 +387,6 @@ func (p *Page) addForms(loc doc.Locale, input Input) {
 
 	p.FormHref, p.FormID = decisionPath(input.Workspace, view.Id)+"/happened", input.FormID
 	p.OffersForm = len(stepsFor(view, input.Me, input.Facilitates)) > 0
-
-	switch {
-	case input.Me == "", requeststage.Of(view.Summary) != history.Done, hasVouched(view, input.Me):
-	case view.FewCanDoubt:
-		p.SeenNote = loc.Say("page/do-seen-few")
-	default:
-		p.SeenNote = loc.Say("page/do-seen-what")
-	}
 }
 
 func isUnanswered(inquiry *apiv1.InquiryView) bool { return inquiry.AnsweredAt == nil }

@@ -261,7 +261,7 @@ func changeCommand(reader forms.Viewer, decision *apiv1.DecisionView, form forms
 			Workspace: workspace, Decision: id, By: reader.Me, Agreed: form.Act == actionAcceptSettlement, Text: text,
 		}
 	case actionSeenDone:
-		return seenCommand(reader, id)
+		return seenCommand(workspace, id, reader.Me)
 	case actionWithdrawDispute:
 		return &commandv1.WithdrawDispute{Workspace: workspace, Decision: id, By: reader.Me}
 	}
@@ -269,7 +269,7 @@ func changeCommand(reader forms.Viewer, decision *apiv1.DecisionView, form forms
 	return nil
 }
 
-func seenCommand(viewer forms.Viewer, decisionID string) proto.Message {
-	seen := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN, By: viewer.Me}
-	return &commandv1.RecordAct{Workspace: viewer.Workspace, Decision: decisionID, Act: seen}
+func seenCommand(workspace, decisionID, witness string) proto.Message {
+	seen := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN, By: witness}
+	return &commandv1.RecordAct{Workspace: workspace, Decision: decisionID, Act: seen}
 }

@@ -156,7 +156,9 @@ func (f happenedForm) command() (_ proto.Message, lack string) {
 	// RecordFollowUp needs a facilitator's right.
 	act := history.Event(command.Step)
 	act.By = f.viewer.Me
-	return &commandv1.RecordAct{Workspace: command.Workspace, Decision: command.Decision, Act: act, Reason: command.Reason}, ""
+	return &commandv1.RecordAct{
+		Workspace: command.Workspace, Decision: command.Decision, Act: act, Reason: command.Reason, Day: command.Day,
+	}, ""
 }
 
 func (f happenedForm) chosenStep(card stepCard) history.Step {
@@ -249,10 +251,11 @@ func (f happenedForm) fields(card stepCard) cardFields {
 	fields := cardFields{
 		Name: card.name, Title: say(card.title), Hint: say(card.hint), Chosen: f.sent.Get("step") == card.name,
 		Who: field("who", card.who), Variant: field("variant", card.variantTitle), Reason: field("reason", card.reason),
-		Due: field("due", card.due),
+		Due: field("due", card.due), Day: labelledValue{f.Say("page/happened-when"), cmp.Or(f.value("day", card), f.today)},
 	}
-	if f.viewer.Facilitates {
-		fields.Day = labelledValue{f.Say("page/happened-when"), cmp.Or(f.value("day", card), f.today)}
+	isOpen := func(task *apiv1.TaskView) bool { return task.End == 0 }
+	if card.step == history.StepCalledOff && slices.ContainsFunc(f.Decision.Tasks, isOpen) {
+		fields.Hint = f.Say("page/happened-drops-tasks")
 	}
 	if card.name != cardAnswer {
 		return fields

@@ -1,6 +1,7 @@
 package decisions
 
 import (
+	"cmp"
 	"maps"
 	"net/http"
 	"net/url"
@@ -67,9 +68,11 @@ func recordHappened(r *site.Request) error {
 	}
 
 	receipt, err := r.API.Command(r.Context(), command, commandID)
-	switch {
+	switch back := decisionPath(form.viewer.Workspace, form.Decision.Id); {
+	case err == nil && sent.Get("seen") == "no":
+		return r.Show(http.StatusOK, doubtReceipt{Wording: form.title(), Back: back + "?at=" + doc.Itoa(receipt.Sequence), FormID: formID})
 	case err == nil:
-		return r.RedirectAfter(receipt, decisionPath(form.viewer.Workspace, form.Decision.Id))
+		return r.RedirectAfter(receipt, back)
 	case !sent.Has("step"):
 		return err
 	case r.IsTemporary(err):
@@ -85,11 +88,13 @@ func (f happenedForm) tappedCommand() proto.Message {
 		return &commandv1.TakeBackStep{Workspace: workspace, Decision: id, Sequence: sequence}
 	}
 
-	switch f.sent.Get("seen") {
+	switch answer := f.sent.Get("seen"); answer {
 	case "yes":
-		return seenCommand(f.viewer, id)
-	case "no":
-		return &commandv1.DoubtOutcome{Workspace: workspace, Decision: id, Participant: f.viewer.Me}
+		return seenCommand(workspace, id, cmp.Or(f.sent.Get("witness"), f.viewer.Me))
+	case "no", "undo":
+		return &commandv1.DoubtOutcome{
+			Workspace: workspace, Decision: id, Participant: f.viewer.Me, Secret: f.sent.Get("command"), Undo: answer == "undo",
+		}
 	}
 	return nil
 }

@@ -122,6 +122,8 @@ func (b Builder) stepTitle(act *apiv1.ActView, step history.Step, speaker string
 		return outcometext.Label(string(b.Locale), decision.LabelDone) + "."
 	case step == history.StepAskedAgain && act.Act.InSession == doc.SessionOf(b.Decision.Id):
 		return b.Say("page/step-reworded")
+	case act.Act.GetKind() == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN:
+		return b.Say("page/step-seen")
 	case step == 0:
 		return b.Label(act.Act.Kind) + "."
 	}
@@ -130,6 +132,7 @@ func (b Builder) stepTitle(act *apiv1.ActView, step history.Step, speaker string
 
 func (b Builder) stepLine(act *apiv1.ActView, step history.Step, title, due string) timelineStep {
 	line := timelineStep{When: doc.Plain(b.Date(act.At)), Title: title, Words: b.Quote(act.Act.By, act.Reason)}
+	line.isWitness = act.Act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN
 	note := func(applies bool, text string) {
 		if applies {
 			line.Details = append(line.Details, doc.Plain(text))
@@ -161,7 +164,7 @@ func (b Builder) stepLine(act *apiv1.ActView, step history.Step, title, due stri
 			line.When = line.When.Add(" · " + b.Say("page/step-written-by", "who", writer))
 		}
 		actor := cmp.Or(typed.Isolate(act.OtherBody), b.knownName(act.Act.By))
-		note(actor != "" && (actor != writer || history.NamesOthers(step)), b.Say("page/act-by", "who", actor))
+		note(actor != "" && (actor != writer || history.NamesOthers(step)), b.Say("page/step-body", "who", actor))
 		note(writtenOn != b.Date(act.At), b.Say("page/step-written-on", "day", writtenOn))
 	}
 	note(act.CarriedOver, b.Say("page/step-carried-over"))
@@ -175,13 +178,4 @@ func (b Builder) stepLine(act *apiv1.ActView, step history.Step, title, due stri
 		line.TakeBack = act.Sequence
 	}
 	return line
-}
-
-// hasVouched reports whether a member called the outcome done or has seen it, since it was last opened again.
-func hasVouched(view *apiv1.DecisionView, member string) bool {
-	steps := newDatedSteps(&apiv1.DecisionView{Acts: view.Acts, Request: view.Request, Charter: view.Charter})
-	return slices.ContainsFunc(history.Standing(steps.terms, steps.acts), func(act history.Act) bool {
-		isWitness := act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTED || act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN
-		return isWitness && act.By == member
-	})
 }

@@ -23,7 +23,7 @@ func (b Builder) timeline(input Input) []timelineStep {
 		steps = append(steps, newStep(b.Words().Label))
 	}
 	for i, step := range slices.Backward(steps) {
-		if step.Struck == "" {
+		if step.Struck == "" && !step.isWitness {
 			steps[i].Current = true
 			break
 		}
@@ -33,7 +33,8 @@ func (b Builder) timeline(input Input) []timelineStep {
 }
 
 func (b Builder) originSteps(origin *apiv1.DecisionOrigin) (steps []timelineStep) {
-	if origin.GetProposedAt() != nil {
+	addsNothing := b.hadNoVote() && origin.GetProposedBy() == "" && b.Date(origin.GetProposedAt()) == b.Date(b.Decision.ClosedAt)
+	if origin.GetProposedAt() != nil && !addsNothing {
 		steps = append(steps, datedStep(b.Say("page/step-proposed"), b.dateAndAuthor(origin.ProposedAt, origin.ProposedBy)))
 	}
 

@@ -17,6 +17,7 @@ type timelineStep struct {
 	// TakeBack is the sequence of a step that the reader can take back, or 0.
 	TakeBack            uint64
 	Current, IsUpcoming bool
+	isWitness           bool
 }
 
 func newStep(title string, details ...doc.Line) timelineStep {

@@ -189,6 +189,9 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 		Answer: words.Label, Result: words.Label, ResultNote: words.Result,
 	}
 
+	if request.GetPassedOnAt() != nil {
+		row.Origin += ", " + s.Say("page/board-passed-on", "body", typed.Isolate(cmp.Or(request.Body, s.Say("page/outcome-other-body"))))
+	}
 	if !s.isEvaluator {
 		row.Reason = typed.Isolate(strings.Join(strings.Fields(words.Reason), " "))
 	}
@@ -209,6 +212,9 @@ func (s pageState) answersRow(summary *feedv1.Summary) answersRow {
 	switch outcometext.LabelOf(summary) {
 	case decision.LabelDone:
 		row.ResultNote = s.ShortDate(summary.DoneAt)
+		if summary.Doubted {
+			row.Result, row.ResultNote = s.Say("page/board-doubted"), ""
+		}
 	case decision.LabelAccepted, decision.LabelAcceptedInPart, decision.LabelDecided:
 		row.Result, row.ResultNote = "", ""
 		if due, err := time.ParseInLocation(time.DateOnly, summary.Due, doc.Rome); err == nil {

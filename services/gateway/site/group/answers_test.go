@@ -66,3 +66,12 @@ func TestAnswersPage_LongYearCountsItsOwnDecisions(t *testing.T) {
 	doctest.Want(t, "rows of requests and of decisions", []int{len(page.Answered), len(page.Decided)}, []int{16, 0})
 	doctest.Want(t, "count", page.DecidedCount, "We took 2 decisions. Recorded as done: 1.")
 }
+
+func TestAnswersPage_TellsPassingOnAndADoubt(t *testing.T) {
+	t.Parallel()
+
+	summary := listed("A bench", "request", "done", &feedv1.RequestSummary{PassedOnAt: inMarch, Body: "the town"}).Summary
+	summary.Doubted = true
+	row := inDecember.answersRow(summary)
+	doctest.WantTexts(t, "row", row.Origin+row.Result, "for the management", "the town", "Someone doubts")
+}

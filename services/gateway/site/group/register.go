@@ -101,8 +101,9 @@ func (s pageState) newDecisionsTab(
 		row := decisionsTabRow{Row: s.decisionRow(entry)}
 		if entry.UsersRole != "" {
 			row.Role = s.RoleName(entry.UsersRole)
-		} else if decision.Kind(entry.Decision.Summary.GetKind()) == decision.KindMemberRequest {
-			row.Role = doc.Plain("–") // it never gives one
+		} else if summary := entry.Decision.Summary; decision.Kind(summary.GetKind()) == decision.KindMemberRequest ||
+			decision.Label(summary.GetLabel()) == decision.LabelReplaced {
+			row.Role = doc.Plain("–") // neither will get one
 		}
 		page.Rows = append(page.Rows, row)
 	}

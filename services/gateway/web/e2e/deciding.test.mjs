@@ -404,7 +404,7 @@ test("Whoever carries a decision out says what became of it", async () => {
   assert.equal(await form.getByRole("button", seen).count(), 0, "she has reported it herself");
   const bruno = await group.at("bruno", "it", path, []);
   await bruno.getByRole("button", seen).click();
-  await bruno.getByText("Vista attuata").waitFor();
+  await bruno.getByText("l'ha vista fatta").waitFor();
   await Promise.all([form.close(), bruno.close()]);
 });
 

@@ -127,12 +127,20 @@ test("A member doubts without a name, and the next meeting is asked", async () =
   await begin("doccia", "È fatta");
   await press("Salva");
 
+  await tab.getByText("Rispondi per chi non ha il telefono").click();
+  await tab.getByRole("combobox").selectOption(group.of.carla);
+  await press("Sì, l'ho visto");
+  assert.match(await visit("carla", pageOf("doccia")), /da Giulia.*vista fatta.*Chi: .?Carla.*cambiare idea/s);
+  await press("Non ancora");
+  await press("Ritira: ho sbagliato");
+
   assert.match(await visit("bruno", pageOf("doccia")), /dice no.*Riferito da Giulia.*È stata fatta davvero/s);
   await photograph(tab, "history-member");
   await readable(group.contexts.bruno, tab.url(), "history-page");
   await press("Non ancora");
+  await tab.getByRole("link", { name: "Va bene così" }).click();
   assert.match(await visit("giulia", pageOf("doccia")), /Qualcuno dice che non è ancora fatta/);
-  assert.doesNotMatch(await text(), /Bruno/);
+  assert.doesNotMatch(await text(), /Bruno|fatta davvero/);
 
   const session = `${initiative}:dopo`;
   await call("SessionService/PrepareSession", { session });
@@ -140,7 +148,8 @@ test("A member doubts without a name, and the next meeting is asked", async () =
   const meeting = await group.at("giulia", "it", `/w/${workspace}/s/${session}`, []);
   const row = (hasText) => meeting.locator(".since-rows > li", { hasText });
   await row(/lago.*ha rinunciato/).waitFor();
-  await row(/pensilina.*il Comune/).waitFor();
+  await row("il Comune").getByRole("link", { name: "pensilina" }).waitFor();
+  assert.match(await meeting.locator(".since").innerText(), /lago.*doccia.*pensilina/s);
   await row(/doccia.*Qualcuno dice/)
     .getByText("Non ancora", { exact: true })
     .click();
