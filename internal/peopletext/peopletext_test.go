@@ -63,7 +63,7 @@ func TestHeadline_FollowsEachPersonsMedian(t *testing.T) {
 	for people, want := range map[string]string{
 		"DDD DAA":     "all of these people decided with the others.",
 		"CCL CCL LAA": "most of these people gave opinions, and none decided.",
-		"DLL DLL":     "these people had no say, and 2 decided at least once.",
+		"DLL DLL":     "these people had little or no say, and 2 decided at least once.",
 		"DDD CCC":     "these people had different roles, and 1 decided at least once.",
 		"AAA VVA":     "these people took little or no part.",
 		"DQQ DQQ":     "the record cannot tell the roles.",
@@ -87,5 +87,34 @@ func TestNotConfirmed_ReachesHeadlineAndColumn(t *testing.T) {
 	got := w.Headline(table)[0].Caveat + " " + w.Basis(table, table.Groups[0], plans, 1).String()
 	if want := "Not confirmed. 1 decision, users confirmed 1 of the group's 2. Not confirmed"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestHeadline_NeverContradictsTheFirstPage(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range []struct{ people, word, want string }{
+		{"DLA DLA", "none", "these people had little or no say, and 2 decided at least once."},
+		{"CAA CAA", "none", "these people took little or no part."},
+		{"DCA DCA", "consultative", "all of these people gave opinions, and 2 decided at least once."},
+		{"DAA AAD", "decisive", "all of these people decided with the others."},
+		{"DDD DDD", "none", "service users mostly had no say."},
+	} {
+		table := tableOf(c.people)
+		table.Rows = []*apiv1.MatterRow{{Matter: plans, Word: c.word}}
+		if got := (Writer{Language: "en"}).Headline(table)[0].String(); !strings.HasSuffix(got, c.want) {
+			t.Errorf("headline of %s beside %s = %q, want it to end with %q", c.people, c.word, got, c.want)
+		}
+	}
+}
+
+func TestPersonHeadline_DoubtsOnlyDeciding(t *testing.T) {
+	t.Parallel()
+
+	table, rows := tableOf("DLL LLL").Groups[0].Table, []*apiv1.MatterRow{{Matter: plans, Word: "not_confirmed"}}
+	for i, want := range []string{"Not confirmed.", ""} {
+		if got := (Writer{Language: "en"}).PersonHeadline(table, table.People[i], rows)[0]; got.Caveat != want {
+			t.Errorf("got %q, want the caveat %q", got, want)
+		}
 	}
 }

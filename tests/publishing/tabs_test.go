@@ -99,6 +99,7 @@ func (e evaluation) filtersHold(*testing.T) {
 			`value="2025" selected`, `value="plans" selected`, "Families and peer", "!The group and its activities")
 	}
 
+	e.read(e.audit+"/people", `value="2025" selected`, `href="`+e.audit+`"`, "!from=2025")
 	e.read(e.audit+"/decisions?from=2099-12-31&to=2099-01-01", "before the start date", "No decision matches")
 	e.read("/territory/region/unknown/decisions", "do not have access")
 	for _, query := range []string{"matter=coffee", "period=soon", "from=2025-02-30"} {
@@ -168,4 +169,8 @@ func (e evaluation) memberReadsHerGroup(*testing.T) {
 		member.ExpectPage(e.audit+tab, nil, http.StatusForbidden)
 		member.ExpectPage(e.audit+tab+"?initiative="+e.group, nil, http.StatusOK, "!All groups", "!/export/", "!confirmed by them")
 	}
+
+	onPlans := e.audit + "/decisions?matter=plans&initiative=" + e.group
+	member.ExpectPage(onPlans, nil, http.StatusOK, "These cautions cover all matters")
+	e.read(onPlans, "on other matters are hidden")
 }
