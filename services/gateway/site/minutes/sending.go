@@ -82,9 +82,13 @@ func sendMinutes(r *site.Request) error {
 	}
 
 	if invitation == nil {
-		return r.Redirect(doc.SessionAddress(s.workspace, s.session.Id) + "/minutes/large?print")
+		return r.Redirect(s.printAddress())
 	}
 	return r.Show(http.StatusOK, s.page(invitation.Link))
+}
+
+func (s sending) printAddress() string {
+	return doc.SessionAddress(s.workspace, s.session.Id) + "/minutes/large?print"
 }
 
 // page offers to prepare the message until it has a link.
@@ -94,17 +98,22 @@ func (s sending) page(link string) forms.Page {
 		Links: doc.Line{s.Link("page/to-minutes", sessionPath(s.workspace, s.session)+"/minutes")},
 	}
 
-	if who := s.whoNeedsPaper(); who == "" {
+	who := s.whoNeedsPaper()
+	if link != "" {
+		page.Blocks = []doc.Block{s.Paragraph("page/send-minutes-copy"), s.Copyable("message", s.message(link))}
+		if who != "" {
+			printout := s.Link("page/print-large", s.printAddress())
+			page.Blocks = append(page.Blocks, doc.Paragraph(doc.Plain(who).Add(" ", printout)))
+		}
+		return page
+	}
+
+	if who == "" {
 		page.Notes = []string{s.Say("page/needs-paper-none")}
 	} else {
 		page.Forms = []forms.Form{
 			{Act: onPaper, Title: s.Say("page/needs-paper"), Explanation: who, Button: s.Say("page/print-large")},
 		}
-	}
-
-	if link != "" {
-		page.Blocks = []doc.Block{s.Paragraph("page/send-minutes-copy"), s.Copyable("message", s.message(link))}
-		return page
 	}
 	page.Forms = append(page.Forms, forms.Form{
 		Act: byMessage, Title: s.Say("page/send-minutes-title"), Explanation: s.Say("page/send-minutes-what"),

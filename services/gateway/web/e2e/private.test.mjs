@@ -36,10 +36,11 @@ async function answersOf(name) {
   return `${constituency || "-"}${employedByDepartment ? " employed" : ""}, ${research}`;
 }
 
-async function enter(context, name) {
+async function enter(context, name, { shared = false } = {}) {
   const { secret } = await call("AccountService/Invite", { initiative: ids.initiative, grant: "GRANT_TAKE_PART" });
   const page = await open(context, tavolo.base, `/enter#${secret}`, "it");
   await page.getByLabel("Come ti chiami?").fill(name);
+  if (shared) await page.getByLabel("Questo dispositivo lo usano più persone").check();
   await page.getByRole("button", { name: "Entra", exact: true }).click();
   await page.getByLabel(`${name}: la tua pagina`).waitFor();
   return page;
@@ -127,7 +128,7 @@ test("A member who enters by herself gets the same step, and her answers win", a
 
 test("On a shared tablet, unsaved answers leave with their person", async () => {
   const context = await browser.newContext();
-  await (await enter(context, "Elio")).close();
+  await (await enter(context, "Elio", { shared: true })).close();
   const tablet = await enter(context, "Fabia");
   await press(tablet, "Domande per te");
   await choose(tablet, "Uso i servizi");

@@ -265,6 +265,8 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
   await askToEnter(ada, invitation, "Ada");
   await letIn(marta, ids.group);
   await ada.getByRole("heading", { name: "Incontro del 15 febbraio" }).waitFor();
+  await press(ada, "Non posso venire");
+  await ada.getByText("Hai avvisato").waitFor();
 
   await toGroup(ada);
   await follow(ada, "Proponi un punto");
@@ -272,8 +274,11 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
   await ada.locator("main [type=submit]").click();
   await ada.waitForURL(/items\?/);
   await toGroup(ada);
-  for (const name of ["Non posso venire", "Annulla: posso venire", "Non posso venire"]) await press(ada, name);
-  await becomes(() => text(ada), /15 febbraio.*Hai avvisato.*Ti aspetta.*Leggi il verbale.*Le nostre richieste.*doccia/s);
+  for (const name of ["Annulla: posso venire", "Non posso venire"]) await press(ada, name);
+  await becomes(
+    () => text(ada),
+    /15 febbraio.*Hai avvisato.*Ti aspetta.*Leggi il verbale.*Le nostre richieste.*doccia/s,
+  );
   assert.doesNotMatch(await text(ada), /Un orto|Approva|Richiesta o parere/);
   await look(t, ada, "story-start");
 

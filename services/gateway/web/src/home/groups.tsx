@@ -55,7 +55,9 @@ function Group({ start, group, ended }: { start: Start; group: GroupRef; ended: 
   return (
     <li>
       <Row href={address.initiative(workspace, initiative)} heading={title}>
-        <Details parts={[ended && t("web/home-ended"), next && `${t("web/next-meeting")}: ${whenOf(next)}`, department]} />{" "}
+        <Details
+          parts={[ended && t("web/home-ended"), next && `${t("web/next-meeting")}: ${whenOf(next)}`, department]}
+        />{" "}
         {waiting.length > 0 && <span class="status wait i-wait">{t("web/home-waiting-n", { n: waiting.length })}</span>}
       </Row>
       {meetings.filter(isRunning).map((meeting) => (

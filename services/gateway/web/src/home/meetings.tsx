@@ -1,15 +1,15 @@
 // A group's next meeting, or the one in progress, and what the person here can do about it.
-import { ask, tell } from "../api";
+import { ask } from "../api";
 import type { HomeMeetingJson } from "../gen/tavolo/api/v1/home_pb";
-import { may, runs, seat } from "../me";
+import { may, runs } from "../me";
 import { meetingTitle } from "../notetexts";
+import { Apology } from "../parts/apology";
 import { Phase } from "../parts/badges";
-import { Button, Refused, useSending } from "../parts/form";
 import { A, Section } from "../parts/screen";
 import { formatDay } from "../parts/weekday";
 import { address } from "../route";
 import { own } from "../typed";
-import { t, weekdayAndTime } from "../words";
+import { type Key, t, weekdayAndTime } from "../words";
 import { Details, Disc, Row } from "./row";
 import type { GroupRef, Start } from "./start";
 import { isVote } from "./waiting";
@@ -39,33 +39,38 @@ export function NextMeeting({ start: { view, reload }, group }: { start: Start; 
 
   const path = address.initiative(workspace, initiative);
   const next = meetings.find(({ session }) => session?.phase === "SESSION_PHASE_PREPARED");
+  const session = next?.session?.id ?? "";
   const facilitates = runs(workspace, initiative);
   const takesPart = !facilitates && may("GRANT_TAKE_PART", workspace, initiative);
+
+  let [label, href]: [Key, string] = ["web/home-propose", `${path}/items/new`];
+  if (facilitates && next) [label, href] = ["web/home-invite", `${address.session(workspace, session)}#plan-invite`];
+  else if (facilitates) [label, href] = ["web/home-new-meeting", `${path}/meetings/new`];
+  const action = (facilitates || takesPart) && (
+    <A class="link" href={href}>
+      {t(label)}
+    </A>
+  );
+
+  // Attendance makes no start page read again, so this one waits for its own change.
+  const showApology = async (atLeastSequence: string) => {
+    await ask("WorkspaceService/GetHome", { only: { ...group, atLeastSequence } });
+    reload();
+  };
+
   return (
     <Section id="next" title={t("web/next-meeting")}>
       {meetings.map((meeting) => (
         <Planned key={meeting.session?.id} meeting={meeting} />
       ))}
       {!next && <p>{t("web/next-none")}</p>}
-      <div role="status">{next?.excused && <span class="status go i-check">{t("web/home-excused")}</span>}</div>
-      <div class="in-a-row text-buttons">
-        {facilitates && (
-          <A
-            class="link"
-            href={next ? `${address.session(workspace, next.session?.id ?? "")}#plan-invite` : `${path}/meetings/new`}
-          >
-            {t(next ? "web/home-invite" : "web/home-new-meeting")}
-          </A>
-        )}
-        {takesPart && (
-          <a class="link" href={`${path}/items/new`}>
-            {t("web/home-propose")}
-          </a>
-        )}
-        {next && (next.excused || (takesPart && startOf(next))) && (
-          <Apology group={group} meeting={next} done={reload} />
-        )}
-      </div>
+      {next && (next.excused || (takesPart && startOf(next))) ? (
+        <Apology workspace={workspace} session={session} excused={next.excused} done={showApology}>
+          {action}
+        </Apology>
+      ) : (
+        action
+      )}
     </Section>
   );
 }
@@ -102,30 +107,5 @@ function Day({ at }: { at: number }) {
     <span class="day" aria-hidden="true">
       <b>{formatDay(at, { day: "numeric" })}</b> {formatDay(at, { month: "short" })}
     </span>
-  );
-}
-
-function Apology({ group, meeting, done }: { group: GroupRef; meeting: HomeMeetingJson; done: () => void }) {
-  const { workspace, initiative } = group;
-  const { session: { id: session = "" } = {}, excused = false } = meeting;
-  const participant = seat(workspace, initiative);
-  const sending = useSending();
-  if (!participant) return null;
-
-  // Attendance makes no start page read again, so this one waits for its own change.
-  const send = async () => {
-    const seats = [{ participant, absent: true, excused: !excused, apologyWithdrawn: excused }];
-    const { sequence = "0" } = await tell("SessionService/SeatParticipants", { workspace, session, seats });
-    await ask("WorkspaceService/GetHome", { only: { ...group, atLeastSequence: sequence } });
-    done();
-  };
-
-  return (
-    <div>
-      <Button look="plain" busy={sending.busy} onClick={() => void sending.send(send)}>
-        {t(excused ? "web/home-can-come" : "web/home-cannot-come")}
-      </Button>
-      <Refused sending={sending} />
-    </div>
   );
 }

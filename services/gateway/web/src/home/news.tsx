@@ -67,7 +67,7 @@ export function Requests({ entries = [] }: { entries: HomeEntryJson[] | undefine
   );
 }
 
-// progress adds to a request's label who answered or how long it has waited, the reason, and the day.
+// progress adds to a request's label who refused it or how long it has waited, the reason, and the day.
 function progress(summary: SummaryJson = {}): string {
   const { answer, sentAt = "", passedOnAt, body } = summary.request ?? {};
   const days = /waiting|passed_on/.test(summary.label ?? "") ? Math.floor((now() - Date.parse(sentAt)) / dayLength) : 0;
@@ -75,6 +75,6 @@ function progress(summary: SummaryJson = {}): string {
   let course = "";
   if (days >= 60) course = t("web/home-waited-months", { n: Math.floor(days / 30) });
   else if (days > 0) course = t("web/home-waited-days", { n: days });
-  else if (answer) course = t("web/home-answered-by", { to: (passedOnAt && body) || addressee(summary) });
+  else if (answer === "no") course = t("web/home-answered-by", { to: (passedOnAt && body) || addressee(summary) });
   return sentences({ ...wordsInList(summary), whose: "", course });
 }

@@ -4,6 +4,7 @@ import { loadDevice } from "../device";
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
 import { outbox } from "../outbox";
+import { Apology } from "../parts/apology";
 import { Phase } from "../parts/badges";
 import { Button } from "../parts/form";
 import { LiveNote } from "../parts/livenote";
@@ -68,6 +69,7 @@ export function Around({ workspace, view, news }: { workspace: string; view: Ses
       </p>
       {otherwise}
       <LiveNote news={news} />
+      <OwnApology here={here} />
       <Hint here={here} />
       <WhoLeads here={here} />
       <Unheard here={here} />
@@ -90,6 +92,12 @@ export function Around({ workspace, view, news }: { workspace: string; view: Ses
       <Rest here={here} />
     </KeepFocus>
   );
+}
+
+function OwnApology({ here: { workspace, session, view, prepared, takesPart, mine } }: { here: Here }) {
+  const isAhead = prepared && !view.session?.datesOpen && Date.parse(view.session?.startsAt ?? "") > now();
+  const excused = view.seats?.some((seat) => seat.excused && seat.participant === mine);
+  return takesPart && isAhead ? <Apology workspace={workspace} session={session} excused={excused} /> : null;
 }
 
 function AfterMeeting({ here }: { here: Here }) {

@@ -24,7 +24,6 @@ export function hintOf(here: Here, unsent: Unsent[] = []): Key | undefined {
   if (!here.takesPart && !here.facilitates) return here.closed ? undefined : "web/hint-reads";
   if (here.view.session?.forgotten || here.view.session?.endUnconfirmed) return undefined;
   if (here.prepared) return here.facilitates ? (here.view.items ?? []).length === 0 ? "web/hint-prepare-lead" : "web/hint-begin" : "web/hint-prepare";
-  if (here.closed) return here.mine !== undefined && !here.view.session?.approval?.approvedAt && here.all.has(here.mine) && !(here.view.approvedBy ?? []).includes(here.mine) ? "web/hint-approve" : undefined;
   if (!here.open || here.view.paused) return undefined;
   if (here.takesPart && !here.present) return "web/hint-sit";
   return votingHint(here, unsent) ?? ownHint(here);

@@ -4,8 +4,8 @@ import { t } from "../words";
 import type { Here } from "./here";
 import { minutesState } from "./previousminutes";
 
-export function Minutes({ here: { workspace, session, view, closed, facilitates } }: { here: Here }) {
-  const look = closed && !facilitates ? "btn btn-primary" : undefined;
+export function Minutes({ here: { workspace, session, view, closed, takesPart, facilitates } }: { here: Here }) {
+  const look = closed && takesPart && !facilitates ? "btn btn-primary" : undefined;
   return (
     <>
       <p>{closed ? <strong>{minutesState(view.session?.approval)}</strong> : t("web/room-minutes-live")}</p>

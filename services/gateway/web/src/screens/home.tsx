@@ -63,4 +63,3 @@ function Outside() {
     </Screen>
   );
 }
-
