@@ -146,7 +146,7 @@ func memberPage(
 	case reader.Facilitates:
 		form := addForm(actionRemove)
 		if person.OrganisationKind() == "" {
-			form.Links = doc.Line{loc.Link("page/merge-instead", people+"/"+person.Participant+"/merge")}
+			page.Links = append(page.Links, loc.Link("page/merge-instead", people+"/"+person.Participant+"/merge"))
 		}
 		if leaving.keepsAccess {
 			form.Explanation = loc.Say("page/remove-keeps-access")

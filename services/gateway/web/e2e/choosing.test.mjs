@@ -206,7 +206,7 @@ test("People answer a date poll with and without a seat", async () => {
     page = await context.newPage();
   await page.goto(link);
   await photograph(page, "dates-answer");
-  await page.getByLabel("Come ti chiami?").fill("Bruno");
+  await page.getByLabel("Il tuo nome").fill("Bruno");
   await page.getByLabel(/14 marzo/).check();
   await page.getByLabel(/15 marzo/).check();
   await page.getByRole("button", { name: "Manda la risposta" }).click();

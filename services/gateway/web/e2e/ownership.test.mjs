@@ -232,7 +232,7 @@ test("A person with two browsers has one vote and one answer about a day, and sa
     await other.clearCookies(); // the other browser
     await page.goto(`${tavolo.base}/when/${workspace}/${session}/${dates.link}`);
     await page.getByRole("checkbox").nth(day).check();
-    await page.getByLabel("Come ti chiami?").fill("Zoe");
+    await page.getByLabel("Il tuo nome").fill("Zoe");
     await press(page, "Manda la risposta");
     await page.getByText("La tua risposta è registrata, Zoe.").waitFor();
   }

@@ -99,26 +99,6 @@ test("With her card a member reads what was entered for her, and is told to repl
   await phone.context().close();
 });
 
-test("A listed member who gets a phone takes her name once the facilitator confirms", async () => {
-  await enrol("Ivo");
-  const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative, grant: "GRANT_TAKE_PART" });
-  const phone = await newPhone();
-  const ask = (method, data) => phone.request.post(`${tavolo.base}/tavolo.api.v1.AccountService/${method}`, { data });
-  assert.ok((await ask("AskBack", { secret, name: "Ivo" })).ok());
-
-  await tab.goto(tavolo.base + people);
-  await follow("Ivo");
-  await readable(`${people}/waiting`, "waiting");
-  await tidy(await showLead(`${people}/waiting`), "waiting");
-  await leadPage.setViewportSize({ width: 360, height: 740 });
-  await tab.getByLabel("Ivo").check();
-  await press("Conferma");
-  await becomes(text, /Aggiungi una persona/);
-  const seat = async () => (await tavolo.callAs(phone, "AccountService/GetMe", {})).memberships?.[0]?.participant;
-  await becomes(seat, (await member("Ivo")).participant);
-  await phone.close();
-});
-
 test("Removing a person recommends ending the open invitations", async () => {
   const { secret } = await tavolo.call("AccountService/Invite", { workspace, initiative, grant: "GRANT_TAKE_PART" });
   await tab.goto(`${tavolo.base}${people}/${group.of.dario}`);

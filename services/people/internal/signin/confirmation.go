@@ -277,8 +277,17 @@ func (r Recovery) signInRequester(
 	}
 	client := accountdb.Client{Shared: device.Account != "" && !current.Exists}
 
+	isInOtherHands, err := tx.Query(`SELECT 1 FROM device JOIN asked_back ON device = id
+		WHERE id = ? AND shared AND account IS NOT NULL AND seen > created`, device.ID).Exists()
+	if err != nil {
+		return nil, err
+	}
+
 	resp, err := signInAs(r.db, tx, device, client, account, apiv1.Returned_RETURNED_CONFIRMED,
 		accountdb.HolderConfirmation)
+	if err == nil && isInOtherHands { // its user would go on in the newcomer's name
+		err = tx.Exec(`UPDATE device SET account = ? WHERE id = ?`, device.Account, device.ID)
+	}
 	if err != nil {
 		return nil, err
 	}

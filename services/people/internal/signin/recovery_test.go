@@ -251,3 +251,15 @@ func TestConfirmationKeepsTheSeatInAnotherGroup(t *testing.T) {
 	NoError(t, confirm(s, elena, device, s.Enrol("orari", "u9")[0], false))
 	WantLen(t, "people of the device", s.Me(device).People, 2)
 }
+
+func TestConfirmationLeavesASharedDeviceToItsUser(t *testing.T) {
+	t.Parallel()
+	s, elena, _ := StartWithGroup(t)
+	device := OK(requestRecovery(s, "link", "Bruno", "tablet"))(t)
+	s.AdvanceClock(time.Minute)
+	s.Enter(EnterForm{Secret: "link", Name: "Ugo", Token: "tablet", Shared: true})
+
+	NoError(t, confirm(s, elena, device, s.Enrol("orari", "u9")[0], false))
+	WantEqual(t, "person at the device", s.Me(device).Name, "Ugo")
+	WantLen(t, "people of the device", s.Me(device).People, 2)
+}

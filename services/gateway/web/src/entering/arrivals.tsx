@@ -30,7 +30,7 @@ export function Arrivals({ title, ...props }: ListProps & { title: string | unde
         <div key={claim.returnId} class="waiting-card">
           {groupName}
           <Settle by={i}>
-            <Claim {...props} claim={claim} isNext={i === 0} />
+            <Claim {...props} claim={claim} />
           </Settle>
         </div>
       ))}
@@ -51,7 +51,7 @@ export function ClaimInMeeting({ group, id, waiting }: Props & { id: string | un
   const asked = useAsked(waiting, (signal) => ask("AccountService/ListArrivals", group, signal));
   const claim = asked.data?.claims?.find((c) => c.returnId === id);
   return asked.data && claim ? (
-    <Claim group={group} list={asked.data} claim={claim} isNext />
+    <Claim group={group} list={asked.data} claim={claim} />
   ) : (
     <Problem asked={asked} />
   );
@@ -61,9 +61,9 @@ function Claim({
   group,
   list: { members = [] },
   claim,
-  isNext,
+ 
   done,
-}: ListProps & { claim: SeatClaimJson; isNext: boolean }) {
+}: ListProps & { claim: SeatClaimJson }) {
   const { returnId = "", name = "", at = "", contested } = claim;
   const [chosen, choose] = useState("");
   const sending = useSending();
@@ -97,7 +97,7 @@ function Claim({
       )}
       <div class="acts">
         <Button
-          look={isNext && !contested && !hasDevice ? "main" : "plain"}
+          look="plain"
           busy={sending.busy}
           disabled={!seat}
           onClick={() => answer(seat)}

@@ -26,7 +26,7 @@ export function Handover({ offer: { giver = "", name = "", installation } }: { o
       <p>{t(isGiver ? "web/handover-waits-what" : duties, { name })}</p>
       <div class="acts">
         {!isGiver && (
-          <Button busy={sending.busy} onClick={() => answer(true)}>
+          <Button look="plain" busy={sending.busy} onClick={() => answer(true)}>
             {t("web/handover-accept")}
           </Button>
         )}
