@@ -12,7 +12,7 @@ func TestSetToken_ProtectsTheCookie(t *testing.T) {
 	visit := &RequestContext{Secure: true}
 	visit.SetToken("token")
 	want := &http.Cookie{
-		Name: "__Host-tavolo-device", Value: "token", Path: "/", MaxAge: 365 * 24 * 60 * 60, Secure: true, HttpOnly: true,
+		Name: "__Host-tavolo-device", Value: "token", Path: "/", MaxAge: 400 * 24 * 60 * 60, Secure: true, HttpOnly: true,
 		SameSite: http.SameSiteLaxMode,
 	}
 	if diff := cmp.Diff(want, visit.Cookie); diff != "" {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { inspectInItalian, photograph, plainReader, settled, tidy, turn } from "./screens.mjs";
+import { inspectInItalian, photograph, plainReader, settled, turn } from "./screens.mjs";
 import { becomes, initiative, open, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group, tab, reader, leadPage;

@@ -50,18 +50,14 @@ export function Arrivals({ title, ...props }: ListProps & { title: string | unde
 export function ClaimInMeeting({ group, id, waiting }: Props & { id: string | undefined; waiting: string }) {
   const asked = useAsked(waiting, (signal) => ask("AccountService/ListArrivals", group, signal));
   const claim = asked.data?.claims?.find((c) => c.returnId === id);
-  return asked.data && claim ? (
-    <Claim group={group} list={asked.data} claim={claim} />
-  ) : (
-    <Problem asked={asked} />
-  );
+  return asked.data && claim ? <Claim group={group} list={asked.data} claim={claim} /> : <Problem asked={asked} />;
 }
 
 function Claim({
   group,
   list: { members = [] },
   claim,
- 
+
   done,
 }: ListProps & { claim: SeatClaimJson }) {
   const { returnId = "", name = "", at = "", contested } = claim;
@@ -96,12 +92,7 @@ function Claim({
         />
       )}
       <div class="acts">
-        <Button
-          look="plain"
-          busy={sending.busy}
-          disabled={!seat}
-          onClick={() => answer(seat)}
-        >
+        <Button look="plain" busy={sending.busy} disabled={!seat} onClick={() => answer(seat)}>
           {t("web/arrival-admit")}
         </Button>
         <Button look="plain" busy={sending.busy} onClick={() => answer("")}>
