@@ -77,7 +77,7 @@ var ownershipTests = []struct{ rule, tests string }{
 	{"**Endorsing gives no vote.**", "TestFormerMembersAndEndorsersHaveNoVote"},
 
 	{"A facilitator asks one person", "TestPrivateRound_LeavesOwnAnswersAlone"},
-	{"The group's page has one reminder", "TestReminder_SparesImportedPeopleAndEndedGroups"},
+	{"The start page has one reminder", "TestReminderSparesImportedPeople"},
 	{
 		"**The record says who gave each answer**",
 		"TestOwnSideOverrulesAnEnteredOne TestEvaluatorsAndMembersReadWhatWasEntered",
@@ -101,6 +101,7 @@ var ownershipTests = []struct{ rule, tests string }{
 
 	{"A meeting that no one closes", "TestIdleMeetingEndsAtItsLastEntry TestMeetingStaysOpenUnlessIdle"},
 	{"A person who arrives late", "TestApologiesAreRecordedAndTakenBack TestMinutesListApologiesGuestsAndShortStays"},
+	{"A member sends her own apologies", "TestApologyCanBeUndoneAndRepeated TestApologyLapsesOnlyWithItsDay"},
 	{"A **guest** is on the list", "TestAGuestHasNoSay TestAGuestBecomesAMember"},
 	{"Only facilitators add guests", "TestADeviceDrawsOnlyAnUnusedPseudonym"},
 	{"People are marked present only", "TestNobodyArrivesBeforeTheMeetingRuns TestOpeningClearsOldMarksOfPresence"},
@@ -113,6 +114,7 @@ var ownershipTests = []struct{ rule, tests string }{
 	{"**A facilitator can reopen it.**", "TestGroupEndsOnlyWhenNothingRuns"},
 
 	{"The next meeting offers the approval", "TestLaterMeetingApprovesUncontestedMinutes"},
+	{"No one is prompted to approve", "TestProposalsAndMinutesWaitForTheFacilitator"},
 	{"Approved minutes stay", "TestNoCommandChangesApprovedMinutes TestLaterChangesStandBesideApprovedMinutes"},
 	{"Only people's rights", "TestLaterChangesStandBesideApprovedMinutes"},
 	{"Reopening the meeting ends", "TestMostOfThosePresentApproveTheMinutes TestLaterChangesStandBesideApprovedMinutes"},

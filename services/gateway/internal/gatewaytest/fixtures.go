@@ -56,7 +56,7 @@ func (s *Server) SetSession(title string, sequence uint64) {
 // SessionJSON returns the JSON that the gateway is expected to send after a test has called Server.SetSession. Apart
 // from the id, the title and the sequence, every field has its zero value.
 func SessionJSON(title string, sequence int) string {
-	return fmt.Sprintf(`{"session":{"id":"orari:s","title":%q,"kind":"SESSION_KIND_UNSPECIFIED",`+
+	return fmt.Sprintf(`{"session":{"id":"orari:s","title":%q,"untitled":false,"kind":"SESSION_KIND_UNSPECIFIED",`+
 		`"phase":"SESSION_PHASE_UNSPECIFIED","minutes":0,"place":"","movedFrom":[],"calledOffBecause":"",`+
 		`"forgotten":false,"wholeDay":false,"dateFound":false,"datesOpen":false,"endUnconfirmed":false,`+
 		`"mayReopen":false},`+

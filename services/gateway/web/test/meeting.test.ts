@@ -63,8 +63,7 @@ test("Each role in each phase is told one thing to do, or nothing where the scre
   const counted = (awaited: number): SessionViewJson => ({ ...at, items: [{ id: "i:x", decisions: [{ id: "i:s:d", phase: "DECISION_PHASE_OPEN", turnout: { voters: 2, awaited, voted: 2 - awaited } }] }] });
   assert.equal(hintOf(here(counted(1))), "web/hint-listen", "one's own line is not here yet");
   const closed: SessionViewJson = { ...open, session: { id: "i:s", phase: "SESSION_PHASE_CLOSED" } };
-  assert.equal(hintOf(here(closed)), "web/hint-approve");
-  assert.equal(hintOf(here({ ...closed, approvedBy: ["A"] })), undefined);
+  assert.equal(hintOf(here(closed)), undefined);
 });
 
 test("News of the room are the item, the floor and a pause; a hand is none", () => {

@@ -12,6 +12,22 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
+func showMinutes(r *site.Request) error { return showMinutesAt(r, http.StatusOK, questionStep{}) }
+
+// showMinutesAt appends the annex if the request has ?all.
+func showMinutesAt(r *site.Request, status int, step questionStep) error {
+	input, err := loadPageInput(r)
+	if err != nil {
+		return err
+	}
+
+	sheet := minutesPage(r.Locale(), input, r.URL.Query().Has("all"))
+	if sheet.Question, err = loadQuestion(r, input, step); err != nil {
+		return err
+	}
+	return r.Show(status, sheet)
+}
+
 func loadOwnAgreements(r *site.Request) ([]*apiv1.OwnAgreement, error) {
 	session := r.PathValue("session")
 	own, err := rpc.ListOwnAgreements.Call(r.Context(), r.API, &apiv1.ListOwnAgreementsRequest{
