@@ -87,8 +87,8 @@ func (p roster) rightsPage(member *apiv1.ParticipantView) askPage {
 	}
 
 	return askPage{
-		Title: p.name(member.Participant), Questions: []radioGroup{question}, Button: p.Say("page/person-save"),
-		Links: p.backTo(member),
+		Title: p.name(member.Participant) + ": " + question.Legend, Questions: []radioGroup{question},
+		Button: p.Say("page/person-save"), Links: p.backTo(member),
 	}
 }
 

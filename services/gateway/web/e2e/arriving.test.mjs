@@ -42,7 +42,7 @@ test("Two claims to a seat warn the facilitator, and both outlast the link", asy
   const [other, elisa] = [await newPhone(), await newPhone()];
   for (const page of [other, elisa]) await askToEnter(page, link, "Elisa");
   await tavolo.call("AccountService/RevokeInvitation", { workspace, initiative, id });
-  await elisa.reload();
+  await elisa.goto(tavolo.base);
   await elisa.goto(link);
   await heading(elisa, "Elisa, ci sei quasi");
   await look(elisa, "enter-wait");

@@ -96,9 +96,7 @@ const visits = {
   "/w/{workspace}/i/{id}/settings": [{ id: initiative, whole }],
   "/w/{workspace}/i/{id}/settings/{part}": [
     ...["rule", "end"].map((part) => ({ id: initiative, part, whole })),
-    ..."name facilitators publication minutes subject invitations access duplicates erasure"
-      .split(" ")
-      .map((part) => ({ id: initiative, part })),
+    ..."name publication minutes subject invitations erasure".split(" ").map((part) => ({ id: initiative, part })),
   ],
   "/w/{workspace}/s/{session}": [
     mainPage(),
@@ -176,6 +174,7 @@ const visits = {
 
 // These routes have no page of their own.
 const notPages = {
+  "/w/{workspace}/i/{initiative}/people/waiting": "leads to the start page",
   "/w/{workspace}/s/{session}/documents/{number}": "an attachment",
   "/w/{workspace}/s/{session}/themes/texts.txt": "a download",
   "/w/{workspace}/q/{questionnaire}/themes/{question}/texts.txt": "a download",
