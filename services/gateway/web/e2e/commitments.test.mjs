@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
-import { photograph, plainReader, turn } from "./screens.mjs";
-import { becomes, initiative, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
+import { inspect, photograph, plainReader, turn } from "./screens.mjs";
+import { becomes, enterAs, initiative, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 let tavolo, browser, group, phone, tab, readable;
 before(async () => {
@@ -174,6 +174,7 @@ test("Who leaves or is removed has no vote, and the group sees it", async () => 
   const removal = `${membership}/${group.of.dario}`;
   await visit("giulia", removal);
   await tab.getByLabel("Motivo").fill("Lavora in un altro centro.");
+  await tab.locator("[value=end-invitations]").check();
   await press("Togli dal gruppo");
   assert.match(
     await visit("dario", await homeLink("dario", "Non fai più parte")),
@@ -244,4 +245,25 @@ test("Signing out without recovery words offers them first", async () => {
   await phone.getByRole("button", { name: "Esci ora" }).click();
   const account = async () => (await tavolo.callAs(group.contexts.ada, "AccountService/GetMe", {})).account ?? "";
   await becomes(account, "");
+});
+
+test("With several groups, the start page is a short list", async () => {
+  const other = { workspace, initiative: "orto" };
+  await tavolo.call("InitiativeService/OpenInitiative", { ...other, title: { clear: "Gruppo orto" } });
+  await tavolo.call("SessionService/PrepareSession", { workspace, session: "orto:1", startsAt: "2099-02-08T14:00:00Z" });
+  const { secret } = await tavolo.call("AccountService/Invite", other);
+  const { memberships } = await enterAs(group.contexts.bruno, tavolo.base, secret, "");
+  const { participant } = memberships.find((m) => m.initiative === other.initiative);
+  await tavolo.call("InitiativeService/TakeTask", { ...other, participant, text: { clear: "Comprare i semi" } });
+
+  const home = await group.at("bruno", "it", "/", []);
+  const row = home.getByRole("link", { name: /^Gruppo orto.*8 febbraio.*1 cosa ti aspetta/ });
+  await row.waitFor();
+  await inspect(home, "it");
+  await photograph(home, "home-groups");
+  await row.click();
+  await home.getByRole("link", { name: /^Comprare i semi/ }).waitFor();
+
+  const calendar = await home.request.get(`${tavolo.base}/v1/workspaces/${workspace}/sessions/orto:1.ics`);
+  assert.match(await calendar.text(), /SUMMARY:Incontro dell'8 febbraio/);
 });

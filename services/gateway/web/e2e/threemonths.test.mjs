@@ -287,12 +287,12 @@ async function recordOf({ initiative, call }, reader) {
   return record;
 }
 
-// At home the group's page sends all three.
+// At home the list of decisions sends all three.
 async function sendFromHome() {
   await comeTo(Date.now());
   await page.close();
   await room.marta.context.setOffline(false);
-  await liftLid(`/w/${workspace}/i/room`);
+  await liftLid(`/w/${workspace}/i/room/decisions`);
   await holds(page, () => document.querySelector("main")?.textContent.includes("in giardino"));
   await page.getByText("È partito tutto").waitFor();
 }
