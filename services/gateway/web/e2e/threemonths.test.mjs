@@ -54,7 +54,7 @@ async function found(name) {
   const plan = (session, clear, at) =>
     send("SessionService/PrepareSession", {
       session,
-      title: { clear },
+      ...(clear && { title: { clear } }),
       startsAt: new Date(at).toISOString(),
       ...details,
     });
@@ -175,7 +175,7 @@ async function holdFirst() {
   await press(sheet(), "Nessuno è contrario");
   await end({ inWeeks: 4 });
   await photograph(page, "offline-ended");
-  const next = /«(.*)»/.exec(await page.getByRole("link", { name: /^Vai a «/ }).innerText())[1];
+  await page.getByRole("link", { name: /^Vai a «/ }).waitFor();
 
   const online = await beginTwin(1);
   const guest = { name: { clear: "Elena Sarti" }, guest: true };
@@ -192,7 +192,7 @@ async function holdFirst() {
     lastWord: "LAST_WORD_MANAGEMENT",
     matter: "MATTER_SERVICE",
   });
-  await twin.plan("twin:2", next, second);
+  await twin.plan("twin:2", "", second);
   await online.send("SessionService/CloseSession");
 }
 
@@ -262,7 +262,7 @@ async function holdThird() {
   // As the clerk does, ten minutes after a start.
   await twin.send("SessionService/CloseSession", { session: "twin:2", ifIdle: true });
   await twin.send("SessionService/CloseSession", { session: "twin:2" });
-  await twin.plan("twin:3", await page.locator("h1").innerText(), third);
+  await twin.plan("twin:3", "", third);
   const online = await beginTwin(3);
   await online.approve();
   await online.agree("twin:3:garden", await online.addItem(party), garden);

@@ -49,7 +49,7 @@ test("An address leads to its screen and back", () => {
     }
   }
   assert.equal(address.session("dsm", "orari:2026-03-05"), "/w/dsm/s/orari:2026-03-05");
-  for (const path of ["/w/dsm", "/w/dsm/i/x", "/w/dsm/d/x", "/w/dsm/x/y", "/w/dsm/s/", "/w/dsm/s/%E0%A4%A", "/home"]) assert.deepEqual(read(path), { screen: "nowhere" });
+  for (const path of ["/w/dsm", "/w/dsm/i/x/people", "/w/dsm/d/x", "/w/dsm/x/y", "/w/dsm/s/", "/w/dsm/s/%E0%A4%A", "/home"]) assert.deepEqual(read(path), { screen: "nowhere" });
   assert.equal(initiativeOf("orari:2026-03-05:apertura"), "orari");
   assert.equal(sessionOf("orari:2026-03-05:apertura"), "orari:2026-03-05");
 });
