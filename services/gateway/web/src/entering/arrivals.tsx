@@ -76,7 +76,7 @@ function Claim({
   return (
     <>
       <p>
-        <b>{t("web/arrival", { name })}</b>
+        <b>{t("web/waiting-kind-return", { name })}</b>
       </p>
       <p class="small">{t("web/arrival-check", { name, when: dayAndTime(at) })}</p>
       {(contested || hasDevice) && (
