@@ -10,7 +10,7 @@ const areas = [
 ];
 const single = ["workspace/unknown", "initiative/unknown", "session/unknown", "decision/unknown", "decision/not-closed"];
 // Refusals of these areas that only a program, or whoever installs Tavolo, can meet.
-const inside = /^(bus\/(?!internal|timeout|unavailable)|gateway\/(command-id|content-type|cross-origin|listen|loopback-only|method-not-allowed|no-import|not-a-socket|unreadable))/;
+const inside = /^(bus\/(?!internal|timeout|unavailable)|gateway\/(command-id|content-type|cross-origin|demo-|listen|loopback-only|method-not-allowed|no-import|not-a-socket|unreadable))/;
 
 // Refusals that whoever takes part can meet, in voting and in the room, also on a line that breaks just then; the others come when they are met.
 const voting = /^decision\/(absent|already-contested|ballot-without-choice|no-ballot|no-vote|not-asked|not-closed|not-contested|not-in-electorate|not-open|own-ballot|recused|too-late|unknown)$/;
