@@ -28,6 +28,16 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 	token := server.Subscribe(`{}`).Token
 	server.AwaitEntries(token, 3) // two of the example minutes and this one; more may follow
 
+	for path, want := range map[string]string{
+		"/public/feed.json": "*", departmentPath + "feed.atom": "*", departmentPath + "calendar.ics": "*",
+		"/public/nowhere/feed.json": "*", "/public": "", "/v1/feeds/atom": "",
+	} {
+		r, _ := server.Get("", path, "Origin", "https://association.example", "Sec-Fetch-Site", "cross-site")
+		if got := r.Header.Get("Access-Control-Allow-Origin"); got != want {
+			t.Errorf("%s allows the origin %q, want %q", path, got, want)
+		}
+	}
+
 	for _, path := range []string{departmentPath, "/public/"} {
 		r, data := server.Get("", path+"feed.atom", "Accept-Language", "en")
 		var atom struct {

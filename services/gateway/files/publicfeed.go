@@ -26,9 +26,17 @@ func (fl *Files) PublicFeedRoutes(handle func(pattern string, handler reply.Hand
 	queue := newExportQueue(maxOpenDataBuilds, maxQueuedOpenDataBuilds)
 	for _, base := range []string{"/public/", "/public/{workspace}/"} {
 		for name, format := range feedFormats {
-			handle("GET "+base+"feed."+name, fl.publicFeed(queue, format))
+			handle("GET "+base+"feed."+name, forAnyOrigin(fl.publicFeed(queue, format)))
 		}
-		handle("GET "+base+"calendar.ics", fl.publicCalendar)
+		handle("GET "+base+"calendar.ics", forAnyOrigin(fl.publicCalendar))
+	}
+}
+
+// forAnyOrigin lets the scripts of other sites read the response. Browsers allow that only for requests without cookies.
+func forAnyOrigin(serve reply.Handler) reply.Handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		w.Header().Set("Access-Control-Allow-Origin", "*")
+		return serve(w, r)
 	}
 }
 
