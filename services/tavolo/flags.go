@@ -16,6 +16,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/apiclient"
 	"tavolo/services/tavolo/localfile"
+	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/node"
 	"tavolo/services/tavolo/terminal"
 )
@@ -36,7 +37,7 @@ func (f serverAccessFlags) server() apiclient.Server {
 // sourceFlags select where a command reads its data: from the data folder of a stopped server, or from a running
 // server.
 type sourceFlags struct {
-	Data   string `help:"help/shared/stopped-data" default:"./tavolo-data" type:"path"`
+	Data   string `help:"help/backup/data" default:"./tavolo-data" type:"path"`
 	Server string `help:"help/source/server"`
 	Token  string `help:"help/source/token"`
 }
@@ -54,8 +55,9 @@ func (f sourceFlags) usesServer() bool {
 	serviceSettings := readServiceEnvironment()
 	isServiceFolder := isInstalledDir(f.Data)
 	hasExternalNATS := serviceSettings["TAVOLO_NATS"] != ""
-	// The systemd service's folder cannot be opened while the service runs, or if its event log is stored elsewhere.
-	return isServiceFolder && (hasExternalNATS || apiclient.IsRunning(f.Data))
+	hasServed := isServiceFolder || monitor.ReadSettings(f.Data).Listen != ""
+	// A folder cannot be opened while its server runs, or if its event log is stored elsewhere.
+	return hasServed && apiclient.IsRunning(f.Data) || isServiceFolder && hasExternalNATS
 }
 
 // withClient connects to a running server, or starts the services on the data folder and stops them afterwards. It

@@ -195,7 +195,7 @@ func TestSecondProgramOnSameFolderIsRefused(t *testing.T) {
 	t.Parallel()
 	data := filepath.Join(t.TempDir(), "data")
 	Serve(t, "--data", data, "--listen", "127.0.0.1:0")
-	out, err := Program(t, "roles", "--data", data).CombinedOutput()
+	out, err := Program(t, "replay", "--data", data).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "--server") {
 		t.Errorf("second program = %v, %s; want a refusal that suggests --server", err, out)
 	}
