@@ -161,7 +161,7 @@ func TestCommandLineErrorsAreInItalian(t *testing.T) {
 		"roles x":                           "x non va qui",
 		"roles --fomat json":                "l'opzione --fomat non c'è; forse \"--format\"",
 		"roles --qwertyuiop":                "l'opzione --qwertyuiop non c'è",
-		"roles --format xml":                "--format deve essere uno tra \"table\",\"json\",\"csv\", e qui è \"xml\"",
+		"roles --format xml":                "--format deve essere uno tra \"table\",\"json\",\"csv\",\"words\",\"auto\", e qui è \"xml\"",
 		"roles --as-of ieri":                "--as-of: \"ieri\" non è una data",
 		"roles --data":                      "--data: manca il valore",
 		"roles --data --summary":            "--data: manca il valore",

@@ -38,7 +38,7 @@ type rolesCmd struct {
 	KnownAt *dateOrTime `help:"help/shared/known-at"`
 	Summary bool
 	People  bool
-	Format  string `help:"help/shared/roles-format" enum:"table,json,csv" default:"table"`
+	rolesFormatFlag
 }
 
 func (c *rolesCmd) request() *apiv1.ListRolesRequest {
@@ -52,6 +52,7 @@ func (c *rolesCmd) request() *apiv1.ListRolesRequest {
 }
 
 func (c *rolesCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	c.chooseFormat(t)
 	if c.People {
 		return c.printPeople(ctx, t)
 	}
@@ -62,22 +63,26 @@ func (c *rolesCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return c.summarise(ctx, t)
 	}
 
-	var roles *apiv1.ListRolesResponse
-	err := c.withClient(ctx, t, func(client apiclient.Client) (err error) {
-		roles, err = client.ListRoles(ctx, c.request())
+	var output rolesOutput
+	err := c.withClient(ctx, t, func(client apiclient.Client) error {
+		roles, err := client.ListRoles(ctx, c.request())
+		if err != nil {
+			return err
+		}
+
+		if c.KnownAt == nil && !c.isText() {
+			// Without --known-at, the response has the current time in KnownAt. Omit it, so that two runs produce
+			// identical JSON or CSV.
+			roles.KnownAt = nil
+		}
+		output, err = c.newOutput(ctx, client, roles)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 
-	if c.KnownAt == nil && c.Format != "table" {
-		// Without --known-at, the response has the current time in KnownAt. Omit it, so that two runs produce identical
-		// JSON or CSV.
-		roles.KnownAt = nil
-	}
-
-	return printer.Roles(t.Out, c.Format, roles)
+	return c.print(t, output, terminal.Text("cli/roles-hint"))
 }
 
 // summarise prints the median role (none, consultative or decisive) that service users had in the selected decisions.
@@ -89,7 +94,7 @@ func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 	if !evidence.IsUserGroup(userGroup) {
 		return terminal.Refuse("cli/roles-summary-not-users", "who", strconv.Quote(userGroup))
 	}
-	showsDepartments := c.Format == "table" && c.Session == "" && c.Decision == ""
+	showsDepartments := c.isText() && c.Session == "" && c.Decision == ""
 
 	var summary *apiv1.SummariseRolesResponse
 	var departmentResults *apiv1.ListHeadlinesResponse
@@ -111,14 +116,14 @@ func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	if c.Who != "" && c.Format == "table" { // keep only the requested group; the other group would show as zero
+	if c.Who != "" && c.isText() { // keep only the requested group; the other group would show as zero
 		isOtherGroup := func(row *apiv1.RoleSummary) bool { return row.Who != userGroup }
 		summary.Summaries = slices.DeleteFunc(summary.Summaries, isOtherGroup)
 	}
 	if err := printer.RoleSummary(t.Out, c.Format, summary); err != nil {
 		return err
 	}
-	if err := printer.MatterRows(t.Out, userGroup, departmentResults.GetHeadlines()); err != nil {
+	if err := printer.MatterRows(t.Out, c.Format, userGroup, departmentResults.GetHeadlines()); err != nil {
 		return err
 	}
 	if len(departmentResults.GetHeadlines()) > 0 {
@@ -204,13 +209,14 @@ const auditTimeout = 2 * time.Minute
 // auditCmd implements `tavolo audit`. It reads minutes files and reports whether each participant was decisive, was
 // consulted or had no part in each decision. It needs no installation, because it uses a temporary event log.
 type auditCmd struct {
-	Files  []string    `arg:"" name:"file" help:"help/shared/minutes-files"`
-	AsOf   *dateOrTime `help:"help/shared/as-of"`
-	Format string      `help:"help/shared/roles-format" enum:"table,json,csv" default:"table"`
+	Files []string    `arg:"" name:"file" help:"help/shared/minutes-files"`
+	AsOf  *dateOrTime `help:"help/shared/as-of"`
+	rolesFormatFlag
 }
 
 // Run imports the minutes files into a temporary event log, and prints who had which role in each decision.
 func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	c.chooseFormat(t)
 	files, err := importer.ReadFiles(c.Files, t.Err)
 	if err != nil {
 		return err
@@ -225,8 +231,8 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	options := localOptions(scratch.Dir, t.Err, node.QueryServices...)
 	options.Temporary = true
 
-	var roles *apiv1.ListRolesResponse
-	err = node.With(ctx, options, func(nc *nats.Conn) (err error) {
+	var output rolesOutput
+	err = node.With(ctx, options, func(nc *nats.Conn) error {
 		client := apiclient.OverNATS(nc)
 		if _, err := importer.ImportAll(ctx, t, files, client.Import); err != nil {
 			return err
@@ -236,15 +242,20 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		defer cancel()
 		request := &apiv1.ListRolesRequest{AsOf: c.AsOf.timestamp(), CaughtUp: true}
 		listRoles := func() (*apiv1.ListRolesResponse, error) { return client.ListRoles(ctx, request) }
-		roles, err = apiclient.AwaitRoles(ctx, listRoles)
+		roles, err := apiclient.AwaitRoles(ctx, listRoles)
+		if err != nil {
+			return err
+		}
+
+		roles.KnownAt = nil // omit the time of the query, which is meaningless for a temporary event log
+		output, err = c.newOutput(ctx, client, roles)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 
-	roles.KnownAt = nil // omit the time of the query, which is meaningless for a temporary event log
-	return printer.Roles(t.Out, c.Format, roles)
+	return c.print(t, output, terminal.Text("cli/audit-hint"))
 }
 
 // ramDiskDir returns the path of a RAM disk, or "" if the machine has none. `tavolo audit` uses it to avoid waiting for

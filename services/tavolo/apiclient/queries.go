@@ -24,6 +24,7 @@ type Queries interface {
 	export.SummaryClient
 	export.PersonRolesClient
 	export.PeopleTableClient
+	GetInitiative(context.Context, *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error)
 	ListShares(context.Context, *apiv1.ListSharesRequest) (*apiv1.ListSharesResponse, error)
 	SummariseRoles(context.Context, *apiv1.SummariseRolesRequest) (*apiv1.SummariseRolesResponse, error)
 	Why(context.Context, *apiv1.WhyRequest) (*apiv1.WhyResponse, error)
@@ -70,6 +71,10 @@ func (q queries) ListRoleLedger(
 	ctx context.Context, req *apiv1.ListRoleLedgerRequest,
 ) (*apiv1.ListRoleLedgerResponse, error) {
 	return sendQuery(ctx, q, query.ListRoleLedger, apipath.EvidenceServiceListRoleLedger, req)
+}
+
+func (q queries) GetInitiative(ctx context.Context, req *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error) {
+	return sendQuery(ctx, q, query.GetInitiative, apipath.InitiativeServiceGetInitiative, req)
 }
 
 func (q queries) GetTable3(ctx context.Context, req *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {

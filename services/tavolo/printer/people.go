@@ -12,12 +12,12 @@ import (
 	"tavolo/services/tavolo/terminal"
 )
 
-// People writes the table of people. format is "table", "csv" or "json"; JSON has one document for each department.
+// People writes the table of people. As JSON, it has one document for each department.
 func People(w io.Writer, format string, departments []*apiv1.PeopleTable) error {
 	if format == "csv" {
 		return export.CSV{}.Write(w, export.MarksTable(departments))
 	}
-	if format == "table" && len(departments) == 0 {
+	if format != "json" && len(departments) == 0 {
 		printSentence(w, "cli/no-decisions")
 	}
 

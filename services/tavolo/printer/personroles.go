@@ -8,7 +8,7 @@ import (
 	"tavolo/services/tavolo/terminal"
 )
 
-// PersonRoles writes people's counts by role, one row for each group and year. format is "table" or "json"; JSON has
+// PersonRoles writes people's counts by role, one row for each group and year. As JSON, it has
 // one document for each department.
 func PersonRoles(w io.Writer, format string, departments []*apiv1.ListPersonRolesResponse) error {
 	switch format {
@@ -23,9 +23,14 @@ func PersonRoles(w io.Writer, format string, departments []*apiv1.ListPersonRole
 		return nil
 	}
 
+	headings := []string{"", "", ""}
+	if format == "words" {
+		headings = []string{terminal.Text("cli/roles-group"), terminal.Text("cli/roles-who"), terminal.Text("cli/roles-year")}
+	}
+
 	table := terminal.NewTable(w)
-	printRow(table, "", "", "", roleLabel("decisive"), roleLabel("consultative"), roleLabel("none"), roleLabel("other"),
-		terminal.Text("cli/roles-missed"))
+	printRow(table, append(headings, roleLabel("decisive"), roleLabel("consultative"), roleLabel("none"),
+		roleLabel("other"), terminal.Text("cli/roles-missed"))...)
 	for _, department := range departments {
 		for _, p := range department.People {
 			printRow(table, department.Workspace+"/"+p.Initiative, p.Who, fmt.Sprint(p.Year), fmt.Sprint(p.Decisive),

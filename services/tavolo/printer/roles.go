@@ -37,31 +37,26 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 		return output.WriteCSV(w)
 	}
 
-	var usedReasons []string
+	var usedReasons, usedFlags []string
 	for i, decision := range output.Decisions {
 		if i > 0 {
 			_, _ = fmt.Fprintln(w)
 		}
 
-		printDecisionHeading(w, list.Decisions[i], decision.ClosedAt)
-		if statedOutcome := decision.StatedOutcome; statedOutcome != "" && statedOutcome != decision.Outcome {
-			printSentence(w, "cli/stated-otherwise", "outcome", terminal.Sentence("outcome/"+string(statedOutcome)))
-		}
+		printRow(w, strings.Join(decisionHeading(list.Decisions[i]), "\n"))
 
 		table := terminal.NewTable(w)
 		for _, row := range decision.Roles {
 			rule := fmt.Sprintf("R%d %s", row.Rule, row.Reason)
 			printRow(table, "  "+row.Who, roleLabel(row.Role), rule, shortenPower(row.Power), strings.Join(row.Flags, " "))
-			if !slices.Contains(usedReasons, row.Reason) {
-				usedReasons = append(usedReasons, row.Reason)
-			}
+			usedReasons, usedFlags = appendNew(usedReasons, row.Reason), appendNew(usedFlags, row.Flags...)
 		}
 		if err := table.Flush(); err != nil {
 			return err
 		}
 	}
 
-	if err := printReasons(w, usedReasons); err != nil {
+	if err := printLegend(w, usedReasons, usedFlags); err != nil {
 		return err
 	}
 	if len(output.Decisions) == 0 {
@@ -77,10 +72,16 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 	return err
 }
 
-func printDecisionHeading(w io.Writer, decision *apiv1.DecisionRoles, closedAt time.Time) {
-	question := typed.Isolate(feedv1.Wording(decision))
-	_, _ = fmt.Fprintf(w, "%s  %s\n", DecisionID(decision), question)
+func appendNew(list []string, codes ...string) []string {
+	for _, code := range codes {
+		if !slices.Contains(list, code) {
+			list = append(list, code)
+		}
+	}
+	return list
+}
 
+func decisionHeading(decision *apiv1.DecisionRoles) []string {
 	summary := cmp.Or(decision.Summary, &feedv1.Summary{State: feedv1.State(decision)})
 	words := outcometext.Of(terminal.Language(), summary, outcometext.Names{})
 	result := words.Label
@@ -90,10 +91,18 @@ func printDecisionHeading(w io.Writer, decision *apiv1.DecisionRoles, closedAt t
 		result = choice + " – " + words.Label
 	}
 
-	_, _ = fmt.Fprintf(w, "%s, %s\n", result, italy.Day(closedAt))
-	if sentences := words.Sentences(); sentences != "" {
-		printRow(w, typed.Isolate(sentences))
+	lines := []string{
+		DecisionID(decision) + "  " + typed.Isolate(feedv1.Wording(decision)),
+		result + ", " + italy.Day(decision.ClosedAt.AsTime()),
 	}
+	if sentences := words.Sentences(); sentences != "" {
+		lines = append(lines, typed.Isolate(sentences))
+	}
+	if stated := decision.StatedOutcome; stated != eventv1.Outcome_OUTCOME_UNSPECIFIED && stated != decision.Outcome {
+		_, code := catalogue.EnumCode(stated)
+		lines = append(lines, terminal.Sentence("cli/stated-otherwise", "outcome", terminal.Sentence("outcome/"+code)))
+	}
+	return lines
 }
 
 // DecisionID returns the full id of a decision.
@@ -130,7 +139,7 @@ func shortenPower(fraction string) string {
 	return cmp.Or(fraction, "-")
 }
 
-func printReasons(w io.Writer, reasons []string) error {
+func printLegend(w io.Writer, reasons, flags []string) error {
 	if len(reasons) == 0 {
 		return nil
 	}
@@ -141,14 +150,21 @@ func printReasons(w io.Writer, reasons []string) error {
 		printRow(table, reason, terminal.Sentence("reason/"+reason))
 	}
 
+	printRow(table, "\n"+terminal.Text("cli/roles-legend"))
+	for _, flag := range flags {
+		printRow(table, flag, terminal.Sentence("flag/"+flag))
+	}
+
 	return table.Flush()
 }
 
-// RoleSummary writes the median role of service users over many decisions. format is "table" or "json".
+// RoleSummary writes the median role of service users over many decisions. format is "words", "table" or "json".
 func RoleSummary(w io.Writer, format string, response *apiv1.SummariseRolesResponse) error {
 	switch format {
 	case "json":
 		return WriteMessage(w, response)
+	case "words":
+		return summaryInWords(w, response.Summaries)
 	case "csv":
 		return terminal.Refuse("cli/roles-summary-not-csv")
 	}
@@ -172,7 +188,11 @@ func RoleSummary(w io.Writer, format string, response *apiv1.SummariseRolesRespo
 }
 
 // MatterRows writes the three rows of each department's first page. who is the view of service users.
-func MatterRows(w io.Writer, who string, departments []*apiv1.Headline) error {
+func MatterRows(w io.Writer, format, who string, departments []*apiv1.Headline) error {
+	if format == "words" {
+		who = sideLabel(who)
+	}
+
 	words, table := firstpagetext.Writer{Language: terminal.Language()}, terminal.NewTable(w)
 	for _, department := range departments {
 		printRow(table, "\n"+terminal.Text("cli/roles-by-matter", "workspace", department.Workspace, "who", who))

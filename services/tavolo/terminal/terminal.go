@@ -99,9 +99,23 @@ func ErrorLogger(w io.Writer) *slog.Logger {
 }
 
 // Interactive reports whether standard error is a terminal rather than a file or a pipe.
-func (t *Terminal) Interactive() bool {
-	file, ok := t.Err.(*os.File)
+func (t *Terminal) Interactive() bool { return IsScreen(t.Err) }
+
+// IsScreen reports whether w is a terminal.
+func IsScreen(w io.Writer) bool {
+	file, ok := w.(*os.File)
 	return ok && term.IsTerminal(int(file.Fd()))
+}
+
+// Width returns the number of columns at which to wrap what is written to w.
+func Width(w io.Writer) int {
+	const widest = 100 // longer lines are hard to read
+	if file, ok := w.(*os.File); ok {
+		if columns, _, err := term.GetSize(int(file.Fd())); err == nil && columns > 0 {
+			return min(columns, widest)
+		}
+	}
+	return widest
 }
 
 // NewProgressBar returns a progress bar on standard error, which disappears when it is full.
