@@ -34,6 +34,11 @@ func (f serviceDirsFlag) layout(dataDir string) (layout backups.Layout, err erro
 // layoutFlags describe an installation whose services run separately.
 type layoutFlags struct {
 	serviceDirsFlag
+	natsFlags
+}
+
+// natsFlags name the outside NATS server that has the log.
+type natsFlags struct {
 	NATS        string `name:"nats" help:"help/layout/nats" placeholder:"URL"`
 	NATSSecrets string `name:"nats-secrets" help:"help/layout/nats-secrets" type:"path"`
 }

@@ -48,6 +48,7 @@ type commands struct {
 	Retention retentionCmd `cmd:"" group:"help/group/personal-data"`
 	IDs       idsCmd       `cmd:"" name:"ids" group:"help/group/personal-data"`
 
+	Log     logCmd     `cmd:"" group:"help/group/evidence"`
 	Verify  verifyCmd  `cmd:"" group:"help/group/evidence"`
 	Witness witnessCmd `cmd:"" group:"help/group/evidence"`
 	// ExplainRestore records why the event log was restored from a backup copy.
