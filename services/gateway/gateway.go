@@ -105,6 +105,8 @@ type Options struct {
 	// MetricsToken is a bearer token that gives access to /metrics and nothing else. If it is empty, /metrics is
 	// disabled.
 	MetricsToken string
+	// DemoLink opens the links of the demo. If it is nil, their route does not exist.
+	DemoLink DemoLink
 	// BlindVotes tells the web client to offer secret votes that use blind signatures.
 	BlindVotes bool
 	// MaxPages is the maximum number of open browser pages, each of which has one WebSocket. 0 means DefaultMaxPages.
@@ -338,6 +340,9 @@ func (g *Gateway) newHandler() (http.Handler, error) {
 	g.site.Register(mux.Handle, PageRoutes(g.options.Documents != nil))
 	g.registerFileRoutes(mux)
 	g.files.FeedRoutes(mux.Handle)
+	if g.options.DemoLink != nil {
+		mux.Handle("GET "+DemoPath+"{secret}", g.site.Handler(site.PageRoute, g.openDemoLink, nil))
+	}
 
 	for path, handler := range g.api.Reference() {
 		mux.Handle("GET "+path, g.edge.Limited(handler))

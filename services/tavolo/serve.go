@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +21,6 @@ import (
 	"tavolo/services/gateway/web"
 	"tavolo/services/tavolo/backups"
 	"tavolo/services/tavolo/demo"
-	"tavolo/services/tavolo/importer"
 	"tavolo/services/tavolo/monitor"
 	"tavolo/services/tavolo/node"
 	"tavolo/services/tavolo/terminal"
@@ -57,6 +55,7 @@ type serveCmd struct {
 	// DataOf tells the checks about the folders of the other services on this machine.
 	DataOf             map[string]string `name:"data-of" help:"help/layout/data-of" hidden:""`
 	Demo               bool
+	Tour               bool
 	DemoWithoutYear    bool                   `hidden:""` // for tests: --demo skips its year of generated meetings
 	WebhookReceivers   []string               `name:"webhook-receiver" placeholder:"ADDRESS:PORT"`
 	AllowLoopback      bool                   `name:"webhooks-to-this-machine" hidden:""`
@@ -116,6 +115,11 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		options.Clock = options.GuardedClock()
 	}
 
+	links, log := &demo.Links{}, &quietStart{Handler: options.Logger.Handler()}
+	if c.offersDemoLinks() {
+		options.DemoLink, options.Logger = links.Open, slog.New(log)
+	}
+
 	var n *node.Node
 	err = startAskingAboutLosses(ctx, t, c.Data, func(accepted datadir.AcceptedLosses) (err error) {
 		options.Accept = joinLosses(c.AcceptedLosses, accepted)
@@ -129,69 +133,23 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		return err
 	}
 
-	if c.Demo {
-		if err = claimFolderForDemo(ctx, n); err == nil {
-			err = importDemoMinutes(ctx, n)
-		}
-		if err != nil {
+	if c.Demo || c.Tour {
+		if err := c.recordDemo(ctx, n, options, links); err != nil {
 			return errors.Join(err, n.Close())
 		}
 	}
 
+	log.isOver.Store(true)
 	if n.Gateway != nil {
 		c.saveSettings(t, n, unknown, options.Logger)
 		n.StartAlerts()
-		c.printWelcome(ctx, t, n, options)
+		c.printWelcome(ctx, t, n, options, links.All())
 	} else {
 		_ = t.Say("cli/serve-services-ready", "services", strings.Join(options.Services, ", "))
 	}
 
-	if c.Demo && !c.DemoWithoutYear {
-		generateDemoData(ctx, n, options)
-	}
-
 	node.NotifyReady()
 	return node.Serve(ctx, n)
-}
-
-// generateDemoData runs in the background, so that it does not delay the start.
-func generateDemoData(ctx context.Context, n *node.Node, options node.Options) {
-	nc, err := n.Dial(bus.Operator) // Dial is not safe for concurrent use, so it stays outside the goroutine
-	go func() {
-		if err == nil {
-			err = demo.Record(ctx, nc, options.Clock())
-		}
-		if err != nil && ctx.Err() == nil {
-			options.Logger.Warn("serve: failed to generate a year of sample data for the demo", "error", err)
-		}
-	}()
-}
-
-// claimFolderForDemo refuses a folder that has departments and did not begin as a demo. Earlier versions left no note,
-// so a folder also passes if it has the demo's second department, or nothing but its first.
-func claimFolderForDemo(ctx context.Context, n *node.Node) error {
-	if !monitor.Demo.ReadTime(n.Dir()).IsZero() {
-		return nil
-	}
-
-	workspaces, err := n.Workspaces(ctx)
-	if err != nil {
-		return err
-	}
-
-	hasOthers := slices.ContainsFunc(workspaces, func(id string) bool { return id != demo.ExampleWorkspace })
-	if hasOthers && !slices.Contains(workspaces, demo.Workspace) {
-		return terminal.Refuse("cli/serve-demo-refused", "folder", n.Dir())
-	}
-	return monitor.Demo.WriteTime(n.Dir(), time.Now())
-}
-
-func importDemoMinutes(ctx context.Context, n *node.Node) error {
-	nc, err := n.Dial(bus.Operator)
-	if err != nil {
-		return err
-	}
-	return importer.Importer{Conn: nc}.ImportExamples(ctx)
 }
 
 // saveSettings warns if the public host name has changed since the last run, because browsers bind cookies and passkeys
@@ -215,10 +173,15 @@ func (c *serveCmd) saveSettings(
 	}
 }
 
-func (c *serveCmd) printWelcome(ctx context.Context, t *terminal.Terminal, n *node.Node, options node.Options) {
+func (c *serveCmd) printWelcome(
+	ctx context.Context, t *terminal.Terminal, n *node.Node, options node.Options, links []demo.Link,
+) {
 	baseURL := options.BaseURL(n.Gateway.Addr())
 	_ = t.Say("cli/serve-ready", "address", baseURL)
 	warnIfWebClientMissing(t, web.Script())
+	if c.Tour {
+		c.printTour(t, baseURL, links)
+	}
 
 	if err := c.inviteFirstFacilitator(ctx, t, n, baseURL); err != nil {
 		options.Logger.Warn("serve: failed to create the invitation for the first account; is the people service running?",

@@ -23,7 +23,7 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, start := range []time.Time{time.Now(), time.Now().AddDate(0, 0, 1)} {
-		if err := demo.Record(t.Context(), nc, start); err != nil {
+		if err := demo.Record(t.Context(), nc, start, demo.Italian); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -73,7 +73,7 @@ func TestDemoYear_FillsTheTabPeopleOnAnyDay(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := demo.Record(t.Context(), nc, now); err != nil {
+		if err := demo.Record(t.Context(), nc, now, demo.English); err != nil {
 			t.Fatal(err)
 		}
 

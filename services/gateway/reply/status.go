@@ -71,6 +71,7 @@ var connectStatuses = map[string]connectStatus{
 	"gateway/too-many-sockets":       {connect.CodeResourceExhausted, 0},
 	"gateway/not-found":              {connect.CodeNotFound, 0},
 	"gateway/no-day":                 {connect.CodeNotFound, 0},
+	"gateway/demo-link":              {connect.CodeNotFound, 0},
 	"gateway/dates-link":             {connect.CodeNotFound, 0},
 	"gateway/confirm-link":           {connect.CodeNotFound, 0},
 	"gateway/method-not-allowed":     {connect.CodeUnimplemented, http.StatusMethodNotAllowed},

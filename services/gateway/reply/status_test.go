@@ -34,7 +34,7 @@ var expectedCodes = map[string]string{
 	"permission_denied": `gateway/wrong-host gateway/cross-origin gateway/not-permitted gateway/for-oneself
 		gateway/without-seat account/shut-out account/grant-beyond-own feeds/token-revoked feeds/token-expired
 		session/document-of-another visit/administers visit/leads visit/member visit/not-evaluator visit/not-yours`,
-	"not_found": `gateway/not-found gateway/no-day gateway/dates-link gateway/confirm-link
+	"not_found": `gateway/not-found gateway/no-day gateway/dates-link gateway/confirm-link gateway/demo-link
 		workspace/unknown initiative/unknown
 		session/unknown item/unknown decision/unknown account/invitation-unknown account/person-unknown
 		account/device-unknown feeds/unknown session/document-gone session/document-lost`,

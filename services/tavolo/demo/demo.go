@@ -1,5 +1,6 @@
 // Package demo creates the second example department of `tavolo serve --demo`. The department has one invented group,
-// which mostly asks and advises, with a recent year of meetings.
+// which mostly asks and advises, with a recent year of meetings. For `--tour` it also translates both departments, and
+// signs four of their people in.
 package demo
 
 import (
@@ -35,6 +36,8 @@ var yearFile []byte
 // scenario is the invented history of the demo group, as read from year.yaml. It names people by their first names.
 type scenario struct {
 	Department, Region, Group string
+	// Every meeting has the same Title and Place, and admits its items for the same Reason.
+	Title, Place, Reason string
 	// People maps each constituency (stakeholder group) to the first names of its members.
 	People    map[string][]string
 	NoteTaker string `yaml:"noteTaker"`
@@ -120,9 +123,14 @@ type houseRules struct {
 
 // Record creates the demo department by sending the commands for a year of meetings before now. If the department
 // already exists, Record records nothing.
-func Record(ctx context.Context, nc *nats.Conn, now time.Time) error {
-	var builder commandBuilder
-	if err := yaml.Unmarshal(yearFile, &builder.scenario); err != nil {
+func Record(ctx context.Context, nc *nats.Conn, now time.Time, language Language) error {
+	year, err := language.Translate(yearFile)
+	if err != nil {
+		return err
+	}
+
+	builder := commandBuilder{language: language}
+	if err := yaml.Unmarshal(year, &builder.scenario); err != nil {
 		return err
 	}
 	builder.calendar = newCalendar(now, builder.Meetings)

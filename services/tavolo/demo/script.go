@@ -22,6 +22,7 @@ import (
 type commandBuilder struct {
 	scenario
 	calendar
+	language   Language
 	pseudonyms map[string]string // by name
 
 	clock    time.Time // the time at which the next command occurs
@@ -109,8 +110,9 @@ func (b *commandBuilder) dateInWeeks(weeks int) string {
 
 func sessionID(meetingIndex int) string { return fmt.Sprint(Initiative, ":s", meetingIndex+1) }
 
-func meetingTitle(startsAt time.Time) string {
-	return "Assemblea, " + strconv.Itoa(startsAt.Day()) + " " + catalogue.Pages.Say("it", "page/month-"+strconv.Itoa(int(startsAt.Month())))
+func (b *commandBuilder) meetingTitle(startsAt time.Time) string {
+	month := catalogue.Pages.Say(string(b.language), "page/month-"+strconv.Itoa(int(startsAt.Month())))
+	return fmt.Sprintf("%s, %d %s", b.Title, startsAt.Day(), month)
 }
 
 func (b *commandBuilder) createGroup() {
@@ -166,14 +168,14 @@ func (b *commandBuilder) prepareMeeting(meetingIndex int, startsAt time.Time, it
 			Workspace: Workspace, Item: id, Title: text(item.Title), ProposedBy: b.pseudonyms[item.By], Minutes: 20,
 		})
 		b.addAsFacilitator(&commandv1.AdmitItem{
-			Workspace: Workspace, Item: id, Reason: text("Riguarda tutta la casa."),
+			Workspace: Workspace, Item: id, Reason: text(b.Reason),
 		})
 	}
 
 	b.addAsFacilitator(
 		&commandv1.PrepareSession{
 			Workspace: Workspace, Session: sessionID(meetingIndex), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
-			Title: text(meetingTitle(startsAt)), Place: text("Sala comune"), StartsAt: timestamppb.New(startsAt), Minutes: 90,
+			Title: text(b.meetingTitle(startsAt)), Place: text(b.Place), StartsAt: timestamppb.New(startsAt), Minutes: 90,
 		},
 		&commandv1.SetAgenda{Workspace: Workspace, Session: sessionID(meetingIndex), Items: ids},
 	)

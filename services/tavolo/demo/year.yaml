@@ -2,6 +2,9 @@
 department: DSM Valle Serena
 region: Toscana
 group: Casa di quartiere
+title: Assemblea
+place: Sala comune
+reason: Riguarda tutta la casa.
 people:
   user: [Anna, Davide, Elisa, Karim, Marta, Paolo]
   family: [Franca, Sergio]

@@ -89,6 +89,11 @@ func (im Importer) ImportFile(ctx context.Context, file File) (*commandv1.Receip
 
 // ImportExamples records the example minutes. It is idempotent.
 func (im Importer) ImportExamples(ctx context.Context) error {
+	return im.ImportTranslatedExamples(ctx, func(file []byte) ([]byte, error) { return file, nil })
+}
+
+// ImportTranslatedExamples records what translate makes of each file of the example minutes.
+func (im Importer) ImportTranslatedExamples(ctx context.Context, translate func([]byte) ([]byte, error)) error {
 	entries, err := examples.Minutes.ReadDir(".")
 	if err != nil {
 		return err
@@ -96,6 +101,9 @@ func (im Importer) ImportExamples(ctx context.Context) error {
 
 	for _, entry := range entries {
 		data, err := examples.Minutes.ReadFile(entry.Name())
+		if err == nil {
+			data, err = translate(data)
+		}
 		if err != nil {
 			return err
 		}

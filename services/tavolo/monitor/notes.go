@@ -27,6 +27,8 @@ const (
 	LastFailedDrill StatusFile = "drill-failed"
 	// Demo holds the time at which the folder was first started with --demo.
 	Demo StatusFile = "demo"
+	// EnglishDemo holds the same time, if that demo is in English.
+	EnglishDemo StatusFile = "demo-english"
 	// HomeFile holds the address under which the installation may send e-mail and webhooks.
 	HomeFile StatusFile = "address"
 	// TestCopy holds the time of a restore that the operator has not confirmed as the replacement of the original.
@@ -59,7 +61,7 @@ const (
 )
 
 // BackedUpFiles are the status files that belong to the data, and not to the machine.
-var BackedUpFiles = []StatusFile{SettingsFile, HomeFile, VersionFile, GivenUpFile}
+var BackedUpFiles = []StatusFile{SettingsFile, HomeFile, VersionFile, GivenUpFile, EnglishDemo}
 
 // StatusFolder is the subfolder of the data folder that holds the status files.
 const StatusFolder = "upkeep"

@@ -70,6 +70,8 @@ type Options struct {
 	Proxies                            []string
 	// MaxPages limits the number of browser pages that may be connected for live updates at once. 0 means the default.
 	MaxPages int
+	// DemoLink opens the links of the demo. It is nil on every other server.
+	DemoLink gateway.DemoLink
 	// BlindVotes allows secret votes that use blind signatures.
 	BlindVotes bool
 	// Partitions group the regions into larger areas for reports. Nil means the grouping of the national survey.

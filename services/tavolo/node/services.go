@@ -310,6 +310,7 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 	o := n.options
 	gatewayOptions := o.baseGatewayOptions()
 	gatewayOptions.Conn = nc
+	gatewayOptions.DemoLink = o.DemoLink
 	gatewayOptions.ExtractMinutes = docreader.Read
 	gatewayOptions.Import = importer.Importer{Conn: nc}.ImportUpload
 
