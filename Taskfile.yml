@@ -26,9 +26,15 @@ tasks:
     silent: true
 
   run:
-    desc: Build everything and start Tavolo with its example minutes (http://127.0.0.1:8420).
+    desc: Build everything and start the demo (http://127.0.0.1:8420).
     deps: [build]
-    cmds: ["./tavolo serve --demo {{.CLI_ARGS}}"]
+    cmds: ["./tavolo serve --tour {{.CLI_ARGS}}"]
+    interactive: true
+
+  run-services:
+    desc: Start the demo as separate processes on a NATS server (nats://127.0.0.1:4222). Ctrl-C stops them all.
+    deps: [build]
+    cmds: ["deploy/run-services.sh {{.CLI_ARGS}}"]
     interactive: true
 
   client:
@@ -65,7 +71,7 @@ tasks:
     cmds:
       - echo "Compiling Tavolo."
       - "{{.GO_BUILD}} -o tavolo ./services/tavolo"
-    sources: ["go.mod", "go.sum", "pkg/**/*", "internal/**/*", "services/**/*.go", "services/**/*.sql", "proto/**/*.go", "examples/*", "services/gateway/site/**/*", "services/gateway/internal/**/*.html", "services/gateway/web/dist/**/*"]
+    sources: ["go.mod", "go.sum", "pkg/**/*", "internal/**/*", "services/**/*.go", "services/**/*.sql", "services/tavolo/demo/*.yaml", "proto/**/*.go", "examples/*", "services/gateway/site/**/*", "services/gateway/internal/**/*.html", "services/gateway/web/dist/**/*"]
     generates: [tavolo]
 
   test:
