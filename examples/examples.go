@@ -1,5 +1,5 @@
 // Package examples has the minutes of a small invented group, as its secretary would write them. `tavolo serve
-// --demo` records them, and the README audits them.
+// --demo` records them. The folders projection and association have programs that read the log and a feed.
 package examples
 
 import "embed"

@@ -135,7 +135,7 @@ var allowedImports = []struct {
 	{"tavolo/services/feeds", sharedAnd("tavolo/services/feeds"), "services talk over NATS, never by import"},
 	{"tavolo/services/ballots", sharedAnd("tavolo/services/ballots"), "services talk over NATS, never by import"},
 	{"tavolo/services/clerk", sharedAnd("tavolo/services/clerk"), "services talk over NATS, never by import"},
-	{"tavolo/examples", nil, "data only"},
+	{"tavolo/examples/", []string{"tavolo/proto/"}, "a program to copy knows only the contract"},
 	{"tavolo/deploy", nil, "tools of developers import nothing of the product"},
 }
 
@@ -148,10 +148,10 @@ var libraryUsers = []struct {
 }{
 	{"github.com/nats-io/nats-server", []string{"tavolo/pkg/bus", "tavolo/pkg/natsfiles", "tavolo/tests/systemtest"}, "they run the server, and let it write its files"},
 	{"github.com/klauspost/compress", []string{"tavolo/pkg/natsfiles"}, "the framing of the server's snapshots"},
-	{"github.com/mattn/go-sqlite3", []string{"tavolo/pkg/sqlite"}, "SQLite is opened the one right way"},
+	{"github.com/mattn/go-sqlite3", []string{"tavolo/pkg/sqlite", "tavolo/examples/projection"}, "SQLite is opened the one right way"},
 	{
 		"github.com/ThreeDotsLabs/watermill",
-		[]string{"tavolo/internal/messaging", "tavolo/services/clerk", "tavolo/services/feeds"},
+		[]string{"tavolo/internal/messaging", "tavolo/services/clerk", "tavolo/services/feeds", "tavolo/examples/association"},
 		"the clerk and the feeds have handlers; the router, the subscriber and the log adapter exist once",
 	},
 	{
@@ -180,6 +180,7 @@ var libraryUsers = []struct {
 		[]string{
 			"tavolo/pkg/bus", "tavolo/pkg/eventlog", "tavolo/pkg/projection", "tavolo/services/ballots", "tavolo/services/clerk",
 			"tavolo/services/tavolo/bench", "tavolo/pkg/standby", "tavolo/internal/messaging", "tavolo/tests/systemtest",
+			"tavolo/examples/projection",
 		},
 		"the log is read and written through eventlog; the bench measures its floor without it",
 	},

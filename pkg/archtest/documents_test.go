@@ -28,7 +28,7 @@ var (
 )
 
 // foreignNames are names that documents mention and the code does not contain.
-var foreignNames = []string{"Taskfile", "WithScheduleAt"}
+var foreignNames = []string{"Taskfile", "WithScheduleAt", "aggregateId"}
 
 func manual(t *testing.T) []string {
 	return slices.DeleteFunc(projectFiles(t, ".md"), func(path string) bool { return path == "CHANGELOG.md" })
