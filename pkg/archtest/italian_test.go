@@ -92,6 +92,9 @@ func parseSection(text string) section {
 	parsed := section{Level: len(text) - len(strings.TrimLeft(text, "#"))}
 	for _, block := range codeBlock.FindAllString(text, -1) {
 		for line := range strings.Lines(block) {
+			if strings.HasPrefix(block, "```console") && !strings.HasPrefix(line, "$ ") {
+				continue // a command's output is translated
+			}
 			parsed.Blocks = append(parsed.Blocks, strings.TrimSpace(shellComment.ReplaceAllString(line, "")))
 		}
 	}

@@ -1,6 +1,6 @@
 // Takes the pictures of the documentation (`task screenshots`). An invented group holds an evening on one laptop, and
 // then a meeting with phones. What a picture shows is done on the screens; everything else goes through the API.
-// `node shots.mjs evening phones` takes only the pictures of these scenes. The scene `paper` needs Poppler's pdftoppm.
+// `node shots.mjs evening phones` takes only the pictures of these scenes. Those on paper need Poppler's pdftoppm.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -353,34 +353,27 @@ async function shootScreens(evaluator, tavolo, screens) {
 }
 
 // paper prints what the demo's group and its department get from a year of meetings.
-async function paper(tavolo) {
-  // The demo records its year in the background, and the group's next meeting comes after all the past ones.
-  await until("the demo's year", async () => {
-    const request = { workspace: "dsm-valle", initiative: "casa" };
-    const { sessions = [] } = await tavolo.call("InitiativeService/GetInitiative", request).catch(() => ({}));
-    return sessions.some(({ startsAt }) => new Date(startsAt) > new Date());
-  });
-
+async function paper(tavolo, language) {
+  const { suffix } = stories[language];
   const reader = await newDevice(laptop);
-  await enterAs(reader, tavolo.base, tavolo.link.split("#")[1], "Giulia");
-  await shootScreens(reader, tavolo, {
-    people: "/w/dsm-valle/audit/people",
-    decisions: "/w/dsm-valle/audit/decisions",
-  });
-
   const sheets = {
-    minutes: "/w/dsm-valle/s/casa:s6/minutes",
-    year: "/w/dsm-valle/i/casa/answers",
-    report: "/w/dsm-valle/report",
+    minutes: ["Chiara", "/w/dsm-valle/s/casa:s6/minutes"],
+    year: ["Chiara", "/w/dsm-valle/i/casa/answers"],
+    report: ["Vera", "/w/dsm-valle/report"],
   };
-
-  for (const [language, { suffix }] of Object.entries(stories)) {
-    for (const [name, path] of Object.entries(sheets)) {
-      const page = await open(reader, tavolo.base, `${path}?lang=${language}`);
-      await shootFirstSheet(page, name + suffix);
-      await page.close();
-    }
+  for (const [name, [person, path]] of Object.entries(sheets)) {
+    await reader.request.get(tavolo.linkOf(person));
+    const page = await open(reader, tavolo.base, path);
+    await shootFirstSheet(page, name + suffix);
+    await page.close();
   }
+
+  const people = "/w/dsm-valle/audit/people";
+  if (!suffix) await shootScreens(reader, tavolo, { people, decisions: "/w/dsm-valle/audit/decisions" });
+
+  const page = await open(reader, tavolo.base, people);
+  await page.setViewportSize({ width: 1200, height: 496 });
+  await shoot(page, `roles${suffix}`, { from: page.locator("main :is(p, li):has(strong, b)").first() });
 }
 
 const inGroup = (language, scene) => ({
@@ -392,7 +385,8 @@ const scenes = {
   phones: inGroup("en", phones),
   italian: inGroup("it", holdEvening),
   evaluators: { start: { year: { departments: 40, decisions: 1600 } }, play: evaluate },
-  paper: { start: { demo: "with its year" }, play: paper },
+  paper: { start: { tour: "en" }, play: (tavolo) => paper(tavolo, "en") },
+  italianPaper: { start: { tour: "it" }, play: (tavolo) => paper(tavolo, "it") },
 };
 
 // A scene that fails does not stop the others, so that one run names every screen that has changed.

@@ -63,19 +63,20 @@ export async function freePort() {
 
 // startTavolo runs the program, with its example minutes unless told otherwise: with nothing, or with invented departments (year has the flags of "generate"); more are flags. stop and start keep data and address. call asks as the operator; link is what the program
 // printed for the first facilitator, and void once somebody has entered. kill ends the program at once, as a crash does.
-export async function startTavolo({ year, demo = !year, more = [] } = {}) {
+// tour is the language of a demo with its year, and linkOf gives the link of one of its people.
+export async function startTavolo({ year, tour, demo = !year && !tour, more = [] } = {}) {
   const folder = mkdtempSync(join(tmpdir(), "tavolo-e2e-")), data = join(folder, "data"), port = await freePort(), base = `http://127.0.0.1:${port}`;
   if (year) await promisify(execFile)(program, ["generate", "--data", data, ...Object.entries(year).map(([flag, value]) => `--${flag}=${value}`)]);
   let child, link, said = "";
   const token = () => readFileSync(join(data, "operator-token"), "utf8").trim();
   const start = async () => {
-    child = spawn(program, ["serve", "--data", data, ...demo ? ["--demo", ...demo === "with its year" ? [] : ["--demo-without-year"]] : [], "--listen", `127.0.0.1:${port}`, ...more], { stdio: ["ignore", "pipe", "pipe"] });
+    child = spawn(program, ["serve", "--data", data, ...demo ? ["--demo", "--demo-without-year"] : [], ...tour ? ["--tour"] : [], "--listen", `127.0.0.1:${port}`, ...more], { stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, TAVOLO_LANG: tour ?? "en" } });
     let log = "", out = "";
     child.stdout.on("data", (text) => { out += text; said += text; });
     child.stderr.on("data", (text) => { log += text; said += text; });
     await until("the program to be ready", async () => {
       if (child.exitCode !== null) throw new Error(`the program ended: ${log}`);
-      if (!out.includes("Stop with Ctrl-C")) return false;
+      if (!out.includes("Ctrl-C")) return false;
       if (!demo) return true;
       const headers = { Authorization: `Bearer ${token()}` };
       return (await fetch(`${base}/v1/workspaces`, { headers }).then((r) => r.json()).catch(() => ({}))).workspaces?.[0]?.initiatives?.length;
@@ -117,8 +118,9 @@ export async function startTavolo({ year, demo = !year, more = [] } = {}) {
     await stop();
     try { return nowhere(data, said); } finally { rmSync(folder, { recursive: true, force: true }); }
   };
+  const linkOf = (name) => new RegExp(`${name}, .* (http\\S+)`).exec(said)[1];
   await start();
-  return { base, port, start, stop, kill, call, callAs, token, get link() { return link; }, end };
+  return { linkOf, base, port, start, stop, kill, call, callAs, token, get link() { return link; }, end };
 }
 
 let entries = 0;

@@ -4,17 +4,16 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { languages } from "./screens.mjs";
-import { enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
+import { startBrowser, startTavolo } from "./tavolo.mjs";
 
-const english = { file: "README.md", heading: "A tour", locale: "en-GB" };
-const italian = { file: "README.it.md", heading: "Un giro di prova", locale: "it-IT" };
+const english = { file: "README.md", heading: "A tour" };
+const italian = { file: "README.it.md", heading: "Un giro di prova" };
 const step = new RegExp(
   [
     /(?:[Tt]ype|[Ss]crivi) `(?<typed>[^`]+)` in(?:to)? \*(?<field>[^*]+)\*/,
     /\*(?<pressed>[^*]+)\*/,
     /["«](?<quoted>[^"»]+)["»]/,
-    /(?<toPhone>On the phone|Sul telefono)/,
-    /(?<toNotebook>In the notebook|Sul computer)/,
+    /(?:Open the link of|Apri il link di) (?<person>\w+)/,
   ]
     .map(({ source }) => source)
     .join("|"),
@@ -30,7 +29,7 @@ function readSteps({ file, heading }) {
 
 let tavolo, browser;
 before(async () => {
-  [tavolo, browser] = await Promise.all([startTavolo({ demo: "with its year" }), startBrowser()]);
+  [tavolo, browser] = await Promise.all([startTavolo({ tour: "en" }), startBrowser()]);
 });
 after(async () => {
   await browser?.close();
@@ -58,50 +57,38 @@ async function follow(page, { typed, field, pressed, quoted }) {
     .click();
 }
 
-async function openInvitation(notebook, locale) {
-  const context = await browser.newContext({ locale, viewport: { width: 360, height: 740 } });
-  return open(context, await notebook.locator("#invite-link").inputValue(), "");
-}
-
-async function followTour(readme, link) {
+async function followTour(readme, demo) {
   const steps = readSteps(readme);
   assert.ok(steps.length >= 20, `got ${steps.length} steps in ${readme.file}, want at least 20`);
 
-  const notebook = await open(await browser.newContext(), link, "");
-  let phone;
-  let page = notebook;
+  const page = await (await browser.newContext()).newPage();
   for (const { 0: words, groups } of steps) {
-    if (groups.toPhone) phone ??= await openInvitation(notebook, readme.locale);
-    if (groups.toPhone || groups.toNotebook) {
-      page = groups.toPhone ? phone : notebook;
-      continue;
-    }
-
-    await follow(page, groups).catch(async (cause) => {
+    await (groups.person ? page.goto(demo.linkOf(groups.person)) : follow(page, groups)).catch(async (cause) => {
       throw new Error(`cannot follow ${words}; the screen says:\n${await page.locator("body").innerText()}`, { cause });
     });
   }
+
+  const [decision, role, reason] = steps.slice(-3).map(({ groups }) => groups.quoted);
+  const row = await page.getByRole("row").filter({ hasText: decision }).innerText();
+  assert.ok(row.includes(role) && row.includes(reason), `the decision's row says: ${row}`);
 }
 
-test("The tour of the README leads from the first link to an agreement, a vote and the minutes", () =>
-  followTour(english, tavolo.link));
-
-test("The Italian README's tour leads to the minutes too", { skip: !process.env.EVERY_CHECK }, async (t) => {
-  const fresh = await startTavolo({ demo: "with its year" }); // the first link works once
-  t.after(() => fresh.end());
-  await followTour(italian, fresh.link);
-});
-
 test("The demo's year of requests and answers prints on one page", async () => {
-  const group = { workspace: "dsm-valle", initiative: "casa" };
-  const { secret } = await tavolo.call("AccountService/Invite", { ...group, grant: "GRANT_TAKE_PART" });
   const page = await (await browser.newContext()).newPage();
-  await enterAs(page.context(), tavolo.base, secret, "Lia");
+  await page.goto(tavolo.linkOf("Anna"));
 
   for (const language of languages) {
-    await page.goto(`${tavolo.base}/w/${group.workspace}/i/${group.initiative}/answers?lang=${language}`);
+    await page.goto(`${tavolo.base}/w/dsm-valle/i/casa/answers?lang=${language}`);
     assert.ok((await page.locator(".board :is(tbody tr, li)").count()) > 0, "the page lists no request");
     const pdf = (await page.pdf({ preferCSSPageSize: true })).toString("latin1");
     assert.equal(pdf.match(/\/Type\s*\/Page\b/g).length, 1, `pages in ${language}`);
   }
+});
+
+test("The README's tour leads from a meeting to one person's role", () => followTour(english, tavolo));
+
+test("The Italian README's tour leads there too", { skip: !process.env.EVERY_CHECK }, async (t) => {
+  const demo = await startTavolo({ tour: "it" });
+  t.after(() => demo.end());
+  await followTour(italian, demo);
 });
