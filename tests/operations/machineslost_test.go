@@ -1,9 +1,6 @@
 package operations
 
 import (
-	"errors"
-	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,8 +9,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"tavolo/internal/gaptext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -177,30 +172,9 @@ func (m *machine) takeOverAcceptingLoss() {
 func (h *host) answerAtTerminal(answer string, args ...string) string {
 	h.t.Helper()
 
-	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	defer keyboard.Close()
-
-	number, numberErr := unix.IoctlGetInt(int(keyboard.Fd()), unix.TIOCGPTN)
-	unlockErr := unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0)
-	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|syscall.O_NOCTTY, 0)
-	if err = errors.Join(numberErr, unlockErr, err); err != nil {
-		h.t.Fatalf("open a terminal: %v", err)
-	}
-
 	cmd := exec.Command(h.program, args...)
 	cmd.Env = append(os.Environ(), "TAVOLO_SETTINGS="+filepath.Join(h.dir, "machine.env"))
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = terminal, terminal, terminal
-	_, typeErr := fmt.Fprintln(keyboard, answer)
-	err = errors.Join(typeErr, cmd.Run(), terminal.Close())
-
-	printed, _ := io.ReadAll(keyboard) // ends with an error, because the terminal is closed
-	if err != nil {
-		h.t.Fatalf("tavolo %v: %v: %s", args, err, printed)
-	}
-	return string(printed)
+	return RunAtTerminal(h.t, cmd, answer+"\n")
 }
 
 // expectWholeCount closes a secret vote, and compares its totals with what the phones know.
