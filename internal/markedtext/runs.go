@@ -2,7 +2,6 @@ package markedtext
 
 import (
 	"net/url"
-	"slices"
 	"strings"
 
 	"tavolo/pkg/typed"
@@ -28,9 +27,10 @@ func accept(runs []*commandv1.TextRun, nameKeyOf func(person string) string) (t 
 			Typed: withoutReserved(typed.Text(sent.Text)), IsName: sent.Name != nil, NotAName: sent.NotAName && sent.Name == nil,
 			Style: Style{Bold: sent.Bold, KeptOut: sent.KeptOut, Link: webAddress(sent.Link)},
 		}
+		isListed := map[string]bool{}
 		for _, person := range sent.Name.GetParticipants() {
-			if person != "" && !slices.Contains(run.People, person) {
-				run.People = append(run.People, person)
+			if person != "" && !isListed[person] {
+				run.People, isListed[person] = append(run.People, person), true
 			}
 		}
 		if sent.Name.GetNickname() && len(run.People) > 0 {

@@ -57,10 +57,11 @@ func (t Text) Fill(edit *commandv1.ParagraphEdit) {
 	var marks []storedMark
 	var position uint32
 	edit.Names = nil
+	entries := map[typedName]*commandv1.NameInParagraph{}
 	for _, run := range t {
 		stored := run.Typed
 		if run.isSealedApart() {
-			addName(edit, run, position)
+			addName(edit, entries, run, position)
 			stored, position = placeholder, position+1
 		}
 		text.WriteString(stored)
@@ -84,18 +85,17 @@ func (t Text) Fill(edit *commandv1.ParagraphEdit) {
 
 func (m storedMark) isPlain() bool { return m.Flags == "" && m.Link == "" }
 
-func addName(edit *commandv1.ParagraphEdit, name Run, position uint32) {
+type typedName struct{ person, typed string }
+
+func addName(edit *commandv1.ParagraphEdit, entries map[typedName]*commandv1.NameInParagraph, name Run, position uint32) {
 	nicknameFor, _ := hex.DecodeString(name.NicknameFor)
 	for _, person := range name.People {
-		i := slices.IndexFunc(edit.Names, func(entry *commandv1.NameInParagraph) bool {
-			return entry.Participant == person && entry.Name.GetClear() == name.Typed
-		})
-		if i < 0 {
-			i = len(edit.Names)
-			edit.Names = append(edit.Names,
-				&commandv1.NameInParagraph{Participant: person, Name: clearText(name.Typed), NicknameFor: nicknameFor})
+		key := typedName{person, name.Typed}
+		if entries[key] == nil {
+			entries[key] = &commandv1.NameInParagraph{Participant: person, Name: clearText(name.Typed), NicknameFor: nicknameFor}
+			edit.Names = append(edit.Names, entries[key])
 		}
-		edit.Names[i].Positions = append(edit.Names[i].Positions, position)
+		entries[key].Positions = append(entries[key].Positions, position)
 	}
 }
 
