@@ -8,6 +8,7 @@ import (
 	"tavolo/internal/call"
 	"tavolo/internal/call/announce"
 	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/call/clerkcall"
 	"tavolo/internal/call/feedcall"
 	"tavolo/internal/call/ledgercall"
 	"tavolo/internal/call/peoplecall"
@@ -112,7 +113,7 @@ var grants = map[string]Grant{
 	Gateway: {
 		account: servicesAccount,
 		Publish: slices.Concat(
-			[]string{anyCommand, query.Service.Wildcard(), feedcall.Service.Wildcard()},
+			[]string{anyCommand, query.Service.Wildcard(), feedcall.Service.Wildcard(), clerkcall.Ping.Subject},
 			peoplecall.Service.Subjects(call.ForGateway), ballotcall.Service.Subjects(call.ForGateway),
 		),
 		Subscribe: []string{announce.AllChanges, announce.AnyAccessChange, announce.FeedEntries, inbox(Gateway)},
@@ -167,7 +168,8 @@ var grants = map[string]Grant{
 			peoplecall.BeginErasures.Subject, peoplecall.CompleteErasure.Subject, peoplecall.ScheduleInactive.Subject,
 			peoplecall.Seal.Subject, query.UncutNotes.Subject, query.DueAnswerCounts.Subject, query.IdleSessions.Subject,
 		}),
-		Subscribe: []string{"timer.>", inbox(Clerk)},
+		Subscribe: append(discoverySubjects(Clerk), "timer.>", clerkcall.Ping.Subject, inbox(Clerk)),
+		Answers:   true,
 	},
 	// The ballots service reads the electorate from the log and sends the result to the ledger. It announces each new
 	// ballot itself, because a secret ballot creates no commit. It has the people service encrypt anonymous answers
@@ -277,7 +279,7 @@ func Services() []string { return slices.Sorted(maps.Keys(grants)) }
 // apiByServiceName maps the NATS user name of each service to the description of the service's RPC methods.
 var apiByServiceName = map[string]*call.Service{
 	Ledger: ledgercall.Service, Views: query.Service, People: peoplecall.Service, Feeds: feedcall.Service,
-	Ballots: ballotcall.Service,
+	Ballots: ballotcall.Service, Clerk: clerkcall.Service,
 }
 
 func serviceForSubject(subject string) string {

@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"slices"
 	"strings"
 
 	"tavolo/internal/typo"
@@ -19,12 +20,26 @@ var italianWords = map[string]string{
 	"questionario": "questionnaire", "sondaggio": "questionnaire", "survey": "questionnaire", "fonti": "sources",
 }
 
-// suggestWord returns the candidate that the author probably meant by input, or "" if none is close. It ignores case,
-// "-", "_" and a plural "s", recognizes Italian words, and allows more typing errors in longer words.
-//
-// To bound the work, it returns "" once the file has maxCollectedProblems problems.
+// MeantConstituency returns the standard side of which code looks like a misspelling, or "".
+func MeantConstituency(code string) string {
+	if slices.Contains(standardConstituencies, code) {
+		return ""
+	}
+	return closestWord(code, standardConstituencies)
+}
+
+// suggestWord bounds the work of closestWord: it returns "" once the file has maxCollectedProblems problems.
 func (r *reader) suggestWord(input string, candidates []string) string {
-	if len(input) > MaxIDLength || len(r.problems) >= maxCollectedProblems {
+	if len(r.problems) >= maxCollectedProblems {
+		return ""
+	}
+	return closestWord(input, candidates)
+}
+
+// closestWord returns the candidate that the author probably meant by input, or "" if none is close. It ignores case,
+// "-", "_" and a plural "s", recognizes Italian words, and allows more typing errors in longer words.
+func closestWord(input string, candidates []string) string {
+	if len(input) > MaxIDLength {
 		return ""
 	}
 

@@ -1,6 +1,14 @@
 package upkeep
 
-import "time"
+import (
+	"net/http"
+	"time"
+)
+
+// Metrics serves the metrics without those of requests.
+//
+// Deprecated: use Requests.Metrics.
+func Metrics(state func() State) http.Handler { return NewRequests().Metrics(state) }
 
 // Lasts is the former name of TimeUntilFull.
 //

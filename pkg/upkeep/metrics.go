@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// metric is a Prometheus gauge that is computed from a State. Metrics have no labels, because labels could reveal ids.
+// metric is a Prometheus gauge that is computed from a State. Gauges have no labels, because labels could reveal ids.
 type metric struct {
 	name, help string
 	// value returns the gauge's value. If ok is false, the metric is omitted.
@@ -94,9 +94,9 @@ func (c *stateCollector) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// Metrics returns an HTTP handler that serves the server's health and the process's own metrics in the Prometheus text
-// format. It calls state for each request.
-func Metrics(state func() State) http.Handler {
+// Metrics returns an HTTP handler that serves the server's health, the counted requests and the process's own metrics
+// in the Prometheus text format. It calls state for each request.
+func (r *Requests) Metrics(state func() State) http.Handler {
 	collector := &stateCollector{state: state}
 	for _, metric := range metrics {
 		collector.descs = append(collector.descs, prometheus.NewDesc(metric.name, metric.help, nil, nil))
@@ -104,5 +104,6 @@ func Metrics(state func() State) http.Handler {
 
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collector, collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	registry.MustRegister(r.all, r.errors, r.durations)
 	return promhttp.HandlerFor(registry, promhttp.HandlerOpts{DisableCompression: true}) // the reverse proxy compresses
 }

@@ -60,6 +60,8 @@ type State struct {
 	// survive another failure.
 	ServerAway bool
 	Standby    Standby
+	// Services is nil if they were not asked, as on a stopped server.
+	Services *Services
 	// Findings holds the results of the checks that look at folders, settings and other servers. It may be nil.
 	Findings *Findings
 }
@@ -251,7 +253,7 @@ func (s State) RunChecks() []Matter {
 		results = append(results, s.Findings.Matters...)
 	}
 
-	return results
+	return s.withServices(results)
 }
 
 // checkForeignCheckpoints is the health check of this server as a witness: it stores checkpoints of other departments'
@@ -279,7 +281,7 @@ func (s State) checkDisk() Matter {
 	freeGiB := strconv.FormatUint(s.Disk.Free>>30, 10)
 	var refusal *decider.Refusal
 	switch {
-	case errors.As(s.Refused, &refusal):
+	case errors.As(s.Refused, &refusal) && !s.isRefusedBySilence():
 		return failedCheck("disk", refusal)
 	case s.Disk.Whole == 0: // the whole disk's size is unknown, because the event log is on another machine
 		return Passed("disk", "upkeep/disk-elsewhere")

@@ -136,7 +136,7 @@ func TestLasts_NeedsEnoughDays(t *testing.T) {
 	}
 }
 
-// allowedMetric matches all permitted lines of /metrics. A new metric must reveal nothing about people, groups or
+// allowedMetric matches all permitted gauges of /metrics. A new one must reveal nothing about people, groups or
 // departments, so labels are forbidden.
 var allowedMetric = regexp.MustCompile(`^(tavolo_(todo|recording|disk_free_bytes|disk_size_bytes|disk_lasts_seconds|` +
 	`clock_behind_seconds|views_behind_seconds|backup_timestamp_seconds|restore_drill_timestamp_seconds|` +
@@ -150,7 +150,7 @@ func TestMetrics_HaveAllowedNamesAndNoLabels(t *testing.T) {
 	s := healthyState()
 	s.Disk.Lasts, s.Witness.Kept = 30*day, 1
 	w := httptest.NewRecorder()
-	upkeep.Metrics(func() upkeep.State { return s }).ServeHTTP(w, httptest.NewRequest("GET", "/metrics", nil))
+	upkeep.NewRequests().Metrics(func() upkeep.State { return s }).ServeHTTP(w, httptest.NewRequest("GET", "/metrics", nil))
 
 	lines := 0
 	for _, line := range regexp.MustCompile(`(?m)^[^#].*$`).FindAllString(w.Body.String(), -1) {

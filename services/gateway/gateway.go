@@ -124,6 +124,8 @@ type Options struct {
 	Version string
 	// Logger receives messages for the operator. If nil, slog's default is used.
 	Logger *slog.Logger
+	// LogRequests logs every request, not only those that fail (requestlog.go).
+	LogRequests bool
 }
 
 // DefaultMaxPages is the default limit on open browser pages (see Options.MaxPages).
@@ -156,12 +158,13 @@ type Gateway struct {
 	site     *site.Site
 	files    *files.Files
 	routes   router
+	requests *upkeep.Requests
 	server   *http.Server
 	listener net.Listener
 	serving  sync.WaitGroup
 }
 
-// readyTimeout limits how long /readyz waits for the views and ledger services. It is shorter than the timeout of
+// readyTimeout limits how long /readyz and /status wait for the services. It is shorter than the timeout of
 // common health checks.
 const readyTimeout = 4 * time.Second
 
@@ -221,6 +224,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 		return err
 	}
 
+	g.requests = upkeep.NewRequests()
 	g.replies = &reply.Replies{Sentence: options.Sentence, Logger: options.Logger}
 	g.guard = &access.Guard{
 		Conn: options.Conn, Logger: options.Logger, Replies: g.replies, OperatorToken: options.OperatorToken,
@@ -357,7 +361,7 @@ func (g *Gateway) newHandler() (http.Handler, error) {
 	mux.Handle("/v1/", http.HandlerFunc(g.notFound))
 	mux.Handle("/", g.edge.LimitedStatic(http.HandlerFunc(g.serveWebClient)))
 
-	return g.edge.Wrap(site.KeepInputAcrossLanguages(mux)), nil
+	return g.observed(mux, g.edge.Wrap(site.KeepInputAcrossLanguages(mux))), nil
 }
 
 // serveWebClient serves the web client. API paths get a JSON "not found" error instead, so that a misspelt method name

@@ -163,7 +163,7 @@ func TestConnectClientWorksWithGETAndBothEncodings(t *testing.T) {
 	}
 
 	Refuse(server, query.Why, "decision/unknown", "decision", "orari:s:d")
-	_, err := why(&apiv1.WhyRequest{})
+	_, err := why(&apiv1.WhyRequest{Decision: "orari:s:d"})
 
 	const want = "not_found: it: decision/unknown decision=orari:s:d"
 	var refusal *connect.Error
@@ -216,7 +216,7 @@ func TestRefusalsHaveACodeAndASentence(t *testing.T) {
 
 		for lang, accepted := range map[string]string{"it": "", "en": "en-GB,it;q=0.5"} {
 			for _, response := range []Response{
-				server.Post(apipath.DecisionServiceGetDecision, `{"workspace":"dsm"}`, "Accept-Language", accepted),
+				server.Post(apipath.DecisionServiceGetDecision, `{"workspace":"dsm","decision":"orari:s:d"}`, "Accept-Language", accepted),
 				server.Get("/v1/workspaces/dsm/decisions/orari:s:d", "Accept-Language", accepted),
 			} {
 				response.WantRefusal(test.status, test.refusal.Code).
@@ -243,20 +243,8 @@ func TestRequestsAreParsedStrictly(t *testing.T) {
 		}
 	}
 
-	// If the sentence names the field, the code stays the same.
 	const unreadable = "gateway/unreadable"
-	for body, details := range map[string]string{
-		"{\n \"workspace\":\"dsm\", \"sesion\":\"x\"}": "-field column=21 encoding=json field=sesion line=2",
-		`{"atLeastSequence":99999999999999999999999}`:  "-field column=20 encoding=json field=atLeastSequence line=1",
-		`{"Ada Rossi":"x"}`:                            " column=2 encoding=json line=1",
-		`{"workspace":"a","workspace":"b"}`:            " column=18 encoding=json line=1",
-		`workspace=a`:                                  " column=1 encoding=json line=1",
-		``:                                             " column=1 encoding=json line=1",
-		`{"workspace":"\ud800"}`:                       " encoding=json",
-		"{\"workspace\":\"\xff\"}":                     " column=14 encoding=json line=1",
-	} {
-		wantRefusal(server.Post(apipath.SessionServiceGetSession, body), unreadable, unreadable+details)
-	}
+	wantRefusal(server.Post(openSession, `Ada Rossi`), unreadable, "input/json choices= example={…} field=")
 
 	deeplyNested := strings.Repeat(`{"steps":[{"correctDecision":`, 2000)
 	server.Post(apipath.DecisionServiceCorrectDecision, deeplyNested).WantRefusal(http.StatusBadRequest, unreadable)

@@ -6,17 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/internal/call/ledgercall"
-	"tavolo/internal/call/peoplecall"
-	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/upkeep"
-	apiv1 "tavolo/proto/tavolo/api/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
@@ -25,7 +19,7 @@ import (
 // metricsHandler returns the handler of /metrics, which serves Prometheus metrics to requests with the metrics token.
 // Requests from the local machine need the token too, because behind a proxy all requests come from there.
 func (g *Gateway) metricsHandler() reply.Handler {
-	prometheusHandler := upkeep.Metrics(func() upkeep.State { return g.Health(context.Background()) })
+	prometheusHandler := g.requests.Metrics(func() upkeep.State { return g.Health(context.Background()) })
 	return func(w http.ResponseWriter, r *http.Request) error {
 		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 		switch {
@@ -58,22 +52,18 @@ func (g *Gateway) healthForAdmin(r *http.Request) (zero upkeep.State, err error)
 }
 
 // Health returns the server's health. It takes the report from Options.Health, and adds the WebSocket usage, how far
-// the read models (views) lag behind the event log, and whether the ledger can write.
+// the read models (views) lag behind the event log, whether the ledger can write, and which services answer.
 func (g *Gateway) Health(ctx context.Context) upkeep.State {
 	report := g.options.Health()
 	report.Pages = g.hub.Usage()
 
-	ctx, cancel := healthCheckContext(ctx)
-	defer cancel()
-
-	progress, err := g.viewProgress(ctx)
-	if err != nil {
-		// Refused holds the one error to report. This error takes precedence, because nothing can be read without
-		// views.
+	roll := g.callRoll(ctx, bus.Ledger, bus.Views, bus.People, bus.Ballots, bus.Clerk, bus.Feeds)
+	report.Services = &upkeep.Services{Silent: roll.silent}
+	if err := roll.stopsMeetings(); err != nil {
 		report.Refused = g.replies.RefusalFor(ctx, err)
 	}
 
-	for _, workspace := range progress.GetStandings() {
+	for _, workspace := range roll.progress.GetStandings() {
 		report.ClockBehind = max(report.ClockBehind, time.Duration(workspace.ClockBehindSeconds)*time.Second)
 		if workspace.CurrentUntil != nil {
 			viewLag := report.At.Sub(workspace.CurrentUntil.AsTime())
@@ -81,19 +71,14 @@ func (g *Gateway) Health(ctx context.Context) upkeep.State {
 		}
 	}
 
-	if err := g.checkLedger(ctx); err != nil && report.Refused == nil {
-		report.Refused = g.replies.RefusalFor(ctx, err)
-	}
-
-	report.Mail = g.addMailOfPeopleService(ctx, report.Mail)
+	report.Mail = addMailOfPeopleService(report.Mail, roll.mail)
 	return report
 }
 
 // addMailOfPeopleService completes the status of e-mail. The people service may run on another machine, and then this
 // process knows only of its own alerts.
-func (g *Gateway) addMailOfPeopleService(ctx context.Context, own upkeep.Mail) upkeep.Mail {
-	other, err := bus.Call(ctx, g.options.Conn, peoplecall.MailAvailable, &peoplev1.MailAvailableRequest{})
-	if err != nil || !other.Available {
+func addMailOfPeopleService(own upkeep.Mail, other *peoplev1.MailAvailableResponse) upkeep.Mail {
+	if !other.GetAvailable() {
 		return own
 	}
 
@@ -107,20 +92,6 @@ func (g *Gateway) addMailOfPeopleService(ctx context.Context, own upkeep.Mail) u
 		Set: true, Sent: latest(own.Sent, other.SentAt), Failed: latest(own.Failed, other.FailedAt),
 		Answer: max(own.Answer, other.RejectionCodes), UnknownRecipients: int(other.UnknownRecipients),
 	}
-}
-
-func healthCheckContext(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), readyTimeout)
-}
-
-func (g *Gateway) viewProgress(ctx context.Context) (*apiv1.StandingResponse, error) {
-	return bus.Call(ctx, g.options.Conn, query.Progress, &apiv1.StandingRequest{})
-}
-
-// checkLedger checks that the ledger can write, by sending it an empty dry-run batch.
-func (g *Gateway) checkLedger(ctx context.Context) error {
-	_, err := bus.Call(ctx, g.options.Conn, ledgercall.Trial, &commandv1.CommandBatch{Trial: true})
-	return err
 }
 
 // serveLiveness serves /livez. With ?majority it fails on a machine that is cut off from its cluster or from the leader,
@@ -138,38 +109,36 @@ func reportAlive(w http.ResponseWriter, _ *http.Request) {
 	reply.WriteJSON(w, http.StatusOK, map[string]string{"status": "ok"})
 }
 
-// serveReadiness serves /readyz. It responds with "ready" if the ledger can write and all read models (views) are up to
-// date, and adds a warning if the operator should fix something. If the server is not ready, it returns an error, which
-// contains no personal data.
+// serveReadiness serves /readyz. It responds with "ready" if a meeting can be held and all views are up to date, and adds
+// a warning if the operator should fix something. Its errors contain no personal data.
 func (g *Gateway) serveReadiness(w http.ResponseWriter, r *http.Request) error {
-	ctx, cancel := healthCheckContext(r.Context())
-	defer cancel()
-
-	progress, err := g.viewProgress(ctx)
-	if err != nil {
-		return err
-	}
-
-	if err := g.checkLedger(ctx); err != nil {
+	roll := g.callRoll(r.Context(), bus.Ledger, bus.Views, bus.People, bus.Ballots)
+	if err := roll.stopsMeetings(); err != nil {
 		return err
 	}
 
 	response := map[string]string{"status": "ready"}
-	lang := reply.Language(r.Header)
+	warn := func(err error) {
+		sentence := g.replies.SentenceFor(g.replies.RefusalFor(r.Context(), err), reply.Language(r.Header))
+		response["warning"] = strings.TrimSpace(response["warning"] + " " + sentence)
+	}
+
+	if len(roll.silent) > 0 {
+		warn(decider.Refuse("upkeep/services-silent", "services", strings.Join(roll.silent, ", ")))
+	}
 	if g.options.Warn != nil {
 		if err := g.options.Warn(); err != nil {
-			response["warning"] = g.replies.SentenceFor(g.replies.RefusalFor(r.Context(), err), lang)
+			warn(err)
 		}
 	}
 
-	for _, workspace := range progress.Standings {
+	for _, workspace := range roll.progress.Standings {
 		viewHasStopped, viewLags := workspace.ErrorCode() != "", workspace.CurrentUntil != nil
 		if viewHasStopped || viewLags {
 			return decider.Refuse("gateway/views-behind")
 		}
 		if workspace.ClockBehindSeconds > 0 { // everything works, but the operator should set the clock
-			clockWarning := g.replies.SentenceFor(decider.Refuse("gateway/clock-behind"), lang)
-			response["warning"] = strings.TrimSpace(response["warning"] + " " + clockWarning)
+			warn(decider.Refuse("gateway/clock-behind"))
 		}
 	}
 

@@ -8,6 +8,8 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/call/clerkcall"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/decider"
@@ -69,6 +71,23 @@ func TestReadyzFailsWhileViewsAreUnavailable(t *testing.T) {
 
 	server.Get("/readyz").WantRefusal(http.StatusServiceUnavailable, "bus/unavailable")
 	server.Get("/livez").WantOK()
+}
+
+func TestSilentServicesAreNamed(t *testing.T) {
+	t.Parallel()
+
+	server := startObserved(t, false)
+	server.Get("/v1/status").WantBody("Tutte le parti di Tavolo rispondono")
+
+	server.StopFeeds()
+	Refuse(server, clerkcall.Ping, "bus/timeout")
+	Refuse(server, ballotcall.LookUpCode, "bus/unavailable")
+	server.Get("/readyz").WantOK().WantBody(`services=ballots"`)
+
+	server.StopPeople()
+	server.Get("/readyz").WantRefusal(http.StatusServiceUnavailable, "bus/unavailable").WantBody("service=people")
+	server.Get("/status").WantOK().WantBody("non risponde: people, ballots, clerk, feeds.")
+	awaitMetric(server, "tavolo_recording 0").WantBody("tavolo_todo 1\n")
 }
 
 // Tavolo works while a disk is filling up, but /readyz warns the operator.

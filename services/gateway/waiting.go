@@ -33,7 +33,7 @@ func AskForDate(options Options, question *ClockCheckPage) (*http.Server, error)
 	}
 	questionPage := minimalSite.Handler(site.NoAuthPageRoute, question.Serve, nil)
 
-	mux := http.NewServeMux()
+	mux := &g.routes
 	mux.HandleFunc("GET /livez", reportAlive)
 	mux.Handle("GET /assets/", g.edge.LimitedStatic(http.HandlerFunc(g.serveWebClient)))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
@@ -45,7 +45,7 @@ func AskForDate(options Options, question *ClockCheckPage) (*http.Server, error)
 		}
 	})
 
-	server := g.edge.Server(g.edge.Wrap(mux))
+	server := g.edge.Server(g.observed(mux, g.edge.Wrap(mux)))
 	server.Addr = listener.Addr().String()
 	go server.Serve(listener) // returns when the server is closed
 

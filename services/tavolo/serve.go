@@ -72,6 +72,7 @@ type serveCmd struct {
 	// ClockBehind sets the services' clock back by this duration, for tests.
 	ClockBehind time.Duration `name:"clock-behind" hidden:""`
 	LogFormat   string        `enum:"text,json" default:"text"`
+	LogRequests bool
 }
 
 // Run starts the services and serves until ctx ends.

@@ -35,8 +35,8 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 	options = node.Options{
 		Dir: c.Data, Services: c.Services, Version: version, Accept: c.AcceptedLosses,
 		OtherDirs: slices.Collect(maps.Values(c.DataOf)), SaveLastRun: true, ConfirmedDate: c.ConfirmDate,
-		Logger: slog.New(slog.NewTextHandler(stderr, nil)),
-		NATS:   c.NATS, NATSReaders: c.NATSReaders, FeedsNATS: c.FeedsNATS, FeedsNATSURL: c.FeedsNATSURL,
+		Logger: slog.New(slog.NewTextHandler(stderr, nil)), LogRequests: c.LogRequests,
+		NATS: c.NATS, NATSReaders: c.NATSReaders, FeedsNATS: c.FeedsNATS, FeedsNATSURL: c.FeedsNATSURL,
 		Listen: c.Listen, PublicURL: c.PublicURL, Proxies: c.Proxies, TLSCert: c.TLSCert, TLSKey: c.TLSKey,
 		MaxPages: c.MaxConnectedPages, BlindVotes: c.BlindVotes, AlertTo: c.AlertTo, ErasureListCopy: c.ErasureListCopy,
 		AllowRAMDisk: c.InMemory, AllowLoopback: c.AllowLoopback, RetryImmediately: c.RetryImmediately,

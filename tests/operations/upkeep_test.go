@@ -40,8 +40,8 @@ func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 
 	figures := regexp.MustCompile(`(?m)^[^#].*$`).FindAllString(body, -1)
 	for _, line := range figures {
-		// Pkg/upkeep tests the names.
-		if !regexp.MustCompile(`^(tavolo|process)_[a-z_]+ [0-9.e+-]+$`).MatchString(line) {
+		// Pkg/upkeep tests the names, and the gateway the labels of requests.
+		if !strings.HasPrefix(line, "tavolo_request") && !regexp.MustCompile(`^(tavolo|process)_[a-z_]+ [0-9.e+-]+$`).MatchString(line) {
 			t.Errorf("%q is no figure without a label", line)
 		}
 	}

@@ -49,6 +49,9 @@ var idPartsByKind = map[Kind]int{
 	Workspace: 1, Initiative: 1, Session: 2, Item: 2, Decision: 3, Questionnaire: 2, JointDocument: 2,
 }
 
+// IsWellFormed reports whether the id has the parts and the characters that its kind allows.
+func (k Key) IsWellFormed() bool { return k.check() == nil }
+
 func (k Key) check() error {
 	partCount, valid := 0, true
 	for part := range strings.SplitSeq(k.ID, ":") {

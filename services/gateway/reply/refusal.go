@@ -14,6 +14,7 @@ import (
 	"connectrpc.com/connect"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"tavolo/internal/apiinput"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
@@ -44,8 +45,11 @@ var deniedCodes = []string{
 // errors are logged and become gateway/internal.
 func (rp *Replies) RefusalFor(ctx context.Context, err error) *decider.Refusal {
 	if refusal, ok := errors.AsType[*decider.Refusal](err); ok {
+		trace := TraceOf(ctx)
+		trace.refusal.Store(refusal)
+
 		// Do not log who the caller is, because the log must not reveal who belongs to a group.
-		if slices.Contains(deniedCodes, refusal.Code) {
+		if slices.Contains(deniedCodes, refusal.Code) && !trace.IsSecret() {
 			rp.Logger.Info("gateway: access refused", "code", refusal.Code, "correlation", bus.Correlation(ctx))
 		}
 		return refusal
@@ -55,17 +59,13 @@ func (rp *Replies) RefusalFor(ctx context.Context, err error) *decider.Refusal {
 		return decider.Refuse(bus.CodeTimeout, "service", bus.Gateway)
 	}
 
-	rp.Logger.Error("gateway: request failed", "correlation", bus.Correlation(ctx), "error", err)
+	rp.Logger.Error("gateway: unexpected error", "correlation", bus.Correlation(ctx), "error", err)
 	return decider.Refuse(CodeInternal)
 }
 
 // SentenceFor returns the translated message of a refusal, or its error code if there is no translation.
 func (rp *Replies) SentenceFor(refusal *decider.Refusal, lang string) string {
-	key := refusal.Code
-	if key == "gateway/unreadable" && refusal.Args["field"] != "" {
-		key = "gateway/unreadable-field"
-	}
-	if sentence := rp.Sentence(key, lang, refusal.ArgsIn(lang)); sentence != "" {
+	if sentence := rp.Sentence(refusal.Code, lang, refusal.ArgsIn(lang)); sentence != "" {
 		return sentence
 	}
 
@@ -73,28 +73,35 @@ func (rp *Replies) SentenceFor(refusal *decider.Refusal, lang string) string {
 }
 
 // ConnectError converts err to a Connect error. The message is in the language that the request's header asks for, and
-// the stable error code is in the metadata and the details.
+// the stable error code is in the metadata and the details. Both message and details name a field that is at fault.
 func (rp *Replies) ConnectError(ctx context.Context, header http.Header, err error) *connect.Error {
 	refusal, lang := rp.RefusalFor(ctx, err), Language(header)
 	connectCode, message := statusForCode(refusal.Code).code, rp.SentenceFor(refusal, lang)
+	detail := map[string]any{}
+	if fault, ok := errors.AsType[*apiinput.Fault](err); ok {
+		say := func(key string, args map[string]string) string { return rp.Sentence(key, lang, args) }
+		message, detail = fault.Sentence(message, say), fault.Detail()
+	}
+
 	connectErr := connect.NewError(connectCode, errors.New(message))
 	connectErr.Meta().Set(HeaderCode, refusal.Code)
 	connectErr.Meta().Set("Content-Language", lang)
 
-	if errorDetail, err := newDetail(refusal); err == nil {
+	if errorDetail, err := newDetail(refusal, detail); err == nil {
 		connectErr.AddDetail(errorDetail)
 	}
 
 	return connectErr
 }
 
-func newDetail(refusal *decider.Refusal) (*connect.ErrorDetail, error) {
+func newDetail(refusal *decider.Refusal, detail map[string]any) (*connect.ErrorDetail, error) {
 	args := map[string]any{}
 	for name, value := range refusal.Args {
 		args[name] = value
 	}
 
-	fields, err := structpb.NewStruct(map[string]any{"code": refusal.Code, "args": args})
+	detail["code"], detail["args"] = refusal.Code, args
+	fields, err := structpb.NewStruct(detail)
 	if err != nil {
 		return nil, err
 	}

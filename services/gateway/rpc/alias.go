@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/apiinput"
 	"tavolo/internal/call/apipath"
 	"tavolo/internal/italy"
 	"tavolo/pkg/apidoc"
@@ -84,7 +85,7 @@ func (api *API) serveAlias(w http.ResponseWriter, r *http.Request, method *Metho
 	req := api.newRequest(r.Context(), message.Interface())
 	response, err := api.run(r.Context(), method, req, noCommandID)
 	if err != nil {
-		return err
+		return nameField(req.Message, err)
 	}
 
 	api.SetFreshness(w.Header(), req.Target().Workspace)
@@ -104,8 +105,10 @@ func parseRequest(r *http.Request, pathFields []string, message protoreflect.Mes
 		for _, text := range values {
 			value, ok := parseParameter(field, text)
 			switch {
-			case !ok, !field.IsList() && (len(values) > 1 || message.Has(field)):
-				return decider.Refuse("gateway/bad-parameter", "parameter", string(field.Name()))
+			case !ok:
+				return badParameter(field, apiinput.FormOfValue(field))
+			case !field.IsList() && (len(values) > 1 || message.Has(field)):
+				return badParameter(field, apiinput.Once)
 			case field.IsList():
 				message.Mutable(field).List().Append(value)
 			default:
@@ -137,6 +140,11 @@ func parseRequest(r *http.Request, pathFields []string, message protoreflect.Mes
 	}
 
 	return nil
+}
+
+func badParameter(field protoreflect.FieldDescriptor, form apiinput.Form) error {
+	refusal := decider.Refuse("gateway/bad-parameter", "parameter", string(field.Name()))
+	return &apiinput.Fault{Refusal: refusal, Field: field.JSONName(), Form: form}
 }
 
 func unknownParameter(fields protoreflect.FieldDescriptors, pathFields []string) error {

@@ -3,8 +3,7 @@ package rpc
 import (
 	"net/http"
 
-	"google.golang.org/protobuf/encoding/protojson"
-
+	"tavolo/internal/apiinput"
 	"tavolo/internal/call/ballotcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -28,8 +27,8 @@ func (api *API) BallotBox(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	signedBallot := &apiv1.CastBallotPaperRequest{}
-	if err := protojson.Unmarshal(body, signedBallot); err != nil {
-		return refuseUnreadable("json", err)
+	if err := apiinput.DecodeJSON(body, signedBallot); err != nil {
+		return err
 	}
 
 	receipt, err := bus.Call(r.Context(), api.Conn, ballotcall.CastPaper, signedBallot)

@@ -2,11 +2,10 @@ package rpc
 
 import (
 	"fmt"
-	"regexp"
 
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/apiinput"
 	"tavolo/pkg/decider"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/reply"
@@ -24,37 +23,15 @@ type envelope struct {
 	decodeErr error
 }
 
-// These patterns extract the line, column and field name from a protojson error. The rest of the error text is dropped,
-// because it may quote the request.
-var (
-	positionPattern = regexp.MustCompile(`\(line (\d{1,9}):(\d{1,9})\)`)
-	fieldPattern    = regexp.MustCompile(`(?:unknown field "|invalid value for \w+ field )([A-Za-z_]\w{0,63})[":]`)
-)
-
-func refuseUnreadable(encoding string, cause error) error {
-	refusal := decider.Refuse("gateway/unreadable", "encoding", encoding)
-	if position := positionPattern.FindStringSubmatch(cause.Error()); position != nil {
-		refusal.Args["line"], refusal.Args["column"] = position[1], position[2]
-	}
-	if field := fieldPattern.FindStringSubmatch(cause.Error()); field != nil {
-		refusal.Args["field"] = field[1]
-	}
-
-	return refusal
-}
-
 // decodeInto unmarshals data into target, which must be an *envelope. A decoding error is stored in the envelope
 // instead of being returned.
-func decodeInto(target any, encoding string, data []byte, unmarshal func([]byte, proto.Message) error) error {
+func decodeInto(target any, data []byte, unmarshal func([]byte, proto.Message) error) error {
 	request, ok := target.(*envelope)
 	if !ok {
 		return fmt.Errorf("gateway: decode request: unexpected type %T", target)
 	}
 
-	if err := unmarshal(data, request.Message); err != nil {
-		request.decodeErr = refuseUnreadable(encoding, err)
-	}
-
+	request.decodeErr = unmarshal(data, request.Message)
 	return nil
 }
 
@@ -87,12 +64,13 @@ func encode(response any, marshal func(proto.Message) ([]byte, error)) ([]byte, 
 // isPlainReceipt reports whether none of a command receipt's optional fields is set, which leaves only Sequence and
 // Commits. Marshal has a fast path for this common case.
 func isPlainReceipt(r *commandv1.Receipt) bool {
-	return r.Correction == nil && r.WordsKept == nil && r.AwaitsAnswer == nil && r.Ballot == nil && r.BlindSignature == nil
+	return r.Correction == nil && r.WordsKept == nil && r.AwaitsAnswer == nil && r.Ballot == nil &&
+		r.BlindSignature == nil && r.Warning == nil
 }
 
 // Unmarshal parses JSON strictly into message, an *envelope. A parse error is stored in the envelope, not returned.
 func (c jsonCodec) Unmarshal(data []byte, message any) error {
-	return decodeInto(message, "json", data, protojson.Unmarshal)
+	return decodeInto(message, data, apiinput.DecodeJSON)
 }
 
 // IsBinary returns false, so that a GET request carries the message as text.
@@ -109,7 +87,12 @@ func (binaryCodec) Marshal(message any) ([]byte, error) { return encode(message,
 
 // Unmarshal parses binary protobuf into message, an *envelope. A parse error is stored in the envelope, not returned.
 func (binaryCodec) Unmarshal(data []byte, message any) error {
-	return decodeInto(message, "proto", data, proto.Unmarshal)
+	return decodeInto(message, data, func(data []byte, request proto.Message) error {
+		if proto.Unmarshal(data, request) != nil {
+			return decider.Refuse("gateway/unreadable", "encoding", "proto")
+		}
+		return nil
+	})
 }
 
 // ClearText wraps a not yet encrypted string as a command's Text. It returns nil for an empty string.

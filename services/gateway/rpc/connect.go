@@ -9,6 +9,7 @@ import (
 	"connectrpc.com/connect"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
 	"tavolo/services/gateway/reply"
@@ -77,7 +78,10 @@ func (api *API) serveConnect(
 	req.WrittenIn = r.Header().Get(headerWrittenIn)
 	result, err := api.run(ctx, method, req, cmdID)
 	if err != nil {
-		return nil, toConnectError(err)
+		return nil, toConnectError(nameField(req.Message, err))
+	}
+	if receipt, ok := result.(*commandv1.Receipt); ok && method.isCommand() {
+		receipt.Warning = api.warnOfSides(req.Message, r.Header())
 	}
 
 	response := connect.NewResponse(&envelope{Message: result})

@@ -25,6 +25,9 @@ type Method struct {
 	commandField protoreflect.FieldDescriptor
 }
 
+// IsSecret reports whether a call carries or follows a secret ballot, or something said without a name.
+func (m *Method) IsSecret() bool { return m.isSecret || m.OnBehalf != nil && m.OnBehalf.OmitsAuthor }
+
 // methodPipeline describes how the request pipeline processes an API method after authorization. A nil hook is skipped.
 type methodPipeline struct {
 	requestType, responseType protoreflect.MessageType
@@ -36,6 +39,8 @@ type methodPipeline struct {
 	acceptsOffline bool
 	// byEvaluator marks a command whose prepare hook checks that an evaluator sends it.
 	byEvaluator bool
+	// isSecret keeps calls out of the server's log.
+	isSecret bool
 	// place is where a member reads the response, if that is not the room.
 	place audience.Place
 	// accessLogTiming says when the call is written to the access log.
@@ -234,6 +239,8 @@ func selfOnly(c *methodConfig) { c.OnBehalf.SelfOnly = true }
 
 // withoutAuthor keeps the sender out of the commit.
 func withoutAuthor(c *methodConfig) { c.OnBehalf.OmitsAuthor = true }
+
+func neverLogged(c *methodConfig) { c.isSecret = true }
 
 func asEvaluator(c *methodConfig) { c.byEvaluator = true }
 

@@ -39,10 +39,10 @@ var (
 			preparedBy((*API).restrictMinutes)
 
 	GetDecision       = apiQuery(query.GetDecision, access.Reader.RedactDecision, logOutsiders(access.ReadOfDecision))
-	GetOwnBallots     = apiQuery(query.GetOwnBallots, ownDataOnly, onBehalfOf("participant"), selfOnly)
+	GetOwnBallots     = apiQuery(query.GetOwnBallots, ownDataOnly, onBehalfOf("participant"), selfOnly, neverLogged)
 	ListOwnAgreements = apiQuery(query.ListOwnAgreements, ownDataOnly, onBehalfOf("participant"), selfOnly)
 	// GetBallotPapers returns the key of a vote with blind signatures, and who has taken a ballot paper.
-	GetBallotPapers = apiQuery(query.GetBallotPapers, noRedaction, allowParticipants)
+	GetBallotPapers = apiQuery(query.GetBallotPapers, noRedaction, allowParticipants, neverLogged)
 	// Power computes each voter's voting power under a rule.
 	Power = apiQuery(query.Power, noRedaction, withoutTarget).fetchedBy((*API).queryPower).
 		preparedBy((*API).checkPlannedVote)
@@ -269,9 +269,9 @@ var (
 	_ = command[*commandv1.TakeBackProxy](onBehalfOf("participant"), selfOnly)
 	_ = command[*commandv1.CastBallots](onBehalfOf("ballots.participant"), allowProxy, allowTempLeader).
 		preparedBy((*API).protectBallot)
-	_ = command[*commandv1.CastSecretBallot](onBehalfOf("participant"), selfOnly, allowProxy).
+	_ = command[*commandv1.CastSecretBallot](onBehalfOf("participant"), selfOnly, allowProxy, neverLogged).
 		preparedBy((*API).protectSecretBallot)
-	_ = command[*commandv1.TakeBallotPaper](onBehalfOf("participant"), selfOnly, allowProxy)
+	_ = command[*commandv1.TakeBallotPaper](onBehalfOf("participant"), selfOnly, allowProxy, neverLogged)
 	_ = command[*commandv1.UnlockBox](allowTempLeader)
 	_ = command[*commandv1.GiveAdvice](onBehalfOf("advice.participant"), allowTempLeader)
 	_ = command[*commandv1.ClaimConsensus](allowTempLeader)
@@ -305,9 +305,9 @@ var (
 // Commands of questionnaires and joint documents.
 var (
 	_ = command[*commandv1.OpenQuestionnaire]().preparedBy((*API).setQuestionnaireLink)
-	_ = command[*commandv1.SubmitAnswers](onBehalfOf("respondent", "answers.by"), selfOnly)
-	_ = command[*commandv1.SubmitSecretAnswers](onBehalfOf("respondent"), selfOnly)
-	_ = command[*commandv1.SubmitInfluence](onBehalfOf("participant"), selfOnly)
+	_ = command[*commandv1.SubmitAnswers](onBehalfOf("respondent", "answers.by"), selfOnly, neverLogged)
+	_ = command[*commandv1.SubmitSecretAnswers](onBehalfOf("respondent"), selfOnly, neverLogged)
+	_ = command[*commandv1.SubmitInfluence](onBehalfOf("participant"), selfOnly, neverLogged)
 
 	_ = command[*commandv1.WritePassage](onBehalfOf("by")).preparedBy((*API).splitPassage)
 	_ = command[*commandv1.MovePassage](onBehalfOf("by"))

@@ -14,6 +14,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/reply"
 )
 
 // This file is the request pipeline. Every request goes through run, whether it comes from an RPC, a REST-style URL, a
@@ -23,6 +24,10 @@ import (
 // run authorizes and executes a request, with the hooks that are configured for its method. commandID is empty unless
 // the method is a command.
 func (api *API) run(ctx context.Context, method *Method, req *access.Request, commandID string) (proto.Message, error) {
+	if method.IsSecret() && method.isCommand() { // pages of any kind also ask for one's own ballots
+		reply.TraceOf(ctx).MarkSecret()
+	}
+
 	// A change may build on one whose receipt has just left, so whatever its checks ask the views must include that.
 	if !method.ReadOnly() {
 		ctx = bus.WithCaughtUp(ctx)

@@ -70,6 +70,8 @@ type Options struct {
 	Proxies                            []string
 	// MaxPages limits the number of browser pages that may be connected for live updates at once. 0 means the default.
 	MaxPages int
+	// LogRequests makes the gateway log every request, not only those that fail.
+	LogRequests bool
 	// BlindVotes allows secret votes that use blind signatures.
 	BlindVotes bool
 	// Partitions group the regions into larger areas for reports. Nil means the grouping of the national survey.

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/types/known/emptypb"
 
+	"tavolo/internal/call/clerkcall"
 	"tavolo/internal/region"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/catalogue"
@@ -251,6 +253,14 @@ func (n *Node) startClerk(ctx context.Context, nc *nats.Conn) error {
 	}
 
 	n.stopOnClose(scheduler.Stop)
+
+	pong := func(_ context.Context, ping *emptypb.Empty) (*emptypb.Empty, error) { return ping, nil }
+	stopAnswering, err := bus.ServeEndpoints(nc, bus.Clerk, "1.0.0", bus.Handle(clerkcall.Ping, pong))
+	if err != nil {
+		return err
+	}
+
+	n.stopOnClose(stopAnswering)
 	return nil
 }
 
@@ -303,6 +313,7 @@ func (o Options) baseGatewayOptions() gateway.Options {
 		Version: o.Version, Logger: o.Logger, MaxPages: o.MaxPages, BlindVotes: o.BlindVotes, Limits: o.Limits,
 		Listen: o.Listen, PublicURL: o.PublicURL, TrustedProxies: o.Proxies, TLSCert: o.TLSCert, TLSKey: o.TLSKey,
 		Web: web.Handler(), Style: web.Style(), ClientVersion: web.Script(), Sentence: catalogue.Sentence,
+		LogRequests: o.LogRequests,
 	}
 }
 

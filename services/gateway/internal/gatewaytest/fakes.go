@@ -13,6 +13,7 @@ import (
 	"tavolo/internal/call"
 	"tavolo/internal/call/announce"
 	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/call/clerkcall"
 	"tavolo/internal/call/feedcall"
 	"tavolo/internal/call/ledgercall"
 	"tavolo/internal/call/peoplecall"
@@ -38,6 +39,7 @@ func (s *Server) startFakes() {
 	ballotHandlers[ballotcall.Execute.Subject] = bus.Handle(ballotcall.Execute, forwardToLedger).Handler
 	s.serve(bus.Ballots, ballotHandlers)
 
+	s.serve(bus.Clerk, s.handlers(clerkcall.Service))
 	_, s.StopFeeds = s.serve(bus.Feeds, s.handlers(feedcall.Service))
 	s.Views, _ = s.serve(bus.Views, s.handlers(query.Service))
 	s.People, s.StopPeople = s.serve(bus.People, s.handlers(peoplecall.Service))

@@ -106,7 +106,7 @@ var checkTitleKeys = map[string]string{
 	"backup": "page/status-backup", "drill": "page/status-drill", "mail": "page/status-mail",
 	"push": "page/status-push", "certificate": "page/status-certificate", "witness": "page/status-witness",
 	"copies": "page/status-copies", "pages": "page/status-pages", "standby": "page/status-standby",
-	"address": "page/status-address", "settings": "page/status-settings",
+	"address": "page/status-address", "settings": "page/status-settings", "services": "page/status-services",
 }
 
 // showStatus is only for administrators of all workspaces.

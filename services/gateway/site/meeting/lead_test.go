@@ -74,7 +74,7 @@ func TestLeadFormsWithoutJavaScript(t *testing.T) {
 	if got := press("Sono qui: facilito io", giulia).GetHandOverLead(); got == nil || got.Participant != "" {
 		t.Errorf("taking the lead back: got %v, want a handover without a participant", got)
 	}
-	doctest.WantNoTexts(t, "log", server.Log.String(), "request failed")
+	doctest.WantNoTexts(t, "log", server.Log.String(), "unexpected error")
 
 	// A refusal appears on the page, and an invalid form sends no command.
 	server.RefuseCommands("session/closed")

@@ -1,0 +1,41 @@
+package rpc
+
+import (
+	"net/http"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/apiinput"
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/reply"
+)
+
+// This file tells programs what is wrong with their input. Pages call the pipeline directly, and name no fields.
+
+const codeMisspeltSide = "input/misspelt-side"
+
+// nameField leaves failures and denied access as they are, because no field would mend them.
+func nameField(request proto.Message, err error) error {
+	switch reply.Status(decider.CodeOf(err)) {
+	case http.StatusBadRequest, http.StatusNotFound, http.StatusRequestEntityTooLarge:
+		return apiinput.Explain(request, err)
+	}
+	return err
+}
+
+// warnOfSides returns nil if no side looks misspelt. Such a side is recorded, because a department may have its own codes.
+func (api *API) warnOfSides(command proto.Message, request http.Header) *commandv1.Warning {
+	var fields, sentences []string
+	for _, side := range apiinput.MisspeltSides(command) {
+		args := map[string]string{"field": side.Field, "meant": side.Meant}
+		fields = append(fields, side.Field)
+		sentences = append(sentences, api.Replies.Sentence(codeMisspeltSide, reply.Language(request), args))
+	}
+
+	if fields == nil {
+		return nil
+	}
+	return &commandv1.Warning{Code: codeMisspeltSide, Message: strings.Join(sentences, " "), Fields: fields}
+}

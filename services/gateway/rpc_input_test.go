@@ -1,0 +1,39 @@
+package gateway_test
+
+import (
+	"net/http"
+	"testing"
+
+	"tavolo/internal/call/apipath"
+	"tavolo/internal/call/query"
+	. "tavolo/services/gateway/internal/gatewaytest"
+)
+
+func TestRefusalsOfCallsAndAddressesNameTheField(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	Refuse(server, query.GetDecision, "decision/unknown")
+
+	server.Post(openSession, `{"session":"orari:s"}`).WantRefusal(http.StatusBadRequest, "id/malformed").
+		WantBody(`"field":"workspace"`, `"expected":"id"`, "input/missing").WantBodyWithout("it: id/malformed")
+	server.Get("/v1/workspaces/dsm/decisions/d1").WantRefusal(http.StatusNotFound, "decision/unknown").
+		WantBody(`"field":"decision"`, `"expected":"decision-id"`)
+	server.Get("/v1/workspaces/dsm/roles?asOf=soon").WantRefusal(http.StatusBadRequest, "gateway/bad-parameter").
+		WantBody(`"field":"asOf"`, `"expected":"time"`)
+}
+
+func TestReceiptWarnsOfAMisspeltSide(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	enrol := func(side string) Response {
+		return server.Post(apipath.InitiativeServiceEnrolParticipants,
+			`{"workspace":"dsm","initiative":"orari","enrolments":[{"ref":{"clear":"u1"},"constituency":"`+side+`"}]}`).WantOK()
+	}
+
+	enrol("users").WantBody(`"fields":["enrolments[0].constituency"]`, "meant=user")
+	enrol("user").WantBodyWithout("warning")
+	enrol("volunteer").WantBodyWithout("warning")
+	server.Post(openSession, `{"workspace":"dsm","session":"orari:s","unnamed":{"familiari":2}}`).WantBody("meant=family")
+}
