@@ -8,8 +8,3 @@ import "embed"
 //
 //go:embed *.yaml
 var Minutes embed.FS
-
-// API has the worked examples with which the page /docs begins.
-//
-//go:embed api
-var API embed.FS

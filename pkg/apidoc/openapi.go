@@ -52,11 +52,7 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 	for _, service := range services {
 		tags = append(tags, object{"name": string(service.Name()), "description": comment(service)})
 		for _, method := range elements(service.Methods()) {
-			pathItem, err := builder.pathItem(method)
-			if err != nil {
-				return nil, err
-			}
-			paths[procedurePath(method)] = pathItem
+			paths[procedurePath(method)] = builder.pathItem(method)
 			for _, alias := range aliases {
 				if alias.Method == string(method.FullName()) {
 					paths[alias.Path] = object{"get": builder.aliasOperation(alias, method)}
@@ -83,13 +79,12 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 
 func orUnversioned(version string) string { return cmp.Or(version, "unversioned") }
 
-func (b *openAPIBuilder) pathItem(method protoreflect.MethodDescriptor) (object, error) {
-	exampleJSON, err := example(method.Input())
-	if err != nil {
-		return nil, err
+func (b *openAPIBuilder) pathItem(method protoreflect.MethodDescriptor) object {
+	requestContent := object{"schema": b.ref(method.Input())}
+	if request := exampleOf(method); request != nil {
+		requestContent["example"] = request
 	}
 
-	requestContent := object{"schema": b.ref(method.Input()), "example": json.RawMessage(exampleJSON)}
 	parameters := []object{b.Parameters.Language, b.Parameters.Person}
 	if takesCommand(method) {
 		parameters = append(parameters, b.Parameters.CommandID)
@@ -115,7 +110,7 @@ func (b *openAPIBuilder) pathItem(method protoreflect.MethodDescriptor) (object,
 		operations["get"] = getOperation
 	}
 
-	return operations, nil
+	return operations
 }
 
 func (b *openAPIBuilder) baseOperation(method protoreflect.MethodDescriptor, id string) object {

@@ -9,8 +9,6 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
-
-	"tavolo/examples"
 )
 
 var (
@@ -43,33 +41,43 @@ type (
 		Name, Description string
 		Fields            []pageField
 	}
-	pageField   struct{ Name, Type, Description string }
-	pageExample struct{ Title, File, Source string }
+	pageField struct{ Name, Type, Description string }
+	pageStep  struct{ Service, Method, Summary, Example string }
 )
 
-// Page returns the first page of the documentation, /docs: worked examples, and links to the pages of ServicePages.
+// Page returns the first page of the documentation, /docs: the calls of docs/api.md, and links to the pages of ServicePages.
 func Page(version string, aliases []Alias) ([]byte, error) {
 	services, err := pageServices(aliases)
 	if err != nil {
 		return nil, err
 	}
 
-	workedExamples := []pageExample{
-		{Title: "Record a meeting and read its roles", File: "1-record-a-meeting.sh"},
-		{Title: "Follow decisions", File: "2-follow-decisions.sh"},
-		{Title: "Fetch a year's figures", File: "3-figures-of-a-year.mjs"},
-	}
-	for i, example := range workedExamples {
-		source, err := examples.API.ReadFile("api/" + example.File)
-		if err != nil {
-			return nil, fmt.Errorf("apidoc: read example: %w", err)
+	return render("overview", map[string]any{
+		"Version": orUnversioned(version), "Steps": pageSteps(services), "Services": services, "Topics": Topics,
+	})
+}
+
+func pageSteps(services []pageService) (steps []pageStep) {
+	byPath := map[string]pageStep{}
+	for _, service := range services {
+		for _, method := range service.Methods {
+			byPath[method.Path] = pageStep{Service: service.Name, Method: method.Name, Summary: firstSentence(method.Description)}
 		}
-		workedExamples[i].Source = string(source)
 	}
 
-	return render("overview", map[string]any{
-		"Version": orUnversioned(version), "Examples": workedExamples, "Services": services, "Topics": Topics,
-	})
+	for _, example := range loadExamples() {
+		step := byPath[example.Path]
+		step.Example = indent(example.Request)
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+// indent returns "" for a method without an example.
+func indent(request json.RawMessage) string {
+	var indented bytes.Buffer
+	_ = json.Indent(&indented, request, "", "  ") // loadExamples has checked the JSON
+	return indented.String()
 }
 
 // ServicePages returns the reference as one HTML page for each service, by the service's name. They are served below
@@ -107,11 +115,7 @@ func pageServices(aliases []Alias) (services []pageService, err error) {
 	for _, descriptor := range descriptors {
 		service := pageService{Name: string(descriptor.Name()), Description: comment(descriptor)}
 		for _, m := range elements(descriptor.Methods()) {
-			method, err := newPageMethod(m, aliases)
-			if err != nil {
-				return nil, err
-			}
-			service.Methods = append(service.Methods, method)
+			service.Methods = append(service.Methods, newPageMethod(m, aliases))
 		}
 		services = append(services, service)
 	}
@@ -139,9 +143,12 @@ func newPageAddress(book addressBook, a address) pageMethod {
 	parameters := pageMessage{Name: "Parameters", Description: "The response is " + a.Type + "."}
 	for _, key := range a.Parameters {
 		parameter := book.Parameters[key]
+		description := fmt.Sprint(parameter["description"])
+		if value, isShown := parameter["example"]; isShown {
+			description += fmt.Sprint(" Example: ", value)
+		}
 		parameters.Fields = append(parameters.Fields, pageField{
-			Name: fmt.Sprint(parameter["name"]), Type: fmt.Sprint("in the ", parameter["in"]),
-			Description: fmt.Sprint(parameter["description"], " Example: ", parameter["example"]),
+			Name: fmt.Sprint(parameter["name"]), Type: fmt.Sprint("in the ", parameter["in"]), Description: description,
 		})
 	}
 	method.Messages = []pageMessage{parameters}
@@ -149,20 +156,10 @@ func newPageAddress(book addressBook, a address) pageMethod {
 	return method
 }
 
-func newPageMethod(descriptor protoreflect.MethodDescriptor, aliases []Alias) (pageMethod, error) {
-	exampleJSON, err := example(descriptor.Input())
-	if err != nil {
-		return pageMethod{}, err
-	}
-
-	var indented bytes.Buffer
-	if err := json.Indent(&indented, exampleJSON, "", "  "); err != nil {
-		return pageMethod{}, fmt.Errorf("apidoc: indent example of %s: %w", descriptor.Name(), err)
-	}
-
+func newPageMethod(descriptor protoreflect.MethodDescriptor, aliases []Alias) pageMethod {
 	method := pageMethod{
 		Name: string(descriptor.Name()), Description: comment(descriptor), Path: procedurePath(descriptor),
-		Verbs: "POST", Grant: requiredGrant(descriptor), Example: indented.String(),
+		Verbs: "POST", Grant: requiredGrant(descriptor), Example: indent(exampleOf(descriptor)),
 		Messages: []pageMessage{newPageMessage(descriptor.Input()), newPageMessage(descriptor.Output())},
 	}
 	if isReadOnly(descriptor) {
@@ -174,7 +171,7 @@ func newPageMethod(descriptor protoreflect.MethodDescriptor, aliases []Alias) (p
 		}
 	}
 
-	return method, nil
+	return method
 }
 
 func newPageMessage(m protoreflect.MessageDescriptor) pageMessage {

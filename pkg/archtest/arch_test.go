@@ -62,7 +62,6 @@ var allowedImports = []struct {
 	{"tavolo/internal/call", []string{"tavolo/internal/call", "tavolo/proto/"}, "declarations of requests send nothing"},
 	{"tavolo/internal/messaging", []string{"tavolo/pkg/decider", "tavolo/pkg/eventlog"}, "it delivers commits undecoded"},
 	{"tavolo/pkg/", sharedAnd(), "a package that services share knows no service"},
-	{"tavolo/pkg/apidoc", sharedAnd("tavolo/examples"), "the documentation shows the examples that a test runs"},
 	{
 		"tavolo/pkg/natsfiles", []string{"tavolo/pkg/decider", "tavolo/internal/atomicfile", "tavolo/internal/filelock"},
 		"files can be read without a server; package bus uses this one",

@@ -80,18 +80,15 @@ test("a department publishes a contact", async () => {
   await photograph(visitor, "public-department");
 });
 
-test("the examples of /docs work", async () => {
+test("a generated client works, and /docs is accessible", async () => {
   const examples = join(import.meta.dirname, "../../../../examples/api");
   const options = { cwd: import.meta.dirname, env: { ...process.env, TAVOLO: tavolo.base, TOKEN: tavolo.token() } };
   const run = async (program, ...args) => (await promisify(execFile)(program, args, options)).stdout;
 
-  assert.match(await run("sh", join(examples, "1-record-a-meeting.sh")), /^decisive: \w+\n$/);
-  assert.match(await run("sh", join(examples, "2-follow-decisions.sh"), "navetta"), /navetta.*\nhttp.*navetta\/page\n/);
-
   // Evaluated here, the example finds its library among this folder's packages.
-  const figures = readFileSync(join(examples, "3-figures-of-a-year.mjs"), "utf8");
-  const table = await run(process.execPath, "--input-type=module", "--eval", figures, "example", "dsm-lago", "2026");
-  assert.match(table, /day-centre.*decisive/);
+  const figures = readFileSync(join(examples, "figures-of-a-year.mjs"), "utf8");
+  const table = await run(process.execPath, "--input-type=module", "--eval", figures, "example", workspace, "2026");
+  assert.match(table, /csm-orari.*decisive/);
 
   await visitor.goto(`${tavolo.base}/docs`);
   await passesAxe(visitor, "the first page");

@@ -1,5 +1,5 @@
 // Prints a department's roles of one year as CSV, with a client that is generated from /openapi.json.
-// First run `npm install openapi-client-axios`. TAVOLO and TOKEN are as in the first example.
+// First run `npm install openapi-client-axios`. TAVOLO and TOKEN are as in docs/api.md.
 import { OpenAPIClientAxios } from "openapi-client-axios";
 
 const [workspace, year] = process.argv.slice(2);

@@ -1,0 +1,150 @@
+package publishing
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"tavolo/internal/call/apipath"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
+)
+
+var recordExamples = flag.Bool("record-examples", false, "write the requests of docs/api.md into pkg/apidoc/examples.json")
+
+const examplesFile = "../../pkg/apidoc/examples.json"
+
+type guideRequest struct {
+	Path    string          `json:"path"`
+	Request json.RawMessage `json:"request"`
+}
+
+func TestAPIGuide_RunsAndGivesTheExamples(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{})
+	recorder := &requestRecorder{gateway: server.Node.Gateway.Handler()}
+	front := httptest.NewServer(recorder)
+	defer front.Close()
+
+	runGuide(t, front.URL, server.OperatorToken())
+	recorded := recorder.examples(t, server)
+	if *recordExamples {
+		if err := os.WriteFile(examplesFile, recorded, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	pseudonyms := regexp.MustCompile(`"[0-9a-f-]{36}"`)
+	masked := func(examples []byte) string { return pseudonyms.ReplaceAllString(string(examples), "…") }
+	if diff := cmp.Diff(masked(ReadFile(t, examplesFile)), masked(recorded)); diff != "" {
+		t.Errorf("examples of /docs (-stored +run); renew them with -record-examples:\n%s", diff)
+	}
+}
+
+// runGuide runs the blocks marked sh in one shell. A block marked text has the output of the one before it.
+func runGuide(t *testing.T, url, token string) {
+	const endOfBlock = "end of block\n"
+	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```\n(?:```text\n(.*?)```)?").
+		FindAllStringSubmatch(string(ReadFile(t, "../../docs/api.md")), -1)
+
+	var script strings.Builder
+	for _, block := range blocks {
+		script.WriteString(block[1] + "echo " + endOfBlock)
+	}
+
+	ctx, cancel := context.WithTimeout(t.Context(), TestTimeout)
+	defer cancel()
+
+	shell := exec.CommandContext(ctx, "sh", "-euc", script.String())
+	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "TAVOLO=" + url, "TOKEN=" + token}
+	output, err := shell.CombinedOutput()
+	if err != nil || bytes.Contains(output, []byte(`"warning"`)) {
+		t.Fatalf("the guide ended with %v, want success without warnings:\n%s", err, output)
+	}
+
+	printed := strings.Split(string(output), endOfBlock)
+	for i, block := range blocks {
+		if shown := block[2]; shown != "" && shown != printed[i] {
+			t.Errorf("%sprinted\n%swant\n%s", block[1], printed[i], shown)
+		}
+	}
+}
+
+// requestRecorder keeps the calls that the gateway accepts.
+type requestRecorder struct {
+	gateway  http.Handler
+	mu       sync.Mutex
+	accepted []guideRequest
+}
+
+func (rec *requestRecorder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+
+	var body bytes.Buffer
+	copied := r.Clone(r.Context())
+	copied.Body = io.NopCloser(io.TeeReader(r.Body, &body))
+	rec.gateway.ServeHTTP(w, copied)
+
+	if r.Method == http.MethodPost && w.Header().Get("Tavolo-Code") == "" {
+		rec.accepted = append(rec.accepted, guideRequest{r.URL.Path, body.Bytes()})
+	}
+}
+
+// examples returns the calls in a form that works on another server: with this run's pseudonyms, and without its sequences.
+func (rec *requestRecorder) examples(t *testing.T, server *NodeServer) []byte {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+
+	var lines []string
+	for _, request := range rec.accepted {
+		line, err := json.Marshal(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines = append(lines, string(line))
+	}
+	file := regexp.MustCompile(`,"atLeastSequence":"\d+"`).ReplaceAllString("[\n"+strings.Join(lines, ",\n")+"\n]\n", "")
+
+	var group struct {
+		Participants []struct{ Ref, Participant string }
+	}
+	server.CallJSON(apipath.InitiativeServiceGetInitiative, `{"workspace":"dsm-lago","initiative":"centre"}`, &group)
+	for _, person := range group.Participants {
+		ref := fmt.Sprintf(`"ref":{"clear":%q}`, person.Ref)
+		file = strings.Replace(file, ref, fmt.Sprintf(`%s,"drawnParticipant":%q`, ref, person.Participant), 1)
+	}
+	return []byte(file)
+}
+
+func TestDocsExamples_WorkAsTheyStand(t *testing.T) {
+	t.Parallel()
+
+	var examples []guideRequest
+	if err := json.Unmarshal(ReadFile(t, examplesFile), &examples); err != nil || len(examples) < 20 {
+		t.Fatalf("read %d examples: %v; want at least 20", len(examples), err)
+	}
+
+	server := StartServer(t, node.Options{})
+	for _, example := range examples {
+		var response struct{ Sequence string }
+		server.CallJSON(example.Path, string(example.Request), &response)
+		if response.Sequence != "" { // a reader is slower than the views
+			server.Get(server.OperatorToken(), "/v1/workspaces/dsm-lago/roles?atLeastSequence="+response.Sequence)
+		}
+	}
+}
