@@ -15,7 +15,7 @@ import (
 
 // A sample year is recorded, backed up, and restored in a drill. The status page shows both dates. No metric has a
 // label, which could contain an id.
-func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
+func TestStatusShowsBackupsAndMetricsHaveNoIDs(t *testing.T) {
 	t.Parallel()
 
 	launch, dir := NewLauncher(t), t.TempDir()

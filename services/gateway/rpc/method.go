@@ -25,9 +25,6 @@ type Method struct {
 	commandField protoreflect.FieldDescriptor
 }
 
-// IsSecret reports whether a call carries or follows a secret ballot, or something said without a name.
-func (m *Method) IsSecret() bool { return m.isSecret || m.OnBehalf != nil && m.OnBehalf.OmitsAuthor }
-
 // methodPipeline describes how the request pipeline processes an API method after authorization. A nil hook is skipped.
 type methodPipeline struct {
 	requestType, responseType protoreflect.MessageType

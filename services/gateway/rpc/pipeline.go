@@ -83,6 +83,9 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 	return response, nil
 }
 
+// IsSecret reports whether a call carries or follows a secret ballot, or something said without a name.
+func (m *Method) IsSecret() bool { return m.isSecret || m.OnBehalf != nil && m.OnBehalf.OmitsAuthor }
+
 func (api *API) sendCommand(
 	ctx context.Context, method *Method, req *access.Request, id string,
 ) (*commandv1.Receipt, error) {
