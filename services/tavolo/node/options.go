@@ -72,6 +72,8 @@ type Options struct {
 	MaxPages int
 	// DemoLink opens the links of the demo. It is nil on every other server.
 	DemoLink gateway.DemoLink
+	// LogRequests makes the gateway log every request, not only those that fail.
+	LogRequests bool
 	// BlindVotes allows secret votes that use blind signatures.
 	BlindVotes bool
 	// Partitions group the regions into larger areas for reports. Nil means the grouping of the national survey.

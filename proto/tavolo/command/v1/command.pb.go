@@ -3410,8 +3410,10 @@ type Receipt struct {
 	Ballot *string `protobuf:"bytes,6,opt,name=ballot,proto3,oneof" json:"ballot,omitempty"`
 	// Only for TakeBallotPaper: the signature of the blinded paper.
 	BlindSignature []byte `protobuf:"bytes,7,opt,name=blind_signature,json=blindSignature,proto3,oneof" json:"blind_signature,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The command was recorded, but may not say what its sender meant. Absent: there is no warning.
+	Warning       *Warning `protobuf:"bytes,8,opt,name=warning,proto3" json:"warning,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Receipt) Reset() {
@@ -3493,6 +3495,77 @@ func (x *Receipt) GetBlindSignature() []byte {
 	return nil
 }
 
+func (x *Receipt) GetWarning() *Warning {
+	if x != nil {
+		return x.Warning
+	}
+	return nil
+}
+
+// Warning points to input that is allowed, but looks like a mistake.
+type Warning struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Stable code. input/misspelt-side: a side resembles a standard one, but counts as a side of its own.
+	Code string `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"`
+	// What to check, in the language of Accept-Language.
+	Message string `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	// The first ten fields concerned, such as enrolments[0].constituency.
+	Fields        []string `protobuf:"bytes,3,rep,name=fields,proto3" json:"fields,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Warning) Reset() {
+	*x = Warning{}
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Warning) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Warning) ProtoMessage() {}
+
+func (x *Warning) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Warning.ProtoReflect.Descriptor instead.
+func (*Warning) Descriptor() ([]byte, []int) {
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Warning) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *Warning) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
+func (x *Warning) GetFields() []string {
+	if x != nil {
+		return x.Fields
+	}
+	return nil
+}
+
 // BoxWork is what the gateway and the ballots service add to a command about a secret vote held in Tavolo.
 type BoxWork struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3518,7 +3591,7 @@ type BoxWork struct {
 
 func (x *BoxWork) Reset() {
 	*x = BoxWork{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3530,7 +3603,7 @@ func (x *BoxWork) String() string {
 func (*BoxWork) ProtoMessage() {}
 
 func (x *BoxWork) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[5]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3543,7 +3616,7 @@ func (x *BoxWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoxWork.ProtoReflect.Descriptor instead.
 func (*BoxWork) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *BoxWork) GetBox() *v1.Box {
@@ -3619,7 +3692,7 @@ type Drawn struct {
 
 func (x *Drawn) Reset() {
 	*x = Drawn{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3631,7 +3704,7 @@ func (x *Drawn) String() string {
 func (*Drawn) ProtoMessage() {}
 
 func (x *Drawn) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[6]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3644,7 +3717,7 @@ func (x *Drawn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drawn.ProtoReflect.Descriptor instead.
 func (*Drawn) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Drawn) GetBallots() []*DrawnBallot {
@@ -3711,7 +3784,7 @@ type DrawnBallot struct {
 
 func (x *DrawnBallot) Reset() {
 	*x = DrawnBallot{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3723,7 +3796,7 @@ func (x *DrawnBallot) String() string {
 func (*DrawnBallot) ProtoMessage() {}
 
 func (x *DrawnBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[7]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3736,7 +3809,7 @@ func (x *DrawnBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrawnBallot.ProtoReflect.Descriptor instead.
 func (*DrawnBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{7}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *DrawnBallot) GetConstituency() string {
@@ -3776,7 +3849,7 @@ type FoundWorkspace struct {
 
 func (x *FoundWorkspace) Reset() {
 	*x = FoundWorkspace{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3788,7 +3861,7 @@ func (x *FoundWorkspace) String() string {
 func (*FoundWorkspace) ProtoMessage() {}
 
 func (x *FoundWorkspace) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[8]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3801,7 +3874,7 @@ func (x *FoundWorkspace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundWorkspace.ProtoReflect.Descriptor instead.
 func (*FoundWorkspace) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *FoundWorkspace) GetWorkspace() string {
@@ -3846,7 +3919,7 @@ type DescribeWorkspace struct {
 
 func (x *DescribeWorkspace) Reset() {
 	*x = DescribeWorkspace{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3858,7 +3931,7 @@ func (x *DescribeWorkspace) String() string {
 func (*DescribeWorkspace) ProtoMessage() {}
 
 func (x *DescribeWorkspace) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[9]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3871,7 +3944,7 @@ func (x *DescribeWorkspace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeWorkspace.ProtoReflect.Descriptor instead.
 func (*DescribeWorkspace) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *DescribeWorkspace) GetWorkspace() string {
@@ -3934,7 +4007,7 @@ type ReportRestore struct {
 
 func (x *ReportRestore) Reset() {
 	*x = ReportRestore{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3946,7 +4019,7 @@ func (x *ReportRestore) String() string {
 func (*ReportRestore) ProtoMessage() {}
 
 func (x *ReportRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[10]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3959,7 +4032,7 @@ func (x *ReportRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRestore.ProtoReflect.Descriptor instead.
 func (*ReportRestore) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ReportRestore) GetWorkspace() string {
@@ -4005,7 +4078,7 @@ type ExplainRestore struct {
 
 func (x *ExplainRestore) Reset() {
 	*x = ExplainRestore{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4017,7 +4090,7 @@ func (x *ExplainRestore) String() string {
 func (*ExplainRestore) ProtoMessage() {}
 
 func (x *ExplainRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[11]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4030,7 +4103,7 @@ func (x *ExplainRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRestore.ProtoReflect.Descriptor instead.
 func (*ExplainRestore) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ExplainRestore) GetWorkspace() string {
@@ -4071,7 +4144,7 @@ type StateRetention struct {
 
 func (x *StateRetention) Reset() {
 	*x = StateRetention{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4083,7 +4156,7 @@ func (x *StateRetention) String() string {
 func (*StateRetention) ProtoMessage() {}
 
 func (x *StateRetention) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[12]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4096,7 +4169,7 @@ func (x *StateRetention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateRetention.ProtoReflect.Descriptor instead.
 func (*StateRetention) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *StateRetention) GetWorkspace() string {
@@ -4144,7 +4217,7 @@ type ReportRetention struct {
 
 func (x *ReportRetention) Reset() {
 	*x = ReportRetention{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4156,7 +4229,7 @@ func (x *ReportRetention) String() string {
 func (*ReportRetention) ProtoMessage() {}
 
 func (x *ReportRetention) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[13]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4169,7 +4242,7 @@ func (x *ReportRetention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRetention.ProtoReflect.Descriptor instead.
 func (*ReportRetention) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ReportRetention) GetWorkspace() string {
@@ -4214,7 +4287,7 @@ type SetSmallCells struct {
 
 func (x *SetSmallCells) Reset() {
 	*x = SetSmallCells{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4226,7 +4299,7 @@ func (x *SetSmallCells) String() string {
 func (*SetSmallCells) ProtoMessage() {}
 
 func (x *SetSmallCells) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[14]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4239,7 +4312,7 @@ func (x *SetSmallCells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetSmallCells.ProtoReflect.Descriptor instead.
 func (*SetSmallCells) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *SetSmallCells) GetWorkspace() string {
@@ -4278,7 +4351,7 @@ type OpenInitiative struct {
 
 func (x *OpenInitiative) Reset() {
 	*x = OpenInitiative{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4290,7 +4363,7 @@ func (x *OpenInitiative) String() string {
 func (*OpenInitiative) ProtoMessage() {}
 
 func (x *OpenInitiative) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[15]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4303,7 +4376,7 @@ func (x *OpenInitiative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenInitiative.ProtoReflect.Descriptor instead.
 func (*OpenInitiative) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *OpenInitiative) GetWorkspace() string {
@@ -4369,7 +4442,7 @@ type DescribeInitiative struct {
 
 func (x *DescribeInitiative) Reset() {
 	*x = DescribeInitiative{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4381,7 +4454,7 @@ func (x *DescribeInitiative) String() string {
 func (*DescribeInitiative) ProtoMessage() {}
 
 func (x *DescribeInitiative) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[16]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4394,7 +4467,7 @@ func (x *DescribeInitiative) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeInitiative.ProtoReflect.Descriptor instead.
 func (*DescribeInitiative) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DescribeInitiative) GetWorkspace() string {
@@ -4457,7 +4530,7 @@ type EnrolParticipants struct {
 
 func (x *EnrolParticipants) Reset() {
 	*x = EnrolParticipants{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4469,7 +4542,7 @@ func (x *EnrolParticipants) String() string {
 func (*EnrolParticipants) ProtoMessage() {}
 
 func (x *EnrolParticipants) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[17]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4482,7 +4555,7 @@ func (x *EnrolParticipants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnrolParticipants.ProtoReflect.Descriptor instead.
 func (*EnrolParticipants) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *EnrolParticipants) GetWorkspace() string {
@@ -4545,7 +4618,7 @@ type Enrolment struct {
 
 func (x *Enrolment) Reset() {
 	*x = Enrolment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4557,7 +4630,7 @@ func (x *Enrolment) String() string {
 func (*Enrolment) ProtoMessage() {}
 
 func (x *Enrolment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[18]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4570,7 +4643,7 @@ func (x *Enrolment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enrolment.ProtoReflect.Descriptor instead.
 func (*Enrolment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Enrolment) GetParticipant() string {
@@ -4673,7 +4746,7 @@ type DeclareCapacity struct {
 
 func (x *DeclareCapacity) Reset() {
 	*x = DeclareCapacity{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4685,7 +4758,7 @@ func (x *DeclareCapacity) String() string {
 func (*DeclareCapacity) ProtoMessage() {}
 
 func (x *DeclareCapacity) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[19]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4698,7 +4771,7 @@ func (x *DeclareCapacity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeclareCapacity.ProtoReflect.Descriptor instead.
 func (*DeclareCapacity) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{19}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *DeclareCapacity) GetWorkspace() string {
@@ -4781,7 +4854,7 @@ type NameParticipant struct {
 
 func (x *NameParticipant) Reset() {
 	*x = NameParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4793,7 +4866,7 @@ func (x *NameParticipant) String() string {
 func (*NameParticipant) ProtoMessage() {}
 
 func (x *NameParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[20]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4806,7 +4879,7 @@ func (x *NameParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameParticipant.ProtoReflect.Descriptor instead.
 func (*NameParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{20}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *NameParticipant) GetWorkspace() string {
@@ -4856,7 +4929,7 @@ type SetDelegation struct {
 
 func (x *SetDelegation) Reset() {
 	*x = SetDelegation{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4868,7 +4941,7 @@ func (x *SetDelegation) String() string {
 func (*SetDelegation) ProtoMessage() {}
 
 func (x *SetDelegation) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[21]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4881,7 +4954,7 @@ func (x *SetDelegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetDelegation.ProtoReflect.Descriptor instead.
 func (*SetDelegation) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{21}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SetDelegation) GetWorkspace() string {
@@ -4944,7 +5017,7 @@ type SetStandingRule struct {
 
 func (x *SetStandingRule) Reset() {
 	*x = SetStandingRule{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4956,7 +5029,7 @@ func (x *SetStandingRule) String() string {
 func (*SetStandingRule) ProtoMessage() {}
 
 func (x *SetStandingRule) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[22]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4969,7 +5042,7 @@ func (x *SetStandingRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetStandingRule.ProtoReflect.Descriptor instead.
 func (*SetStandingRule) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *SetStandingRule) GetWorkspace() string {
@@ -5047,7 +5120,7 @@ type PrepareSession struct {
 
 func (x *PrepareSession) Reset() {
 	*x = PrepareSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5059,7 +5132,7 @@ func (x *PrepareSession) String() string {
 func (*PrepareSession) ProtoMessage() {}
 
 func (x *PrepareSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[23]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5072,7 +5145,7 @@ func (x *PrepareSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrepareSession.ProtoReflect.Descriptor instead.
 func (*PrepareSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *PrepareSession) GetWorkspace() string {
@@ -5150,7 +5223,7 @@ type AssignWorkingGroups struct {
 
 func (x *AssignWorkingGroups) Reset() {
 	*x = AssignWorkingGroups{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5162,7 +5235,7 @@ func (x *AssignWorkingGroups) String() string {
 func (*AssignWorkingGroups) ProtoMessage() {}
 
 func (x *AssignWorkingGroups) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[24]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5175,7 +5248,7 @@ func (x *AssignWorkingGroups) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AssignWorkingGroups.ProtoReflect.Descriptor instead.
 func (*AssignWorkingGroups) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *AssignWorkingGroups) GetWorkspace() string {
@@ -5223,7 +5296,7 @@ type ChooseWorkingGroup struct {
 
 func (x *ChooseWorkingGroup) Reset() {
 	*x = ChooseWorkingGroup{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5235,7 +5308,7 @@ func (x *ChooseWorkingGroup) String() string {
 func (*ChooseWorkingGroup) ProtoMessage() {}
 
 func (x *ChooseWorkingGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[25]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5248,7 +5321,7 @@ func (x *ChooseWorkingGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseWorkingGroup.ProtoReflect.Descriptor instead.
 func (*ChooseWorkingGroup) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ChooseWorkingGroup) GetWorkspace() string {
@@ -5297,7 +5370,7 @@ type OpenSession struct {
 
 func (x *OpenSession) Reset() {
 	*x = OpenSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5309,7 +5382,7 @@ func (x *OpenSession) String() string {
 func (*OpenSession) ProtoMessage() {}
 
 func (x *OpenSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[26]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5322,7 +5395,7 @@ func (x *OpenSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSession.ProtoReflect.Descriptor instead.
 func (*OpenSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *OpenSession) GetWorkspace() string {
@@ -5371,7 +5444,7 @@ type ConfirmPerson struct {
 
 func (x *ConfirmPerson) Reset() {
 	*x = ConfirmPerson{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5383,7 +5456,7 @@ func (x *ConfirmPerson) String() string {
 func (*ConfirmPerson) ProtoMessage() {}
 
 func (x *ConfirmPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[27]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5396,7 +5469,7 @@ func (x *ConfirmPerson) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmPerson.ProtoReflect.Descriptor instead.
 func (*ConfirmPerson) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ConfirmPerson) GetWorkspace() string {
@@ -5447,7 +5520,7 @@ type MergeSeats struct {
 
 func (x *MergeSeats) Reset() {
 	*x = MergeSeats{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5459,7 +5532,7 @@ func (x *MergeSeats) String() string {
 func (*MergeSeats) ProtoMessage() {}
 
 func (x *MergeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[28]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5472,7 +5545,7 @@ func (x *MergeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MergeSeats.ProtoReflect.Descriptor instead.
 func (*MergeSeats) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *MergeSeats) GetWorkspace() string {
@@ -5529,7 +5602,7 @@ type SplitSeats struct {
 
 func (x *SplitSeats) Reset() {
 	*x = SplitSeats{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5541,7 +5614,7 @@ func (x *SplitSeats) String() string {
 func (*SplitSeats) ProtoMessage() {}
 
 func (x *SplitSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[29]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5554,7 +5627,7 @@ func (x *SplitSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SplitSeats.ProtoReflect.Descriptor instead.
 func (*SplitSeats) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{29}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *SplitSeats) GetWorkspace() string {
@@ -5610,7 +5683,7 @@ type AskToLead struct {
 
 func (x *AskToLead) Reset() {
 	*x = AskToLead{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5622,7 +5695,7 @@ func (x *AskToLead) String() string {
 func (*AskToLead) ProtoMessage() {}
 
 func (x *AskToLead) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[30]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5635,7 +5708,7 @@ func (x *AskToLead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskToLead.ProtoReflect.Descriptor instead.
 func (*AskToLead) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{30}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *AskToLead) GetWorkspace() string {
@@ -5685,7 +5758,7 @@ type AgreeToLead struct {
 
 func (x *AgreeToLead) Reset() {
 	*x = AgreeToLead{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5697,7 +5770,7 @@ func (x *AgreeToLead) String() string {
 func (*AgreeToLead) ProtoMessage() {}
 
 func (x *AgreeToLead) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[31]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5710,7 +5783,7 @@ func (x *AgreeToLead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AgreeToLead.ProtoReflect.Descriptor instead.
 func (*AgreeToLead) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{31}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *AgreeToLead) GetWorkspace() string {
@@ -5757,7 +5830,7 @@ type HandOverLead struct {
 
 func (x *HandOverLead) Reset() {
 	*x = HandOverLead{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5769,7 +5842,7 @@ func (x *HandOverLead) String() string {
 func (*HandOverLead) ProtoMessage() {}
 
 func (x *HandOverLead) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[32]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5782,7 +5855,7 @@ func (x *HandOverLead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandOverLead.ProtoReflect.Descriptor instead.
 func (*HandOverLead) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{32}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *HandOverLead) GetWorkspace() string {
@@ -5822,7 +5895,7 @@ type SeatParticipants struct {
 
 func (x *SeatParticipants) Reset() {
 	*x = SeatParticipants{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5834,7 +5907,7 @@ func (x *SeatParticipants) String() string {
 func (*SeatParticipants) ProtoMessage() {}
 
 func (x *SeatParticipants) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[33]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5847,7 +5920,7 @@ func (x *SeatParticipants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeatParticipants.ProtoReflect.Descriptor instead.
 func (*SeatParticipants) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{33}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *SeatParticipants) GetWorkspace() string {
@@ -5886,7 +5959,7 @@ type UnseatParticipant struct {
 
 func (x *UnseatParticipant) Reset() {
 	*x = UnseatParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5898,7 +5971,7 @@ func (x *UnseatParticipant) String() string {
 func (*UnseatParticipant) ProtoMessage() {}
 
 func (x *UnseatParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[34]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5911,7 +5984,7 @@ func (x *UnseatParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnseatParticipant.ProtoReflect.Descriptor instead.
 func (*UnseatParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{34}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *UnseatParticipant) GetWorkspace() string {
@@ -5952,7 +6025,7 @@ type SetAgenda struct {
 
 func (x *SetAgenda) Reset() {
 	*x = SetAgenda{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5964,7 +6037,7 @@ func (x *SetAgenda) String() string {
 func (*SetAgenda) ProtoMessage() {}
 
 func (x *SetAgenda) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[35]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5977,7 +6050,7 @@ func (x *SetAgenda) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetAgenda.ProtoReflect.Descriptor instead.
 func (*SetAgenda) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{35}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *SetAgenda) GetWorkspace() string {
@@ -6027,7 +6100,7 @@ type CloseSession struct {
 
 func (x *CloseSession) Reset() {
 	*x = CloseSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6039,7 +6112,7 @@ func (x *CloseSession) String() string {
 func (*CloseSession) ProtoMessage() {}
 
 func (x *CloseSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[36]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6052,7 +6125,7 @@ func (x *CloseSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseSession.ProtoReflect.Descriptor instead.
 func (*CloseSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{36}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *CloseSession) GetWorkspace() string {
@@ -6098,7 +6171,7 @@ type CallOffSession struct {
 
 func (x *CallOffSession) Reset() {
 	*x = CallOffSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6110,7 +6183,7 @@ func (x *CallOffSession) String() string {
 func (*CallOffSession) ProtoMessage() {}
 
 func (x *CallOffSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[37]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6123,7 +6196,7 @@ func (x *CallOffSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallOffSession.ProtoReflect.Descriptor instead.
 func (*CallOffSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{37}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *CallOffSession) GetWorkspace() string {
@@ -6161,7 +6234,7 @@ type ReopenSession struct {
 
 func (x *ReopenSession) Reset() {
 	*x = ReopenSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6173,7 +6246,7 @@ func (x *ReopenSession) String() string {
 func (*ReopenSession) ProtoMessage() {}
 
 func (x *ReopenSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[38]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6186,7 +6259,7 @@ func (x *ReopenSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReopenSession.ProtoReflect.Descriptor instead.
 func (*ReopenSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{38}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ReopenSession) GetWorkspace() string {
@@ -6217,7 +6290,7 @@ type TakeBackOpening struct {
 
 func (x *TakeBackOpening) Reset() {
 	*x = TakeBackOpening{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6229,7 +6302,7 @@ func (x *TakeBackOpening) String() string {
 func (*TakeBackOpening) ProtoMessage() {}
 
 func (x *TakeBackOpening) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[39]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6242,7 +6315,7 @@ func (x *TakeBackOpening) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackOpening.ProtoReflect.Descriptor instead.
 func (*TakeBackOpening) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{39}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *TakeBackOpening) GetWorkspace() string {
@@ -6290,7 +6363,7 @@ type CorrectSession struct {
 
 func (x *CorrectSession) Reset() {
 	*x = CorrectSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6302,7 +6375,7 @@ func (x *CorrectSession) String() string {
 func (*CorrectSession) ProtoMessage() {}
 
 func (x *CorrectSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[40]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6315,7 +6388,7 @@ func (x *CorrectSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectSession.ProtoReflect.Descriptor instead.
 func (*CorrectSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{40}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *CorrectSession) GetWorkspace() string {
@@ -6409,7 +6482,7 @@ type AskClarity struct {
 
 func (x *AskClarity) Reset() {
 	*x = AskClarity{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6421,7 +6494,7 @@ func (x *AskClarity) String() string {
 func (*AskClarity) ProtoMessage() {}
 
 func (x *AskClarity) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[41]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6434,7 +6507,7 @@ func (x *AskClarity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskClarity.ProtoReflect.Descriptor instead.
 func (*AskClarity) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{41}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *AskClarity) GetWorkspace() string {
@@ -6464,7 +6537,7 @@ type GiveClarity struct {
 
 func (x *GiveClarity) Reset() {
 	*x = GiveClarity{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6476,7 +6549,7 @@ func (x *GiveClarity) String() string {
 func (*GiveClarity) ProtoMessage() {}
 
 func (x *GiveClarity) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[42]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6489,7 +6562,7 @@ func (x *GiveClarity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveClarity.ProtoReflect.Descriptor instead.
 func (*GiveClarity) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{42}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *GiveClarity) GetWorkspace() string {
@@ -6519,7 +6592,7 @@ type BeginWriting struct {
 
 func (x *BeginWriting) Reset() {
 	*x = BeginWriting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6531,7 +6604,7 @@ func (x *BeginWriting) String() string {
 func (*BeginWriting) ProtoMessage() {}
 
 func (x *BeginWriting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[43]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6544,7 +6617,7 @@ func (x *BeginWriting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginWriting.ProtoReflect.Descriptor instead.
 func (*BeginWriting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{43}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *BeginWriting) GetWorkspace() string {
@@ -6574,7 +6647,7 @@ type WriteNote struct {
 
 func (x *WriteNote) Reset() {
 	*x = WriteNote{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6586,7 +6659,7 @@ func (x *WriteNote) String() string {
 func (*WriteNote) ProtoMessage() {}
 
 func (x *WriteNote) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[44]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6599,7 +6672,7 @@ func (x *WriteNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteNote.ProtoReflect.Descriptor instead.
 func (*WriteNote) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{44}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *WriteNote) GetWorkspace() string {
@@ -6629,7 +6702,7 @@ type EndWriting struct {
 
 func (x *EndWriting) Reset() {
 	*x = EndWriting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6641,7 +6714,7 @@ func (x *EndWriting) String() string {
 func (*EndWriting) ProtoMessage() {}
 
 func (x *EndWriting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[45]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6654,7 +6727,7 @@ func (x *EndWriting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndWriting.ProtoReflect.Descriptor instead.
 func (*EndWriting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *EndWriting) GetWorkspace() string {
@@ -6688,7 +6761,7 @@ type CallTutor struct {
 
 func (x *CallTutor) Reset() {
 	*x = CallTutor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6700,7 +6773,7 @@ func (x *CallTutor) String() string {
 func (*CallTutor) ProtoMessage() {}
 
 func (x *CallTutor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[46]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6713,7 +6786,7 @@ func (x *CallTutor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallTutor.ProtoReflect.Descriptor instead.
 func (*CallTutor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *CallTutor) GetWorkspace() string {
@@ -6759,7 +6832,7 @@ type BeginCircle struct {
 
 func (x *BeginCircle) Reset() {
 	*x = BeginCircle{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6771,7 +6844,7 @@ func (x *BeginCircle) String() string {
 func (*BeginCircle) ProtoMessage() {}
 
 func (x *BeginCircle) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[47]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6784,7 +6857,7 @@ func (x *BeginCircle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginCircle.ProtoReflect.Descriptor instead.
 func (*BeginCircle) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *BeginCircle) GetWorkspace() string {
@@ -6825,7 +6898,7 @@ type AnswerCircle struct {
 
 func (x *AnswerCircle) Reset() {
 	*x = AnswerCircle{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6837,7 +6910,7 @@ func (x *AnswerCircle) String() string {
 func (*AnswerCircle) ProtoMessage() {}
 
 func (x *AnswerCircle) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[48]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6850,7 +6923,7 @@ func (x *AnswerCircle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerCircle.ProtoReflect.Descriptor instead.
 func (*AnswerCircle) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *AnswerCircle) GetWorkspace() string {
@@ -6900,7 +6973,7 @@ type TakeTemperature struct {
 
 func (x *TakeTemperature) Reset() {
 	*x = TakeTemperature{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6912,7 +6985,7 @@ func (x *TakeTemperature) String() string {
 func (*TakeTemperature) ProtoMessage() {}
 
 func (x *TakeTemperature) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[49]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6925,7 +6998,7 @@ func (x *TakeTemperature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeTemperature.ProtoReflect.Descriptor instead.
 func (*TakeTemperature) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *TakeTemperature) GetWorkspace() string {
@@ -6985,7 +7058,7 @@ type ProposeItem struct {
 
 func (x *ProposeItem) Reset() {
 	*x = ProposeItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6997,7 +7070,7 @@ func (x *ProposeItem) String() string {
 func (*ProposeItem) ProtoMessage() {}
 
 func (x *ProposeItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[50]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7010,7 +7083,7 @@ func (x *ProposeItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposeItem.ProtoReflect.Descriptor instead.
 func (*ProposeItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{50}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ProposeItem) GetWorkspace() string {
@@ -7070,7 +7143,7 @@ type AdmitItem struct {
 
 func (x *AdmitItem) Reset() {
 	*x = AdmitItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7082,7 +7155,7 @@ func (x *AdmitItem) String() string {
 func (*AdmitItem) ProtoMessage() {}
 
 func (x *AdmitItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[51]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7095,7 +7168,7 @@ func (x *AdmitItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmitItem.ProtoReflect.Descriptor instead.
 func (*AdmitItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{51}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *AdmitItem) GetWorkspace() string {
@@ -7134,7 +7207,7 @@ type RefuseItem struct {
 
 func (x *RefuseItem) Reset() {
 	*x = RefuseItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7146,7 +7219,7 @@ func (x *RefuseItem) String() string {
 func (*RefuseItem) ProtoMessage() {}
 
 func (x *RefuseItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[52]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7159,7 +7232,7 @@ func (x *RefuseItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefuseItem.ProtoReflect.Descriptor instead.
 func (*RefuseItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{52}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RefuseItem) GetWorkspace() string {
@@ -7196,7 +7269,7 @@ type WithdrawItem struct {
 
 func (x *WithdrawItem) Reset() {
 	*x = WithdrawItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7208,7 +7281,7 @@ func (x *WithdrawItem) String() string {
 func (*WithdrawItem) ProtoMessage() {}
 
 func (x *WithdrawItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[53]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7221,7 +7294,7 @@ func (x *WithdrawItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawItem.ProtoReflect.Descriptor instead.
 func (*WithdrawItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{53}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *WithdrawItem) GetWorkspace() string {
@@ -7261,7 +7334,7 @@ type DescribeItem struct {
 
 func (x *DescribeItem) Reset() {
 	*x = DescribeItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7273,7 +7346,7 @@ func (x *DescribeItem) String() string {
 func (*DescribeItem) ProtoMessage() {}
 
 func (x *DescribeItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[54]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7286,7 +7359,7 @@ func (x *DescribeItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeItem.ProtoReflect.Descriptor instead.
 func (*DescribeItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{54}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *DescribeItem) GetWorkspace() string {
@@ -7355,7 +7428,7 @@ type RecordContributions struct {
 
 func (x *RecordContributions) Reset() {
 	*x = RecordContributions{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7367,7 +7440,7 @@ func (x *RecordContributions) String() string {
 func (*RecordContributions) ProtoMessage() {}
 
 func (x *RecordContributions) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[55]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7380,7 +7453,7 @@ func (x *RecordContributions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordContributions.ProtoReflect.Descriptor instead.
 func (*RecordContributions) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{55}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *RecordContributions) GetWorkspace() string {
@@ -7428,7 +7501,7 @@ type CorrectContributions struct {
 
 func (x *CorrectContributions) Reset() {
 	*x = CorrectContributions{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7440,7 +7513,7 @@ func (x *CorrectContributions) String() string {
 func (*CorrectContributions) ProtoMessage() {}
 
 func (x *CorrectContributions) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[56]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7453,7 +7526,7 @@ func (x *CorrectContributions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectContributions.ProtoReflect.Descriptor instead.
 func (*CorrectContributions) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{56}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *CorrectContributions) GetWorkspace() string {
@@ -7515,7 +7588,7 @@ type Contribution struct {
 
 func (x *Contribution) Reset() {
 	*x = Contribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7527,7 +7600,7 @@ func (x *Contribution) String() string {
 func (*Contribution) ProtoMessage() {}
 
 func (x *Contribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[57]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7540,7 +7613,7 @@ func (x *Contribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contribution.ProtoReflect.Descriptor instead.
 func (*Contribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{57}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Contribution) GetBy() string {
@@ -7643,7 +7716,7 @@ type PoseDecision struct {
 
 func (x *PoseDecision) Reset() {
 	*x = PoseDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7655,7 +7728,7 @@ func (x *PoseDecision) String() string {
 func (*PoseDecision) ProtoMessage() {}
 
 func (x *PoseDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[58]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7668,7 +7741,7 @@ func (x *PoseDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoseDecision.ProtoReflect.Descriptor instead.
 func (*PoseDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{58}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *PoseDecision) GetWorkspace() string {
@@ -7741,7 +7814,7 @@ type WriteCharter struct {
 
 func (x *WriteCharter) Reset() {
 	*x = WriteCharter{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7753,7 +7826,7 @@ func (x *WriteCharter) String() string {
 func (*WriteCharter) ProtoMessage() {}
 
 func (x *WriteCharter) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[59]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7766,7 +7839,7 @@ func (x *WriteCharter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteCharter.ProtoReflect.Descriptor instead.
 func (*WriteCharter) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{59}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *WriteCharter) GetWorkspace() string {
@@ -7849,7 +7922,7 @@ type DrawLot struct {
 
 func (x *DrawLot) Reset() {
 	*x = DrawLot{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7861,7 +7934,7 @@ func (x *DrawLot) String() string {
 func (*DrawLot) ProtoMessage() {}
 
 func (x *DrawLot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[60]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7874,7 +7947,7 @@ func (x *DrawLot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrawLot.ProtoReflect.Descriptor instead.
 func (*DrawLot) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{60}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *DrawLot) GetWorkspace() string {
@@ -7918,7 +7991,7 @@ type Option struct {
 
 func (x *Option) Reset() {
 	*x = Option{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7930,7 +8003,7 @@ func (x *Option) String() string {
 func (*Option) ProtoMessage() {}
 
 func (x *Option) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[61]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7943,7 +8016,7 @@ func (x *Option) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Option.ProtoReflect.Descriptor instead.
 func (*Option) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{61}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Option) GetId() string {
@@ -7986,7 +8059,7 @@ type OpenVoting struct {
 
 func (x *OpenVoting) Reset() {
 	*x = OpenVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7998,7 +8071,7 @@ func (x *OpenVoting) String() string {
 func (*OpenVoting) ProtoMessage() {}
 
 func (x *OpenVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[62]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8011,7 +8084,7 @@ func (x *OpenVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenVoting.ProtoReflect.Descriptor instead.
 func (*OpenVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{62}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *OpenVoting) GetWorkspace() string {
@@ -8083,7 +8156,7 @@ type CastBallots struct {
 
 func (x *CastBallots) Reset() {
 	*x = CastBallots{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8095,7 +8168,7 @@ func (x *CastBallots) String() string {
 func (*CastBallots) ProtoMessage() {}
 
 func (x *CastBallots) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[63]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8108,7 +8181,7 @@ func (x *CastBallots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastBallots.ProtoReflect.Descriptor instead.
 func (*CastBallots) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{63}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *CastBallots) GetWorkspace() string {
@@ -8166,7 +8239,7 @@ type CastSecretBallot struct {
 
 func (x *CastSecretBallot) Reset() {
 	*x = CastSecretBallot{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8178,7 +8251,7 @@ func (x *CastSecretBallot) String() string {
 func (*CastSecretBallot) ProtoMessage() {}
 
 func (x *CastSecretBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[64]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8191,7 +8264,7 @@ func (x *CastSecretBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastSecretBallot.ProtoReflect.Descriptor instead.
 func (*CastSecretBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{64}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *CastSecretBallot) GetWorkspace() string {
@@ -8248,7 +8321,7 @@ type GiveProxy struct {
 
 func (x *GiveProxy) Reset() {
 	*x = GiveProxy{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8260,7 +8333,7 @@ func (x *GiveProxy) String() string {
 func (*GiveProxy) ProtoMessage() {}
 
 func (x *GiveProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[65]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8273,7 +8346,7 @@ func (x *GiveProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveProxy.ProtoReflect.Descriptor instead.
 func (*GiveProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{65}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *GiveProxy) GetWorkspace() string {
@@ -8327,7 +8400,7 @@ type TakeBackProxy struct {
 
 func (x *TakeBackProxy) Reset() {
 	*x = TakeBackProxy{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8339,7 +8412,7 @@ func (x *TakeBackProxy) String() string {
 func (*TakeBackProxy) ProtoMessage() {}
 
 func (x *TakeBackProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[66]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8352,7 +8425,7 @@ func (x *TakeBackProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackProxy.ProtoReflect.Descriptor instead.
 func (*TakeBackProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{66}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *TakeBackProxy) GetWorkspace() string {
@@ -8392,7 +8465,7 @@ type GivePaperCodes struct {
 
 func (x *GivePaperCodes) Reset() {
 	*x = GivePaperCodes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8404,7 +8477,7 @@ func (x *GivePaperCodes) String() string {
 func (*GivePaperCodes) ProtoMessage() {}
 
 func (x *GivePaperCodes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[67]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8417,7 +8490,7 @@ func (x *GivePaperCodes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GivePaperCodes.ProtoReflect.Descriptor instead.
 func (*GivePaperCodes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{67}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *GivePaperCodes) GetWorkspace() string {
@@ -8456,7 +8529,7 @@ type TakeBackPaperCodes struct {
 
 func (x *TakeBackPaperCodes) Reset() {
 	*x = TakeBackPaperCodes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8468,7 +8541,7 @@ func (x *TakeBackPaperCodes) String() string {
 func (*TakeBackPaperCodes) ProtoMessage() {}
 
 func (x *TakeBackPaperCodes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[68]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8481,7 +8554,7 @@ func (x *TakeBackPaperCodes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackPaperCodes.ProtoReflect.Descriptor instead.
 func (*TakeBackPaperCodes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{68}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *TakeBackPaperCodes) GetWorkspace() string {
@@ -8520,7 +8593,7 @@ type GiveAdvice struct {
 
 func (x *GiveAdvice) Reset() {
 	*x = GiveAdvice{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8532,7 +8605,7 @@ func (x *GiveAdvice) String() string {
 func (*GiveAdvice) ProtoMessage() {}
 
 func (x *GiveAdvice) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[69]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8545,7 +8618,7 @@ func (x *GiveAdvice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveAdvice.ProtoReflect.Descriptor instead.
 func (*GiveAdvice) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{69}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *GiveAdvice) GetWorkspace() string {
@@ -8584,7 +8657,7 @@ type ReportTally struct {
 
 func (x *ReportTally) Reset() {
 	*x = ReportTally{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8596,7 +8669,7 @@ func (x *ReportTally) String() string {
 func (*ReportTally) ProtoMessage() {}
 
 func (x *ReportTally) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[70]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8609,7 +8682,7 @@ func (x *ReportTally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportTally.ProtoReflect.Descriptor instead.
 func (*ReportTally) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{70}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ReportTally) GetWorkspace() string {
@@ -8648,7 +8721,7 @@ type ClaimConsensus struct {
 
 func (x *ClaimConsensus) Reset() {
 	*x = ClaimConsensus{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8660,7 +8733,7 @@ func (x *ClaimConsensus) String() string {
 func (*ClaimConsensus) ProtoMessage() {}
 
 func (x *ClaimConsensus) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[71]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8673,7 +8746,7 @@ func (x *ClaimConsensus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimConsensus.ProtoReflect.Descriptor instead.
 func (*ClaimConsensus) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{71}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ClaimConsensus) GetWorkspace() string {
@@ -8714,7 +8787,7 @@ type CloseVoting struct {
 
 func (x *CloseVoting) Reset() {
 	*x = CloseVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8726,7 +8799,7 @@ func (x *CloseVoting) String() string {
 func (*CloseVoting) ProtoMessage() {}
 
 func (x *CloseVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[72]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8739,7 +8812,7 @@ func (x *CloseVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseVoting.ProtoReflect.Descriptor instead.
 func (*CloseVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{72}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *CloseVoting) GetWorkspace() string {
@@ -8792,7 +8865,7 @@ type RecordAct struct {
 
 func (x *RecordAct) Reset() {
 	*x = RecordAct{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8804,7 +8877,7 @@ func (x *RecordAct) String() string {
 func (*RecordAct) ProtoMessage() {}
 
 func (x *RecordAct) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[73]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8817,7 +8890,7 @@ func (x *RecordAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordAct.ProtoReflect.Descriptor instead.
 func (*RecordAct) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{73}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *RecordAct) GetWorkspace() string {
@@ -8878,7 +8951,7 @@ type MakeInquiry struct {
 
 func (x *MakeInquiry) Reset() {
 	*x = MakeInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8890,7 +8963,7 @@ func (x *MakeInquiry) String() string {
 func (*MakeInquiry) ProtoMessage() {}
 
 func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[74]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8903,7 +8976,7 @@ func (x *MakeInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MakeInquiry.ProtoReflect.Descriptor instead.
 func (*MakeInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *MakeInquiry) GetWorkspace() string {
@@ -8944,7 +9017,7 @@ type AnswerInquiry struct {
 
 func (x *AnswerInquiry) Reset() {
 	*x = AnswerInquiry{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8956,7 +9029,7 @@ func (x *AnswerInquiry) String() string {
 func (*AnswerInquiry) ProtoMessage() {}
 
 func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[75]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8969,7 +9042,7 @@ func (x *AnswerInquiry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerInquiry.ProtoReflect.Descriptor instead.
 func (*AnswerInquiry) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *AnswerInquiry) GetWorkspace() string {
@@ -9017,7 +9090,7 @@ type CorrectDecision struct {
 
 func (x *CorrectDecision) Reset() {
 	*x = CorrectDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9029,7 +9102,7 @@ func (x *CorrectDecision) String() string {
 func (*CorrectDecision) ProtoMessage() {}
 
 func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[76]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9042,7 +9115,7 @@ func (x *CorrectDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectDecision.ProtoReflect.Descriptor instead.
 func (*CorrectDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CorrectDecision) GetWorkspace() string {
@@ -9089,7 +9162,7 @@ type CancelVoting struct {
 
 func (x *CancelVoting) Reset() {
 	*x = CancelVoting{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9101,7 +9174,7 @@ func (x *CancelVoting) String() string {
 func (*CancelVoting) ProtoMessage() {}
 
 func (x *CancelVoting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[77]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9114,7 +9187,7 @@ func (x *CancelVoting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelVoting.ProtoReflect.Descriptor instead.
 func (*CancelVoting) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *CancelVoting) GetWorkspace() string {
@@ -9154,7 +9227,7 @@ type StrikeDecision struct {
 
 func (x *StrikeDecision) Reset() {
 	*x = StrikeDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9166,7 +9239,7 @@ func (x *StrikeDecision) String() string {
 func (*StrikeDecision) ProtoMessage() {}
 
 func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[78]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9179,7 +9252,7 @@ func (x *StrikeDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StrikeDecision.ProtoReflect.Descriptor instead.
 func (*StrikeDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *StrikeDecision) GetWorkspace() string {
@@ -9223,7 +9296,7 @@ type ContestMinutes struct {
 
 func (x *ContestMinutes) Reset() {
 	*x = ContestMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9235,7 +9308,7 @@ func (x *ContestMinutes) String() string {
 func (*ContestMinutes) ProtoMessage() {}
 
 func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[79]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9248,7 +9321,7 @@ func (x *ContestMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContestMinutes.ProtoReflect.Descriptor instead.
 func (*ContestMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ContestMinutes) GetWorkspace() string {
@@ -9306,7 +9379,7 @@ type AnswerBallotClaim struct {
 
 func (x *AnswerBallotClaim) Reset() {
 	*x = AnswerBallotClaim{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9318,7 +9391,7 @@ func (x *AnswerBallotClaim) String() string {
 func (*AnswerBallotClaim) ProtoMessage() {}
 
 func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[80]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9331,7 +9404,7 @@ func (x *AnswerBallotClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerBallotClaim.ProtoReflect.Descriptor instead.
 func (*AnswerBallotClaim) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *AnswerBallotClaim) GetWorkspace() string {
@@ -9390,7 +9463,7 @@ type SettleDispute struct {
 
 func (x *SettleDispute) Reset() {
 	*x = SettleDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9402,7 +9475,7 @@ func (x *SettleDispute) String() string {
 func (*SettleDispute) ProtoMessage() {}
 
 func (x *SettleDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[81]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9415,7 +9488,7 @@ func (x *SettleDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleDispute.ProtoReflect.Descriptor instead.
 func (*SettleDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *SettleDispute) GetWorkspace() string {
@@ -9473,7 +9546,7 @@ type AnswerSettlement struct {
 
 func (x *AnswerSettlement) Reset() {
 	*x = AnswerSettlement{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9485,7 +9558,7 @@ func (x *AnswerSettlement) String() string {
 func (*AnswerSettlement) ProtoMessage() {}
 
 func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[82]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9498,7 +9571,7 @@ func (x *AnswerSettlement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerSettlement.ProtoReflect.Descriptor instead.
 func (*AnswerSettlement) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *AnswerSettlement) GetWorkspace() string {
@@ -9553,7 +9626,7 @@ type WithdrawDispute struct {
 
 func (x *WithdrawDispute) Reset() {
 	*x = WithdrawDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9565,7 +9638,7 @@ func (x *WithdrawDispute) String() string {
 func (*WithdrawDispute) ProtoMessage() {}
 
 func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[83]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9578,7 +9651,7 @@ func (x *WithdrawDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDispute.ProtoReflect.Descriptor instead.
 func (*WithdrawDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *WithdrawDispute) GetWorkspace() string {
@@ -9625,7 +9698,7 @@ type LapseDispute struct {
 
 func (x *LapseDispute) Reset() {
 	*x = LapseDispute{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9637,7 +9710,7 @@ func (x *LapseDispute) String() string {
 func (*LapseDispute) ProtoMessage() {}
 
 func (x *LapseDispute) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[84]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9650,7 +9723,7 @@ func (x *LapseDispute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapseDispute.ProtoReflect.Descriptor instead.
 func (*LapseDispute) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *LapseDispute) GetWorkspace() string {
@@ -9691,7 +9764,7 @@ type NotePresence struct {
 
 func (x *NotePresence) Reset() {
 	*x = NotePresence{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9703,7 +9776,7 @@ func (x *NotePresence) String() string {
 func (*NotePresence) ProtoMessage() {}
 
 func (x *NotePresence) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[85]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9716,7 +9789,7 @@ func (x *NotePresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotePresence.ProtoReflect.Descriptor instead.
 func (*NotePresence) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *NotePresence) GetWorkspace() string {
@@ -9767,7 +9840,7 @@ type StateConsents struct {
 
 func (x *StateConsents) Reset() {
 	*x = StateConsents{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9779,7 +9852,7 @@ func (x *StateConsents) String() string {
 func (*StateConsents) ProtoMessage() {}
 
 func (x *StateConsents) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[86]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9792,7 +9865,7 @@ func (x *StateConsents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateConsents.ProtoReflect.Descriptor instead.
 func (*StateConsents) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *StateConsents) GetWorkspace() string {
@@ -9853,7 +9926,7 @@ type AskRoom struct {
 
 func (x *AskRoom) Reset() {
 	*x = AskRoom{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9865,7 +9938,7 @@ func (x *AskRoom) String() string {
 func (*AskRoom) ProtoMessage() {}
 
 func (x *AskRoom) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[87]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9878,7 +9951,7 @@ func (x *AskRoom) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRoom.ProtoReflect.Descriptor instead.
 func (*AskRoom) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *AskRoom) GetWorkspace() string {
@@ -9940,7 +10013,7 @@ type SetPublication struct {
 
 func (x *SetPublication) Reset() {
 	*x = SetPublication{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9952,7 +10025,7 @@ func (x *SetPublication) String() string {
 func (*SetPublication) ProtoMessage() {}
 
 func (x *SetPublication) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[88]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9965,7 +10038,7 @@ func (x *SetPublication) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPublication.ProtoReflect.Descriptor instead.
 func (*SetPublication) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *SetPublication) GetWorkspace() string {
@@ -10015,7 +10088,7 @@ type ReportUnloggedDecision struct {
 
 func (x *ReportUnloggedDecision) Reset() {
 	*x = ReportUnloggedDecision{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10027,7 +10100,7 @@ func (x *ReportUnloggedDecision) String() string {
 func (*ReportUnloggedDecision) ProtoMessage() {}
 
 func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[89]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10040,7 +10113,7 @@ func (x *ReportUnloggedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportUnloggedDecision.ProtoReflect.Descriptor instead.
 func (*ReportUnloggedDecision) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ReportUnloggedDecision) GetWorkspace() string {
@@ -10095,7 +10168,7 @@ type ChooseTutor struct {
 
 func (x *ChooseTutor) Reset() {
 	*x = ChooseTutor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10107,7 +10180,7 @@ func (x *ChooseTutor) String() string {
 func (*ChooseTutor) ProtoMessage() {}
 
 func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[90]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10120,7 +10193,7 @@ func (x *ChooseTutor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseTutor.ProtoReflect.Descriptor instead.
 func (*ChooseTutor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *ChooseTutor) GetWorkspace() string {
@@ -10181,7 +10254,7 @@ type TakeTask struct {
 
 func (x *TakeTask) Reset() {
 	*x = TakeTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10193,7 +10266,7 @@ func (x *TakeTask) String() string {
 func (*TakeTask) ProtoMessage() {}
 
 func (x *TakeTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[91]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10206,7 +10279,7 @@ func (x *TakeTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeTask.ProtoReflect.Descriptor instead.
 func (*TakeTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{91}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *TakeTask) GetWorkspace() string {
@@ -10300,7 +10373,7 @@ type EndTask struct {
 
 func (x *EndTask) Reset() {
 	*x = EndTask{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10312,7 +10385,7 @@ func (x *EndTask) String() string {
 func (*EndTask) ProtoMessage() {}
 
 func (x *EndTask) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[92]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10325,7 +10398,7 @@ func (x *EndTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndTask.ProtoReflect.Descriptor instead.
 func (*EndTask) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{92}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *EndTask) GetWorkspace() string {
@@ -10393,7 +10466,7 @@ type DescribeSession struct {
 
 func (x *DescribeSession) Reset() {
 	*x = DescribeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10405,7 +10478,7 @@ func (x *DescribeSession) String() string {
 func (*DescribeSession) ProtoMessage() {}
 
 func (x *DescribeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[93]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10418,7 +10491,7 @@ func (x *DescribeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeSession.ProtoReflect.Descriptor instead.
 func (*DescribeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{93}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *DescribeSession) GetWorkspace() string {
@@ -10485,7 +10558,7 @@ type SetCurrentItem struct {
 
 func (x *SetCurrentItem) Reset() {
 	*x = SetCurrentItem{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10497,7 +10570,7 @@ func (x *SetCurrentItem) String() string {
 func (*SetCurrentItem) ProtoMessage() {}
 
 func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[94]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10510,7 +10583,7 @@ func (x *SetCurrentItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCurrentItem.ProtoReflect.Descriptor instead.
 func (*SetCurrentItem) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{94}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *SetCurrentItem) GetWorkspace() string {
@@ -10547,7 +10620,7 @@ type PauseSession struct {
 
 func (x *PauseSession) Reset() {
 	*x = PauseSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10559,7 +10632,7 @@ func (x *PauseSession) String() string {
 func (*PauseSession) ProtoMessage() {}
 
 func (x *PauseSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[95]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10572,7 +10645,7 @@ func (x *PauseSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseSession.ProtoReflect.Descriptor instead.
 func (*PauseSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{95}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *PauseSession) GetWorkspace() string {
@@ -10602,7 +10675,7 @@ type ResumeSession struct {
 
 func (x *ResumeSession) Reset() {
 	*x = ResumeSession{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10614,7 +10687,7 @@ func (x *ResumeSession) String() string {
 func (*ResumeSession) ProtoMessage() {}
 
 func (x *ResumeSession) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[96]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10627,7 +10700,7 @@ func (x *ResumeSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeSession.ProtoReflect.Descriptor instead.
 func (*ResumeSession) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{96}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ResumeSession) GetWorkspace() string {
@@ -10658,7 +10731,7 @@ type MarkMinutesSent struct {
 
 func (x *MarkMinutesSent) Reset() {
 	*x = MarkMinutesSent{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10670,7 +10743,7 @@ func (x *MarkMinutesSent) String() string {
 func (*MarkMinutesSent) ProtoMessage() {}
 
 func (x *MarkMinutesSent) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[97]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10683,7 +10756,7 @@ func (x *MarkMinutesSent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkMinutesSent.ProtoReflect.Descriptor instead.
 func (*MarkMinutesSent) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{97}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *MarkMinutesSent) GetWorkspace() string {
@@ -10715,7 +10788,7 @@ type ApproveMinutes struct {
 
 func (x *ApproveMinutes) Reset() {
 	*x = ApproveMinutes{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10727,7 +10800,7 @@ func (x *ApproveMinutes) String() string {
 func (*ApproveMinutes) ProtoMessage() {}
 
 func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[98]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10740,7 +10813,7 @@ func (x *ApproveMinutes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApproveMinutes.ProtoReflect.Descriptor instead.
 func (*ApproveMinutes) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{98}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ApproveMinutes) GetWorkspace() string {
@@ -10790,7 +10863,7 @@ type AddDocument struct {
 
 func (x *AddDocument) Reset() {
 	*x = AddDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10802,7 +10875,7 @@ func (x *AddDocument) String() string {
 func (*AddDocument) ProtoMessage() {}
 
 func (x *AddDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[99]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10815,7 +10888,7 @@ func (x *AddDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDocument.ProtoReflect.Descriptor instead.
 func (*AddDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{99}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *AddDocument) GetWorkspace() string {
@@ -10890,7 +10963,7 @@ type WithdrawDocument struct {
 
 func (x *WithdrawDocument) Reset() {
 	*x = WithdrawDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10902,7 +10975,7 @@ func (x *WithdrawDocument) String() string {
 func (*WithdrawDocument) ProtoMessage() {}
 
 func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[100]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10915,7 +10988,7 @@ func (x *WithdrawDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawDocument.ProtoReflect.Descriptor instead.
 func (*WithdrawDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{100}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *WithdrawDocument) GetWorkspace() string {
@@ -10958,7 +11031,7 @@ type HideDocument struct {
 
 func (x *HideDocument) Reset() {
 	*x = HideDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10970,7 +11043,7 @@ func (x *HideDocument) String() string {
 func (*HideDocument) ProtoMessage() {}
 
 func (x *HideDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[101]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10983,7 +11056,7 @@ func (x *HideDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideDocument.ProtoReflect.Descriptor instead.
 func (*HideDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{101}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *HideDocument) GetWorkspace() string {
@@ -11041,7 +11114,7 @@ type AskDates struct {
 
 func (x *AskDates) Reset() {
 	*x = AskDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11053,7 +11126,7 @@ func (x *AskDates) String() string {
 func (*AskDates) ProtoMessage() {}
 
 func (x *AskDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[102]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11066,7 +11139,7 @@ func (x *AskDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskDates.ProtoReflect.Descriptor instead.
 func (*AskDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{102}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *AskDates) GetWorkspace() string {
@@ -11123,7 +11196,7 @@ type AnswerDates struct {
 
 func (x *AnswerDates) Reset() {
 	*x = AnswerDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11135,7 +11208,7 @@ func (x *AnswerDates) String() string {
 func (*AnswerDates) ProtoMessage() {}
 
 func (x *AnswerDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[103]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11148,7 +11221,7 @@ func (x *AnswerDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerDates.ProtoReflect.Descriptor instead.
 func (*AnswerDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{103}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *AnswerDates) GetWorkspace() string {
@@ -11202,7 +11275,7 @@ type TakeBackDatesAnswer struct {
 
 func (x *TakeBackDatesAnswer) Reset() {
 	*x = TakeBackDatesAnswer{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11214,7 +11287,7 @@ func (x *TakeBackDatesAnswer) String() string {
 func (*TakeBackDatesAnswer) ProtoMessage() {}
 
 func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[104]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11227,7 +11300,7 @@ func (x *TakeBackDatesAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeBackDatesAnswer.ProtoReflect.Descriptor instead.
 func (*TakeBackDatesAnswer) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{104}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *TakeBackDatesAnswer) GetWorkspace() string {
@@ -11269,7 +11342,7 @@ type MergeDatesAnswers struct {
 
 func (x *MergeDatesAnswers) Reset() {
 	*x = MergeDatesAnswers{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11281,7 +11354,7 @@ func (x *MergeDatesAnswers) String() string {
 func (*MergeDatesAnswers) ProtoMessage() {}
 
 func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[105]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11294,7 +11367,7 @@ func (x *MergeDatesAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MergeDatesAnswers.ProtoReflect.Descriptor instead.
 func (*MergeDatesAnswers) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{105}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *MergeDatesAnswers) GetWorkspace() string {
@@ -11340,7 +11413,7 @@ type ChooseDate struct {
 
 func (x *ChooseDate) Reset() {
 	*x = ChooseDate{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11352,7 +11425,7 @@ func (x *ChooseDate) String() string {
 func (*ChooseDate) ProtoMessage() {}
 
 func (x *ChooseDate) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[106]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11365,7 +11438,7 @@ func (x *ChooseDate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChooseDate.ProtoReflect.Descriptor instead.
 func (*ChooseDate) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{106}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ChooseDate) GetWorkspace() string {
@@ -11402,7 +11475,7 @@ type EndDates struct {
 
 func (x *EndDates) Reset() {
 	*x = EndDates{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11414,7 +11487,7 @@ func (x *EndDates) String() string {
 func (*EndDates) ProtoMessage() {}
 
 func (x *EndDates) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[107]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11427,7 +11500,7 @@ func (x *EndDates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndDates.ProtoReflect.Descriptor instead.
 func (*EndDates) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{107}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *EndDates) GetWorkspace() string {
@@ -11463,7 +11536,7 @@ type LinkAttachment struct {
 
 func (x *LinkAttachment) Reset() {
 	*x = LinkAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11475,7 +11548,7 @@ func (x *LinkAttachment) String() string {
 func (*LinkAttachment) ProtoMessage() {}
 
 func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[108]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11488,7 +11561,7 @@ func (x *LinkAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkAttachment.ProtoReflect.Descriptor instead.
 func (*LinkAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{108}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *LinkAttachment) GetWorkspace() string {
@@ -11543,7 +11616,7 @@ type LinkSource struct {
 
 func (x *LinkSource) Reset() {
 	*x = LinkSource{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11555,7 +11628,7 @@ func (x *LinkSource) String() string {
 func (*LinkSource) ProtoMessage() {}
 
 func (x *LinkSource) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[109]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11568,7 +11641,7 @@ func (x *LinkSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkSource.ProtoReflect.Descriptor instead.
 func (*LinkSource) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{109}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *LinkSource) GetWorkspace() string {
@@ -11614,7 +11687,7 @@ type RemoveAttachment struct {
 
 func (x *RemoveAttachment) Reset() {
 	*x = RemoveAttachment{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11626,7 +11699,7 @@ func (x *RemoveAttachment) String() string {
 func (*RemoveAttachment) ProtoMessage() {}
 
 func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[110]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11639,7 +11712,7 @@ func (x *RemoveAttachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveAttachment.ProtoReflect.Descriptor instead.
 func (*RemoveAttachment) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{110}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *RemoveAttachment) GetWorkspace() string {
@@ -11680,7 +11753,7 @@ type RaiseHand struct {
 
 func (x *RaiseHand) Reset() {
 	*x = RaiseHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11692,7 +11765,7 @@ func (x *RaiseHand) String() string {
 func (*RaiseHand) ProtoMessage() {}
 
 func (x *RaiseHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[111]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11705,7 +11778,7 @@ func (x *RaiseHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseHand.ProtoReflect.Descriptor instead.
 func (*RaiseHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{111}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *RaiseHand) GetWorkspace() string {
@@ -11753,7 +11826,7 @@ type LowerHand struct {
 
 func (x *LowerHand) Reset() {
 	*x = LowerHand{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11765,7 +11838,7 @@ func (x *LowerHand) String() string {
 func (*LowerHand) ProtoMessage() {}
 
 func (x *LowerHand) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[112]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11778,7 +11851,7 @@ func (x *LowerHand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LowerHand.ProtoReflect.Descriptor instead.
 func (*LowerHand) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{112}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *LowerHand) GetWorkspace() string {
@@ -11826,7 +11899,7 @@ type GiveFloor struct {
 
 func (x *GiveFloor) Reset() {
 	*x = GiveFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11838,7 +11911,7 @@ func (x *GiveFloor) String() string {
 func (*GiveFloor) ProtoMessage() {}
 
 func (x *GiveFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[113]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11851,7 +11924,7 @@ func (x *GiveFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GiveFloor.ProtoReflect.Descriptor instead.
 func (*GiveFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{113}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *GiveFloor) GetWorkspace() string {
@@ -11909,7 +11982,7 @@ type ReturnFloor struct {
 
 func (x *ReturnFloor) Reset() {
 	*x = ReturnFloor{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11921,7 +11994,7 @@ func (x *ReturnFloor) String() string {
 func (*ReturnFloor) ProtoMessage() {}
 
 func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[114]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11934,7 +12007,7 @@ func (x *ReturnFloor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReturnFloor.ProtoReflect.Descriptor instead.
 func (*ReturnFloor) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{114}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *ReturnFloor) GetWorkspace() string {
@@ -12019,7 +12092,7 @@ type WithdrawContribution struct {
 
 func (x *WithdrawContribution) Reset() {
 	*x = WithdrawContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12031,7 +12104,7 @@ func (x *WithdrawContribution) String() string {
 func (*WithdrawContribution) ProtoMessage() {}
 
 func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[115]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12044,7 +12117,7 @@ func (x *WithdrawContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawContribution.ProtoReflect.Descriptor instead.
 func (*WithdrawContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{115}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *WithdrawContribution) GetWorkspace() string {
@@ -12103,7 +12176,7 @@ type HideContribution struct {
 
 func (x *HideContribution) Reset() {
 	*x = HideContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12115,7 +12188,7 @@ func (x *HideContribution) String() string {
 func (*HideContribution) ProtoMessage() {}
 
 func (x *HideContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[116]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12128,7 +12201,7 @@ func (x *HideContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HideContribution.ProtoReflect.Descriptor instead.
 func (*HideContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{116}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *HideContribution) GetWorkspace() string {
@@ -12199,7 +12272,7 @@ type WordContribution struct {
 
 func (x *WordContribution) Reset() {
 	*x = WordContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12211,7 +12284,7 @@ func (x *WordContribution) String() string {
 func (*WordContribution) ProtoMessage() {}
 
 func (x *WordContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[117]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12224,7 +12297,7 @@ func (x *WordContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordContribution.ProtoReflect.Descriptor instead.
 func (*WordContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{117}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *WordContribution) GetWorkspace() string {
@@ -12298,7 +12371,7 @@ type BeginRound struct {
 
 func (x *BeginRound) Reset() {
 	*x = BeginRound{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12310,7 +12383,7 @@ func (x *BeginRound) String() string {
 func (*BeginRound) ProtoMessage() {}
 
 func (x *BeginRound) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[118]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12323,7 +12396,7 @@ func (x *BeginRound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BeginRound.ProtoReflect.Descriptor instead.
 func (*BeginRound) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{118}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *BeginRound) GetWorkspace() string {
@@ -12366,7 +12439,7 @@ type AmendProposal struct {
 
 func (x *AmendProposal) Reset() {
 	*x = AmendProposal{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12378,7 +12451,7 @@ func (x *AmendProposal) String() string {
 func (*AmendProposal) ProtoMessage() {}
 
 func (x *AmendProposal) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[119]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12391,7 +12464,7 @@ func (x *AmendProposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendProposal.ProtoReflect.Descriptor instead.
 func (*AmendProposal) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{119}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *AmendProposal) GetWorkspace() string {
@@ -12449,7 +12522,7 @@ type ForgetParticipant struct {
 
 func (x *ForgetParticipant) Reset() {
 	*x = ForgetParticipant{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12461,7 +12534,7 @@ func (x *ForgetParticipant) String() string {
 func (*ForgetParticipant) ProtoMessage() {}
 
 func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[120]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12474,7 +12547,7 @@ func (x *ForgetParticipant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetParticipant.ProtoReflect.Descriptor instead.
 func (*ForgetParticipant) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{120}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ForgetParticipant) GetWorkspace() string {
@@ -12532,7 +12605,7 @@ type ForgetContribution struct {
 
 func (x *ForgetContribution) Reset() {
 	*x = ForgetContribution{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12544,7 +12617,7 @@ func (x *ForgetContribution) String() string {
 func (*ForgetContribution) ProtoMessage() {}
 
 func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[121]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12557,7 +12630,7 @@ func (x *ForgetContribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetContribution.ProtoReflect.Descriptor instead.
 func (*ForgetContribution) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{121}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *ForgetContribution) GetWorkspace() string {
@@ -12613,7 +12686,7 @@ type ForgetDocument struct {
 
 func (x *ForgetDocument) Reset() {
 	*x = ForgetDocument{}
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12625,7 +12698,7 @@ func (x *ForgetDocument) String() string {
 func (*ForgetDocument) ProtoMessage() {}
 
 func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_command_v1_command_proto_msgTypes[122]
+	mi := &file_tavolo_command_v1_command_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12638,7 +12711,7 @@ func (x *ForgetDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDocument.ProtoReflect.Descriptor instead.
 func (*ForgetDocument) Descriptor() ([]byte, []int) {
-	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{122}
+	return file_tavolo_command_v1_command_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *ForgetDocument) GetWorkspace() string {
@@ -12903,7 +12976,7 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"\x04args\x18\x03 \x03(\v2).tavolo.command.v1.BallotResult.ArgsEntryR\x04args\x1a7\n" +
 	"\tArgsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xcc\x02\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x82\x03\n" +
 	"\aReceipt\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x18\n" +
 	"\acommits\x18\x02 \x01(\rR\acommits\x12#\n" +
@@ -12914,12 +12987,17 @@ const file_tavolo_command_v1_command_proto_rawDesc = "" +
 	"words_kept\x18\x04 \x01(\rH\x01R\twordsKept\x88\x01\x01\x12(\n" +
 	"\rawaits_answer\x18\x05 \x01(\bH\x02R\fawaitsAnswer\x88\x01\x01\x12\x1b\n" +
 	"\x06ballot\x18\x06 \x01(\tH\x03R\x06ballot\x88\x01\x01\x12,\n" +
-	"\x0fblind_signature\x18\a \x01(\fH\x04R\x0eblindSignature\x88\x01\x01B\r\n" +
+	"\x0fblind_signature\x18\a \x01(\fH\x04R\x0eblindSignature\x88\x01\x01\x124\n" +
+	"\awarning\x18\b \x01(\v2\x1a.tavolo.command.v1.WarningR\awarningB\r\n" +
 	"\v_correctionB\r\n" +
 	"\v_words_keptB\x10\n" +
 	"\x0e_awaits_answerB\t\n" +
 	"\a_ballotB\x12\n" +
-	"\x10_blind_signature\"\xa2\x02\n" +
+	"\x10_blind_signature\"O\n" +
+	"\aWarning\x12\x12\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\x12\x16\n" +
+	"\x06fields\x18\x03 \x03(\tR\x06fields\"\xa2\x02\n" +
 	"\aBoxWork\x12&\n" +
 	"\x03box\x18\x01 \x01(\v2\x14.tavolo.event.v1.BoxR\x03box\x12.\n" +
 	"\x05drawn\x18\x02 \x01(\v2\x18.tavolo.command.v1.DrawnR\x05drawn\x12\x19\n" +
@@ -13658,554 +13736,556 @@ func file_tavolo_command_v1_command_proto_rawDescGZIP() []byte {
 	return file_tavolo_command_v1_command_proto_rawDescData
 }
 
-var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 128)
+var file_tavolo_command_v1_command_proto_msgTypes = make([]protoimpl.MessageInfo, 129)
 var file_tavolo_command_v1_command_proto_goTypes = []any{
 	(*Command)(nil),                // 0: tavolo.command.v1.Command
 	(*CommandBatch)(nil),           // 1: tavolo.command.v1.CommandBatch
 	(*BallotResults)(nil),          // 2: tavolo.command.v1.BallotResults
 	(*BallotResult)(nil),           // 3: tavolo.command.v1.BallotResult
 	(*Receipt)(nil),                // 4: tavolo.command.v1.Receipt
-	(*BoxWork)(nil),                // 5: tavolo.command.v1.BoxWork
-	(*Drawn)(nil),                  // 6: tavolo.command.v1.Drawn
-	(*DrawnBallot)(nil),            // 7: tavolo.command.v1.DrawnBallot
-	(*FoundWorkspace)(nil),         // 8: tavolo.command.v1.FoundWorkspace
-	(*DescribeWorkspace)(nil),      // 9: tavolo.command.v1.DescribeWorkspace
-	(*ReportRestore)(nil),          // 10: tavolo.command.v1.ReportRestore
-	(*ExplainRestore)(nil),         // 11: tavolo.command.v1.ExplainRestore
-	(*StateRetention)(nil),         // 12: tavolo.command.v1.StateRetention
-	(*ReportRetention)(nil),        // 13: tavolo.command.v1.ReportRetention
-	(*SetSmallCells)(nil),          // 14: tavolo.command.v1.SetSmallCells
-	(*OpenInitiative)(nil),         // 15: tavolo.command.v1.OpenInitiative
-	(*DescribeInitiative)(nil),     // 16: tavolo.command.v1.DescribeInitiative
-	(*EnrolParticipants)(nil),      // 17: tavolo.command.v1.EnrolParticipants
-	(*Enrolment)(nil),              // 18: tavolo.command.v1.Enrolment
-	(*DeclareCapacity)(nil),        // 19: tavolo.command.v1.DeclareCapacity
-	(*NameParticipant)(nil),        // 20: tavolo.command.v1.NameParticipant
-	(*SetDelegation)(nil),          // 21: tavolo.command.v1.SetDelegation
-	(*SetStandingRule)(nil),        // 22: tavolo.command.v1.SetStandingRule
-	(*PrepareSession)(nil),         // 23: tavolo.command.v1.PrepareSession
-	(*AssignWorkingGroups)(nil),    // 24: tavolo.command.v1.AssignWorkingGroups
-	(*ChooseWorkingGroup)(nil),     // 25: tavolo.command.v1.ChooseWorkingGroup
-	(*OpenSession)(nil),            // 26: tavolo.command.v1.OpenSession
-	(*ConfirmPerson)(nil),          // 27: tavolo.command.v1.ConfirmPerson
-	(*MergeSeats)(nil),             // 28: tavolo.command.v1.MergeSeats
-	(*SplitSeats)(nil),             // 29: tavolo.command.v1.SplitSeats
-	(*AskToLead)(nil),              // 30: tavolo.command.v1.AskToLead
-	(*AgreeToLead)(nil),            // 31: tavolo.command.v1.AgreeToLead
-	(*HandOverLead)(nil),           // 32: tavolo.command.v1.HandOverLead
-	(*SeatParticipants)(nil),       // 33: tavolo.command.v1.SeatParticipants
-	(*UnseatParticipant)(nil),      // 34: tavolo.command.v1.UnseatParticipant
-	(*SetAgenda)(nil),              // 35: tavolo.command.v1.SetAgenda
-	(*CloseSession)(nil),           // 36: tavolo.command.v1.CloseSession
-	(*CallOffSession)(nil),         // 37: tavolo.command.v1.CallOffSession
-	(*ReopenSession)(nil),          // 38: tavolo.command.v1.ReopenSession
-	(*TakeBackOpening)(nil),        // 39: tavolo.command.v1.TakeBackOpening
-	(*CorrectSession)(nil),         // 40: tavolo.command.v1.CorrectSession
-	(*AskClarity)(nil),             // 41: tavolo.command.v1.AskClarity
-	(*GiveClarity)(nil),            // 42: tavolo.command.v1.GiveClarity
-	(*BeginWriting)(nil),           // 43: tavolo.command.v1.BeginWriting
-	(*WriteNote)(nil),              // 44: tavolo.command.v1.WriteNote
-	(*EndWriting)(nil),             // 45: tavolo.command.v1.EndWriting
-	(*CallTutor)(nil),              // 46: tavolo.command.v1.CallTutor
-	(*BeginCircle)(nil),            // 47: tavolo.command.v1.BeginCircle
-	(*AnswerCircle)(nil),           // 48: tavolo.command.v1.AnswerCircle
-	(*TakeTemperature)(nil),        // 49: tavolo.command.v1.TakeTemperature
-	(*ProposeItem)(nil),            // 50: tavolo.command.v1.ProposeItem
-	(*AdmitItem)(nil),              // 51: tavolo.command.v1.AdmitItem
-	(*RefuseItem)(nil),             // 52: tavolo.command.v1.RefuseItem
-	(*WithdrawItem)(nil),           // 53: tavolo.command.v1.WithdrawItem
-	(*DescribeItem)(nil),           // 54: tavolo.command.v1.DescribeItem
-	(*RecordContributions)(nil),    // 55: tavolo.command.v1.RecordContributions
-	(*CorrectContributions)(nil),   // 56: tavolo.command.v1.CorrectContributions
-	(*Contribution)(nil),           // 57: tavolo.command.v1.Contribution
-	(*PoseDecision)(nil),           // 58: tavolo.command.v1.PoseDecision
-	(*WriteCharter)(nil),           // 59: tavolo.command.v1.WriteCharter
-	(*DrawLot)(nil),                // 60: tavolo.command.v1.DrawLot
-	(*Option)(nil),                 // 61: tavolo.command.v1.Option
-	(*OpenVoting)(nil),             // 62: tavolo.command.v1.OpenVoting
-	(*CastBallots)(nil),            // 63: tavolo.command.v1.CastBallots
-	(*CastSecretBallot)(nil),       // 64: tavolo.command.v1.CastSecretBallot
-	(*GiveProxy)(nil),              // 65: tavolo.command.v1.GiveProxy
-	(*TakeBackProxy)(nil),          // 66: tavolo.command.v1.TakeBackProxy
-	(*GivePaperCodes)(nil),         // 67: tavolo.command.v1.GivePaperCodes
-	(*TakeBackPaperCodes)(nil),     // 68: tavolo.command.v1.TakeBackPaperCodes
-	(*GiveAdvice)(nil),             // 69: tavolo.command.v1.GiveAdvice
-	(*ReportTally)(nil),            // 70: tavolo.command.v1.ReportTally
-	(*ClaimConsensus)(nil),         // 71: tavolo.command.v1.ClaimConsensus
-	(*CloseVoting)(nil),            // 72: tavolo.command.v1.CloseVoting
-	(*RecordAct)(nil),              // 73: tavolo.command.v1.RecordAct
-	(*MakeInquiry)(nil),            // 74: tavolo.command.v1.MakeInquiry
-	(*AnswerInquiry)(nil),          // 75: tavolo.command.v1.AnswerInquiry
-	(*CorrectDecision)(nil),        // 76: tavolo.command.v1.CorrectDecision
-	(*CancelVoting)(nil),           // 77: tavolo.command.v1.CancelVoting
-	(*StrikeDecision)(nil),         // 78: tavolo.command.v1.StrikeDecision
-	(*ContestMinutes)(nil),         // 79: tavolo.command.v1.ContestMinutes
-	(*AnswerBallotClaim)(nil),      // 80: tavolo.command.v1.AnswerBallotClaim
-	(*SettleDispute)(nil),          // 81: tavolo.command.v1.SettleDispute
-	(*AnswerSettlement)(nil),       // 82: tavolo.command.v1.AnswerSettlement
-	(*WithdrawDispute)(nil),        // 83: tavolo.command.v1.WithdrawDispute
-	(*LapseDispute)(nil),           // 84: tavolo.command.v1.LapseDispute
-	(*NotePresence)(nil),           // 85: tavolo.command.v1.NotePresence
-	(*StateConsents)(nil),          // 86: tavolo.command.v1.StateConsents
-	(*AskRoom)(nil),                // 87: tavolo.command.v1.AskRoom
-	(*SetPublication)(nil),         // 88: tavolo.command.v1.SetPublication
-	(*ReportUnloggedDecision)(nil), // 89: tavolo.command.v1.ReportUnloggedDecision
-	(*ChooseTutor)(nil),            // 90: tavolo.command.v1.ChooseTutor
-	(*TakeTask)(nil),               // 91: tavolo.command.v1.TakeTask
-	(*EndTask)(nil),                // 92: tavolo.command.v1.EndTask
-	(*DescribeSession)(nil),        // 93: tavolo.command.v1.DescribeSession
-	(*SetCurrentItem)(nil),         // 94: tavolo.command.v1.SetCurrentItem
-	(*PauseSession)(nil),           // 95: tavolo.command.v1.PauseSession
-	(*ResumeSession)(nil),          // 96: tavolo.command.v1.ResumeSession
-	(*MarkMinutesSent)(nil),        // 97: tavolo.command.v1.MarkMinutesSent
-	(*ApproveMinutes)(nil),         // 98: tavolo.command.v1.ApproveMinutes
-	(*AddDocument)(nil),            // 99: tavolo.command.v1.AddDocument
-	(*WithdrawDocument)(nil),       // 100: tavolo.command.v1.WithdrawDocument
-	(*HideDocument)(nil),           // 101: tavolo.command.v1.HideDocument
-	(*AskDates)(nil),               // 102: tavolo.command.v1.AskDates
-	(*AnswerDates)(nil),            // 103: tavolo.command.v1.AnswerDates
-	(*TakeBackDatesAnswer)(nil),    // 104: tavolo.command.v1.TakeBackDatesAnswer
-	(*MergeDatesAnswers)(nil),      // 105: tavolo.command.v1.MergeDatesAnswers
-	(*ChooseDate)(nil),             // 106: tavolo.command.v1.ChooseDate
-	(*EndDates)(nil),               // 107: tavolo.command.v1.EndDates
-	(*LinkAttachment)(nil),         // 108: tavolo.command.v1.LinkAttachment
-	(*LinkSource)(nil),             // 109: tavolo.command.v1.LinkSource
-	(*RemoveAttachment)(nil),       // 110: tavolo.command.v1.RemoveAttachment
-	(*RaiseHand)(nil),              // 111: tavolo.command.v1.RaiseHand
-	(*LowerHand)(nil),              // 112: tavolo.command.v1.LowerHand
-	(*GiveFloor)(nil),              // 113: tavolo.command.v1.GiveFloor
-	(*ReturnFloor)(nil),            // 114: tavolo.command.v1.ReturnFloor
-	(*WithdrawContribution)(nil),   // 115: tavolo.command.v1.WithdrawContribution
-	(*HideContribution)(nil),       // 116: tavolo.command.v1.HideContribution
-	(*WordContribution)(nil),       // 117: tavolo.command.v1.WordContribution
-	(*BeginRound)(nil),             // 118: tavolo.command.v1.BeginRound
-	(*AmendProposal)(nil),          // 119: tavolo.command.v1.AmendProposal
-	(*ForgetParticipant)(nil),      // 120: tavolo.command.v1.ForgetParticipant
-	(*ForgetContribution)(nil),     // 121: tavolo.command.v1.ForgetContribution
-	(*ForgetDocument)(nil),         // 122: tavolo.command.v1.ForgetDocument
-	nil,                            // 123: tavolo.command.v1.BallotResult.ArgsEntry
-	nil,                            // 124: tavolo.command.v1.Drawn.WithCodeEntry
-	nil,                            // 125: tavolo.command.v1.OpenSession.UnnamedEntry
-	nil,                            // 126: tavolo.command.v1.CorrectSession.UnnamedEntry
-	nil,                            // 127: tavolo.command.v1.OpenVoting.UnnamedEntry
-	(*v1.Actor)(nil),               // 128: tavolo.event.v1.Actor
-	(*timestamppb.Timestamp)(nil),  // 129: google.protobuf.Timestamp
-	(*WriteNotice)(nil),            // 130: tavolo.command.v1.WriteNotice
-	(*CorrectAttendance)(nil),      // 131: tavolo.command.v1.CorrectAttendance
-	(*TakeNotes)(nil),              // 132: tavolo.command.v1.TakeNotes
-	(*ForgetNotes)(nil),            // 133: tavolo.command.v1.ForgetNotes
-	(*PostponeItem)(nil),           // 134: tavolo.command.v1.PostponeItem
-	(*RecordAgreement)(nil),        // 135: tavolo.command.v1.RecordAgreement
-	(*RecordOutsideDecision)(nil),  // 136: tavolo.command.v1.RecordOutsideDecision
-	(*TakeBackOutcome)(nil),        // 137: tavolo.command.v1.TakeBackOutcome
-	(*AnswerAgreement)(nil),        // 138: tavolo.command.v1.AnswerAgreement
-	(*CountAgreementAnswers)(nil),  // 139: tavolo.command.v1.CountAgreementAnswers
-	(*ForgetWording)(nil),          // 140: tavolo.command.v1.ForgetWording
-	(*ReleaseVote)(nil),            // 141: tavolo.command.v1.ReleaseVote
-	(*PublishContact)(nil),         // 142: tavolo.command.v1.PublishContact
-	(*TakeBallotPaper)(nil),        // 143: tavolo.command.v1.TakeBallotPaper
-	(*UnlockBox)(nil),              // 144: tavolo.command.v1.UnlockBox
-	(*OpenQuestionnaire)(nil),      // 145: tavolo.command.v1.OpenQuestionnaire
-	(*SubmitAnswers)(nil),          // 146: tavolo.command.v1.SubmitAnswers
-	(*SubmitSecretAnswers)(nil),    // 147: tavolo.command.v1.SubmitSecretAnswers
-	(*CloseQuestionnaire)(nil),     // 148: tavolo.command.v1.CloseQuestionnaire
-	(*CancelQuestionnaire)(nil),    // 149: tavolo.command.v1.CancelQuestionnaire
-	(*PublishReply)(nil),           // 150: tavolo.command.v1.PublishReply
-	(*AddRecipients)(nil),          // 151: tavolo.command.v1.AddRecipients
-	(*GiveAnswerCodes)(nil),        // 152: tavolo.command.v1.GiveAnswerCodes
-	(*MoveClosingTime)(nil),        // 153: tavolo.command.v1.MoveClosingTime
-	(*CorrectWording)(nil),         // 154: tavolo.command.v1.CorrectWording
-	(*RemindRespondents)(nil),      // 155: tavolo.command.v1.RemindRespondents
-	(*MovePassage)(nil),            // 156: tavolo.command.v1.MovePassage
-	(*OpenInfluencePeriod)(nil),    // 157: tavolo.command.v1.OpenInfluencePeriod
-	(*CloseInfluencePeriod)(nil),   // 158: tavolo.command.v1.CloseInfluencePeriod
-	(*SwitchInfluence)(nil),        // 159: tavolo.command.v1.SwitchInfluence
-	(*SubmitInfluence)(nil),        // 160: tavolo.command.v1.SubmitInfluence
-	(*RecordThemes)(nil),           // 161: tavolo.command.v1.RecordThemes
-	(*RecordGroupThemes)(nil),      // 162: tavolo.command.v1.RecordGroupThemes
-	(*ReplaceAnswerBox)(nil),       // 163: tavolo.command.v1.ReplaceAnswerBox
-	(*StateSources)(nil),           // 164: tavolo.command.v1.StateSources
-	(*DeleteAnswerText)(nil),       // 165: tavolo.command.v1.DeleteAnswerText
-	(*ForgetAnswers)(nil),          // 166: tavolo.command.v1.ForgetAnswers
-	(*CreateJointDocument)(nil),    // 167: tavolo.command.v1.CreateJointDocument
-	(*WritePassage)(nil),           // 168: tavolo.command.v1.WritePassage
-	(*RemovePassage)(nil),          // 169: tavolo.command.v1.RemovePassage
-	(*TablePassage)(nil),           // 170: tavolo.command.v1.TablePassage
-	(*PublishVersion)(nil),         // 171: tavolo.command.v1.PublishVersion
-	(*StateEndorsement)(nil),       // 172: tavolo.command.v1.StateEndorsement
-	(*MarkItem)(nil),               // 173: tavolo.command.v1.MarkItem
-	(*AnswerCaution)(nil),          // 174: tavolo.command.v1.AnswerCaution
-	(*PublishPlaces)(nil),          // 175: tavolo.command.v1.PublishPlaces
-	(*RequestConfirmation)(nil),    // 176: tavolo.command.v1.RequestConfirmation
-	(*AnswerConfirmation)(nil),     // 177: tavolo.command.v1.AnswerConfirmation
-	(*NoteMissedDeadline)(nil),     // 178: tavolo.command.v1.NoteMissedDeadline
-	(*RecordMemberRequest)(nil),    // 179: tavolo.command.v1.RecordMemberRequest
-	(*RecordFollowUp)(nil),         // 180: tavolo.command.v1.RecordFollowUp
-	(*TakeBackStep)(nil),           // 181: tavolo.command.v1.TakeBackStep
-	(*DoubtOutcome)(nil),           // 182: tavolo.command.v1.DoubtOutcome
-	(*NameManagement)(nil),         // 183: tavolo.command.v1.NameManagement
-	(*WriteLetterhead)(nil),        // 184: tavolo.command.v1.WriteLetterhead
-	(*ExplainRequest)(nil),         // 185: tavolo.command.v1.ExplainRequest
-	(*SendLetter)(nil),             // 186: tavolo.command.v1.SendLetter
-	(*TakeBackLetter)(nil),         // 187: tavolo.command.v1.TakeBackLetter
-	(*RevokeLetterLink)(nil),       // 188: tavolo.command.v1.RevokeLetterLink
-	(*ChangeTask)(nil),             // 189: tavolo.command.v1.ChangeTask
-	(*ReviewTask)(nil),             // 190: tavolo.command.v1.ReviewTask
-	(*RecordVisit)(nil),            // 191: tavolo.command.v1.RecordVisit
-	(*WithdrawVisit)(nil),          // 192: tavolo.command.v1.WithdrawVisit
-	(*AdoptMinutes)(nil),           // 193: tavolo.command.v1.AdoptMinutes
-	(*EndInitiative)(nil),          // 194: tavolo.command.v1.EndInitiative
-	(*ReopenInitiative)(nil),       // 195: tavolo.command.v1.ReopenInitiative
-	(*EndMembership)(nil),          // 196: tavolo.command.v1.EndMembership
-	(*ResumeMembership)(nil),       // 197: tavolo.command.v1.ResumeMembership
-	(*v1.Box)(nil),                 // 198: tavolo.event.v1.Box
-	(*DrawnAnswers)(nil),           // 199: tavolo.command.v1.DrawnAnswers
-	(*DrawnInfluence)(nil),         // 200: tavolo.command.v1.DrawnInfluence
-	(*v1.BallotPaper)(nil),         // 201: tavolo.event.v1.BallotPaper
-	(v1.Choice)(0),                 // 202: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),           // 203: tavolo.event.v1.Selection
-	(*Text)(nil),                   // 204: tavolo.command.v1.Text
-	(v1.RestoreExplanation)(0),     // 205: tavolo.event.v1.RestoreExplanation
-	(v1.PersonalData)(0),           // 206: tavolo.event.v1.PersonalData
-	(v1.Scope)(0),                  // 207: tavolo.event.v1.Scope
-	(v1.Area)(0),                   // 208: tavolo.event.v1.Area
-	(v1.Stage)(0),                  // 209: tavolo.event.v1.Stage
-	(*v1.ConsentStated)(nil),       // 210: tavolo.event.v1.ConsentStated
-	(*v1.Rule)(nil),                // 211: tavolo.event.v1.Rule
-	(v1.LastWord)(0),               // 212: tavolo.event.v1.LastWord
-	(v1.SessionKind)(0),            // 213: tavolo.event.v1.SessionKind
-	(*v1.ParticipantSeated)(nil),   // 214: tavolo.event.v1.ParticipantSeated
-	(v1.CircleForm)(0),             // 215: tavolo.event.v1.CircleForm
-	(v1.ItemPurpose)(0),            // 216: tavolo.event.v1.ItemPurpose
-	(v1.ContributionKind)(0),       // 217: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                  // 218: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),             // 219: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),             // 220: tavolo.event.v1.Elector
-	(*v1.SourcesConsulted)(nil),    // 221: tavolo.event.v1.SourcesConsulted
-	(*v1.BallotCast)(nil),          // 222: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),         // 223: tavolo.event.v1.AdviceGiven
-	(*v1.TallyReported)(nil),       // 224: tavolo.event.v1.TallyReported
-	(v1.Outcome)(0),                // 225: tavolo.event.v1.Outcome
-	(*v1.ActRecorded)(nil),         // 226: tavolo.event.v1.ActRecorded
-	(*v1.BallotClaim)(nil),         // 227: tavolo.event.v1.BallotClaim
-	(v1.TaskEnd)(0),                // 228: tavolo.event.v1.TaskEnd
-	(v1.DocumentKind)(0),           // 229: tavolo.event.v1.DocumentKind
-	(v1.Round)(0),                  // 230: tavolo.event.v1.Round
+	(*Warning)(nil),                // 5: tavolo.command.v1.Warning
+	(*BoxWork)(nil),                // 6: tavolo.command.v1.BoxWork
+	(*Drawn)(nil),                  // 7: tavolo.command.v1.Drawn
+	(*DrawnBallot)(nil),            // 8: tavolo.command.v1.DrawnBallot
+	(*FoundWorkspace)(nil),         // 9: tavolo.command.v1.FoundWorkspace
+	(*DescribeWorkspace)(nil),      // 10: tavolo.command.v1.DescribeWorkspace
+	(*ReportRestore)(nil),          // 11: tavolo.command.v1.ReportRestore
+	(*ExplainRestore)(nil),         // 12: tavolo.command.v1.ExplainRestore
+	(*StateRetention)(nil),         // 13: tavolo.command.v1.StateRetention
+	(*ReportRetention)(nil),        // 14: tavolo.command.v1.ReportRetention
+	(*SetSmallCells)(nil),          // 15: tavolo.command.v1.SetSmallCells
+	(*OpenInitiative)(nil),         // 16: tavolo.command.v1.OpenInitiative
+	(*DescribeInitiative)(nil),     // 17: tavolo.command.v1.DescribeInitiative
+	(*EnrolParticipants)(nil),      // 18: tavolo.command.v1.EnrolParticipants
+	(*Enrolment)(nil),              // 19: tavolo.command.v1.Enrolment
+	(*DeclareCapacity)(nil),        // 20: tavolo.command.v1.DeclareCapacity
+	(*NameParticipant)(nil),        // 21: tavolo.command.v1.NameParticipant
+	(*SetDelegation)(nil),          // 22: tavolo.command.v1.SetDelegation
+	(*SetStandingRule)(nil),        // 23: tavolo.command.v1.SetStandingRule
+	(*PrepareSession)(nil),         // 24: tavolo.command.v1.PrepareSession
+	(*AssignWorkingGroups)(nil),    // 25: tavolo.command.v1.AssignWorkingGroups
+	(*ChooseWorkingGroup)(nil),     // 26: tavolo.command.v1.ChooseWorkingGroup
+	(*OpenSession)(nil),            // 27: tavolo.command.v1.OpenSession
+	(*ConfirmPerson)(nil),          // 28: tavolo.command.v1.ConfirmPerson
+	(*MergeSeats)(nil),             // 29: tavolo.command.v1.MergeSeats
+	(*SplitSeats)(nil),             // 30: tavolo.command.v1.SplitSeats
+	(*AskToLead)(nil),              // 31: tavolo.command.v1.AskToLead
+	(*AgreeToLead)(nil),            // 32: tavolo.command.v1.AgreeToLead
+	(*HandOverLead)(nil),           // 33: tavolo.command.v1.HandOverLead
+	(*SeatParticipants)(nil),       // 34: tavolo.command.v1.SeatParticipants
+	(*UnseatParticipant)(nil),      // 35: tavolo.command.v1.UnseatParticipant
+	(*SetAgenda)(nil),              // 36: tavolo.command.v1.SetAgenda
+	(*CloseSession)(nil),           // 37: tavolo.command.v1.CloseSession
+	(*CallOffSession)(nil),         // 38: tavolo.command.v1.CallOffSession
+	(*ReopenSession)(nil),          // 39: tavolo.command.v1.ReopenSession
+	(*TakeBackOpening)(nil),        // 40: tavolo.command.v1.TakeBackOpening
+	(*CorrectSession)(nil),         // 41: tavolo.command.v1.CorrectSession
+	(*AskClarity)(nil),             // 42: tavolo.command.v1.AskClarity
+	(*GiveClarity)(nil),            // 43: tavolo.command.v1.GiveClarity
+	(*BeginWriting)(nil),           // 44: tavolo.command.v1.BeginWriting
+	(*WriteNote)(nil),              // 45: tavolo.command.v1.WriteNote
+	(*EndWriting)(nil),             // 46: tavolo.command.v1.EndWriting
+	(*CallTutor)(nil),              // 47: tavolo.command.v1.CallTutor
+	(*BeginCircle)(nil),            // 48: tavolo.command.v1.BeginCircle
+	(*AnswerCircle)(nil),           // 49: tavolo.command.v1.AnswerCircle
+	(*TakeTemperature)(nil),        // 50: tavolo.command.v1.TakeTemperature
+	(*ProposeItem)(nil),            // 51: tavolo.command.v1.ProposeItem
+	(*AdmitItem)(nil),              // 52: tavolo.command.v1.AdmitItem
+	(*RefuseItem)(nil),             // 53: tavolo.command.v1.RefuseItem
+	(*WithdrawItem)(nil),           // 54: tavolo.command.v1.WithdrawItem
+	(*DescribeItem)(nil),           // 55: tavolo.command.v1.DescribeItem
+	(*RecordContributions)(nil),    // 56: tavolo.command.v1.RecordContributions
+	(*CorrectContributions)(nil),   // 57: tavolo.command.v1.CorrectContributions
+	(*Contribution)(nil),           // 58: tavolo.command.v1.Contribution
+	(*PoseDecision)(nil),           // 59: tavolo.command.v1.PoseDecision
+	(*WriteCharter)(nil),           // 60: tavolo.command.v1.WriteCharter
+	(*DrawLot)(nil),                // 61: tavolo.command.v1.DrawLot
+	(*Option)(nil),                 // 62: tavolo.command.v1.Option
+	(*OpenVoting)(nil),             // 63: tavolo.command.v1.OpenVoting
+	(*CastBallots)(nil),            // 64: tavolo.command.v1.CastBallots
+	(*CastSecretBallot)(nil),       // 65: tavolo.command.v1.CastSecretBallot
+	(*GiveProxy)(nil),              // 66: tavolo.command.v1.GiveProxy
+	(*TakeBackProxy)(nil),          // 67: tavolo.command.v1.TakeBackProxy
+	(*GivePaperCodes)(nil),         // 68: tavolo.command.v1.GivePaperCodes
+	(*TakeBackPaperCodes)(nil),     // 69: tavolo.command.v1.TakeBackPaperCodes
+	(*GiveAdvice)(nil),             // 70: tavolo.command.v1.GiveAdvice
+	(*ReportTally)(nil),            // 71: tavolo.command.v1.ReportTally
+	(*ClaimConsensus)(nil),         // 72: tavolo.command.v1.ClaimConsensus
+	(*CloseVoting)(nil),            // 73: tavolo.command.v1.CloseVoting
+	(*RecordAct)(nil),              // 74: tavolo.command.v1.RecordAct
+	(*MakeInquiry)(nil),            // 75: tavolo.command.v1.MakeInquiry
+	(*AnswerInquiry)(nil),          // 76: tavolo.command.v1.AnswerInquiry
+	(*CorrectDecision)(nil),        // 77: tavolo.command.v1.CorrectDecision
+	(*CancelVoting)(nil),           // 78: tavolo.command.v1.CancelVoting
+	(*StrikeDecision)(nil),         // 79: tavolo.command.v1.StrikeDecision
+	(*ContestMinutes)(nil),         // 80: tavolo.command.v1.ContestMinutes
+	(*AnswerBallotClaim)(nil),      // 81: tavolo.command.v1.AnswerBallotClaim
+	(*SettleDispute)(nil),          // 82: tavolo.command.v1.SettleDispute
+	(*AnswerSettlement)(nil),       // 83: tavolo.command.v1.AnswerSettlement
+	(*WithdrawDispute)(nil),        // 84: tavolo.command.v1.WithdrawDispute
+	(*LapseDispute)(nil),           // 85: tavolo.command.v1.LapseDispute
+	(*NotePresence)(nil),           // 86: tavolo.command.v1.NotePresence
+	(*StateConsents)(nil),          // 87: tavolo.command.v1.StateConsents
+	(*AskRoom)(nil),                // 88: tavolo.command.v1.AskRoom
+	(*SetPublication)(nil),         // 89: tavolo.command.v1.SetPublication
+	(*ReportUnloggedDecision)(nil), // 90: tavolo.command.v1.ReportUnloggedDecision
+	(*ChooseTutor)(nil),            // 91: tavolo.command.v1.ChooseTutor
+	(*TakeTask)(nil),               // 92: tavolo.command.v1.TakeTask
+	(*EndTask)(nil),                // 93: tavolo.command.v1.EndTask
+	(*DescribeSession)(nil),        // 94: tavolo.command.v1.DescribeSession
+	(*SetCurrentItem)(nil),         // 95: tavolo.command.v1.SetCurrentItem
+	(*PauseSession)(nil),           // 96: tavolo.command.v1.PauseSession
+	(*ResumeSession)(nil),          // 97: tavolo.command.v1.ResumeSession
+	(*MarkMinutesSent)(nil),        // 98: tavolo.command.v1.MarkMinutesSent
+	(*ApproveMinutes)(nil),         // 99: tavolo.command.v1.ApproveMinutes
+	(*AddDocument)(nil),            // 100: tavolo.command.v1.AddDocument
+	(*WithdrawDocument)(nil),       // 101: tavolo.command.v1.WithdrawDocument
+	(*HideDocument)(nil),           // 102: tavolo.command.v1.HideDocument
+	(*AskDates)(nil),               // 103: tavolo.command.v1.AskDates
+	(*AnswerDates)(nil),            // 104: tavolo.command.v1.AnswerDates
+	(*TakeBackDatesAnswer)(nil),    // 105: tavolo.command.v1.TakeBackDatesAnswer
+	(*MergeDatesAnswers)(nil),      // 106: tavolo.command.v1.MergeDatesAnswers
+	(*ChooseDate)(nil),             // 107: tavolo.command.v1.ChooseDate
+	(*EndDates)(nil),               // 108: tavolo.command.v1.EndDates
+	(*LinkAttachment)(nil),         // 109: tavolo.command.v1.LinkAttachment
+	(*LinkSource)(nil),             // 110: tavolo.command.v1.LinkSource
+	(*RemoveAttachment)(nil),       // 111: tavolo.command.v1.RemoveAttachment
+	(*RaiseHand)(nil),              // 112: tavolo.command.v1.RaiseHand
+	(*LowerHand)(nil),              // 113: tavolo.command.v1.LowerHand
+	(*GiveFloor)(nil),              // 114: tavolo.command.v1.GiveFloor
+	(*ReturnFloor)(nil),            // 115: tavolo.command.v1.ReturnFloor
+	(*WithdrawContribution)(nil),   // 116: tavolo.command.v1.WithdrawContribution
+	(*HideContribution)(nil),       // 117: tavolo.command.v1.HideContribution
+	(*WordContribution)(nil),       // 118: tavolo.command.v1.WordContribution
+	(*BeginRound)(nil),             // 119: tavolo.command.v1.BeginRound
+	(*AmendProposal)(nil),          // 120: tavolo.command.v1.AmendProposal
+	(*ForgetParticipant)(nil),      // 121: tavolo.command.v1.ForgetParticipant
+	(*ForgetContribution)(nil),     // 122: tavolo.command.v1.ForgetContribution
+	(*ForgetDocument)(nil),         // 123: tavolo.command.v1.ForgetDocument
+	nil,                            // 124: tavolo.command.v1.BallotResult.ArgsEntry
+	nil,                            // 125: tavolo.command.v1.Drawn.WithCodeEntry
+	nil,                            // 126: tavolo.command.v1.OpenSession.UnnamedEntry
+	nil,                            // 127: tavolo.command.v1.CorrectSession.UnnamedEntry
+	nil,                            // 128: tavolo.command.v1.OpenVoting.UnnamedEntry
+	(*v1.Actor)(nil),               // 129: tavolo.event.v1.Actor
+	(*timestamppb.Timestamp)(nil),  // 130: google.protobuf.Timestamp
+	(*WriteNotice)(nil),            // 131: tavolo.command.v1.WriteNotice
+	(*CorrectAttendance)(nil),      // 132: tavolo.command.v1.CorrectAttendance
+	(*TakeNotes)(nil),              // 133: tavolo.command.v1.TakeNotes
+	(*ForgetNotes)(nil),            // 134: tavolo.command.v1.ForgetNotes
+	(*PostponeItem)(nil),           // 135: tavolo.command.v1.PostponeItem
+	(*RecordAgreement)(nil),        // 136: tavolo.command.v1.RecordAgreement
+	(*RecordOutsideDecision)(nil),  // 137: tavolo.command.v1.RecordOutsideDecision
+	(*TakeBackOutcome)(nil),        // 138: tavolo.command.v1.TakeBackOutcome
+	(*AnswerAgreement)(nil),        // 139: tavolo.command.v1.AnswerAgreement
+	(*CountAgreementAnswers)(nil),  // 140: tavolo.command.v1.CountAgreementAnswers
+	(*ForgetWording)(nil),          // 141: tavolo.command.v1.ForgetWording
+	(*ReleaseVote)(nil),            // 142: tavolo.command.v1.ReleaseVote
+	(*PublishContact)(nil),         // 143: tavolo.command.v1.PublishContact
+	(*TakeBallotPaper)(nil),        // 144: tavolo.command.v1.TakeBallotPaper
+	(*UnlockBox)(nil),              // 145: tavolo.command.v1.UnlockBox
+	(*OpenQuestionnaire)(nil),      // 146: tavolo.command.v1.OpenQuestionnaire
+	(*SubmitAnswers)(nil),          // 147: tavolo.command.v1.SubmitAnswers
+	(*SubmitSecretAnswers)(nil),    // 148: tavolo.command.v1.SubmitSecretAnswers
+	(*CloseQuestionnaire)(nil),     // 149: tavolo.command.v1.CloseQuestionnaire
+	(*CancelQuestionnaire)(nil),    // 150: tavolo.command.v1.CancelQuestionnaire
+	(*PublishReply)(nil),           // 151: tavolo.command.v1.PublishReply
+	(*AddRecipients)(nil),          // 152: tavolo.command.v1.AddRecipients
+	(*GiveAnswerCodes)(nil),        // 153: tavolo.command.v1.GiveAnswerCodes
+	(*MoveClosingTime)(nil),        // 154: tavolo.command.v1.MoveClosingTime
+	(*CorrectWording)(nil),         // 155: tavolo.command.v1.CorrectWording
+	(*RemindRespondents)(nil),      // 156: tavolo.command.v1.RemindRespondents
+	(*MovePassage)(nil),            // 157: tavolo.command.v1.MovePassage
+	(*OpenInfluencePeriod)(nil),    // 158: tavolo.command.v1.OpenInfluencePeriod
+	(*CloseInfluencePeriod)(nil),   // 159: tavolo.command.v1.CloseInfluencePeriod
+	(*SwitchInfluence)(nil),        // 160: tavolo.command.v1.SwitchInfluence
+	(*SubmitInfluence)(nil),        // 161: tavolo.command.v1.SubmitInfluence
+	(*RecordThemes)(nil),           // 162: tavolo.command.v1.RecordThemes
+	(*RecordGroupThemes)(nil),      // 163: tavolo.command.v1.RecordGroupThemes
+	(*ReplaceAnswerBox)(nil),       // 164: tavolo.command.v1.ReplaceAnswerBox
+	(*StateSources)(nil),           // 165: tavolo.command.v1.StateSources
+	(*DeleteAnswerText)(nil),       // 166: tavolo.command.v1.DeleteAnswerText
+	(*ForgetAnswers)(nil),          // 167: tavolo.command.v1.ForgetAnswers
+	(*CreateJointDocument)(nil),    // 168: tavolo.command.v1.CreateJointDocument
+	(*WritePassage)(nil),           // 169: tavolo.command.v1.WritePassage
+	(*RemovePassage)(nil),          // 170: tavolo.command.v1.RemovePassage
+	(*TablePassage)(nil),           // 171: tavolo.command.v1.TablePassage
+	(*PublishVersion)(nil),         // 172: tavolo.command.v1.PublishVersion
+	(*StateEndorsement)(nil),       // 173: tavolo.command.v1.StateEndorsement
+	(*MarkItem)(nil),               // 174: tavolo.command.v1.MarkItem
+	(*AnswerCaution)(nil),          // 175: tavolo.command.v1.AnswerCaution
+	(*PublishPlaces)(nil),          // 176: tavolo.command.v1.PublishPlaces
+	(*RequestConfirmation)(nil),    // 177: tavolo.command.v1.RequestConfirmation
+	(*AnswerConfirmation)(nil),     // 178: tavolo.command.v1.AnswerConfirmation
+	(*NoteMissedDeadline)(nil),     // 179: tavolo.command.v1.NoteMissedDeadline
+	(*RecordMemberRequest)(nil),    // 180: tavolo.command.v1.RecordMemberRequest
+	(*RecordFollowUp)(nil),         // 181: tavolo.command.v1.RecordFollowUp
+	(*TakeBackStep)(nil),           // 182: tavolo.command.v1.TakeBackStep
+	(*DoubtOutcome)(nil),           // 183: tavolo.command.v1.DoubtOutcome
+	(*NameManagement)(nil),         // 184: tavolo.command.v1.NameManagement
+	(*WriteLetterhead)(nil),        // 185: tavolo.command.v1.WriteLetterhead
+	(*ExplainRequest)(nil),         // 186: tavolo.command.v1.ExplainRequest
+	(*SendLetter)(nil),             // 187: tavolo.command.v1.SendLetter
+	(*TakeBackLetter)(nil),         // 188: tavolo.command.v1.TakeBackLetter
+	(*RevokeLetterLink)(nil),       // 189: tavolo.command.v1.RevokeLetterLink
+	(*ChangeTask)(nil),             // 190: tavolo.command.v1.ChangeTask
+	(*ReviewTask)(nil),             // 191: tavolo.command.v1.ReviewTask
+	(*RecordVisit)(nil),            // 192: tavolo.command.v1.RecordVisit
+	(*WithdrawVisit)(nil),          // 193: tavolo.command.v1.WithdrawVisit
+	(*AdoptMinutes)(nil),           // 194: tavolo.command.v1.AdoptMinutes
+	(*EndInitiative)(nil),          // 195: tavolo.command.v1.EndInitiative
+	(*ReopenInitiative)(nil),       // 196: tavolo.command.v1.ReopenInitiative
+	(*EndMembership)(nil),          // 197: tavolo.command.v1.EndMembership
+	(*ResumeMembership)(nil),       // 198: tavolo.command.v1.ResumeMembership
+	(*v1.Box)(nil),                 // 199: tavolo.event.v1.Box
+	(*DrawnAnswers)(nil),           // 200: tavolo.command.v1.DrawnAnswers
+	(*DrawnInfluence)(nil),         // 201: tavolo.command.v1.DrawnInfluence
+	(*v1.BallotPaper)(nil),         // 202: tavolo.event.v1.BallotPaper
+	(v1.Choice)(0),                 // 203: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),           // 204: tavolo.event.v1.Selection
+	(*Text)(nil),                   // 205: tavolo.command.v1.Text
+	(v1.RestoreExplanation)(0),     // 206: tavolo.event.v1.RestoreExplanation
+	(v1.PersonalData)(0),           // 207: tavolo.event.v1.PersonalData
+	(v1.Scope)(0),                  // 208: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 209: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 210: tavolo.event.v1.Stage
+	(*v1.ConsentStated)(nil),       // 211: tavolo.event.v1.ConsentStated
+	(*v1.Rule)(nil),                // 212: tavolo.event.v1.Rule
+	(v1.LastWord)(0),               // 213: tavolo.event.v1.LastWord
+	(v1.SessionKind)(0),            // 214: tavolo.event.v1.SessionKind
+	(*v1.ParticipantSeated)(nil),   // 215: tavolo.event.v1.ParticipantSeated
+	(v1.CircleForm)(0),             // 216: tavolo.event.v1.CircleForm
+	(v1.ItemPurpose)(0),            // 217: tavolo.event.v1.ItemPurpose
+	(v1.ContributionKind)(0),       // 218: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                  // 219: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),             // 220: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),             // 221: tavolo.event.v1.Elector
+	(*v1.SourcesConsulted)(nil),    // 222: tavolo.event.v1.SourcesConsulted
+	(*v1.BallotCast)(nil),          // 223: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),         // 224: tavolo.event.v1.AdviceGiven
+	(*v1.TallyReported)(nil),       // 225: tavolo.event.v1.TallyReported
+	(v1.Outcome)(0),                // 226: tavolo.event.v1.Outcome
+	(*v1.ActRecorded)(nil),         // 227: tavolo.event.v1.ActRecorded
+	(*v1.BallotClaim)(nil),         // 228: tavolo.event.v1.BallotClaim
+	(v1.TaskEnd)(0),                // 229: tavolo.event.v1.TaskEnd
+	(v1.DocumentKind)(0),           // 230: tavolo.event.v1.DocumentKind
+	(v1.Round)(0),                  // 231: tavolo.event.v1.Round
 }
 var file_tavolo_command_v1_command_proto_depIdxs = []int32{
-	128, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
-	129, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
-	5,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
-	8,   // 3: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
-	9,   // 4: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
-	15,  // 5: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
-	16,  // 6: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
-	17,  // 7: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
-	87,  // 8: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
-	130, // 9: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
-	19,  // 10: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
-	20,  // 11: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
-	86,  // 12: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
-	88,  // 13: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
-	89,  // 14: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
-	90,  // 15: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
-	22,  // 16: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
-	43,  // 17: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
-	44,  // 18: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
-	45,  // 19: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
-	46,  // 20: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
-	27,  // 21: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
-	91,  // 22: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
-	92,  // 23: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
-	23,  // 24: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
-	26,  // 25: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
-	33,  // 26: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
-	34,  // 27: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
-	131, // 28: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
-	35,  // 29: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
-	36,  // 30: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
-	40,  // 31: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
-	93,  // 32: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
-	132, // 33: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
-	133, // 34: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
-	134, // 35: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
-	94,  // 36: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
-	95,  // 37: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
-	96,  // 38: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
-	98,  // 39: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
-	97,  // 40: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
-	37,  // 41: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
-	38,  // 42: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
-	39,  // 43: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
-	30,  // 44: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
-	31,  // 45: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
-	32,  // 46: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
-	41,  // 47: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
-	42,  // 48: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
-	47,  // 49: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
-	48,  // 50: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
-	49,  // 51: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
-	50,  // 52: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
-	51,  // 53: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
-	52,  // 54: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
-	53,  // 55: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
-	54,  // 56: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
-	55,  // 57: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
-	56,  // 58: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
-	108, // 59: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
-	110, // 60: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
-	111, // 61: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
-	112, // 62: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
-	113, // 63: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
-	114, // 64: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
-	117, // 65: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
-	115, // 66: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
-	116, // 67: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
-	58,  // 68: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
-	59,  // 69: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
-	62,  // 70: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
-	63,  // 71: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
-	69,  // 72: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
-	70,  // 73: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
-	71,  // 74: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
-	135, // 75: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
-	136, // 76: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
-	137, // 77: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
-	138, // 78: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
-	139, // 79: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
-	72,  // 80: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
-	73,  // 81: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
-	76,  // 82: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
-	78,  // 83: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
-	79,  // 84: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
-	81,  // 85: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
-	85,  // 86: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
-	118, // 87: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
-	119, // 88: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
-	77,  // 89: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
-	82,  // 90: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
-	83,  // 91: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
-	84,  // 92: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
-	64,  // 93: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
-	66,  // 94: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
-	65,  // 95: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
-	80,  // 96: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
-	102, // 97: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
-	103, // 98: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
-	104, // 99: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
-	106, // 100: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
-	107, // 101: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
-	60,  // 102: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
-	99,  // 103: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
-	100, // 104: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
-	101, // 105: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
-	120, // 106: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
-	121, // 107: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
-	122, // 108: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
-	140, // 109: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
-	141, // 110: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
-	10,  // 111: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
-	12,  // 112: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
-	13,  // 113: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
-	14,  // 114: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
-	142, // 115: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
-	11,  // 116: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
-	67,  // 117: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
-	68,  // 118: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
-	143, // 119: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
-	144, // 120: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
-	28,  // 121: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
-	29,  // 122: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
-	105, // 123: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
-	145, // 124: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
-	146, // 125: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
-	147, // 126: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
-	148, // 127: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
-	149, // 128: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
-	150, // 129: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
-	151, // 130: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
-	152, // 131: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
-	153, // 132: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
-	154, // 133: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
-	155, // 134: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
-	156, // 135: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
-	109, // 136: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
-	157, // 137: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
-	158, // 138: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
-	159, // 139: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
-	160, // 140: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
-	161, // 141: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
-	162, // 142: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
-	163, // 143: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
-	164, // 144: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
-	165, // 145: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
-	166, // 146: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
-	167, // 147: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
-	168, // 148: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
-	169, // 149: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
-	170, // 150: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
-	171, // 151: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
-	172, // 152: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
-	173, // 153: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
-	174, // 154: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
-	175, // 155: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
-	21,  // 156: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
-	176, // 157: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
-	177, // 158: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
-	178, // 159: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
-	179, // 160: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
-	180, // 161: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
-	181, // 162: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
-	182, // 163: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
-	183, // 164: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
-	184, // 165: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
-	185, // 166: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
-	186, // 167: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
-	187, // 168: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
-	188, // 169: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
-	189, // 170: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
-	190, // 171: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
-	191, // 172: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
-	192, // 173: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
-	193, // 174: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
-	194, // 175: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
-	195, // 176: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
-	196, // 177: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
-	197, // 178: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
-	74,  // 179: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
-	75,  // 180: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
-	24,  // 181: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
-	25,  // 182: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
+	129, // 0: tavolo.command.v1.Command.actor:type_name -> tavolo.event.v1.Actor
+	130, // 1: tavolo.command.v1.Command.occurred_at:type_name -> google.protobuf.Timestamp
+	6,   // 2: tavolo.command.v1.Command.box:type_name -> tavolo.command.v1.BoxWork
+	9,   // 3: tavolo.command.v1.Command.found_workspace:type_name -> tavolo.command.v1.FoundWorkspace
+	10,  // 4: tavolo.command.v1.Command.describe_workspace:type_name -> tavolo.command.v1.DescribeWorkspace
+	16,  // 5: tavolo.command.v1.Command.open_initiative:type_name -> tavolo.command.v1.OpenInitiative
+	17,  // 6: tavolo.command.v1.Command.describe_initiative:type_name -> tavolo.command.v1.DescribeInitiative
+	18,  // 7: tavolo.command.v1.Command.enrol_participants:type_name -> tavolo.command.v1.EnrolParticipants
+	88,  // 8: tavolo.command.v1.Command.ask_room:type_name -> tavolo.command.v1.AskRoom
+	131, // 9: tavolo.command.v1.Command.write_notice:type_name -> tavolo.command.v1.WriteNotice
+	20,  // 10: tavolo.command.v1.Command.declare_capacity:type_name -> tavolo.command.v1.DeclareCapacity
+	21,  // 11: tavolo.command.v1.Command.name_participant:type_name -> tavolo.command.v1.NameParticipant
+	87,  // 12: tavolo.command.v1.Command.state_consents:type_name -> tavolo.command.v1.StateConsents
+	89,  // 13: tavolo.command.v1.Command.set_publication:type_name -> tavolo.command.v1.SetPublication
+	90,  // 14: tavolo.command.v1.Command.report_unlogged_decision:type_name -> tavolo.command.v1.ReportUnloggedDecision
+	91,  // 15: tavolo.command.v1.Command.choose_tutor:type_name -> tavolo.command.v1.ChooseTutor
+	23,  // 16: tavolo.command.v1.Command.set_standing_rule:type_name -> tavolo.command.v1.SetStandingRule
+	44,  // 17: tavolo.command.v1.Command.begin_writing:type_name -> tavolo.command.v1.BeginWriting
+	45,  // 18: tavolo.command.v1.Command.write_note:type_name -> tavolo.command.v1.WriteNote
+	46,  // 19: tavolo.command.v1.Command.end_writing:type_name -> tavolo.command.v1.EndWriting
+	47,  // 20: tavolo.command.v1.Command.call_tutor:type_name -> tavolo.command.v1.CallTutor
+	28,  // 21: tavolo.command.v1.Command.confirm_person:type_name -> tavolo.command.v1.ConfirmPerson
+	92,  // 22: tavolo.command.v1.Command.take_task:type_name -> tavolo.command.v1.TakeTask
+	93,  // 23: tavolo.command.v1.Command.end_task:type_name -> tavolo.command.v1.EndTask
+	24,  // 24: tavolo.command.v1.Command.prepare_session:type_name -> tavolo.command.v1.PrepareSession
+	27,  // 25: tavolo.command.v1.Command.open_session:type_name -> tavolo.command.v1.OpenSession
+	34,  // 26: tavolo.command.v1.Command.seat_participants:type_name -> tavolo.command.v1.SeatParticipants
+	35,  // 27: tavolo.command.v1.Command.unseat_participant:type_name -> tavolo.command.v1.UnseatParticipant
+	132, // 28: tavolo.command.v1.Command.correct_attendance:type_name -> tavolo.command.v1.CorrectAttendance
+	36,  // 29: tavolo.command.v1.Command.set_agenda:type_name -> tavolo.command.v1.SetAgenda
+	37,  // 30: tavolo.command.v1.Command.close_session:type_name -> tavolo.command.v1.CloseSession
+	41,  // 31: tavolo.command.v1.Command.correct_session:type_name -> tavolo.command.v1.CorrectSession
+	94,  // 32: tavolo.command.v1.Command.describe_session:type_name -> tavolo.command.v1.DescribeSession
+	133, // 33: tavolo.command.v1.Command.take_notes:type_name -> tavolo.command.v1.TakeNotes
+	134, // 34: tavolo.command.v1.Command.forget_notes:type_name -> tavolo.command.v1.ForgetNotes
+	135, // 35: tavolo.command.v1.Command.postpone_item:type_name -> tavolo.command.v1.PostponeItem
+	95,  // 36: tavolo.command.v1.Command.set_current_item:type_name -> tavolo.command.v1.SetCurrentItem
+	96,  // 37: tavolo.command.v1.Command.pause_session:type_name -> tavolo.command.v1.PauseSession
+	97,  // 38: tavolo.command.v1.Command.resume_session:type_name -> tavolo.command.v1.ResumeSession
+	99,  // 39: tavolo.command.v1.Command.approve_minutes:type_name -> tavolo.command.v1.ApproveMinutes
+	98,  // 40: tavolo.command.v1.Command.mark_minutes_sent:type_name -> tavolo.command.v1.MarkMinutesSent
+	38,  // 41: tavolo.command.v1.Command.call_off_session:type_name -> tavolo.command.v1.CallOffSession
+	39,  // 42: tavolo.command.v1.Command.reopen_session:type_name -> tavolo.command.v1.ReopenSession
+	40,  // 43: tavolo.command.v1.Command.take_back_opening:type_name -> tavolo.command.v1.TakeBackOpening
+	31,  // 44: tavolo.command.v1.Command.ask_to_lead:type_name -> tavolo.command.v1.AskToLead
+	32,  // 45: tavolo.command.v1.Command.agree_to_lead:type_name -> tavolo.command.v1.AgreeToLead
+	33,  // 46: tavolo.command.v1.Command.hand_over_lead:type_name -> tavolo.command.v1.HandOverLead
+	42,  // 47: tavolo.command.v1.Command.ask_clarity:type_name -> tavolo.command.v1.AskClarity
+	43,  // 48: tavolo.command.v1.Command.give_clarity:type_name -> tavolo.command.v1.GiveClarity
+	48,  // 49: tavolo.command.v1.Command.begin_circle:type_name -> tavolo.command.v1.BeginCircle
+	49,  // 50: tavolo.command.v1.Command.answer_circle:type_name -> tavolo.command.v1.AnswerCircle
+	50,  // 51: tavolo.command.v1.Command.take_temperature:type_name -> tavolo.command.v1.TakeTemperature
+	51,  // 52: tavolo.command.v1.Command.propose_item:type_name -> tavolo.command.v1.ProposeItem
+	52,  // 53: tavolo.command.v1.Command.admit_item:type_name -> tavolo.command.v1.AdmitItem
+	53,  // 54: tavolo.command.v1.Command.refuse_item:type_name -> tavolo.command.v1.RefuseItem
+	54,  // 55: tavolo.command.v1.Command.withdraw_item:type_name -> tavolo.command.v1.WithdrawItem
+	55,  // 56: tavolo.command.v1.Command.describe_item:type_name -> tavolo.command.v1.DescribeItem
+	56,  // 57: tavolo.command.v1.Command.record_contributions:type_name -> tavolo.command.v1.RecordContributions
+	57,  // 58: tavolo.command.v1.Command.correct_contributions:type_name -> tavolo.command.v1.CorrectContributions
+	109, // 59: tavolo.command.v1.Command.link_attachment:type_name -> tavolo.command.v1.LinkAttachment
+	111, // 60: tavolo.command.v1.Command.remove_attachment:type_name -> tavolo.command.v1.RemoveAttachment
+	112, // 61: tavolo.command.v1.Command.raise_hand:type_name -> tavolo.command.v1.RaiseHand
+	113, // 62: tavolo.command.v1.Command.lower_hand:type_name -> tavolo.command.v1.LowerHand
+	114, // 63: tavolo.command.v1.Command.give_floor:type_name -> tavolo.command.v1.GiveFloor
+	115, // 64: tavolo.command.v1.Command.return_floor:type_name -> tavolo.command.v1.ReturnFloor
+	118, // 65: tavolo.command.v1.Command.word_contribution:type_name -> tavolo.command.v1.WordContribution
+	116, // 66: tavolo.command.v1.Command.withdraw_contribution:type_name -> tavolo.command.v1.WithdrawContribution
+	117, // 67: tavolo.command.v1.Command.hide_contribution:type_name -> tavolo.command.v1.HideContribution
+	59,  // 68: tavolo.command.v1.Command.pose_decision:type_name -> tavolo.command.v1.PoseDecision
+	60,  // 69: tavolo.command.v1.Command.write_charter:type_name -> tavolo.command.v1.WriteCharter
+	63,  // 70: tavolo.command.v1.Command.open_voting:type_name -> tavolo.command.v1.OpenVoting
+	64,  // 71: tavolo.command.v1.Command.cast_ballots:type_name -> tavolo.command.v1.CastBallots
+	70,  // 72: tavolo.command.v1.Command.give_advice:type_name -> tavolo.command.v1.GiveAdvice
+	71,  // 73: tavolo.command.v1.Command.report_tally:type_name -> tavolo.command.v1.ReportTally
+	72,  // 74: tavolo.command.v1.Command.claim_consensus:type_name -> tavolo.command.v1.ClaimConsensus
+	136, // 75: tavolo.command.v1.Command.record_agreement:type_name -> tavolo.command.v1.RecordAgreement
+	137, // 76: tavolo.command.v1.Command.record_outside_decision:type_name -> tavolo.command.v1.RecordOutsideDecision
+	138, // 77: tavolo.command.v1.Command.take_back_outcome:type_name -> tavolo.command.v1.TakeBackOutcome
+	139, // 78: tavolo.command.v1.Command.answer_agreement:type_name -> tavolo.command.v1.AnswerAgreement
+	140, // 79: tavolo.command.v1.Command.count_agreement_answers:type_name -> tavolo.command.v1.CountAgreementAnswers
+	73,  // 80: tavolo.command.v1.Command.close_voting:type_name -> tavolo.command.v1.CloseVoting
+	74,  // 81: tavolo.command.v1.Command.record_act:type_name -> tavolo.command.v1.RecordAct
+	77,  // 82: tavolo.command.v1.Command.correct_decision:type_name -> tavolo.command.v1.CorrectDecision
+	79,  // 83: tavolo.command.v1.Command.strike_decision:type_name -> tavolo.command.v1.StrikeDecision
+	80,  // 84: tavolo.command.v1.Command.contest_minutes:type_name -> tavolo.command.v1.ContestMinutes
+	82,  // 85: tavolo.command.v1.Command.settle_dispute:type_name -> tavolo.command.v1.SettleDispute
+	86,  // 86: tavolo.command.v1.Command.note_presence:type_name -> tavolo.command.v1.NotePresence
+	119, // 87: tavolo.command.v1.Command.begin_round:type_name -> tavolo.command.v1.BeginRound
+	120, // 88: tavolo.command.v1.Command.amend_proposal:type_name -> tavolo.command.v1.AmendProposal
+	78,  // 89: tavolo.command.v1.Command.cancel_voting:type_name -> tavolo.command.v1.CancelVoting
+	83,  // 90: tavolo.command.v1.Command.answer_settlement:type_name -> tavolo.command.v1.AnswerSettlement
+	84,  // 91: tavolo.command.v1.Command.withdraw_dispute:type_name -> tavolo.command.v1.WithdrawDispute
+	85,  // 92: tavolo.command.v1.Command.lapse_dispute:type_name -> tavolo.command.v1.LapseDispute
+	65,  // 93: tavolo.command.v1.Command.cast_secret_ballot:type_name -> tavolo.command.v1.CastSecretBallot
+	67,  // 94: tavolo.command.v1.Command.take_back_proxy:type_name -> tavolo.command.v1.TakeBackProxy
+	66,  // 95: tavolo.command.v1.Command.give_proxy:type_name -> tavolo.command.v1.GiveProxy
+	81,  // 96: tavolo.command.v1.Command.answer_ballot_claim:type_name -> tavolo.command.v1.AnswerBallotClaim
+	103, // 97: tavolo.command.v1.Command.ask_dates:type_name -> tavolo.command.v1.AskDates
+	104, // 98: tavolo.command.v1.Command.answer_dates:type_name -> tavolo.command.v1.AnswerDates
+	105, // 99: tavolo.command.v1.Command.take_back_dates_answer:type_name -> tavolo.command.v1.TakeBackDatesAnswer
+	107, // 100: tavolo.command.v1.Command.choose_date:type_name -> tavolo.command.v1.ChooseDate
+	108, // 101: tavolo.command.v1.Command.end_dates:type_name -> tavolo.command.v1.EndDates
+	61,  // 102: tavolo.command.v1.Command.draw_lot:type_name -> tavolo.command.v1.DrawLot
+	100, // 103: tavolo.command.v1.Command.add_document:type_name -> tavolo.command.v1.AddDocument
+	101, // 104: tavolo.command.v1.Command.withdraw_document:type_name -> tavolo.command.v1.WithdrawDocument
+	102, // 105: tavolo.command.v1.Command.hide_document:type_name -> tavolo.command.v1.HideDocument
+	121, // 106: tavolo.command.v1.Command.forget_participant:type_name -> tavolo.command.v1.ForgetParticipant
+	122, // 107: tavolo.command.v1.Command.forget_contribution:type_name -> tavolo.command.v1.ForgetContribution
+	123, // 108: tavolo.command.v1.Command.forget_document:type_name -> tavolo.command.v1.ForgetDocument
+	141, // 109: tavolo.command.v1.Command.forget_wording:type_name -> tavolo.command.v1.ForgetWording
+	142, // 110: tavolo.command.v1.Command.release_vote:type_name -> tavolo.command.v1.ReleaseVote
+	11,  // 111: tavolo.command.v1.Command.report_restore:type_name -> tavolo.command.v1.ReportRestore
+	13,  // 112: tavolo.command.v1.Command.state_retention:type_name -> tavolo.command.v1.StateRetention
+	14,  // 113: tavolo.command.v1.Command.report_retention:type_name -> tavolo.command.v1.ReportRetention
+	15,  // 114: tavolo.command.v1.Command.set_small_cells:type_name -> tavolo.command.v1.SetSmallCells
+	143, // 115: tavolo.command.v1.Command.publish_contact:type_name -> tavolo.command.v1.PublishContact
+	12,  // 116: tavolo.command.v1.Command.explain_restore:type_name -> tavolo.command.v1.ExplainRestore
+	68,  // 117: tavolo.command.v1.Command.give_paper_codes:type_name -> tavolo.command.v1.GivePaperCodes
+	69,  // 118: tavolo.command.v1.Command.take_back_paper_codes:type_name -> tavolo.command.v1.TakeBackPaperCodes
+	144, // 119: tavolo.command.v1.Command.take_ballot_paper:type_name -> tavolo.command.v1.TakeBallotPaper
+	145, // 120: tavolo.command.v1.Command.unlock_box:type_name -> tavolo.command.v1.UnlockBox
+	29,  // 121: tavolo.command.v1.Command.merge_seats:type_name -> tavolo.command.v1.MergeSeats
+	30,  // 122: tavolo.command.v1.Command.split_seats:type_name -> tavolo.command.v1.SplitSeats
+	106, // 123: tavolo.command.v1.Command.merge_dates_answers:type_name -> tavolo.command.v1.MergeDatesAnswers
+	146, // 124: tavolo.command.v1.Command.open_questionnaire:type_name -> tavolo.command.v1.OpenQuestionnaire
+	147, // 125: tavolo.command.v1.Command.submit_answers:type_name -> tavolo.command.v1.SubmitAnswers
+	148, // 126: tavolo.command.v1.Command.submit_secret_answers:type_name -> tavolo.command.v1.SubmitSecretAnswers
+	149, // 127: tavolo.command.v1.Command.close_questionnaire:type_name -> tavolo.command.v1.CloseQuestionnaire
+	150, // 128: tavolo.command.v1.Command.cancel_questionnaire:type_name -> tavolo.command.v1.CancelQuestionnaire
+	151, // 129: tavolo.command.v1.Command.publish_reply:type_name -> tavolo.command.v1.PublishReply
+	152, // 130: tavolo.command.v1.Command.add_recipients:type_name -> tavolo.command.v1.AddRecipients
+	153, // 131: tavolo.command.v1.Command.give_answer_codes:type_name -> tavolo.command.v1.GiveAnswerCodes
+	154, // 132: tavolo.command.v1.Command.move_closing_time:type_name -> tavolo.command.v1.MoveClosingTime
+	155, // 133: tavolo.command.v1.Command.correct_wording:type_name -> tavolo.command.v1.CorrectWording
+	156, // 134: tavolo.command.v1.Command.remind_respondents:type_name -> tavolo.command.v1.RemindRespondents
+	157, // 135: tavolo.command.v1.Command.move_passage:type_name -> tavolo.command.v1.MovePassage
+	110, // 136: tavolo.command.v1.Command.link_source:type_name -> tavolo.command.v1.LinkSource
+	158, // 137: tavolo.command.v1.Command.open_influence_period:type_name -> tavolo.command.v1.OpenInfluencePeriod
+	159, // 138: tavolo.command.v1.Command.close_influence_period:type_name -> tavolo.command.v1.CloseInfluencePeriod
+	160, // 139: tavolo.command.v1.Command.switch_influence:type_name -> tavolo.command.v1.SwitchInfluence
+	161, // 140: tavolo.command.v1.Command.submit_influence:type_name -> tavolo.command.v1.SubmitInfluence
+	162, // 141: tavolo.command.v1.Command.record_themes:type_name -> tavolo.command.v1.RecordThemes
+	163, // 142: tavolo.command.v1.Command.record_group_themes:type_name -> tavolo.command.v1.RecordGroupThemes
+	164, // 143: tavolo.command.v1.Command.replace_answer_box:type_name -> tavolo.command.v1.ReplaceAnswerBox
+	165, // 144: tavolo.command.v1.Command.state_sources:type_name -> tavolo.command.v1.StateSources
+	166, // 145: tavolo.command.v1.Command.delete_answer_text:type_name -> tavolo.command.v1.DeleteAnswerText
+	167, // 146: tavolo.command.v1.Command.forget_answers:type_name -> tavolo.command.v1.ForgetAnswers
+	168, // 147: tavolo.command.v1.Command.create_joint_document:type_name -> tavolo.command.v1.CreateJointDocument
+	169, // 148: tavolo.command.v1.Command.write_passage:type_name -> tavolo.command.v1.WritePassage
+	170, // 149: tavolo.command.v1.Command.remove_passage:type_name -> tavolo.command.v1.RemovePassage
+	171, // 150: tavolo.command.v1.Command.table_passage:type_name -> tavolo.command.v1.TablePassage
+	172, // 151: tavolo.command.v1.Command.publish_version:type_name -> tavolo.command.v1.PublishVersion
+	173, // 152: tavolo.command.v1.Command.state_endorsement:type_name -> tavolo.command.v1.StateEndorsement
+	174, // 153: tavolo.command.v1.Command.mark_item:type_name -> tavolo.command.v1.MarkItem
+	175, // 154: tavolo.command.v1.Command.answer_caution:type_name -> tavolo.command.v1.AnswerCaution
+	176, // 155: tavolo.command.v1.Command.publish_places:type_name -> tavolo.command.v1.PublishPlaces
+	22,  // 156: tavolo.command.v1.Command.set_delegation:type_name -> tavolo.command.v1.SetDelegation
+	177, // 157: tavolo.command.v1.Command.request_confirmation:type_name -> tavolo.command.v1.RequestConfirmation
+	178, // 158: tavolo.command.v1.Command.answer_confirmation:type_name -> tavolo.command.v1.AnswerConfirmation
+	179, // 159: tavolo.command.v1.Command.note_missed_deadline:type_name -> tavolo.command.v1.NoteMissedDeadline
+	180, // 160: tavolo.command.v1.Command.record_member_request:type_name -> tavolo.command.v1.RecordMemberRequest
+	181, // 161: tavolo.command.v1.Command.record_follow_up:type_name -> tavolo.command.v1.RecordFollowUp
+	182, // 162: tavolo.command.v1.Command.take_back_step:type_name -> tavolo.command.v1.TakeBackStep
+	183, // 163: tavolo.command.v1.Command.doubt_outcome:type_name -> tavolo.command.v1.DoubtOutcome
+	184, // 164: tavolo.command.v1.Command.name_management:type_name -> tavolo.command.v1.NameManagement
+	185, // 165: tavolo.command.v1.Command.write_letterhead:type_name -> tavolo.command.v1.WriteLetterhead
+	186, // 166: tavolo.command.v1.Command.explain_request:type_name -> tavolo.command.v1.ExplainRequest
+	187, // 167: tavolo.command.v1.Command.send_letter:type_name -> tavolo.command.v1.SendLetter
+	188, // 168: tavolo.command.v1.Command.take_back_letter:type_name -> tavolo.command.v1.TakeBackLetter
+	189, // 169: tavolo.command.v1.Command.revoke_letter_link:type_name -> tavolo.command.v1.RevokeLetterLink
+	190, // 170: tavolo.command.v1.Command.change_task:type_name -> tavolo.command.v1.ChangeTask
+	191, // 171: tavolo.command.v1.Command.review_task:type_name -> tavolo.command.v1.ReviewTask
+	192, // 172: tavolo.command.v1.Command.record_visit:type_name -> tavolo.command.v1.RecordVisit
+	193, // 173: tavolo.command.v1.Command.withdraw_visit:type_name -> tavolo.command.v1.WithdrawVisit
+	194, // 174: tavolo.command.v1.Command.adopt_minutes:type_name -> tavolo.command.v1.AdoptMinutes
+	195, // 175: tavolo.command.v1.Command.end_initiative:type_name -> tavolo.command.v1.EndInitiative
+	196, // 176: tavolo.command.v1.Command.reopen_initiative:type_name -> tavolo.command.v1.ReopenInitiative
+	197, // 177: tavolo.command.v1.Command.end_membership:type_name -> tavolo.command.v1.EndMembership
+	198, // 178: tavolo.command.v1.Command.resume_membership:type_name -> tavolo.command.v1.ResumeMembership
+	75,  // 179: tavolo.command.v1.Command.make_inquiry:type_name -> tavolo.command.v1.MakeInquiry
+	76,  // 180: tavolo.command.v1.Command.answer_inquiry:type_name -> tavolo.command.v1.AnswerInquiry
+	25,  // 181: tavolo.command.v1.Command.assign_working_groups:type_name -> tavolo.command.v1.AssignWorkingGroups
+	26,  // 182: tavolo.command.v1.Command.choose_working_group:type_name -> tavolo.command.v1.ChooseWorkingGroup
 	0,   // 183: tavolo.command.v1.CommandBatch.commands:type_name -> tavolo.command.v1.Command
 	0,   // 184: tavolo.command.v1.CommandBatch.ballots:type_name -> tavolo.command.v1.Command
 	3,   // 185: tavolo.command.v1.BallotResults.results:type_name -> tavolo.command.v1.BallotResult
 	4,   // 186: tavolo.command.v1.BallotResult.receipt:type_name -> tavolo.command.v1.Receipt
-	123, // 187: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
-	198, // 188: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
-	6,   // 189: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
-	199, // 190: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
-	200, // 191: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
-	7,   // 192: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
-	201, // 193: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
-	124, // 194: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
-	202, // 195: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
-	203, // 196: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
-	204, // 197: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
-	204, // 198: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
-	129, // 199: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
-	205, // 200: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
-	206, // 201: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
-	204, // 202: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
-	206, // 203: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
-	204, // 204: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
-	207, // 205: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
-	208, // 206: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
-	209, // 207: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
-	204, // 208: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
-	207, // 209: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
-	208, // 210: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
-	209, // 211: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
-	18,  // 212: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
-	204, // 213: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
-	204, // 214: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
-	210, // 215: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
-	204, // 216: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
-	211, // 217: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
-	204, // 218: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
-	129, // 219: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
-	212, // 220: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
-	204, // 221: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
-	213, // 222: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
-	129, // 223: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
-	204, // 224: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
-	125, // 225: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
-	214, // 226: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	129, // 227: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
-	204, // 228: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
-	204, // 229: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
-	213, // 230: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
-	129, // 231: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
-	129, // 232: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
-	214, // 233: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
-	126, // 234: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
-	204, // 235: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
-	215, // 236: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
-	204, // 237: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
-	216, // 238: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	204, // 239: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
-	204, // 240: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
-	204, // 241: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
-	216, // 242: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	57,  // 243: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	57,  // 244: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
-	217, // 245: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	204, // 246: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
-	218, // 247: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
-	204, // 248: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
-	219, // 249: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
-	220, // 250: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
-	204, // 251: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
-	61,  // 252: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
-	204, // 253: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
-	204, // 254: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
-	220, // 255: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
-	129, // 256: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
-	127, // 257: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
-	221, // 258: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
-	222, // 259: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
-	202, // 260: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
-	203, // 261: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
-	223, // 262: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
-	224, // 263: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
-	225, // 264: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
-	225, // 265: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
-	226, // 266: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
-	204, // 267: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
-	204, // 268: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
-	204, // 269: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
-	204, // 270: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
-	0,   // 271: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
-	204, // 272: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
-	204, // 273: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
-	204, // 274: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
-	227, // 275: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
-	204, // 276: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
-	204, // 277: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
-	204, // 278: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
-	210, // 279: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
-	204, // 280: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
-	204, // 281: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
-	228, // 282: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
-	204, // 283: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
-	213, // 284: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
-	129, // 285: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
-	204, // 286: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
-	204, // 287: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
-	229, // 288: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
-	204, // 289: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
-	204, // 290: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
-	129, // 291: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
-	204, // 292: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
-	204, // 293: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
-	129, // 294: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
-	129, // 295: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
-	204, // 296: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
-	204, // 297: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
-	217, // 298: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
-	204, // 299: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
-	204, // 300: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
-	217, // 301: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
-	204, // 302: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
-	230, // 303: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
-	204, // 304: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
-	204, // 305: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
-	204, // 306: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
-	204, // 307: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
-	308, // [308:308] is the sub-list for method output_type
-	308, // [308:308] is the sub-list for method input_type
-	308, // [308:308] is the sub-list for extension type_name
-	308, // [308:308] is the sub-list for extension extendee
-	0,   // [0:308] is the sub-list for field type_name
+	124, // 187: tavolo.command.v1.BallotResult.args:type_name -> tavolo.command.v1.BallotResult.ArgsEntry
+	5,   // 188: tavolo.command.v1.Receipt.warning:type_name -> tavolo.command.v1.Warning
+	199, // 189: tavolo.command.v1.BoxWork.box:type_name -> tavolo.event.v1.Box
+	7,   // 190: tavolo.command.v1.BoxWork.drawn:type_name -> tavolo.command.v1.Drawn
+	200, // 191: tavolo.command.v1.BoxWork.answers:type_name -> tavolo.command.v1.DrawnAnswers
+	201, // 192: tavolo.command.v1.BoxWork.influence:type_name -> tavolo.command.v1.DrawnInfluence
+	8,   // 193: tavolo.command.v1.Drawn.ballots:type_name -> tavolo.command.v1.DrawnBallot
+	202, // 194: tavolo.command.v1.Drawn.papers:type_name -> tavolo.event.v1.BallotPaper
+	125, // 195: tavolo.command.v1.Drawn.with_code:type_name -> tavolo.command.v1.Drawn.WithCodeEntry
+	203, // 196: tavolo.command.v1.DrawnBallot.choice:type_name -> tavolo.event.v1.Choice
+	204, // 197: tavolo.command.v1.DrawnBallot.selection:type_name -> tavolo.event.v1.Selection
+	205, // 198: tavolo.command.v1.FoundWorkspace.name:type_name -> tavolo.command.v1.Text
+	205, // 199: tavolo.command.v1.DescribeWorkspace.name:type_name -> tavolo.command.v1.Text
+	130, // 200: tavolo.command.v1.DescribeWorkspace.since:type_name -> google.protobuf.Timestamp
+	206, // 201: tavolo.command.v1.ExplainRestore.explanation:type_name -> tavolo.event.v1.RestoreExplanation
+	207, // 202: tavolo.command.v1.StateRetention.data:type_name -> tavolo.event.v1.PersonalData
+	205, // 203: tavolo.command.v1.StateRetention.basis:type_name -> tavolo.command.v1.Text
+	207, // 204: tavolo.command.v1.ReportRetention.data:type_name -> tavolo.event.v1.PersonalData
+	205, // 205: tavolo.command.v1.OpenInitiative.title:type_name -> tavolo.command.v1.Text
+	208, // 206: tavolo.command.v1.OpenInitiative.scope:type_name -> tavolo.event.v1.Scope
+	209, // 207: tavolo.command.v1.OpenInitiative.area:type_name -> tavolo.event.v1.Area
+	210, // 208: tavolo.command.v1.OpenInitiative.stage:type_name -> tavolo.event.v1.Stage
+	205, // 209: tavolo.command.v1.DescribeInitiative.title:type_name -> tavolo.command.v1.Text
+	208, // 210: tavolo.command.v1.DescribeInitiative.scope:type_name -> tavolo.event.v1.Scope
+	209, // 211: tavolo.command.v1.DescribeInitiative.area:type_name -> tavolo.event.v1.Area
+	210, // 212: tavolo.command.v1.DescribeInitiative.stage:type_name -> tavolo.event.v1.Stage
+	19,  // 213: tavolo.command.v1.EnrolParticipants.enrolments:type_name -> tavolo.command.v1.Enrolment
+	205, // 214: tavolo.command.v1.Enrolment.ref:type_name -> tavolo.command.v1.Text
+	205, // 215: tavolo.command.v1.Enrolment.name:type_name -> tavolo.command.v1.Text
+	211, // 216: tavolo.command.v1.Enrolment.consents:type_name -> tavolo.event.v1.ConsentStated
+	205, // 217: tavolo.command.v1.NameParticipant.name:type_name -> tavolo.command.v1.Text
+	212, // 218: tavolo.command.v1.SetStandingRule.rule:type_name -> tavolo.event.v1.Rule
+	205, // 219: tavolo.command.v1.SetStandingRule.source:type_name -> tavolo.command.v1.Text
+	130, // 220: tavolo.command.v1.SetStandingRule.since:type_name -> google.protobuf.Timestamp
+	213, // 221: tavolo.command.v1.SetStandingRule.last_word:type_name -> tavolo.event.v1.LastWord
+	205, // 222: tavolo.command.v1.PrepareSession.title:type_name -> tavolo.command.v1.Text
+	214, // 223: tavolo.command.v1.PrepareSession.kind:type_name -> tavolo.event.v1.SessionKind
+	130, // 224: tavolo.command.v1.PrepareSession.starts_at:type_name -> google.protobuf.Timestamp
+	205, // 225: tavolo.command.v1.PrepareSession.place:type_name -> tavolo.command.v1.Text
+	126, // 226: tavolo.command.v1.OpenSession.unnamed:type_name -> tavolo.command.v1.OpenSession.UnnamedEntry
+	215, // 227: tavolo.command.v1.SeatParticipants.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	130, // 228: tavolo.command.v1.CloseSession.ended_at:type_name -> google.protobuf.Timestamp
+	205, // 229: tavolo.command.v1.CallOffSession.reason:type_name -> tavolo.command.v1.Text
+	205, // 230: tavolo.command.v1.CorrectSession.title:type_name -> tavolo.command.v1.Text
+	214, // 231: tavolo.command.v1.CorrectSession.kind:type_name -> tavolo.event.v1.SessionKind
+	130, // 232: tavolo.command.v1.CorrectSession.opened_at:type_name -> google.protobuf.Timestamp
+	130, // 233: tavolo.command.v1.CorrectSession.closed_at:type_name -> google.protobuf.Timestamp
+	215, // 234: tavolo.command.v1.CorrectSession.seats:type_name -> tavolo.event.v1.ParticipantSeated
+	127, // 235: tavolo.command.v1.CorrectSession.unnamed:type_name -> tavolo.command.v1.CorrectSession.UnnamedEntry
+	205, // 236: tavolo.command.v1.CorrectSession.place:type_name -> tavolo.command.v1.Text
+	216, // 237: tavolo.command.v1.BeginCircle.form:type_name -> tavolo.event.v1.CircleForm
+	205, // 238: tavolo.command.v1.ProposeItem.title:type_name -> tavolo.command.v1.Text
+	217, // 239: tavolo.command.v1.ProposeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	205, // 240: tavolo.command.v1.AdmitItem.reason:type_name -> tavolo.command.v1.Text
+	205, // 241: tavolo.command.v1.RefuseItem.reason:type_name -> tavolo.command.v1.Text
+	205, // 242: tavolo.command.v1.DescribeItem.title:type_name -> tavolo.command.v1.Text
+	217, // 243: tavolo.command.v1.DescribeItem.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	58,  // 244: tavolo.command.v1.RecordContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	58,  // 245: tavolo.command.v1.CorrectContributions.contributions:type_name -> tavolo.command.v1.Contribution
+	218, // 246: tavolo.command.v1.Contribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	205, // 247: tavolo.command.v1.Contribution.text:type_name -> tavolo.command.v1.Text
+	219, // 248: tavolo.command.v1.Contribution.reply:type_name -> tavolo.event.v1.Reply
+	205, // 249: tavolo.command.v1.PoseDecision.question:type_name -> tavolo.command.v1.Text
+	220, // 250: tavolo.command.v1.WriteCharter.charter:type_name -> tavolo.event.v1.Charter
+	221, // 251: tavolo.command.v1.WriteCharter.electors:type_name -> tavolo.event.v1.Elector
+	205, // 252: tavolo.command.v1.WriteCharter.ratifier:type_name -> tavolo.command.v1.Text
+	62,  // 253: tavolo.command.v1.WriteCharter.options:type_name -> tavolo.command.v1.Option
+	205, // 254: tavolo.command.v1.WriteCharter.lot:type_name -> tavolo.command.v1.Text
+	205, // 255: tavolo.command.v1.Option.title:type_name -> tavolo.command.v1.Text
+	221, // 256: tavolo.command.v1.OpenVoting.electors:type_name -> tavolo.event.v1.Elector
+	130, // 257: tavolo.command.v1.OpenVoting.closes_at:type_name -> google.protobuf.Timestamp
+	128, // 258: tavolo.command.v1.OpenVoting.unnamed:type_name -> tavolo.command.v1.OpenVoting.UnnamedEntry
+	222, // 259: tavolo.command.v1.OpenVoting.sources:type_name -> tavolo.event.v1.SourcesConsulted
+	223, // 260: tavolo.command.v1.CastBallots.ballots:type_name -> tavolo.event.v1.BallotCast
+	203, // 261: tavolo.command.v1.CastSecretBallot.choice:type_name -> tavolo.event.v1.Choice
+	204, // 262: tavolo.command.v1.CastSecretBallot.selection:type_name -> tavolo.event.v1.Selection
+	224, // 263: tavolo.command.v1.GiveAdvice.advice:type_name -> tavolo.event.v1.AdviceGiven
+	225, // 264: tavolo.command.v1.ReportTally.tally:type_name -> tavolo.event.v1.TallyReported
+	226, // 265: tavolo.command.v1.ClaimConsensus.outcome:type_name -> tavolo.event.v1.Outcome
+	226, // 266: tavolo.command.v1.CloseVoting.stated:type_name -> tavolo.event.v1.Outcome
+	227, // 267: tavolo.command.v1.RecordAct.act:type_name -> tavolo.event.v1.ActRecorded
+	205, // 268: tavolo.command.v1.RecordAct.reason:type_name -> tavolo.command.v1.Text
+	205, // 269: tavolo.command.v1.MakeInquiry.text:type_name -> tavolo.command.v1.Text
+	205, // 270: tavolo.command.v1.AnswerInquiry.text:type_name -> tavolo.command.v1.Text
+	205, // 271: tavolo.command.v1.CorrectDecision.reason:type_name -> tavolo.command.v1.Text
+	0,   // 272: tavolo.command.v1.CorrectDecision.steps:type_name -> tavolo.command.v1.Command
+	205, // 273: tavolo.command.v1.CancelVoting.reason:type_name -> tavolo.command.v1.Text
+	205, // 274: tavolo.command.v1.StrikeDecision.reason:type_name -> tavolo.command.v1.Text
+	205, // 275: tavolo.command.v1.ContestMinutes.text:type_name -> tavolo.command.v1.Text
+	228, // 276: tavolo.command.v1.ContestMinutes.ballot:type_name -> tavolo.event.v1.BallotClaim
+	205, // 277: tavolo.command.v1.SettleDispute.text:type_name -> tavolo.command.v1.Text
+	205, // 278: tavolo.command.v1.AnswerSettlement.text:type_name -> tavolo.command.v1.Text
+	205, // 279: tavolo.command.v1.WithdrawDispute.text:type_name -> tavolo.command.v1.Text
+	211, // 280: tavolo.command.v1.StateConsents.consents:type_name -> tavolo.event.v1.ConsentStated
+	205, // 281: tavolo.command.v1.ReportUnloggedDecision.text:type_name -> tavolo.command.v1.Text
+	205, // 282: tavolo.command.v1.TakeTask.text:type_name -> tavolo.command.v1.Text
+	229, // 283: tavolo.command.v1.EndTask.end:type_name -> tavolo.event.v1.TaskEnd
+	205, // 284: tavolo.command.v1.DescribeSession.title:type_name -> tavolo.command.v1.Text
+	214, // 285: tavolo.command.v1.DescribeSession.kind:type_name -> tavolo.event.v1.SessionKind
+	130, // 286: tavolo.command.v1.DescribeSession.starts_at:type_name -> google.protobuf.Timestamp
+	205, // 287: tavolo.command.v1.DescribeSession.place:type_name -> tavolo.command.v1.Text
+	205, // 288: tavolo.command.v1.AddDocument.title:type_name -> tavolo.command.v1.Text
+	230, // 289: tavolo.command.v1.AddDocument.kind:type_name -> tavolo.event.v1.DocumentKind
+	205, // 290: tavolo.command.v1.AddDocument.key:type_name -> tavolo.command.v1.Text
+	205, // 291: tavolo.command.v1.HideDocument.reason:type_name -> tavolo.command.v1.Text
+	130, // 292: tavolo.command.v1.AskDates.starts_at:type_name -> google.protobuf.Timestamp
+	205, // 293: tavolo.command.v1.AskDates.link:type_name -> tavolo.command.v1.Text
+	205, // 294: tavolo.command.v1.AnswerDates.name:type_name -> tavolo.command.v1.Text
+	130, // 295: tavolo.command.v1.AnswerDates.can:type_name -> google.protobuf.Timestamp
+	130, // 296: tavolo.command.v1.ChooseDate.starts_at:type_name -> google.protobuf.Timestamp
+	205, // 297: tavolo.command.v1.LinkAttachment.title:type_name -> tavolo.command.v1.Text
+	205, // 298: tavolo.command.v1.LinkAttachment.url:type_name -> tavolo.command.v1.Text
+	218, // 299: tavolo.command.v1.ReturnFloor.kind:type_name -> tavolo.event.v1.ContributionKind
+	205, // 300: tavolo.command.v1.ReturnFloor.text:type_name -> tavolo.command.v1.Text
+	205, // 301: tavolo.command.v1.HideContribution.reason:type_name -> tavolo.command.v1.Text
+	218, // 302: tavolo.command.v1.WordContribution.kind:type_name -> tavolo.event.v1.ContributionKind
+	205, // 303: tavolo.command.v1.WordContribution.text:type_name -> tavolo.command.v1.Text
+	231, // 304: tavolo.command.v1.BeginRound.round:type_name -> tavolo.event.v1.Round
+	205, // 305: tavolo.command.v1.AmendProposal.text:type_name -> tavolo.command.v1.Text
+	205, // 306: tavolo.command.v1.ForgetParticipant.reason:type_name -> tavolo.command.v1.Text
+	205, // 307: tavolo.command.v1.ForgetContribution.reason:type_name -> tavolo.command.v1.Text
+	205, // 308: tavolo.command.v1.ForgetDocument.reason:type_name -> tavolo.command.v1.Text
+	309, // [309:309] is the sub-list for method output_type
+	309, // [309:309] is the sub-list for method input_type
+	309, // [309:309] is the sub-list for extension type_name
+	309, // [309:309] is the sub-list for extension extendee
+	0,   // [0:309] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_command_proto_init() }
@@ -14414,14 +14494,14 @@ func file_tavolo_command_v1_command_proto_init() {
 		(*Command_ChooseWorkingGroup)(nil),
 	}
 	file_tavolo_command_v1_command_proto_msgTypes[4].OneofWrappers = []any{}
-	file_tavolo_command_v1_command_proto_msgTypes[88].OneofWrappers = []any{}
+	file_tavolo_command_v1_command_proto_msgTypes[89].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_command_v1_command_proto_rawDesc), len(file_tavolo_command_v1_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   128,
+			NumMessages:   129,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
