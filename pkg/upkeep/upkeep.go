@@ -112,23 +112,27 @@ type Mail struct {
 	Set bool
 	// Sent is when an e-mail was last sent successfully. Failed is when sending last failed.
 	Sent, Failed time.Time
-	// Answer is the mail server's answer to a permanently rejected e-mail: an SMTP status such as "550 5.7.1". It is ""
-	// if the queue holds no rejected e-mail.
+	// Answer is the mail server's answer to an e-mail that waits for a change of settings: an SMTP status such as
+	// "550 5.7.1". It is "" if the queue holds no such e-mail.
 	Answer string
-	// UnknownRecipients counts the addresses that the mail server has called unknown since it last accepted an e-mail.
+	// RefusedRecipients counts the refused addresses for which an e-mail waits. RecipientAnswers lists their statuses.
+	RefusedRecipients int
+	RecipientAnswers  string
+	// UnknownRecipients counts those of them that were first refused after the mail server last accepted an e-mail.
 	UnknownRecipients int
 }
 
-// maxMistypedAddresses is how many unknown addresses in a row count as typos. More point to the mail server.
+// maxMistypedAddresses is how many refused addresses in a row count as typos. More point to the mail server.
 const maxMistypedAddresses = 2
 
-// Failing reports whether delivery is broken. That is the case if a server has rejected a queued message (Answer holds
-// the rejection), or if the time of the last failure (Failed) is after the time of the last success (Sent), or if the
-// server seems to know no recipient.
-func (delivery Mail) Failing() bool {
-	return delivery.Answer != "" || delivery.Failed.After(delivery.Sent) ||
-		delivery.UnknownRecipients > maxMistypedAddresses
+// IsDown reports whether the next e-mail will probably fail too, whatever its address: since the last success, the
+// server was out of reach, or has refused the sender or several addresses.
+func (delivery Mail) IsDown() bool {
+	return delivery.Failed.After(delivery.Sent) || delivery.UnknownRecipients > maxMistypedAddresses
 }
+
+// Failing reports whether the operator has to act, because delivery is down or Answer holds a rejection.
+func (delivery Mail) Failing() bool { return delivery.Answer != "" || delivery.IsDown() }
 
 const (
 	day = 24 * time.Hour
@@ -363,16 +367,16 @@ func (s State) checkTestRestore() Matter {
 }
 
 func (s State) checkMail() Matter {
-	switch {
+	switch refused := max(s.Mail.RefusedRecipients, s.Mail.UnknownRecipients); {
 	case !s.Mail.Set:
 		return Passed("mail", "upkeep/mail-none")
 	case s.Mail.Answer != "":
-		warning := decider.Refuse("upkeep/mail-refused", "day", formatDay(s.Mail.Failed), "answer", s.Mail.Answer)
+		warning := decider.Refuse("upkeep/mail-refused", "answer", s.Mail.Answer)
 		return failedCheck("mail", warning)
 	case s.Mail.Failed.After(s.Mail.Sent):
 		return failedCheck("mail", decider.Refuse("upkeep/mail-failed", "day", formatDay(s.Mail.Failed)))
-	case s.Mail.UnknownRecipients > 0:
-		warning := decider.Refuse("upkeep/mail-unknown", "count", strconv.Itoa(s.Mail.UnknownRecipients))
+	case refused > 0:
+		warning := decider.Refuse("upkeep/mail-unknown", "count", strconv.Itoa(refused), "answer", s.Mail.RecipientAnswers)
 		return Matter{Of: "mail", Todo: s.Mail.Failing(), Advice: !s.Mail.Failing(), Says: warning}
 	case s.Mail.Sent.IsZero():
 		return Passed("mail", "upkeep/mail-unused")

@@ -57,6 +57,7 @@ func TestTodo_ReportsProblems(t *testing.T) {
 		{"mail recovered", func(s *state) { s.Mail.Failed = now.Add(-2 * time.Hour) }, ""},
 		{"mail refused", func(s *state) { s.Mail.Answer = "553 5.7.1" }, "upkeep/mail-refused"},
 		{"two mistyped addresses", func(s *state) { s.Mail.UnknownRecipients = 2 }, ""},
+		{"typos among sent e-mails", func(s *state) { s.Mail.RefusedRecipients = 5 }, ""},
 		{"no recipient known", func(s *state) { s.Mail.UnknownRecipients = 3 }, "upkeep/mail-unknown"},
 		{"push works", func(s *state) { s.Push.Sent = now }, ""},
 		{"push fails", func(s *state) { s.Push.Failed = now }, "upkeep/push-failed"},

@@ -20,6 +20,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/decider"
+	"tavolo/pkg/upkeep"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
@@ -86,8 +87,10 @@ func (f *followers) add(ctx context.Context, request *feedv1.FollowRequest) (*fe
 	}
 	signal(f.wake)
 
-	isFailing := mailServer.FailedAt.AsTime().After(mailServer.SentAt.AsTime())
-	return &feedv1.FollowResponse{MailDelayed: isFailing || f.hold.Err() != nil}, nil
+	delivery := upkeep.Mail{
+		Sent: mailServer.SentAt.AsTime(), Failed: mailServer.FailedAt.AsTime(), UnknownRecipients: int(mailServer.UnknownRecipients),
+	}
+	return &feedv1.FollowResponse{MailDelayed: delivery.IsDown() || f.hold.Err() != nil}, nil
 }
 
 // storeRequest renews a waiting request for the same list. If too many lists wait, it only makes another request to

@@ -106,6 +106,7 @@ func (g *Gateway) addMailOfPeopleService(ctx context.Context, own upkeep.Mail) u
 	return upkeep.Mail{
 		Set: true, Sent: latest(own.Sent, other.SentAt), Failed: latest(own.Failed, other.FailedAt),
 		Answer: max(own.Answer, other.RejectionCodes), UnknownRecipients: int(other.UnknownRecipients),
+		RefusedRecipients: int(other.RefusedRecipients), RecipientAnswers: other.RecipientCodes,
 	}
 }
 

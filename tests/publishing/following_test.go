@@ -163,13 +163,18 @@ func TestFollowing_StatusReportsARelayThatRefuses(t *testing.T) {
 	t.Parallel()
 
 	server := StartServer(t, node.Options{Mail: OpenRefusingRelay(t)})
-	visitor, form := server.Browser(), url.Values{"address": {"ada@example.it"}}
-	ExpectTexts(t, "the first request", visitor.ExpectPage("/summaries?lang=en", form, http.StatusOK), "Now check your email")
+	follow := func(name string) string {
+		return server.Browser().ExpectPage("/summaries?lang=en", url.Values{"address": {name + "@example.it"}}, http.StatusOK)
+	}
 
-	Until(t, "the status names the relay's answer", func() bool {
-		return server.Node.Gateway.Health(t.Context()).Mail.Answer == "554 5.7.1"
-	})
-	ExpectTexts(t, "the next request", visitor.ExpectPage("/summaries?lang=en", form, http.StatusOK),
+	for i, name := range []string{"ada", "bruno", "carla"} {
+		ExpectTexts(t, "the request of "+name, follow(name), "Now check your email")
+		Until(t, "the status names the relay's answer", func() bool {
+			mail := server.Node.Gateway.Health(t.Context()).Mail
+			return mail.RefusedRecipients == i+1 && mail.RecipientAnswers == "554 5.7.1" && mail.Failing()
+		})
+	}
+	ExpectTexts(t, "the request after three refusals", follow("dario"),
 		"Tavolo cannot send email at the moment", "!Now check your email")
 }
 

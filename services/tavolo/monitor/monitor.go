@@ -122,7 +122,8 @@ func (m *Monitor) witnessState() (summary upkeep.Witness) {
 func deliveryState(deliveries people.Deliveries) upkeep.Mail {
 	return upkeep.Mail{
 		Set: true, Sent: deliveries.Sent, Failed: deliveries.Failed, Answer: deliveries.RejectionCodes,
-		UnknownRecipients: deliveries.UnknownRecipients,
+		UnknownRecipients: deliveries.UnknownRecipients, RefusedRecipients: deliveries.RefusedRecipients,
+		RecipientAnswers: deliveries.RecipientCodes,
 	}
 }
 

@@ -69,14 +69,18 @@ type MailAvailableResponse struct {
 	Available bool `protobuf:"varint,1,opt,name=available,proto3" json:"available,omitempty"`
 	// When the mail server last accepted a message. Absent: not since the service started.
 	SentAt *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`
-	// When a message last failed, other than for an unknown recipient. Absent: not since the service started.
+	// When the mail server was last out of reach or refused the sender. Absent: never, or that has passed.
 	FailedAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=failed_at,json=failedAt,proto3" json:"failed_at,omitempty"`
-	// The codes with which the mail server rejected a message that still waits, such as "550 5.7.1".
+	// The codes of a rejection that only the operator can end, such as "550 5.7.1".
 	RejectionCodes string `protobuf:"bytes,4,opt,name=rejection_codes,json=rejectionCodes,proto3" json:"rejection_codes,omitempty"`
-	// Number of addresses that the mail server has called unknown since it last accepted a message.
+	// Number of those refused addresses that were first refused after the mail server last accepted a message.
 	UnknownRecipients uint32 `protobuf:"varint,5,opt,name=unknown_recipients,json=unknownRecipients,proto3" json:"unknown_recipients,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// Number of refused addresses for which a message waits.
+	RefusedRecipients uint32 `protobuf:"varint,6,opt,name=refused_recipients,json=refusedRecipients,proto3" json:"refused_recipients,omitempty"`
+	// The codes with which they were refused, such as "450 4.1.2, 550".
+	RecipientCodes string `protobuf:"bytes,7,opt,name=recipient_codes,json=recipientCodes,proto3" json:"recipient_codes,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *MailAvailableResponse) Reset() {
@@ -142,6 +146,20 @@ func (x *MailAvailableResponse) GetUnknownRecipients() uint32 {
 		return x.UnknownRecipients
 	}
 	return 0
+}
+
+func (x *MailAvailableResponse) GetRefusedRecipients() uint32 {
+	if x != nil {
+		return x.RefusedRecipients
+	}
+	return 0
+}
+
+func (x *MailAvailableResponse) GetRecipientCodes() string {
+	if x != nil {
+		return x.RecipientCodes
+	}
+	return ""
 }
 
 // SendMailRequest is one attempt to send a message.
@@ -295,13 +313,15 @@ var File_tavolo_people_v1_mail_proto protoreflect.FileDescriptor
 const file_tavolo_people_v1_mail_proto_rawDesc = "" +
 	"\n" +
 	"\x1btavolo/people/v1/mail.proto\x12\x10tavolo.people.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x16\n" +
-	"\x14MailAvailableRequest\"\xfb\x01\n" +
+	"\x14MailAvailableRequest\"\xd3\x02\n" +
 	"\x15MailAvailableResponse\x12\x1c\n" +
 	"\tavailable\x18\x01 \x01(\bR\tavailable\x123\n" +
 	"\asent_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x06sentAt\x127\n" +
 	"\tfailed_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\bfailedAt\x12'\n" +
 	"\x0frejection_codes\x18\x04 \x01(\tR\x0erejectionCodes\x12-\n" +
-	"\x12unknown_recipients\x18\x05 \x01(\rR\x11unknownRecipients\"\x9e\x01\n" +
+	"\x12unknown_recipients\x18\x05 \x01(\rR\x11unknownRecipients\x12-\n" +
+	"\x12refused_recipients\x18\x06 \x01(\rR\x11refusedRecipients\x12'\n" +
+	"\x0frecipient_codes\x18\a \x01(\tR\x0erecipientCodes\"\x9e\x01\n" +
 	"\x0fSendMailRequest\x12\x0e\n" +
 	"\x02to\x18\x01 \x01(\tR\x02to\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\tR\asubject\x12\x12\n" +

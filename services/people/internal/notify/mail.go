@@ -218,6 +218,10 @@ func (m *Mail) send(ctx context.Context, to string, content message, markSent fu
 func (m *Mail) Notify(ctx context.Context, to, title, text string) error {
 	_, err := m.queue.attempt("alert to "+to, to, func() (outcome, error) {
 		result, err := m.send(ctx, to, message{title: title, text: text}, func() error { return nil })
+		if rejection, ok := errors.AsType[rejectionError](err); ok && strings.HasPrefix(rejection.codes, "5") {
+			rejection.needsOperator = true // who would otherwise miss every alert
+			err = rejection
+		}
 		if result == recipientUnknown { // the address is a setting, so the operator can fix it
 			result = retryLater
 		}

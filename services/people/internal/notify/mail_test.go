@@ -20,16 +20,60 @@ func (r refuser) Data(text io.Reader) error                   { _, _ = io.Copy(i
 func (refuser) Reset()                                        {}
 func (refuser) Logout() error                                 { return nil }
 
-func TestMailSend_CountsOnlyRefusalsOfTheRecipient(t *testing.T) {
+func (r refuser) start(t *testing.T) *Mail {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	server := smtp.NewServer(r)
+	server.Domain = "mail.example.it"
+	go func() { _ = server.Serve(listener) }()
+	t.Cleanup(func() { _ = server.Close() })
+
+	return &Mail{Server: "smtp://" + listener.Addr().String(), From: "avvisi@casa.example.it"}
+}
+
+func reply(code int, enhanced ...int) *smtp.SMTPError {
+	err := &smtp.SMTPError{Code: code, EnhancedCode: smtp.NoEnhancedCode, Message: "no"}
+	if enhanced != nil {
+		err.EnhancedCode = smtp.EnhancedCode(enhanced)
+	}
+	return err
+}
+
+func TestMailStatus_TellsATypoFromARefusedSender(t *testing.T) {
 	t.Parallel()
 
-	reply := func(code int, enhanced ...int) error {
-		err := &smtp.SMTPError{Code: code, EnhancedCode: smtp.NoEnhancedCode, Message: "no"}
-		if enhanced != nil {
-			err.EnhancedCode = smtp.EnhancedCode(enhanced)
+	postfix := reply(553, 5, 7, 1)
+	postfix.Message = "<avvisi@casa.example.it>: Sender address rejected: not owned by user"
+	for codes, c := range map[string]struct {
+		server refuser
+		isTypo bool
+	}{
+		"450 4.1.2": {refuser{rcpt: reply(450, 4, 1, 2)}, true},
+		"550":       {refuser{rcpt: reply(550)}, true},
+		"550 5.4.1": {refuser{rcpt: reply(550, 5, 4, 1)}, true},
+		"550 5.1.8": {refuser{rcpt: reply(550, 5, 1, 8)}, false},
+		"530 5.7.0": {refuser{rcpt: reply(530, 5, 7, 0)}, false},
+		"553 5.7.1": {refuser{rcpt: postfix}, false},
+		"553":       {refuser{mail: reply(553)}, false},
+	} {
+		const to = "sender@posta.example.it"
+		mail := c.server.start(t)
+		_, _ = mail.queue.attempt(to, to, func() (outcome, error) {
+			return mail.send(t.Context(), to, message{title: "x", text: "x"}, func() error { return nil })
+		})
+
+		if got := mail.Status(); got.isDown() == c.isTypo || got.RecipientCodes+got.RejectionCodes != codes {
+			t.Errorf("status after %s = %+v, want that code once, and down = %t", codes, got, !c.isTypo)
 		}
-		return err
 	}
+}
+
+func TestMailSend_CountsOnlyRefusalsOfTheRecipient(t *testing.T) {
+	t.Parallel()
 
 	for name, c := range map[string]struct {
 		server refuser
@@ -54,16 +98,7 @@ func TestMailSend_CountsOnlyRefusalsOfTheRecipient(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			listener, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
-			}
-			server := smtp.NewServer(c.server)
-			server.Domain = "mail.example.it"
-			go func() { _ = server.Serve(listener) }()
-			defer server.Close()
-
-			mail := &Mail{Server: "smtp://" + listener.Addr().String(), From: "avvisi@casa.example.it"}
+			mail := c.server.start(t)
 			content := message{title: "x", text: "x"}
 			got, err := mail.send(t.Context(), "ada@posta.example.it", content, func() error { return nil })
 			if got != c.want {

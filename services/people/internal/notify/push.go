@@ -182,7 +182,7 @@ func (p *pusher) send(ctx context.Context, address string, content message, mark
 		return channelGone, nil
 	default:
 		permanent := status != http.StatusTooManyRequests && status < 500
-		return retryLater, rejectionError{server: "a push service", codes: strconv.Itoa(status), permanent: permanent}
+		return retryLater, rejectionError{server: "a push service", codes: strconv.Itoa(status), needsOperator: permanent}
 	}
 }
 

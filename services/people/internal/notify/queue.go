@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"tavolo/internal/outgoing"
+	"tavolo/pkg/upkeep"
 )
 
 const (
@@ -28,13 +30,20 @@ const (
 type Deliveries struct {
 	// Sent is when a server last accepted a message. Zero means never.
 	Sent time.Time
-	// Failed is when a message last failed, other than for an unknown recipient. Zero means never.
+	// Failed is when a server was last out of reach or refused the sender. Zero means never, or that this has passed.
 	Failed time.Time
-	// RejectionCodes is the status with which a server permanently rejected a message, such as "550 5.7.1". Even such a
-	// message is retried. The field is empty if no rejected message is waiting.
+	// RejectionCodes is the status of a rejection that only the operator can end, such as "550 5.7.1". Even such a
+	// message is retried. The field is empty if no such message is waiting.
 	RejectionCodes string
-	// UnknownRecipients counts the addresses that the mail server has called unknown since it last accepted a message.
+	// RefusedRecipients counts the refused addresses for which a message waits, and RecipientCodes lists their statuses.
+	RefusedRecipients int
+	RecipientCodes    string
+	// UnknownRecipients counts those of them that were first refused after the server last accepted a message.
 	UnknownRecipients int
+}
+
+func (d Deliveries) isDown() bool {
+	return upkeep.Mail{Sent: d.Sent, Failed: d.Failed, UnknownRecipients: d.UnknownRecipients}.IsDown()
 }
 
 // outcome is the result of sending a message.
@@ -51,7 +60,10 @@ const (
 // the server's response text may contain the recipient's address.
 type rejectionError struct {
 	server, codes string
-	permanent     bool
+	// ofRecipient is set if messages to other addresses may still pass.
+	ofRecipient bool
+	// needsOperator is set if the rejection will last until a setting is changed.
+	needsOperator bool
 }
 
 func (r rejectionError) Error() string { return "people: " + r.server + " answered " + r.codes }
@@ -69,19 +81,22 @@ type queue struct {
 	firstPause   time.Duration
 	sent, failed time.Time
 	waiting      map[string]waitingMessage // by key
-	unknown      map[string]bool           // by address
+	accepted     int                       // number of messages
 }
 
 type waitingMessage struct {
+	address                  string
 	attempts, unknownReplies int
 	nextAttempt              time.Time
-	rejectionCodes           string
+	rejection                rejectionError
+	// acceptedBefore is queue.accepted at the first failure.
+	acceptedBefore int
 }
 
 func (q *queue) reset(firstPause time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.firstPause, q.sent, q.failed, q.waiting, q.unknown = firstPause, time.Time{}, time.Time{}, nil, nil
+	q.firstPause, q.sent, q.failed, q.waiting = firstPause, time.Time{}, time.Time{}, nil
 }
 
 // attempt calls send unless the message is pausing. It returns recipientUnknown only when it gives the address up, and
@@ -103,31 +118,55 @@ func (q *queue) record(key, address string, result outcome, err error) outcome {
 
 	now := time.Now()
 	if result == sentOrUnknown || result == channelGone {
-		q.sent, q.unknown = now, nil
+		q.sent, q.accepted = now, q.accepted+1
 		delete(q.waiting, key)
 		return result
 	}
 
-	earlier := q.waiting[key]
+	earlier := cmp.Or(q.waiting[key], waitingMessage{acceptedBefore: q.accepted})
 	factor := min(1<<min(earlier.attempts, maxPauseFactor), maxPauseFactor) // the inner limit prevents an overflow
 	pause := cmp.Or(q.firstPause, defaultFirstPause) * time.Duration(factor)
-	next := waitingMessage{attempts: earlier.attempts + 1, nextAttempt: now.Add(pause)}
+	next := waitingMessage{
+		address: strings.ToLower(address), attempts: earlier.attempts + 1, nextAttempt: now.Add(pause),
+		acceptedBefore: earlier.acceptedBefore,
+	}
+	next.rejection, _ = errors.AsType[rejectionError](err)
 
-	if result == recipientUnknown {
-		next.unknownReplies = earlier.unknownReplies + 1
-		q.unknown = withEntry(q.unknown, strings.ToLower(address), true)
-	} else if !errors.Is(err, outgoing.ErrHeld) {
+	if result == retryLater && !next.rejection.ofRecipient && !errors.Is(err, outgoing.ErrHeld) {
 		q.failed = now
-		if rejection, ok := errors.AsType[rejectionError](err); ok && rejection.permanent {
-			next.rejectionCodes = rejection.codes
+	}
+	q.waiting = withEntry(q.waiting, key, next)
+
+	if next.rejection.ofRecipient && !q.isSenderRefused() { // the server is back, although it has accepted nothing yet
+		q.failed = time.Time{}
+	}
+	if result == recipientUnknown {
+		return q.countUnknownReply(key, earlier.unknownReplies)
+	}
+	return retryLater
+}
+
+func (q *queue) isSenderRefused() bool {
+	for _, m := range q.waiting {
+		if m.rejection.needsOperator && !m.rejection.ofRecipient {
+			return true
 		}
 	}
+	return false
+}
 
-	if next.unknownReplies == maxUnknownReplies {
+// countUnknownReply begins the count anew while no e-mail leaves, because a broken server may call every address unknown.
+func (q *queue) countUnknownReply(key string, earlierReplies int) outcome {
+	if earlierReplies > 0 && q.summarize().isDown() {
+		earlierReplies = 0
+	}
+
+	m := q.waiting[key]
+	if m.unknownReplies = earlierReplies + 1; m.unknownReplies == maxUnknownReplies {
 		delete(q.waiting, key)
 		return recipientUnknown
 	}
-	q.waiting = withEntry(q.waiting, key, next)
+	q.waiting[key] = m
 	return retryLater
 }
 
@@ -160,15 +199,31 @@ func (q *queue) forget(key string) {
 func (q *queue) status() Deliveries {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	return q.summarize()
+}
 
+func (q *queue) summarize() Deliveries {
 	cutoff := time.Now().Add(-abandonedAfter)
 	maps.DeleteFunc(q.waiting, func(_ string, m waitingMessage) bool { return m.nextAttempt.Before(cutoff) })
 
-	status := Deliveries{Sent: q.sent, Failed: q.failed, UnknownRecipients: len(q.unknown)}
+	status := Deliveries{Sent: q.sent, Failed: q.failed}
+	// An address is overtaken once another message has passed. Its further refusals say nothing about the server.
+	refused, overtaken, codes := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, m := range q.waiting {
-		// Any message's codes will do. Taking the maximum makes the choice deterministic.
-		status.RejectionCodes = max(status.RejectionCodes, m.rejectionCodes)
+		if m.rejection.needsOperator { // any message's codes will do; the maximum makes the choice deterministic
+			status.RejectionCodes = max(status.RejectionCodes, m.rejection.codes)
+		}
+		if !m.rejection.ofRecipient {
+			continue
+		}
+
+		refused[m.address], codes[m.rejection.codes] = true, true
+		if m.acceptedBefore < q.accepted {
+			overtaken[m.address] = true
+		}
 	}
 
+	status.RefusedRecipients, status.UnknownRecipients = len(refused), len(refused)-len(overtaken)
+	status.RecipientCodes = strings.Join(slices.Sorted(maps.Keys(codes)), ", ")
 	return status
 }

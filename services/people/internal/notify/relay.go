@@ -23,6 +23,7 @@ func (n *Notifier) mailAvailable(
 	return &peoplev1.MailAvailableResponse{
 		Available: true, SentAt: optionalTimestamp(status.Sent), FailedAt: optionalTimestamp(status.Failed),
 		RejectionCodes: status.RejectionCodes, UnknownRecipients: uint32(status.UnknownRecipients),
+		RefusedRecipients: uint32(status.RefusedRecipients), RecipientCodes: status.RecipientCodes,
 	}, nil
 }
 
