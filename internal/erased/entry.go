@@ -79,7 +79,8 @@ type Entry struct {
 	// Kind and IDs are the subject of a withdrawal.
 	Kind Kind     `json:"kind,omitempty"`
 	IDs  []string `json:"ids,omitempty"`
-	// At orders the entries of one subject, in Unix microseconds. If it is 0, Add makes the entry the latest.
+	// At orders the entries of one subject, in Unix microseconds. If it is 0, Add makes the entry the latest. Keys
+	// have it too, so that a restore can tell how recent a copy of the list is.
 	At int64 `json:"at,omitempty"`
 	// Sequence is that of the commit which states the withdrawal, and which was recorded at At.
 	Sequence uint64 `json:"seq,omitempty"`

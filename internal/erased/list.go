@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"tavolo/internal/atomicfile"
 	"tavolo/pkg/decider"
@@ -37,6 +38,7 @@ type List struct {
 	files    map[inWorkspace]bool
 	latest   map[string]Entry          // by subject
 	names    map[string][]NamePosition // by the id of the text's key
+	newest   int64                     // the highest Entry.At
 }
 
 type inWorkspace struct{ workspace, id string }
@@ -95,6 +97,7 @@ func (l *List) insert(line string, entry Entry) {
 		l.names = map[string][]NamePosition{}
 	}
 	l.lines, l.hasLine[line] = append(l.lines, line), true
+	l.newest = max(l.newest, entry.At)
 
 	for _, id := range entry.Keys {
 		l.keys[string(id)] = true
@@ -174,6 +177,13 @@ func (l *List) Latest(kinds ...Kind) (entries []Entry) {
 
 	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(a.At, b.At), slices.Compare(a.IDs, b.IDs)) })
 	return entries
+}
+
+// NewestTime returns the latest time that an entry states, or the Unix epoch if none does.
+func (l *List) NewestTime() time.Time {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return time.UnixMicro(l.newest)
 }
 
 func (l *List) linesFrom(index int) []string {

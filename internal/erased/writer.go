@@ -171,7 +171,7 @@ func (w *Writer) AddKeys(ids [][]byte) error {
 
 	var entries []Entry
 	for batch := range slices.Chunk(slices.DeleteFunc(slices.Clone(ids), w.HasKey), maxKeysPerLine) {
-		entries = append(entries, Entry{Keys: batch})
+		entries = append(entries, Entry{Keys: batch, At: time.Now().UnixMicro()})
 	}
 	return w.Add(entries...)
 }

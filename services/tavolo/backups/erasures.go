@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"tavolo/internal/erased"
@@ -29,7 +30,12 @@ func (b Backup) copyErasureList(newest string) error {
 	}
 
 	list, err := erased.Read(monitor.ErasureList(dir))
-	return errors.Join(err, list.SaveTo(copyPath), localfile.InheritOwner(copyPath, b.KeysDir))
+	saveErr := list.SaveTo(copyPath)
+	// On encrypted storage, an interrupted write leaves the file unreadable. The backup just made has the whole list.
+	if err == nil && errors.Is(saveErr, syscall.EIO) && os.Remove(copyPath) == nil {
+		saveErr = list.SaveTo(copyPath)
+	}
+	return errors.Join(err, saveErr, localfile.InheritOwner(copyPath, b.KeysDir))
 }
 
 // erasures is the union of every copy of the list of erasures that a restore can reach. The first start applies it.
@@ -37,8 +43,9 @@ type erasures struct {
 	*erased.List
 	// damaged has the copies that could not be read in full.
 	damaged []string
-	// copiedAt is when the copy beside the newest keys was last known to be complete. It is zero if there is none.
-	copiedAt time.Time
+	// provenAt is the last moment up to which the folder of the newest keys has every erasure. It is zero if that folder
+	// has no copy of the list.
+	provenAt time.Time
 }
 
 func (s *sources) erasureLists() (paths []string) {
@@ -71,9 +78,7 @@ func (r Restore) collectErasures(s *sources, keysDir string) (erasures, error) {
 			e.damaged = append(e.damaged, path)
 		}
 	}
-	if info, err := os.Stat(erased.In(s.keysDir)); err == nil {
-		e.copiedAt = slices.MaxFunc([]time.Time{info.ModTime(), s.keys[0].info.TakenAt}, time.Time.Compare)
-	}
+	e.provenAt = lastProvenMoment(erased.In(s.keysDir), s.keys[0].info.TakenAt, time.Now())
 
 	// The list only grows, so the newest backup has all of it unless the file was once lost or damaged.
 	seen := map[string]bool{}
@@ -96,6 +101,20 @@ func (r Restore) collectErasures(s *sources, keysDir string) (erasures, error) {
 	return e, e.SaveTo(erased.In(keysDir))
 }
 
+// lastProvenMoment reads only the content of a copy of the list, because copying a folder renews the times of its files.
+// Lines are copied in their order, so an intact copy has every erasure before its newest one.
+func lastProvenMoment(copyPath string, backedUpAt, now time.Time) time.Time {
+	if !localfile.Exists(copyPath) {
+		return time.Time{}
+	}
+
+	list, err := erased.Read(copyPath)
+	if newest := list.NewestTime(); err == nil && newest.After(backedUpAt) && !newest.After(now) {
+		return newest
+	}
+	return backedUpAt
+}
+
 // namesAccount is true also if the account was erased in only one workspace, which deletes it unless it has another.
 func (e erasures) namesAccount(account string) bool {
 	return slices.ContainsFunc(e.People(), func(person erased.Entry) bool { return person.Account == account })
@@ -106,9 +125,9 @@ func (e erasures) report(t *terminal.Terminal, s *sources) {
 		t.Warn("cli/restore-list-damaged", "file", name)
 	}
 
-	if e.copiedAt.IsZero() {
+	if e.provenAt.IsZero() {
 		t.Warn("cli/restore-without-list", "folder", s.keysDir, "time", terminal.Minute(s.keys[0].info.TakenAt))
 	} else {
-		_ = t.Say("cli/restore-list", "folder", s.keysDir, "time", terminal.Minute(e.copiedAt))
+		_ = t.Say("cli/restore-list", "folder", s.keysDir, "time", terminal.Minute(e.provenAt))
 	}
 }
