@@ -61,9 +61,9 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, entryPath string)
 			return nil
 		}
 
-		file, err := a.store.Add(backupPath, func(to string) error { return copyFile(ctx, path, to) })
+		file, err := a.addFile(ctx, backupPath, path)
 		mayBeDeleted := entryPath == datadir.FilesFolder || entryPath == datadir.AnswersFolder
-		if mayBeDeleted && errors.Is(err, fs.ErrNotExist) { // the running server has just deleted the file
+		if mayBeDeleted && errors.Is(err, fs.ErrNotExist) && !localfile.Exists(path) { // the server has just deleted it
 			return nil
 		}
 
@@ -72,19 +72,19 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, entryPath string)
 	})
 }
 
-// copyFile copies a file. For a SQLite database it copies a consistent snapshot, even while the database is being
-// written.
-func copyFile(ctx context.Context, from, to string) error {
+// addFile stores a consistent snapshot of a SQLite database, even while it is being written. Any other file is written
+// only if the store lacks it, so that the photos do not travel to rented storage again each night.
+func (a *archive) addFile(ctx context.Context, backupPath, from string) (backup.File, error) {
 	if filepath.Ext(from) == ".db" {
-		return sqlite.Copy(ctx, from, to)
+		return a.store.Add(backupPath, func(to string) error { return sqlite.Copy(ctx, from, to) })
 	}
 
 	content, err := os.ReadFile(from) // these files have a few megabytes at most
 	if err != nil {
-		return err
+		return backup.File{}, err
 	}
 
-	return os.WriteFile(to, content, 0o600)
+	return a.store.AddBytes(backupPath, content)
 }
 
 func (a *archive) close(dir, ownerDir string) error {

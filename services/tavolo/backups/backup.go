@@ -86,7 +86,10 @@ func (b Backup) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	err = errors.Join(err, data.close(b.DataBackupDir, dataOwnerDir), keys.close(b.KeysDir, keysOwnerDir))
-	return explainPermission(err, append(b.Dirs(), b.DataBackupDir, b.KeysDir)...)
+	if err == nil {
+		err = cmp.Or(b.checkServiceCanUse(t, b.DataBackupDir), b.checkServiceCanUse(t, b.KeysDir))
+	}
+	return explainFileError(err, append(b.Dirs(), b.DataBackupDir, b.KeysDir)...)
 }
 
 func (b Backup) checkSources(ctx context.Context, t *terminal.Terminal) error {

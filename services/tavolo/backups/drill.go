@@ -35,7 +35,7 @@ const (
 // start services that contact other machines. version is the program's version.
 func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string) error {
 	if err := r.drill(ctx, t, version); err != nil {
-		return explainPermission(err, r.DataBackupDir, r.KeysDir, r.DataDir)
+		return explainFileError(err, r.DataBackupDir, r.KeysDir, r.DataDir)
 	}
 	return t.Say("cli/backup-never-has")
 }

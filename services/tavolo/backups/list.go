@@ -14,7 +14,7 @@ import (
 // List prints the backups of the record, newest first, with their day, their content and their last drill.
 func (r Restore) List(t *terminal.Terminal) error {
 	_, err := r.printList(t)
-	return explainPermission(err, r.DataBackupDir)
+	return explainFileError(err, r.DataBackupDir)
 }
 
 func (r Restore) printList(t *terminal.Terminal) ([]backup.List, error) {

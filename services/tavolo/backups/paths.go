@@ -2,9 +2,11 @@ package backups
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -76,15 +78,35 @@ func explainFullDisk(err error, folders ...string) error {
 	return err
 }
 
-func explainPermission(err error, folders ...string) error {
+// checkServiceCanUse tells root that the service could neither back up into dir nor list erasures there. That is only a
+// warning where the disk lets root set owners, because root may make all backups itself, into a folder of its own.
+func (b Backup) checkServiceCanUse(t *terminal.Terminal, dir string) error {
+	err := localfile.CheckUsable(datadir.Owner(b.DataDir), dir)
+	if err == nil || os.Lchown(dir, datadir.Owner(dir), -1) != nil {
+		return err
+	}
+
+	warning, _ := terminal.DescribeError(err)
+	_, _ = fmt.Fprintln(t.Err, warning)
+	return nil
+}
+
+// lostDiskErrors are those of a broken disk, and of network storage that has lost its connection.
+var lostDiskErrors = []error{unix.EIO, unix.ENOTCONN, unix.ECONNABORTED, unix.ESTALE}
+
+func explainFileError(err error, folders ...string) error {
 	var pathErr *fs.PathError
 	switch {
 	case !errors.As(err, &pathErr):
 		return err
 	case errors.Is(err, unix.EROFS):
 		return decider.Refuse("backup/read-only", "file", pathErr.Path)
+	case slices.Contains(lostDiskErrors, pathErr.Err):
+		return terminal.Fail("cli/backup-disk-failed", "file", pathErr.Path, "reason", pathErr.Err)
 	case !errors.Is(err, fs.ErrPermission):
 		return err
+	case os.Geteuid() == 0: // a disk that refuses root also refuses its chown
+		return localfile.RefuseUnusable(0, pathErr.Path)
 	}
 
 	// If the file's owner cannot be read (Owner returns -1), use the nearest parent folder whose owner can.

@@ -15,7 +15,7 @@ func TestExplainPermission_NamesWhyAFileCannotBeWritten(t *testing.T) {
 		unix.EROFS: "backup/read-only", unix.EACCES: "backup/not-permitted", unix.EIO: "",
 	} {
 		err := fmt.Errorf("write the backup: %w", &fs.PathError{Op: "open", Path: t.TempDir(), Err: cause})
-		if got := decider.CodeOf(explainPermission(err)); got != want {
+		if got := decider.CodeOf(explainFileError(err)); got != want {
 			t.Errorf("%v has the code %q, want %q", cause, got, want)
 		}
 	}

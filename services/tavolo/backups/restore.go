@@ -57,7 +57,7 @@ type Restore struct {
 // Run restores the backup. It extracts and verifies the backup in a staging folder before it changes anything else. An
 // operator at a terminal is asked what the flags leave open.
 func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
-	defer func() { err = explainPermission(err, append(r.Dirs(), r.DataBackupDir, r.KeysDir)...) }()
+	defer func() { err = explainFileError(err, append(r.Dirs(), r.DataBackupDir, r.KeysDir)...) }()
 
 	if r.NATS == "" && len(r.Dirs()) > 1 {
 		return terminal.Refuse("cli/restore-needs-nats")

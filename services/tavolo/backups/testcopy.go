@@ -78,7 +78,7 @@ func (r Restore) askAboutTestErasures(ctx context.Context, t *terminal.Terminal,
 
 // TakeOver turns a test copy into the replacement of the original, with what it has recorded since its restore.
 func (r Restore) TakeOver(ctx context.Context, t *terminal.Terminal) (err error) {
-	defer func() { err = explainPermission(err, append(r.Dirs(), r.DataBackupDir, r.KeysDir)...) }()
+	defer func() { err = explainFileError(err, append(r.Dirs(), r.DataBackupDir, r.KeysDir)...) }()
 
 	if !slices.ContainsFunc(r.Dirs(), monitor.IsTestCopy) {
 		if monitor.TookOverAtStart(r.statusDir()) { // a script of 1.1.0 may start the copy first

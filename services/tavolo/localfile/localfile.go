@@ -4,14 +4,11 @@ package localfile
 
 import (
 	"io"
-	"io/fs"
 	"math"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 
-	"tavolo/pkg/datadir"
 	"tavolo/pkg/history"
 	"tavolo/services/tavolo/terminal"
 )
@@ -96,22 +93,6 @@ func RequireDataFolder(dir string) error {
 		return terminal.Refuse("cli/no-data-folder", "folder", dir)
 	}
 	return nil
-}
-
-// InheritOwner gives folder and everything in it the same owner as referencePath. This lets the service's user read
-// files that a command wrote as root. It does nothing unless the process runs as root.
-func InheritOwner(folder, referencePath string) error {
-	uid := datadir.Owner(referencePath)
-	if os.Geteuid() != 0 || uid <= 0 { // uid <= 0: the owner is root or unknown
-		return nil
-	}
-
-	return filepath.WalkDir(folder, func(path string, _ fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		return os.Lchown(path, uid, -1)
-	})
 }
 
 func refuseUnreadable(name string, err error) error {

@@ -34,7 +34,7 @@ func (m *Monitor) probeBackup(ctx context.Context) {
 
 		dirs := []string{folders.DataBackupDir, folders.KeysDir}
 		m.backupDamage.Store(&backupDamage{folders.Newest, slices.DeleteFunc(dirs, func(dir string) bool {
-			return !isDamaged(backup.Read(dir), folders.Newest)
+			return !isDamaged(backup.Read(dir), folders.Newest) || !hasBackups(dir) // storage may vanish while it is read
 		})})
 	}()
 

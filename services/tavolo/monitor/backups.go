@@ -158,7 +158,7 @@ func (m *Monitor) inspectBackupFolders(folders BackupFolders) (findings []upkeep
 	}
 
 	findings = append(findings, m.checkErasureCopy(folders.KeysDir)...)
-	if datadir.SameDisk(folders.DataBackupDir, folders.KeysDir) {
+	if datadir.SameDisk(folders.DataBackupDir, folders.KeysDir) && hasBackups(folders.KeysDir) { // not two empty mount points
 		findings = append(findings, advice("backup", "upkeep/backup-one-disk")...)
 	}
 	return findings

@@ -18,14 +18,15 @@ func ErasureList(dataDir string) string { return erased.In(filepath.Join(dataDir
 // ErasureCopyDir returns the folder for the second copy of a data folder's list of erasures: the one with the backups of
 // its keys. It returns "" if that folder has no backup, as an empty mount point has none.
 func ErasureCopyDir(dataDir string) string {
-	dir := ReadBackupFolders(dataDir).KeysDir
-	if dir == "" {
-		return ""
+	if dir := ReadBackupFolders(dataDir).KeysDir; dir != "" && hasBackups(dir) {
+		return dir
 	}
-	if names, _ := backup.Read(dir).Names(); len(names) == 0 {
-		return ""
-	}
-	return dir
+	return ""
+}
+
+func hasBackups(dir string) bool {
+	names, _ := backup.Read(dir).Names()
+	return len(names) > 0
 }
 
 func writesErasureCopy(dataDir string) bool { return !standby.IsCopy(dataDir) && !IsAway(dataDir) }
