@@ -286,7 +286,8 @@ tasks:
       - rm -rf .package
       - mkdir -p {{.USR}}/bin
       - "{{.RELEASE_GO}} {{.GO_BUILD}} -trimpath -o {{.USR}}/bin/tavolo ./services/tavolo"
-      - install -D -m 644 -t {{.USR}}/lib/systemd/system deploy/package/tavolo.service deploy/package/tavolo-backup.service deploy/package/tavolo-backup.timer
+      - install -D -m 644 -t {{.USR}}/lib/systemd/system deploy/package/*.service deploy/package/*.timer
+      - install -D -m 755 deploy/package/mount-storage.sh {{.USR}}/lib/tavolo/mount-storage
       - install -D -m 644 deploy/package/sysusers.conf {{.USR}}/lib/sysusers.d/tavolo.conf
       - mkdir -p {{.USR}}/share/man/man1 {{.USR}}/share/man/it/man1 {{.USR}}/share/bash-completion/completions {{.USR}}/share/doc/tavolo
       - TAVOLO_LANG=en {{.USR}}/bin/tavolo --man | gzip -9n > {{.USR}}/share/man/man1/tavolo.1.gz

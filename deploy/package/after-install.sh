@@ -6,6 +6,10 @@ if command -v systemd-sysusers >/dev/null; then
 elif ! id tavolo >/dev/null 2>&1; then
 	useradd --system --home-dir /var/lib/tavolo --shell /usr/sbin/nologin tavolo
 fi
+# The packaged settings must stay as released (see nfpm.yaml), but their example uses port 465, which some hosts block.
+if [ -z "${2-}" ] && [ -f /etc/default/tavolo ]; then
+	sed -i --follow-symlinks 's,^\(# TAVOLO_SMTP=\)smtps://mail.example.it$,\1smtp://mail.example.it:587,' /etc/default/tavolo
+fi
 # The settings may hold passwords. An upgrade keeps the mode of the file, and dpkg leaves copies of it.
 for file in /etc/default/tavolo /etc/default/tavolo.dpkg-*; do
 	[ -f "$file" ] || continue

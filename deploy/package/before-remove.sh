@@ -2,6 +2,6 @@
 # An upgrade leaves it running until the new version is there. The data folder is never removed.
 set -e
 if [ "$1" != upgrade ] && [ -d /run/systemd/system ]; then
-	systemctl disable --now tavolo.service
+	systemctl disable --now tavolo.service tavolo-storage.service
 	if [ -e /etc/systemd/system/tavolo-nats.service ]; then systemctl disable --now tavolo-nats.service; fi
 fi

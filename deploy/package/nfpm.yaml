@@ -11,6 +11,7 @@ description: |
 section: web
 depends: [libc6]
 recommends: [ca-certificates]
+suggests: [sshfs, gocryptfs]
 contents:
   - {src: .package/root/usr, dst: /usr, type: tree}
   # Every operator edits this file. If a release changes it, dpkg stops their upgrade with a question.
