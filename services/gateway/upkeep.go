@@ -91,6 +91,7 @@ func addMailOfPeopleService(own upkeep.Mail, other *peoplev1.MailAvailableRespon
 	return upkeep.Mail{
 		Set: true, Sent: latest(own.Sent, other.SentAt), Failed: latest(own.Failed, other.FailedAt),
 		Answer: max(own.Answer, other.RejectionCodes), UnknownRecipients: int(other.UnknownRecipients),
+		RefusedRecipients: int(other.RefusedRecipients), RecipientAnswers: other.RecipientCodes,
 	}
 }
 
