@@ -2,9 +2,9 @@ package markedtext
 
 import (
 	"regexp"
-	"strconv"
 	"strings"
 
+	"tavolo/internal/numbering"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -28,7 +28,7 @@ func Bullets(notes []Note, shown []Parts) []string {
 			if numbers[depth]++; note.Layout.FirstNumber > 0 {
 				numbers[depth] = note.Layout.FirstNumber
 			}
-			bullets[i] += strconv.Itoa(int(numbers[depth])) + ". "
+			bullets[i] += numbering.Style(note.Layout.Numbering).Label(int(numbers[depth])) + " "
 		case eventv1.ParagraphKind_PARAGRAPH_KIND_BULLET:
 			bullets[i], numbers[depth] = bullets[i]+"- ", 0
 		default:
@@ -38,7 +38,7 @@ func Bullets(notes []Note, shown []Parts) []string {
 	return bullets
 }
 
-var bullet = regexp.MustCompile(`^ *(?:- |\d+\. )?`)
+var bullet = regexp.MustCompile(`^ *(?:- |(?i:\d+|[a-z]|[ivxl]+)[.)] )?`)
 
 // WithoutBullet removes what Bullets puts before a paragraph.
 func WithoutBullet(text string) string { return bullet.ReplaceAllString(text, "") }

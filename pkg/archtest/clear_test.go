@@ -37,7 +37,7 @@ var unencrypted = map[protoreflect.Name]string{
 	"delegates": "pseudonyms", "same_as": "a code of package survey2025", "department": "an id",
 	"part_of": "an id", "reports_on": "an id", "kappa": "a number", "low": "a number", "high": "a number",
 	"token": "the id of a program's token", "evidenced": "a role",
-	"paragraph": "an id", "paragraphs": "ids", "after": "an id", "copy_of": "an id",
+	"paragraph": "an id", "paragraphs": "ids", "after": "an id", "copy_of": "an id", "numbering": "one of ten styles of a list",
 	"others": "pseudonyms", "given_back_by": "a pseudonym", "unread_answers": "ids",
 	"area": "the code of an area of Italy", "day": "a day",
 }

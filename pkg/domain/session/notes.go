@@ -143,10 +143,12 @@ func (s *State) takeNotes(
 	return s.endingApproval(events, cmd.Actor), nil
 }
 
+var numberings = []string{"", "1.", "1)", "a.", "a)", "A.", "A)", "i.", "i)", "I.", "I)"}
+
 func isValidLayout(layout *eventv1.ParagraphLayout) bool {
 	_, isKnownKind := eventv1.ParagraphKind_name[int32(layout.GetKind())]
 	return isKnownKind && layout.GetDepth() <= maxDepth && layout.GetBlankLines() <= maxBlankLines &&
-		layout.GetFirstNumber() <= maxFirstNumber
+		layout.GetFirstNumber() <= maxFirstNumber && slices.Contains(numberings, layout.GetNumbering())
 }
 
 // endingApproval returns events, followed by the end of the approval if an import corrects approved minutes with them.

@@ -607,7 +607,9 @@ type GuessedPerson struct {
 	// Index in ReadDocumentResponse.people of the person who held the proxy. Unset: not stated.
 	ProxyHolder *uint32 `protobuf:"varint,130,opt,name=proxy_holder,json=proxyHolder,proto3,oneof" json:"proxy_holder,omitempty"`
 	// The document calls the person a guest or an observer, or says that they had no vote.
-	WithoutSay    bool `protobuf:"varint,131,opt,name=without_say,json=withoutSay,proto3" json:"without_say,omitempty"`
+	WithoutSay bool `protobuf:"varint,131,opt,name=without_say,json=withoutSay,proto3" json:"without_say,omitempty"`
+	// The document says that the person sent apologies. Only set together with `absent`.
+	Excused       bool `protobuf:"varint,132,opt,name=excused,proto3" json:"excused,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -694,6 +696,13 @@ func (x *GuessedPerson) GetProxyHolder() uint32 {
 func (x *GuessedPerson) GetWithoutSay() bool {
 	if x != nil {
 		return x.WithoutSay
+	}
+	return false
+}
+
+func (x *GuessedPerson) GetExcused() bool {
+	if x != nil {
+		return x.Excused
 	}
 	return false
 }
@@ -1050,7 +1059,7 @@ const file_tavolo_api_v1_draft_proto_rawDesc = "" +
 	"\x06likely\x18\x83\x01 \x01(\bR\x06likely\"1\n" +
 	"\x05Guess\x12\x14\n" +
 	"\x05value\x18\x01 \x01(\tR\x05value\x12\x12\n" +
-	"\x04line\x18\x02 \x01(\rR\x04line\"\x9d\x02\n" +
+	"\x04line\x18\x02 \x01(\rR\x04line\"\xb8\x02\n" +
 	"\rGuessedPerson\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\"\n" +
 	"\fconstituency\x18\x02 \x01(\tR\fconstituency\x12\x16\n" +
@@ -1060,7 +1069,8 @@ const file_tavolo_api_v1_draft_proto_rawDesc = "" +
 	"\bby_proxy\x18\x06 \x01(\bR\abyProxy\x12'\n" +
 	"\fproxy_holder\x18\x82\x01 \x01(\rH\x00R\vproxyHolder\x88\x01\x01\x12 \n" +
 	"\vwithout_say\x18\x83\x01 \x01(\bR\n" +
-	"withoutSayB\x0f\n" +
+	"withoutSay\x12\x19\n" +
+	"\aexcused\x18\x84\x01 \x01(\bR\aexcusedB\x0f\n" +
 	"\r_proxy_holder\"u\n" +
 	"\vGuessedItem\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x12\x12\n" +

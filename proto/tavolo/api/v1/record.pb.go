@@ -2557,7 +2557,8 @@ type MinutesFrame struct {
 	OutcomesAtClose []*OpenPoint `protobuf:"bytes,800,rep,name=outcomes_at_close,json=outcomesAtClose,proto3" json:"outcomes_at_close,omitempty"`
 	// The group's own texts; for approved minutes, those at the approval. Absent: it has written none.
 	Letterhead *Letterhead `protobuf:"bytes,910,opt,name=letterhead,proto3" json:"letterhead,omitempty"`
-	// An earlier version approved the minutes, so they also say whether a request was sent.
+	// An earlier version approved the minutes, so they also say whether a request was sent, and lack the points of the
+	// notes that became decisions.
 	TellsSending  bool `protobuf:"varint,1100,opt,name=tells_sending,json=tellsSending,proto3" json:"tells_sending,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -222,7 +222,7 @@ type MinutesAdopted struct {
 	// their count shows a denial.
 	UnreadAnswers []string `protobuf:"bytes,940,rep,name=unread_answers,json=unreadAnswers,proto3" json:"unread_answers,omitempty"`
 	// The minutes say only what the meeting agreed. Those that earlier versions approved also say whether a request was
-	// sent, and keep these words.
+	// sent, and lack the points of the notes that became decisions. They stay so.
 	OnlyAgreed    bool `protobuf:"varint,1100,opt,name=only_agreed,json=onlyAgreed,proto3" json:"only_agreed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

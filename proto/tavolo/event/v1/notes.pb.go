@@ -204,7 +204,10 @@ type ParagraphLayout struct {
 	// The number of a numbered point that begins a list, at most 9999. 0: 1, or the next number of its list.
 	FirstNumber uint32 `protobuf:"varint,4,opt,name=first_number,json=firstNumber,proto3" json:"first_number,omitempty"`
 	// The writer keeps the paragraph out of the minutes, with what continues it.
-	KeptOut       bool `protobuf:"varint,5,opt,name=kept_out,json=keptOut,proto3" json:"kept_out,omitempty"`
+	KeptOut bool `protobuf:"varint,5,opt,name=kept_out,json=keptOut,proto3" json:"kept_out,omitempty"`
+	// For a numbered point: how its list writes the number one, as 1, a, A, i or I with "." or ")". Empty: "1.". A list
+	// follows its first point.
+	Numbering     string `protobuf:"bytes,6,opt,name=numbering,proto3" json:"numbering,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -272,6 +275,13 @@ func (x *ParagraphLayout) GetKeptOut() bool {
 		return x.KeptOut
 	}
 	return false
+}
+
+func (x *ParagraphLayout) GetNumbering() string {
+	if x != nil {
+		return x.Numbering
+	}
+	return ""
 }
 
 // NameWritten is a member's name in a paragraph. It has its own key, so that erasing the member erases it.
@@ -684,14 +694,15 @@ const file_tavolo_event_v1_notes_proto_rawDesc = "" +
 	"\x05names\x18\x05 \x03(\v2\x1c.tavolo.event.v1.NameWrittenR\x05names\x12\x17\n" +
 	"\acopy_of\x18\x06 \x01(\tR\x06copyOf\x12%\n" +
 	"\x0edestroyed_keys\x18\a \x03(\fR\rdestroyedKeys\x128\n" +
-	"\x06layout\x18\b \x01(\v2 .tavolo.event.v1.ParagraphLayoutR\x06layout\"\xba\x01\n" +
+	"\x06layout\x18\b \x01(\v2 .tavolo.event.v1.ParagraphLayoutR\x06layout\"\xd8\x01\n" +
 	"\x0fParagraphLayout\x122\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1e.tavolo.event.v1.ParagraphKindR\x04kind\x12\x14\n" +
 	"\x05depth\x18\x02 \x01(\rR\x05depth\x12\x1f\n" +
 	"\vblank_lines\x18\x03 \x01(\rR\n" +
 	"blankLines\x12!\n" +
 	"\ffirst_number\x18\x04 \x01(\rR\vfirstNumber\x12\x19\n" +
-	"\bkept_out\x18\x05 \x01(\bR\akeptOut\"\x9d\x01\n" +
+	"\bkept_out\x18\x05 \x01(\bR\akeptOut\x12\x1c\n" +
+	"\tnumbering\x18\x06 \x01(\tR\tnumbering\"\x9d\x01\n" +
 	"\vNameWritten\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12+\n" +
 	"\x04name\x18\x02 \x01(\v2\x17.tavolo.event.v1.SealedR\x04name\x12\x1c\n" +

@@ -292,6 +292,13 @@ export declare type GuessedPersonJson = {
    * @generated from field: bool without_say = 131;
    */
   withoutSay?: boolean;
+
+  /**
+   * The document says that the person sent apologies. Only set together with `absent`.
+   *
+   * @generated from field: bool excused = 132;
+   */
+  excused?: boolean;
 };
 
 /**

@@ -1292,7 +1292,8 @@ export declare type MinutesFrameJson = {
   letterhead?: LetterheadJson;
 
   /**
-   * An earlier version approved the minutes, so they also say whether a request was sent.
+   * An earlier version approved the minutes, so they also say whether a request was sent, and lack the points of the
+   * notes that became decisions.
    *
    * @generated from field: bool tells_sending = 1100;
    */

@@ -95,7 +95,7 @@ export declare type MinutesAdoptedJson = {
 
   /**
    * The minutes say only what the meeting agreed. Those that earlier versions approved also say whether a request was
-   * sent, and keep these words.
+   * sent, and lack the points of the notes that became decisions. They stay so.
    *
    * @generated from field: bool only_agreed = 1100;
    */

@@ -112,6 +112,14 @@ export declare type ParagraphLayoutJson = {
    * @generated from field: bool kept_out = 5;
    */
   keptOut?: boolean;
+
+  /**
+   * For a numbered point: how its list writes the number one, as 1, a, A, i or I with "." or ")". Empty: "1.". A list
+   * follows its first point.
+   *
+   * @generated from field: string numbering = 6;
+   */
+  numbering?: string;
 };
 
 /**
