@@ -21,29 +21,6 @@ const (
 	wordLengthCap, cellLengthCap = 24, 60
 )
 
-// columnWidths makes the table only as wide as its cells need.
-func (g *Grid) columnWidths() (widths []int, fontSize int) {
-	const minLetters = 3
-	table := &Table{Columns: make([]string, len(g.HasFigures)), Rows: append([][]Line{g.Heading}, g.Rows...)}
-
-	total := 0
-	for i := range table.Columns {
-		letters := minLetters
-		for _, row := range table.Rows {
-			if i < len(row) {
-				letters = max(letters, utf8.RuneCountInString(textLine(row[i])))
-			}
-		}
-		widths = append(widths, cellMargins+(letters+1)*letterWidthPerHalfPoint*bodyFontSize)
-		total += widths[i]
-	}
-
-	if total > textWidth {
-		return table.columnWidths()
-	}
-	return widths, bodyFontSize
-}
-
 // columnWidths returns the width of each column in a Word file, and the largest font size at which no word has to be
 // split. Each column gets room for its longest word. The remaining space is shared in proportion to the columns'
 // longest cells.

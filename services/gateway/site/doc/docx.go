@@ -86,7 +86,7 @@ func (f *docx) blocks(blocks []Block) {
 			if block.List.Numbered {
 				firstNumber = 1
 			}
-			listXML := f.listXML(0, firstNumber)
+			listXML := f.listXML(0, firstNumber, "")
 			for _, line := range block.List.Items {
 				f.paragraph("", line, listXML)
 			}

@@ -57,19 +57,22 @@
       </w:lvl>
     {{end}}
   </w:abstractNum>
-  <w:abstractNum w:abstractNumId="1">
-    <w:multiLevelType w:val="multilevel"/>
-    {{range $level := 9}}
-      <w:lvl w:ilvl="{{$level}}">
-        <w:start w:val="1"/><w:numFmt w:val="decimal"/><w:lvlText w:val="%{{next $level}}."/><w:lvlJc w:val="left"/>
-        <w:pPr><w:ind w:left="{{indent $level}}" w:hanging="425"/></w:pPr>
-      </w:lvl>
-    {{end}}
-  </w:abstractNum>
+  {{range $i, $style := .Numberings}}
+    <w:abstractNum w:abstractNumId="{{next $i}}">
+      <w:multiLevelType w:val="multilevel"/>
+      {{range $level := 9}}
+        <w:lvl w:ilvl="{{$level}}">
+          <w:start w:val="1"/><w:numFmt w:val="{{$.NumberFormat $style}}"/>
+          <w:lvlText w:val="%{{next $level}}{{$style.Suffix}}"/><w:lvlJc w:val="left"/>
+          <w:pPr><w:ind w:left="{{indent $level}}" w:hanging="425"/></w:pPr>
+        </w:lvl>
+      {{end}}
+    </w:abstractNum>
+  {{end}}
   <w:num w:numId="1"><w:abstractNumId w:val="0"/></w:num>
   {{range .NumberedLists}}
     <w:num w:numId="{{.ID}}">
-      <w:abstractNumId w:val="1"/>
+      <w:abstractNumId w:val="{{next .Numbering}}"/>
       <w:lvlOverride w:ilvl="{{.Level}}"><w:startOverride w:val="{{.Start}}"/></w:lvlOverride>
     </w:num>
   {{end}}

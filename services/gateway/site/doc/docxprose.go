@@ -3,6 +3,8 @@ package doc
 import (
 	"fmt"
 	"slices"
+
+	"tavolo/internal/numbering"
 )
 
 // indentStep is one level of a list or an indent, in twentieths of a point. docx.xml and odt.xml use the same.
@@ -15,14 +17,23 @@ const paragraphGap = 110
 const maxListLevel = 8
 
 // numberedList needs an id of its own, so that it restarts.
-type numberedList struct{ ID, Level, Start int }
+type numberedList struct{ ID, Level, Start, Numbering int }
+
+var wordNumberFormats = map[string]string{
+	"1": "decimal", "a": "lowerLetter", "A": "upperLetter", "i": "lowerRoman", "I": "upperRoman",
+}
+
+// NumberFormat returns Word's name for a kind of numbers.
+func (*docx) NumberFormat(style numbering.Style) string { return wordNumberFormats[style.One()] }
 
 // listXML returns the properties of the paragraphs of a new list, which has bullets if firstNumber is 0.
-func (f *docx) listXML(level, firstNumber int) string {
+func (f *docx) listXML(level, firstNumber int, style numbering.Style) string {
 	id, level := bulletNumberingID, min(level, maxListLevel)
 	if firstNumber > 0 {
 		id = bulletNumberingID + 1 + len(f.NumberedLists)
-		f.NumberedLists = append(f.NumberedLists, numberedList{ID: id, Level: level, Start: firstNumber})
+		f.NumberedLists = append(f.NumberedLists, numberedList{
+			ID: id, Level: level, Start: firstNumber, Numbering: f.numberingIndex(style),
+		})
 	}
 	return fmt.Sprintf(`<w:numPr><w:ilvl w:val="%d"/><w:numId w:val="%d"/></w:numPr>`, level, id)
 }
@@ -35,13 +46,15 @@ func (f *docx) prose(parts []ProsePart, level int) {
 
 		switch {
 		case part.Outline != nil:
-			listXML := f.listXML(level, part.Outline.FirstNumber)
+			listXML := f.listXML(level, part.Outline.FirstNumber, part.Outline.Numbering)
 			for _, point := range part.Outline.Points {
 				f.paragraph("Prose", point.Text, listXML)
 				f.prose(point.Below, level+1)
 			}
 		case part.Grid != nil:
-			f.grid(part.Grid)
+			for _, grid := range part.Grid.Parts() {
+				f.grid(grid)
+			}
 		default:
 			properties := fmt.Sprintf(`<w:ind w:left="%d"/>`, (level+part.Indent)*indentStep)
 			if part.FollowsText {
@@ -102,12 +115,7 @@ func (f *docx) signatures(labels []Line) {
 }
 
 func (f *docx) beginFixedTable(widths []int, borders string) {
-	total := 0
-	for _, width := range widths {
-		total += width
-	}
-
-	fmt.Fprintf(f.Body, `<w:tbl><w:tblPr><w:tblW w:w="%d" w:type="dxa"/>`, total)
+	fmt.Fprintf(f.Body, `<w:tbl><w:tblPr><w:tblW w:w="%d" w:type="dxa"/>`, sumOf(widths))
 	f.Body.WriteString(`<w:tblInd w:w="85" w:type="dxa"/>` + borders) // the border, not the text, is flush with the margin
 	f.Body.WriteString(`<w:tblLayout w:type="fixed"/>` + cellMarginsXML + `</w:tblPr><w:tblGrid>`)
 	for _, width := range widths {

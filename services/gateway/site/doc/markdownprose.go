@@ -49,13 +49,15 @@ func markdownOutline(buffer *bytes.Buffer, outline *Outline, prefix string, with
 	}
 
 	for i, point := range outline.Points {
-		marker := bullet
-		if outline.FirstNumber > 0 {
+		marker, label := bullet, ""
+		if outline.Numbering.One() != "1" { // Markdown counts only in digits
+			label = outline.Numbering.Label(outline.FirstNumber+i) + " "
+		} else if outline.FirstNumber > 0 {
 			marker = Itoa(outline.FirstNumber+i) + afterNumber
 		}
 
 		inside := prefix + strings.Repeat(" ", len(marker))
-		fmt.Fprintf(buffer, "%s%s%s\n", prefix, marker, typedLines(point.Text, inside))
+		fmt.Fprintf(buffer, "%s%s%s\n", prefix, marker+label, typedLines(point.Text, inside))
 		markdownProse(buffer, point.Below, inside)
 	}
 }

@@ -118,13 +118,16 @@
         </text:list-level-style-bullet>
       {{end}}
     </text:list-style>
-    <text:list-style style:name="Numbers">
-      {{range $level := 9}}
-        <text:list-level-style-number text:level="{{next $level}}" style:num-format="1" style:num-suffix=".">
-          {{template "list indent" $level}}
-        </text:list-level-style-number>
-      {{end}}
-    </text:list-style>
+    {{range $i, $style := .Numberings}}
+      <text:list-style style:name="Numbers{{with $i}}{{.}}{{end}}">
+        {{range $level := 9}}
+          <text:list-level-style-number text:level="{{next $level}}" style:num-format="{{$style.One}}"
+            style:num-suffix="{{$style.Suffix}}">
+            {{template "list indent" $level}}
+          </text:list-level-style-number>
+        {{end}}
+      </text:list-style>
+    {{end}}
     {{.Styles}}
   </office:automatic-styles>
   <office:body><office:text>{{.Body}}</office:text></office:body>

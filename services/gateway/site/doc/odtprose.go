@@ -32,7 +32,9 @@ func (f *odt) prose(parts []ProsePart) {
 		case part.Outline != nil:
 			f.outline(part.Outline)
 		case part.Grid != nil:
-			f.grid(part.Grid)
+			for _, grid := range part.Grid.Parts() {
+				f.grid(grid)
+			}
 		case part.Indent > 0 || part.FollowsText:
 			margins := `fo:margin-left="` + points(part.Indent*indentStep) + `"`
 			if part.FollowsText {
@@ -49,6 +51,9 @@ func (f *odt) outline(outline *Outline) {
 	style, start := "Bullets", ""
 	if outline.FirstNumber > 0 {
 		style, start = "Numbers", ` text:start-value="`+Itoa(outline.FirstNumber)+`"`
+	}
+	if index := f.numberingIndex(outline.Numbering); index > 0 {
+		style += Itoa(index)
 	}
 
 	f.Body.WriteString(`<text:list text:style-name="` + style + `">`)
@@ -104,13 +109,8 @@ func (f *odt) signatures(labels []Line) {
 }
 
 func (f *odt) beginFixedTable(widths []int, margins string) {
-	total := 0
-	for _, width := range widths {
-		total += width
-	}
-
 	style := f.automaticStyle(`style:family="table"`,
-		`<style:table-properties style:width="`+points(total)+`" table:align="left" table:border-model="collapsing" `+
+		`<style:table-properties style:width="`+points(sumOf(widths))+`" table:align="left" table:border-model="collapsing" `+
 			margins+`/>`)
 	f.Body.WriteString(`<table:table table:style-name="` + style + `">`)
 	for _, width := range widths {

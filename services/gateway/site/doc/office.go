@@ -6,9 +6,12 @@ import (
 	"encoding/xml"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"text/template"
+
+	"tavolo/internal/numbering"
 )
 
 // This file contains the code that the DOCX and ODT writers share. Both formats are ZIP archives of a few XML files,
@@ -91,14 +94,23 @@ type officeDocument struct {
 	Title, Language, Country string
 	Body                     *strings.Builder
 	Paper                    *Paper
-	locale                   Locale
+	// Numberings are the styles of the numbered lists, beginning with the usual one.
+	Numberings []numbering.Style
+	locale     Locale
 }
 
 func newOfficeDocument(loc Locale, document Document) officeDocument {
 	return officeDocument{
 		Title: PlainText(document.Title), Language: loc.InLanguage("it", "en"), Country: loc.InLanguage("IT", "GB"),
-		Body: &strings.Builder{}, Paper: document.Paper, locale: loc,
+		Body: &strings.Builder{}, Paper: document.Paper, Numberings: []numbering.Style{""}, locale: loc,
 	}
+}
+
+func (d *officeDocument) numberingIndex(style numbering.Style) int {
+	if !slices.Contains(d.Numberings, style) {
+		d.Numberings = append(d.Numberings, style)
+	}
+	return slices.Index(d.Numberings, style)
 }
 
 func factLines(facts []Fact) (lines []Line) {

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"tavolo/internal/numbering"
 )
 
 // This file puts the flat paragraphs of a person's notes together as lists and tables. web/src/meeting/wallnotes.tsx
@@ -28,6 +30,7 @@ type TypedLine struct {
 	Depth, BlankLines int
 	// FirstNumber begins a numbered list. 0: the line continues its list, or is number 1.
 	FirstNumber int
+	Numbering   numbering.Style
 }
 
 // IsPoint reports whether the line belongs to a list.
@@ -67,6 +70,7 @@ type ProsePart struct {
 type Outline struct {
 	// FirstNumber is 0 for a list with bullets.
 	FirstNumber int
+	Numbering   numbering.Style
 	Points      []Point
 }
 
@@ -114,7 +118,7 @@ func nest(lines []TypedLine, depth int) (parts []ProsePart) {
 func takeOutline(lines []TypedLine) (outline *Outline, rest []TypedLine) {
 	first, outline := lines[0], &Outline{}
 	if first.Kind == TypedNumber {
-		outline.FirstNumber = max(1, first.FirstNumber)
+		outline.FirstNumber, outline.Numbering = max(1, first.FirstNumber), first.Numbering
 	}
 
 	for len(lines) > 0 && (outline.Points == nil || lines[0].Follows(first)) {
@@ -125,7 +129,7 @@ func takeOutline(lines []TypedLine) (outline *Outline, rest []TypedLine) {
 	return outline, lines
 }
 
-// maxGridColumns is what fits on a page at all. It also limits the cells with which short rows are filled up.
+// maxGridColumns also limits the cells with which short rows are filled up.
 const maxGridColumns = 30
 
 func takeGrid(lines []TypedLine) (grid *Grid, rest []TypedLine) {
@@ -168,9 +172,6 @@ func isAllStrong(row []Line) bool {
 	pieces := slices.DeleteFunc(slices.Concat(row...), func(p Piece) bool { return strings.TrimSpace(p.Text) == "" })
 	return len(pieces) > 0 && !slices.ContainsFunc(pieces, func(p Piece) bool { return !p.Strong })
 }
-
-// IsWide reports whether words may have to be split to fit the table on paper.
-func (g *Grid) IsWide() bool { return len(g.HasFigures) > 6 }
 
 // strongHeading is for formats that do not set a heading in bold by themselves.
 func (g *Grid) strongHeading() (cells []Line) {

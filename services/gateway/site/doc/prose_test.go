@@ -120,3 +120,35 @@ func TestProse_OfficeFilesHaveRealListsAndTables(t *testing.T) {
 		}
 	}
 }
+
+func TestProse_ListsKeepTheirKindOfNumbers(t *testing.T) {
+	t.Parallel()
+
+	lines := typedLines("#5 lago", "# mare")
+	lines[0].Numbering = "a)"
+	document := proseDocument(lines)
+	doctest.WantTexts(t, "page", doctest.HTML(t, "it", document), `<ol start="5" type="a" data-numbering="a)">`)
+	doctest.WantTexts(t, "Markdown", doctest.Markdown(t, document), "e) lago", "f) mare")
+
+	for extension, want := range map[string][]string{
+		"docx": {`"lowerLetter"/><w:lvlText w:val="%1)"/>`, `<w:abstractNumId w:val="2"/>`},
+		"odt":  {`num-format="a" style:num-suffix=")"`, `<text:list text:style-name="Numbers1">`},
+	} {
+		var file bytes.Buffer
+		if err := doc.Formats[extension].Write(&file, "it", document); err != nil {
+			t.Fatal(err)
+		}
+		entries, _ := doctest.Unzip(t, file.Bytes())
+		doctest.WantTexts(t, extension, entries["word/numbering.xml"]+entries["content.xml"], want...)
+	}
+}
+
+func TestProse_ATooWideTableContinuesBelow(t *testing.T) {
+	t.Parallel()
+
+	for amounts, tables := range map[int]int{13: 1, 24: 2} {
+		page := doctest.HTML(t, "it", proseDocument(typedLines("| Quote"+strings.Repeat("\t101,50", amounts))))
+		doctest.Want(t, "tables with the row's name", strings.Count(page, "Quote"), tables)
+		doctest.Want(t, "unbroken amounts", strings.Count(page, "unbroken"), amounts)
+	}
+}

@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -9,14 +10,28 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// withoutLastSentence takes out the sentence of the notes that became a wording. It leaves tables whole, because an
-// empty cell would say something else.
-func withoutLastSentence(paragraphs []doc.TypedLine, wording string) []doc.TypedLine {
+// typedLabel matches the bullet or number of a point in plain text.
+var typedLabel = regexp.MustCompile(`^\s*(?:[-*•–]|\d{1,3}[.)]|[a-zA-Z]\))\s+`)
+
+// withDecided takes out the last sentence of the notes that became a wording. A point stays, with the wording that
+// stands, because the notes may refer to its number; only minutes that an earlier version approved lack it. Tables stay
+// whole, because an empty cell would say something else.
+func (b builder) withDecided(paragraphs []doc.TypedLine, wording, standing string) []doc.TypedLine {
 	for i, paragraph := range slices.Backward(paragraphs) {
-		text := typedText(paragraph.Line)
-		start, end, found := findLastSentence(text, wording)
+		text, label := typedText(paragraph.Line), 0
+		if b.saysOnlyAgreed() && !strings.HasPrefix(text, wording) {
+			label = len(typedLabel.FindString(text))
+		}
+		start, end, found := findLastSentence(text[label:], wording)
 		if !found || paragraph.Kind == doc.TypedRow {
 			continue
+		}
+
+		if b.saysOnlyAgreed() && (paragraph.IsPoint() || typedLabel.MatchString(text)) {
+			if wording != standing {
+				paragraphs[i].Line = withSentence(paragraph.Line, label+start, label+end, standing)
+			}
+			break
 		}
 
 		paragraphs[i].Line = trimmed(append(slice(paragraph.Line, 0, start), slice(paragraph.Line, end, len(text))...))
@@ -26,6 +41,14 @@ func withoutLastSentence(paragraphs []doc.TypedLine, wording string) []doc.Typed
 		break
 	}
 	return paragraphs
+}
+
+func withSentence(line doc.Line, start, end int, text string) doc.Line {
+	rest := slice(line, end, len(typedText(line)))
+	if rest != nil {
+		text = asSentence(text) + " "
+	}
+	return slices.Concat(slice(line, 0, start), doc.Line{{Text: text, Verbatim: true}}, rest)
 }
 
 // findLastSentence includes the blanks after the sentence.

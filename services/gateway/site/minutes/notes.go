@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tavolo/internal/gaptext"
+	"tavolo/internal/numbering"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -19,7 +20,7 @@ func (b builder) notes(item *apiv1.ItemView) []doc.Block {
 		}
 		for _, wording := range append(b.correctedWordings(decision), decisionWording(decision)) {
 			if !gaptext.IsLost(wording) { // a lost paragraph reads the same, but repeats nothing
-				paragraphs = withoutLastSentence(paragraphs, wording)
+				paragraphs = b.withDecided(paragraphs, wording, decisionWording(decision))
 			}
 		}
 	}
@@ -57,6 +58,7 @@ func (b builder) paragraphs(isOfItem func(id string) bool) (paragraphs []doc.Typ
 		typed := doc.TypedLine{
 			Line: b.noteLine(paragraph.Parts), Kind: typedKinds[layout.GetKind()], Depth: int(layout.GetDepth()),
 			BlankLines: int(layout.GetBlankLines()), FirstNumber: int(layout.GetFirstNumber()),
+			Numbering: numbering.Style(layout.GetNumbering()),
 		}
 		if layout == nil {
 			typed.Line = trimmed(typed.Line)

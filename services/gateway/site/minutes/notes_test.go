@@ -22,10 +22,12 @@ func TestMinutes_SayADecidedSentenceOnce(t *testing.T) {
 		"Andiamo al lago solo se non piove.": "Andiamo al lago solo se non piove.",
 		"Ada dice: Andiamo al lago.":         "Ada dice: Andiamo al lago.",
 		"Per il dott. Andiamo al lago.":      "Per il dott. Andiamo al lago.",
+		"2. Andiamo al lago. Costa poco.":    "2. Al mare. Costa poco.",
+		"b) Andiamo al lago":                 "b) Al mare",
 		"Andiamo al lago.it":                 "Andiamo al lago.it",
 	} {
 		var got string
-		for _, left := range withoutLastSentence([]doc.TypedLine{{Line: doc.UserText(paragraph)}}, decided+".") {
+		for _, left := range (builder{}).withDecided([]doc.TypedLine{{Line: doc.UserText(paragraph)}}, decided+".", "Al mare") {
 			got += typedText(left.Line)
 		}
 		doctest.Want(t, paragraph, got, want)
@@ -74,10 +76,14 @@ func TestMinutes_KeepTheStructureAroundWhatIsLeftOut(t *testing.T) {
 
 	text := doctest.Markdown(t, buildMinutesAlone("it", input))
 	doctest.WantTexts(t, "minutes", text,
-		"Benvenuti.\n\n## 1. ", "* [mare](<https://example.org>)\\!\n* **in treno**\n", "| Biglietti | Una persona |",
+		"Benvenuti.\n\n## 1. ", "* [mare](<https://example.org>)\\!\n* Andiamo al **lago**\n  * **in treno**\n",
+		"| Biglietti | Una persona |",
 		"&nbsp;\n\nSaluti.\n\n- **")
 	doctest.WantNoTexts(t, "minutes", text, "non riportate)", "Altri appunti", "Allegato")
-	doctest.Want(t, "times that the decision is printed", strings.Count(text, "lago"), 1)
+
+	input.Session.MinutesFrame = &apiv1.MinutesFrame{TellsSending: true}
+	text = doctest.Markdown(t, buildMinutesAlone("it", input))
+	doctest.WantTexts(t, "minutes that an earlier version approved", text, "\\!\n* **in treno**\n")
 }
 
 func TestMinutes_SayAPersonInNotesDecisionsAndTasks(t *testing.T) {
