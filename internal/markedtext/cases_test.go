@@ -18,6 +18,7 @@ type sharedCases struct {
 	People    []markedtext.Person
 	Forms     []string
 	Names     map[string]string
+	Surnames  []string
 	Sentences [][]string
 	Notes     [][]json.RawMessage
 }
@@ -63,6 +64,22 @@ func TestMarkRecognisesNamesAsPeopleTypeThem(t *testing.T) {
 	for typed, want := range cases.Names {
 		if got := namesIn(names.Mark(markedtext.Plain(typed))); got != want {
 			t.Errorf("Mark(%q) = %q, want %q", typed, got, want)
+		}
+	}
+}
+
+func TestAMarkTakesInTheSurname(t *testing.T) {
+	cases, names := readCases(t)
+	for _, want := range cases.Surnames {
+		got, typed := "", strings.NewReplacer("⟦", "", "⟧", "").Replace(want)
+		for _, run := range names.WithSurnames(names.Mark(markedtext.Plain(typed))) {
+			if run.IsName {
+				run.Typed = "⟦" + run.Typed + "⟧"
+			}
+			got += run.Typed
+		}
+		if got != want {
+			t.Errorf("WithSurnames = %q, want %q", got, want)
 		}
 	}
 }

@@ -56,6 +56,9 @@ func OpenNotes(group *initiative.State, meeting *session.State, decrypt func(dec
 			note.Names = inMarkedText
 		}
 		note.Today = note.Names.Update(note.Stored)
+		if note.Layout == nil && !meeting.Adoption.IsOfEarlierVersion { // no editor has proposed its marks
+			note.Today = note.Names.WithSurnames(note.Today)
+		}
 	}
 	return notes
 }

@@ -40,6 +40,9 @@ func Marker(
 		}
 
 		text = names().Mark(members().KeepFullNames(text))
+		if mayNameMembers {
+			text = names().WithSurnames(text)
+		}
 		for i, run := range text {
 			text[i].People = slices.DeleteFunc(slices.Clone(run.People), func(id string) bool { return id == "" })
 			text[i].LacksOwner = len(run.People) > 0 && len(text[i].People) == 0

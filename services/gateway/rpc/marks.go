@@ -87,7 +87,11 @@ func (m *textMarker) mark(
 	}
 
 	text = m.withEarlierMarks(own, field, m.withinGroup(text))
-	return m.names.Mark(m.names.KeepFullNames(text)), initiative, nil
+	marked = m.names.Mark(m.names.KeepFullNames(text))
+	if field.MayNameMembers && !text.HasMarks() { // no writer has said where the names end
+		marked = m.names.WithSurnames(marked)
+	}
+	return marked, initiative, nil
 }
 
 // corrects reports whether a command replaces a recorded title, wording or task, and is no step towards a vote.
