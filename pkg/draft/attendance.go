@@ -141,11 +141,12 @@ func (b *draftBuilder) readList(list *section) {
 			person.Line = uint32(entry.line)
 			person.ByProxy = person.ByProxy || list.presence == byProxy
 			person.Absent = list.isAbsent(person)
+			person.Excused = person.Excused || list.presence == excused
 			person.WithoutSay = !person.Absent && (person.WithoutSay || list.hasOnlyGuests())
 
 			index := b.roster.add(person, firstPersonIndex)
-			if listed := b.draft.People[index]; listed.Absent && person.ByProxy {
-				listed.ByProxy = true // an earlier list may have recorded only the absence
+			if listed := b.draft.People[index]; listed.Absent { // an earlier list may have recorded only the absence
+				listed.ByProxy, listed.Excused = listed.ByProxy || person.ByProxy, listed.Excused || person.Excused
 			}
 			if holder, ok := b.roster.byName[holders[person]]; ok && b.draft.People[index].ByProxy {
 				b.draft.People[index].ProxyHolder = new(uint32(holder))
@@ -176,7 +177,7 @@ func (s *section) hasOnlyGuests() bool {
 }
 
 func (s *section) isAbsent(person *apiv1.GuessedPerson) bool {
-	return person.Absent || person.ByProxy || s.presence == absent || s.presence == byProxy
+	return person.Absent || person.ByProxy || s.presence.isAway()
 }
 
 func (b *draftBuilder) suggestPeopleIn(line sentence) {

@@ -69,6 +69,9 @@ func Answer(request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, er
 	}
 
 	draft.Text, draft.Sheets, draft.Sheet = text, doc.sheets, doc.sheet
+	for _, person := range draft.People {
+		person.Excused = person.Excused && person.Absent // she may have come after all
+	}
 	markDoubts(draft)
 	slices.SortStableFunc(draft.Unused, func(a, b *apiv1.UnusedText) int { return cmp.Compare(a.Line, b.Line) })
 

@@ -16,7 +16,7 @@ var (
 	// minutesFilePattern matches the line that identifies a structured minutes file: "format: tavolo-minutes/1".
 	minutesFilePattern = lazy(`(?m)^\s*["{]*format["']?:\s*["']?tavolo-minutes/1`)
 	// unsupportedKeyPattern matches a YAML or JSON key whose value a draft cannot hold, such as "amendments:".
-	unsupportedKeyPattern = lazy(`\b(?:text|rule|charter|acts|options|amendments|proxy|tally_by_constituency|excused` +
+	unsupportedKeyPattern = lazy(`\b(?:text|rule|charter|acts|options|amendments|proxy|tally_by_constituency` +
 		`|refused_because|admitted_because|disputes|lot)["']?:`)
 )
 
@@ -68,7 +68,8 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 	for _, participant := range file.Participants {
 		converted := &apiv1.GuessedPerson{
 			Name: cmp.Or(participant.Name, participant.ID), Line: findLineNumber(participant.ID),
-			Constituency: string(participant.Constituency), Absent: participant.Absent,
+			Constituency: string(participant.Constituency), Absent: participant.Absent, Excused: participant.Excused,
+			WithoutSay: participant.Guest,
 		}
 		for _, appointed := range participant.Appointed {
 			office := eventv1.Office_value["OFFICE_"+strings.ToUpper(string(appointed))]

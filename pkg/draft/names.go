@@ -362,6 +362,7 @@ func parsePerson(entry string) *apiv1.GuessedPerson {
 
 	person.ByProxy = votesByProxyPattern().MatchString(entry)
 	person.Absent = person.ByProxy || absenceNotePattern().MatchString(entry)
+	person.Excused = statesApology(entry)
 	return person
 }
 
@@ -402,7 +403,7 @@ func applyRemark(person *apiv1.GuessedPerson, description string) {
 	}
 
 	if words := foldedWords(description); len(words) <= 2 && absenceNotePattern().MatchString(description) {
-		person.Absent = true
+		person.Absent, person.Excused = true, person.Excused || statesApology(description)
 	}
 }
 

@@ -5,15 +5,18 @@ import (
 	"strings"
 )
 
-// presence is what the label of a list says about its people: present, absent, or represented by proxy.
+// presence is what the label of a list says about its people: present, absent, excused, or represented by proxy.
 type presence int
 
 const (
 	presenceUnstated presence = iota
 	present
 	absent
+	excused
 	byProxy
 )
+
+func (p presence) isAway() bool { return p == absent || p == excused || p == byProxy }
 
 var (
 	presentWords = newWordSet("presenti presente presenze presenza partecipanti partecipano partecipa partecipato",
@@ -120,6 +123,8 @@ func labelPresence(words []string) presence {
 		return presenceUnstated
 	case proxyWords.anyIn(words) && !p.hasAny("o per delega", "e per delega", "or by proxy"):
 		return byProxy // but "in person or by proxy" introduces everyone, and counts as present
+	case isAbsent && statesApology(strings.Join(words, " ")):
+		return excused
 	case isAbsent, isPresent && p.hasAny("non", "not"):
 		return absent
 	case isPresent:

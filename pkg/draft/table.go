@@ -156,11 +156,20 @@ func (b *draftBuilder) readDetailRow(row block) {
 	// A date in a cell labelled "date" wins over a date found earlier, for instance in the title.
 	date, ok := findDate(value)
 	isLabelled := label == "giorno" || label == "data" || label == "day" || label == "date"
-	if ok && (b.draft.Day == nil || isLabelled) && !otherEventPattern().MatchString(value[:date.start]) {
-		b.draft.Day = newGuess(date.day, rowSentence) // no word such as "next" or "previous" precedes the date
+	if ok && (b.draft.Day == nil || isLabelled) && !datesSomethingElse(value[:date.start], label != "") {
+		b.draft.Day = newGuess(date.day, rowSentence)
 	} else if !ok && isLabelled {
 		b.suggest(rowSentence)
 	}
+}
+
+// fileEventPattern matches a word with which a program dates its file, such as "Exported" or "Stampa".
+var fileEventPattern = lazy(`(?i)\b(?:export|esporta|estra[tz]|stampa|generat|creat(?:ed|[oa])\b|aggiorna|modifi|scaricat|download)`)
+
+// datesSomethingElse reports whether the words before a date give it to another event, to the file or to an unknown label.
+func datesSomethingElse(before string, hasKnownLabel bool) bool {
+	hasOtherLabel := strings.HasSuffix(strings.TrimSpace(before), ":") && !meetingWordPattern().MatchString(before)
+	return otherEventPattern().MatchString(before) || !hasKnownLabel && (hasOtherLabel || fileEventPattern().MatchString(before))
 }
 
 // readTable requires that the section's rows start with the column headings.

@@ -68,7 +68,8 @@ func (t *tableReader) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows m
 
 		isAttendanceClear := t.setAttendance(person, row)
 		person.ByProxy = person.ByProxy || statedPresence == byProxy
-		person.Absent = person.Absent || statedPresence == absent || statedPresence == byProxy
+		person.Absent = person.Absent || statedPresence.isAway()
+		person.Excused = person.Excused || statedPresence == excused || t.hasApology(row)
 		people[row] = person
 
 		isListedPerson := (recordsAttendance || statedPresence != presenceUnstated) && t.isName(person.Name)
@@ -108,6 +109,13 @@ func (t *tableReader) readPerson(row int) *apiv1.GuessedPerson {
 		t.suggestInRow(row, t.bodyRow(row).text)
 	}
 	return person
+}
+
+func (t *tableReader) hasApology(row int) bool {
+	return slices.ContainsFunc(t.columns, func(c *column) bool {
+		isTicked := c.kind == columnAbsent && c.marks[row] == markYes && statesApology(c.heading)
+		return isTicked || c.kind != columnName && !c.isOtherDay && statesApology(c.cells[row])
+	})
 }
 
 // hasOnlyFullName reports whether a name cell has a first name, a surname and nothing more. In a PDF, a cell can
