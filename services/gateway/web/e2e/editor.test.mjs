@@ -264,6 +264,18 @@ test("Pasted words keep their meaning, and Backspace takes a list back without m
   await isRecorded(others, "|15. incontro", "|Quota: 10¹", `ROW|Spese\n${inCell}\t${inCell}`);
 });
 
+test("A mark takes in the surname, and the writer can shorten it", async () => {
+  await notesOf(page, others).focus();
+  await keys("Control+a", "Backspace");
+  await type("Mino Trabucchi porta a Enzo Repubblica.\n");
+  await nameIn(others, "Enzo Repubblica").click();
+  await choose(/^Il nome è solo «.?Enzo.?»$/);
+  await isRecorded(others, "|[Mino Trabucchi =Mino nickname] porta a [Enzo =Enzo] [Repubblica no name].");
+
+  const minutes = await committee.marta.context.request.get(`${tavolo.base}${meeting.path}/minutes`);
+  assert.match(await minutes.text(), /Una persona porta a Enzo Repubblica/);
+});
+
 test("A phone's keyboard composes a name before and after the items", async () => {
   const devtools = await page.context().newCDPSession(page);
   for (const title of ["all'inizio", "alla fine"]) {

@@ -7,7 +7,7 @@ import { notesOf } from "./console.mjs";
 import { becomes, startBrowser, startTavolo } from "./tavolo.mjs";
 
 const programs = ["word", "libreoffice", "googledocs", "outlook"];
-const titles = [...programs, "excel", "markup"];
+const titles = [...programs, "excel", "unseen", "letters", "markup"];
 
 let tavolo, browser, committee, meeting, page;
 before(async () => {
@@ -22,13 +22,17 @@ after(async () => {
   await tavolo?.end();
 });
 
-async function paste(title, html) {
+async function paste(title, html, text = "") {
   await notesOf(page, title).focus();
-  await notesOf(page, title).evaluate((field, data) => {
-    const clipboardData = new DataTransfer();
-    clipboardData.setData("text/html", data);
-    field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
-  }, html);
+  await notesOf(page, title).evaluate(
+    (field, data) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData("text/html", data.html);
+      clipboardData.setData("text/plain", data.text);
+      field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+    },
+    { html, text },
+  );
   await notesOf(page, title).blur();
 }
 
@@ -37,9 +41,9 @@ async function recorded(title) {
   const words = ({ text, bold, link }) => `${bold ? `*${text}*` : text}${link ? `<${link}>` : ""}`;
   return paragraphs
     .filter(({ item }) => item === meeting.items[titles.indexOf(title)])
-    .map(({ runs, layout: { kind, depth, blankLines, firstNumber } }) => {
+    .map(({ runs, layout: { kind, depth, blankLines, firstNumber, numbering } }) => {
       const name = kind.replace(/PARAGRAPH_KIND_(UNSPECIFIED)?/, "");
-      const form = `${"\n".repeat(blankLines)}${">".repeat(depth)}${name}${firstNumber || ""}`;
+      const form = `${"\n".repeat(blankLines)}${">".repeat(depth)}${name}${firstNumber || ""}${numbering}`;
       return `${form}|${runs.map(words).join("")}`;
     })
     .join("\n");
@@ -73,6 +77,29 @@ test("Merged cells of a spreadsheet keep their neighbours in their columns", asy
     <tr><td>Caffè</td><td>90</td></tr><tr><td></td><td></td><td></td></tr><tr><td>Aprile</td><td>Tè</td><td>5</td></tr></table>`,
   );
   await becomes(() => recorded("excel"), "ROW|*Marzo*\tQuote\t120\nROW|\tCaffè\t90\nROW|Aprile\tTè\t5");
+});
+
+test("What the writer could not see is neither pasted nor linked", async () => {
+  await paste(
+    "unseen",
+    `<style>comment { display:none; } .nota { display: none } @media print { td { display: none } }</style>
+    <table><tr><td><a class="comment-indicator"></a><comment>Non ha pagato</comment>Quote<td>120<i class=nota>0</i></table>
+    <div style="font-size:0">anteprima<p style="font-size:12px">Vedi<span style="visibility:hidden"> mai</span>
+    <a href="https://example.org/vecchia">https://example.org/nuova</a></p></div>`,
+  );
+  await becomes(() => recorded("unseen"), "ROW|Quote\t120\n|Vedi https://example.org/nuova<https://example.org/nuova>");
+});
+
+test("A list with letters is printed with letters", async () => {
+  await paste(
+    "letters",
+    `<ol type="a"><li>lago<li>mare<ol><li style="list-style-type:upper-roman">treno</ol></ol>`,
+    "  a) lago\n  b) mare",
+  );
+  await becomes(() => recorded("letters"), "NUMBERa)|lago\nNUMBERa)|mare\n>NUMBERI.|treno");
+
+  const minutes = await committee.marta.context.request.get(`${tavolo.base}${meeting.path}/minutes`);
+  assert.match(await minutes.text(), /<ol type="a" data-numbering="a\)">/);
 });
 
 test("Whatever is pasted stays text, in the notebook and in the minutes", async () => {

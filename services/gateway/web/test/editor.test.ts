@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { history, undo } from "prosemirror-history";
+import { history, redo, undo } from "prosemirror-history";
 import type { Node } from "prosemirror-model";
-import { type Command, EditorState, TextSelection, type Transaction } from "prosemirror-state";
+import { AllSelection, type Command, EditorState, TextSelection, type Transaction } from "prosemirror-state";
 import { type Paragraph, type Written, editsBetween, withEdits } from "../src/console/paragraphs";
 import { insertParagraphs, selectedParagraphs } from "../src/editor/clipboard";
+import { applySparing, colleagues } from "../src/editor/colleagues";
 import * as commands from "../src/editor/commands";
-import { keepCorrectedNames, keepOut, keepShape, spareColleagues } from "../src/editor/guards";
+import { keepCorrectedNames, keepOut, keepShape } from "../src/editor/guards";
 import { docOf, isEmpty, linesOf } from "../src/editor/lines";
+import { followAddresses } from "../src/editor/links";
 import { type Look, lookOf, staysInOneBlock } from "../src/editor/look";
 import { asShown, merge } from "../src/editor/merge";
 import { Names, type Verdict, pinNames } from "../src/editor/names";
@@ -44,12 +46,12 @@ class Field {
     this.base = asShown(recorded, this.names);
     const doc = docOf(this.base.flatMap(linesFor));
     this.names.setRecorded(doc);
-    const plugins = [history(), spareColleagues(), keepOut, keepCorrectedNames(() => this.names), keepShape];
+    const plugins = [history(), colleagues, keepOut, keepCorrectedNames(() => this.names), keepShape, followAddresses];
     this.state = EditorState.create({ doc, plugins, selection: TextSelection.atEnd(doc) });
   }
 
   apply = (tr: Transaction) => {
-    this.state = this.state.apply(tr);
+    this.state = applySparing(this.state, tr);
   };
   run = (command: Command) => command(this.state, this.apply);
   paragraphs = () => paragraphsOf(linesOf(this.state.doc), this.names).map(({ runs, layout }) => ({ runs, layout }));
@@ -91,7 +93,7 @@ class Field {
 
   receive(recorded: Paragraph[]): this {
     const next = asShown(recorded, this.names);
-    const tr = merge(this.state.tr, this.base, next, this.names);
+    const tr = merge(this.state, this.base, next, this.names);
     this.apply(tr.setMeta("addToHistory", false).setMeta("isFromRecord", true));
     this.names.setRecorded(this.state.doc);
     [this.recorded, this.base] = [recorded, next];
@@ -120,7 +122,10 @@ class Field {
 
 const pasted: Written[] = [
   { runs: [{ text: "da " }, { name: { participants: ["erased"] } }], layout: {} },
-  { runs: [{ text: "sito", link: "https://example.org" }], layout: { kind: "PARAGRAPH_KIND_NUMBER", firstNumber: 4 } },
+  {
+    runs: [{ text: "sito", link: "https://example.org" }],
+    layout: { kind: "PARAGRAPH_KIND_NUMBER", firstNumber: 4, numbering: "a)" },
+  },
   { runs: [{ text: "sotto" }], layout: { kind: "PARAGRAPH_KIND_BULLET", depth: 1 } },
   { runs: [{ text: "\tAda\t" }], layout: { kind: "PARAGRAPH_KIND_ROW", blankLines: 1 } },
 ];
@@ -221,6 +226,8 @@ test("A name follows the keys beside it and inside it", () => {
     [new Field().type("Sara").save().type("\bà"), "Sarà"],
     [new Field().type("Ada").save().type("←←\bI"), "[Ida=ida]"],
     [new Field().type("Massimo").say({ notAName: true }).save().type(" 50 euro"), "Massimo 50 euro"],
+    [new Field().type("Anna").say(verdi).type(" De").save().type(" Santis va"), "[Anna De Santis=verdi] va"],
+    [new Field(plain("Ada Trabucchi")), "[Ada=ada] Trabucchi"],
     [new Field().type("Max"), "[Max=massimo]"],
     [
       new Field()
@@ -289,4 +296,45 @@ test("Undo spares a colleague's words", () => {
   const inside = new Field(plain("one")).type(" my words").save();
   inside.receive(plain("one my, their words")).run(undo);
   assert.match(inside.withCaret(), /their/);
+});
+
+test("Undo brings back overwritten notes around a colleague's paragraph", () => {
+  const texts = (field: Field) => field.paragraphs().map(({ runs }) => plainOf(runs));
+  const layouts: Written["layout"][] = [{}, { kind: "PARAGRAPH_KIND_BULLET" }];
+  const cases = ["la", "\b", "la\n", "x\ny"].flatMap((keys) =>
+    layouts.flatMap((mine) =>
+      layouts.flatMap((layout) => [0, 1, 2, 3].map((n) => ({ keys, mine, layout, at: n % 2, isAll: n > 1 }))),
+    ),
+  );
+
+  for (const one of cases) {
+    const field = new Field().receive(plain("la gita", "in treno").map((p) => ({ ...p, layout: one.mine })));
+    if (one.isAll) field.apply(field.state.tr.setSelection(new AllSelection(field.state.doc)));
+    else field.select(0, field.state.doc.content.size);
+    const recorded = [...field.type(one.keys).save().recorded];
+    recorded.splice(one.at, 0, { id: "theirs", version: "v0", text: "la sede", layout: one.layout });
+    const overwritten = texts(field.receive(recorded));
+
+    while (field.run(undo));
+    assert.deepEqual(texts(field).sort(), ["in treno", "la gita", "la sede"], JSON.stringify(one));
+    while (field.run(redo));
+    assert.deepEqual(texts(field).sort(), overwritten.sort(), JSON.stringify(one));
+  }
+});
+
+test("A corrected address leads where it says, and other words keep their link", () => {
+  const link = "https://example.org/sede";
+  const after = (text: string, keys: string) =>
+    new Field([{ id: "p", version: "v0", runs: [{ text, link }], layout: {} }])
+      .type(keys)
+      .paragraphs()
+      .flatMap(({ runs }) => runs.flatMap((run) => run.link ?? []))
+      .join();
+
+  assert.equal(after(link, "←←\ba"), "https://example.org/sade");
+  assert.equal(after(link, "\bi/2, poi"), "https://example.org/sedi/2");
+  assert.equal(after(link, "←←\n"), "https://example.org/se");
+  assert.equal(after(link, `${"←".repeat(22)}\b`), "");
+  assert.equal(after("example.org/sede", "\b"), "https://example.org/sed");
+  assert.equal(after("la sede", "←←\ba"), link);
 });

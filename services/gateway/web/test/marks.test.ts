@@ -5,6 +5,7 @@ import cases from "../../../../internal/markedtext/testdata/cases.json";
 import { markNames, nameFinder } from "../src/marks/recognise";
 import { type Run, plainOf } from "../src/marks/runs";
 import { sentencesOf } from "../src/marks/sentences";
+import { withSurnames } from "../src/marks/surnames";
 import { type MarkedParagraph, withheldRanges } from "../src/marks/withheld";
 
 const formsOf = (areNicknames: boolean) =>
@@ -30,6 +31,14 @@ test("The writer's word wins over what is recognised", () => {
     { text: " e Ada" },
   );
   assert.equal(namesIn(runs), "Anna=anna2 Ada=ada");
+});
+
+test("A mark takes in the surname as on the server", () => {
+  for (const wanted of cases.surnames) {
+    const runs = withSurnames(mark({ text: wanted.replace(/[⟦⟧]/g, "") }));
+    assert.equal(runs.map(({ text, name }) => (name ? `⟦${text}⟧` : text)).join(""), wanted);
+    assert.deepEqual(withSurnames(runs), runs);
+  }
 });
 
 test("Sentences end as on the server", () => {

@@ -39,3 +39,13 @@ test("Lines with the same number of tabs are a table, with its empty cells", () 
 test("A phrase is pasted as it is", () => {
   assert.deepEqual(pasted("- 20 euro "), ["|- 20 euro "]);
 });
+
+test("A list keeps its kind of numbers", () => {
+  const layouts = paragraphsFromText(
+    "h) lago\ni) mare\n  i)\tin treno\n  ii)\tin bici\nIV.\tVarie\nA. Rossi saluta",
+  ).map((p) => p.layout);
+  assert.deepEqual(
+    layouts.map(({ numbering = "", firstNumber = "" }) => numbering + firstNumber),
+    ["a)8", "a)", "i)1", "i)", "I.4", ""],
+  );
+});

@@ -201,7 +201,7 @@ export const groupFields = only<Group>(["roomIsTold"], {
 export const notebookFields = only<NotebookViewJson>(["sequence"], {
   paragraphs: only(["id", "item", "version", "text", "copyOf"], {
     runs: only(["text", "notAName", "bold", "link", "keptOut"], { name: only(["participants", "nickname"]) }),
-    layout: only(["kind", "depth", "blankLines", "firstNumber", "keptOut"]),
+    layout: only(["kind", "depth", "blankLines", "firstNumber", "numbering", "keptOut"]),
   }),
   nicknames: only(["text", "participants", "needsCapital"]),
   names: only(["text", "participants", "needsCapital"]),

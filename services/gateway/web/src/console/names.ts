@@ -14,5 +14,6 @@ const hex = (sign: string): string => (sign.codePointAt(0) ?? 0).toString(16);
 // finderOfNames is for a draft, whose people the server does not know yet. It finds whole names and their longer words.
 export function finderOfNames(names: string[]): NameFinder {
   const words = names.flatMap((name) => name.match(word) ?? []).filter((text) => /\p{L}{3}/u.test(text));
-  return nameFinder([...names.map((text) => ({ text })), ...words.map((text) => ({ text, needsCapital: true }))]);
+  const forms = [...names.map((text) => ({ text })), ...words.map((text) => ({ text, needsCapital: true }))];
+  return nameFinder(forms.map((form) => ({ ...form, participants: [form.text] })));
 }

@@ -1,7 +1,8 @@
 // The notes of one item, or those before or after all items: the editor, its buttons, and whether the text is saved.
 import { useRef, useState } from "preact/hooks";
-import type { Verdict } from "../editor/names";
-import { type Words, giveVerdict, wordsToName } from "../editor/naming";
+import type { EditorState, Transaction } from "prosemirror-state";
+import type { Names } from "../editor/names";
+import { type Words, giveVerdict, shorten, wordsToName } from "../editor/naming";
 import { Toolbar, type Tools, toolsOf } from "../editor/toolbar";
 import { useTyping } from "../editor/typing";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
@@ -13,6 +14,7 @@ import { t } from "../words";
 import { type Book, nameableIn } from "./book";
 import { unsentEntries } from "./entries";
 import "../editor/editor.css";
+import "../numbering.css";
 import "./notes.css";
 
 export const notesId = (item: string | undefined): string => `notes-${item}`;
@@ -80,10 +82,10 @@ function NotesField({
     ask(undefined);
     editor.current?.view.focus();
   };
-  const choose = (verdict: Verdict) => {
+  const answer = (change: (state: EditorState, words: Words, names: Names) => Transaction) => {
     const words = wordsAtCaret();
     const { view, names } = editor.current ?? {};
-    if (words && view && names) view.dispatch(giveVerdict(view.state, names, words, verdict));
+    if (words && view && names) view.dispatch(change(view.state, words, names));
     finish();
     closeMenu();
   };
@@ -138,7 +140,8 @@ function NotesField({
             mark={asked.verdict}
             members={nameableIn(book)}
             near={() => editor.current?.placeOf(asked.from) ?? new DOMRect()}
-            choose={choose}
+            choose={(verdict) => answer((now, words, names) => giveVerdict(now, names, words, verdict))}
+            shorten={(runs) => answer((now, words) => shorten(now, words, runs))}
             close={closeMenu}
             leave={leaveMenu}
           />

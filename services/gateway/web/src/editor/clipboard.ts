@@ -4,10 +4,11 @@ import { type EditorState, TextSelection, type Transaction } from "prosemirror-s
 import type { EditorProps, EditorView } from "prosemirror-view";
 import type { Written } from "../console/paragraphs";
 import { plainOf } from "../marks/runs";
-import { labelsInCell } from "./celllists";
 import { caretIn, deleteSelected, halves, joined, ownContent } from "./commands";
 import { type Line, type PlacedLine, isEmpty, isPoint, withAttrs } from "./lines";
+import { looksLikeAddress } from "./links";
 import type { Names } from "./names";
+import { labelsInCell } from "./numbering";
 import { paragraphsFromHtml, paragraphsFromText } from "./paste";
 import { rewrite } from "./patch";
 import { linesFor, paragraphsOf } from "./record";
@@ -52,11 +53,11 @@ function forGroup({ group, paragraphs }: Copied, here: string): Written[] {
 }
 
 function read(data: DataTransfer, group: string): Written[] {
-  const [own, html] = [data.getData(ownType), data.getData("text/html")];
+  const [own, html, text] = [data.getData(ownType), data.getData("text/html"), data.getData("text/plain")];
   if (own) return forGroup(JSON.parse(own) as Copied, group);
 
-  const rich = html ? paragraphsFromHtml(html) : [];
-  return rich.length > 0 ? rich : paragraphsFromText(data.getData("text/plain"));
+  const rich = html ? paragraphsFromHtml(html, text) : [];
+  return rich.length > 0 ? rich : paragraphsFromText(text);
 }
 
 function inOneCell(lines: Line[]): Fragment {
@@ -91,7 +92,7 @@ export function insertParagraphs(tr: Transaction, paragraphs: Written[]): Transa
     const node = current.node.attrs.keptOut ? withAttrs(one.node, { keptOut: true }) : one.node;
     const isPlain = one.kind === "text" && one.depth === 0 && !isEmpty(one);
     const depth = isPlain || isPoint(one) || one.depth > 0 ? one.depth + current.depth : 0;
-    return { ...one, node, depth, kind: isPlain ? current.kind : one.kind };
+    return { ...one, node, depth, ...(isPlain && { kind: current.kind, numbering: current.numbering ?? "" }) };
   });
   const [before, after] = halves(current, offset);
   const isWords = (one?: Line) => one?.kind === "text";
@@ -118,8 +119,11 @@ function insertData(view: EditorView, tr: Transaction, data: DataTransfer, group
   const href = data.getData("text/plain").trim();
   const paragraphs = read(data, group);
 
-  if (!empty && isWebAddress(href)) tr.addMark(from, to, marks.link.create({ href }));
-  else if (paragraphs.length > 0) insertParagraphs(tr, paragraphs);
+  if (!empty && isWebAddress(href)) {
+    const link = marks.link.create({ href });
+    if (looksLikeAddress(tr.doc.textBetween(from, to, " "))) tr.insertText(href).addMark(from, tr.selection.to, link);
+    else tr.addMark(from, to, link);
+  } else if (paragraphs.length > 0) insertParagraphs(tr, paragraphs);
   view.dispatch(tr.setMeta("isRewrite", true).scrollIntoView());
 }
 

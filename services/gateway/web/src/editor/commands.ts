@@ -4,7 +4,8 @@ import { InputRule, undoInputRule } from "prosemirror-inputrules";
 import type { Command, EditorState, Transaction } from "prosemirror-state";
 import { maxDepth } from "../console/paragraphs";
 import { type Kind, type Line, type PlacedLine, type Spot, isPoint, linesOf, spotAt, withAttrs } from "./lines";
-import { lettersOf } from "./names";
+import { linkAddress } from "./links";
+import { numberingOf } from "./numbering";
 import { rewrite, select } from "./patch";
 import { marks, nodes } from "./schema";
 
@@ -85,14 +86,6 @@ export function halves(line: Line, offset: number): [Line, Line] {
 
 const outdented = (line: Line): Line =>
   line.depth > 0 ? { ...line, depth: line.depth - 1, firstNumber: 0 } : { ...line, kind: "text" };
-
-// linkAddress links the web address that ends at a position.
-function linkAddress(tr: Transaction, pos: number): Transaction {
-  const $pos = tr.doc.resolve(pos);
-  const word = lettersOf($pos.parent).slice(0, $pos.parentOffset).split(/[\s(]/).at(-1) ?? "";
-  const href = /^https?:\/\/[^\ufffc]*[^.,;:!?)»”"\ufffc]/.exec(word)?.[0];
-  return href ? tr.addMark(pos - word.length, pos - word.length + href.length, marks.link.create({ href })) : tr;
-}
 
 export const newLine = command((tr) => {
   deleteSelected(tr);
@@ -219,7 +212,7 @@ export const toggleKeptOut = command((tr, { lines, current, line, last }) => {
   return tr.setMeta("isRewrite", true);
 });
 
-const startList = new InputRule(/^(?:[-*•–]|(\d{1,3})[.)])\s$/, (state, [, number], start, end) => {
+const startList = new InputRule(/^(?:[-*•–]|(\d{1,3})([.)]))\s$/, (state, [, number, suffix = "."], start, end) => {
   const tr = state.tr.delete(start, end);
   const { lines, current, line } = caretIn(tr);
   const kind = number ? "number" : "bullet";
@@ -227,7 +220,7 @@ const startList = new InputRule(/^(?:[-*•–]|(\d{1,3})[.)])\s$/, (state, [, n
 
   const sibling = lines.slice(0, line).findLast(({ depth }) => depth <= current.depth);
   const firstNumber = sibling?.kind === "number" && sibling.depth === current.depth ? 0 : Number(number ?? 0);
-  return rewrite(tr, lines.with(line, { ...current, kind, firstNumber }));
+  return rewrite(tr, lines.with(line, { ...current, kind, firstNumber, numbering: numberingOf("1", suffix) }));
 });
 
 // Between the rule's end and the caret lies nothing if a phone's keyboard has entered the space already.

@@ -8,9 +8,11 @@ import { type Command, EditorState, Plugin, Selection, TextSelection } from "pro
 import { EditorView } from "prosemirror-view";
 import { type Paragraph, type Versioned, type Written, writtenOf } from "../console/paragraphs";
 import { clipboardProps } from "./clipboard";
+import { applySparing, colleagues } from "./colleagues";
 import * as commands from "./commands";
-import { keepCorrectedNames, keepOut, keepShape, spareColleagues } from "./guards";
+import { keepCorrectedNames, keepOut, keepShape } from "./guards";
 import { docOf, linesOf } from "./lines";
+import { followAddresses } from "./links";
 import { type Look, type Withholding, lookOf, staysInOneBlock } from "./look";
 import { asShown, merge } from "./merge";
 import { type Finders, Names, pinNames } from "./names";
@@ -52,10 +54,11 @@ export class Editor {
       inputRules({ rules: commands.typingRules }),
       keymap(this.#keys(setup)),
       history(),
-      spareColleagues(),
+      colleagues,
       keepOut,
       keepCorrectedNames(() => this.names),
       keepShape,
+      followAddresses,
       this.#look,
       new Plugin({ props: clipboardProps(setup.group, () => this.names) }),
     ];
@@ -89,11 +92,11 @@ export class Editor {
           blur: () => {
             this.#ownsTab = false;
           },
-          compositionend: () => void setTimeout(() => this.#redraw(), 50),
+          compositionend: () => void setTimeout(() => this.#redraw({ composed: true }), 50),
         },
         dispatchTransaction: (tr) => {
           const before = this.view.state.doc;
-          this.view.updateState(this.view.state.apply(tr));
+          this.view.updateState(applySparing(this.view.state, tr));
 
           const { doc } = this.view.state;
           if (doc !== before && tr.getMeta("addToHistory") !== false) {
@@ -158,8 +161,9 @@ export class Editor {
     });
   }
 
-  #redraw(): void {
-    if (!this.view.isDestroyed && !this.view.composing) this.view.dispatch(this.view.state.tr.setMeta("redraws", true));
+  #redraw({ composed = false } = {}): void {
+    if (this.view.isDestroyed || this.view.composing) return;
+    this.view.dispatch(this.view.state.tr.setMeta("redraws", true).setMeta("composed", composed));
   }
 
   paragraphs = (): Written[] => paragraphsOf(linesOf(this.view.state.doc), this.names);
@@ -206,7 +210,7 @@ export class Editor {
   }
 
   #merge(next: Versioned[], isFromRecord: boolean): void {
-    const tr = merge(this.view.state.tr, this.base, next, this.names);
+    const tr = merge(this.view.state, this.base, next, this.names);
     this.base = next;
     this.names.setRecorded(tr.doc);
     if (tr.docChanged) this.view.dispatch(tr.setMeta("addToHistory", false).setMeta("isFromRecord", isFromRecord));

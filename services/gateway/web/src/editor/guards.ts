@@ -1,6 +1,5 @@
 // Plugins that keep the document in a form that the record can hold, and that keep words where they belong.
 import { isHistoryTransaction } from "prosemirror-history";
-import type { Node } from "prosemirror-model";
 import { Plugin, type Transaction } from "prosemirror-state";
 import { ReplaceStep } from "prosemirror-transform";
 import { docOf, linesOf, spotAt } from "./lines";
@@ -60,43 +59,3 @@ export const keepCorrectedNames = (names: () => Names): Plugin =>
       return state.tr.addMark(from, change.mapping.map(to, -1), mark);
     },
   });
-
-type WordCounts = Map<string, number>;
-
-function countWords(doc: Node): WordCounts {
-  const counts: WordCounts = new Map();
-  for (const word of doc.textBetween(0, doc.content.size, " ").match(/[\p{L}\p{N}]+/gu) ?? []) {
-    counts.set(word, (counts.get(word) ?? 0) + 1);
-  }
-  return counts;
-}
-
-// The history skips other people's changes, but takes their words along if they stand in the middle of the writer's own.
-// Undo stops before such a step.
-export function spareColleagues(): Plugin<WordCounts> {
-  const plugin: Plugin<WordCounts> = new Plugin<WordCounts>({
-    state: {
-      init: () => new Map(),
-      apply(tr, theirs) {
-        if (!tr.getMeta("isFromRecord") || !tr.docChanged) return theirs;
-
-        const before = countWords(tr.before);
-        const next = new Map(theirs);
-        for (const [word, count] of countWords(tr.doc)) {
-          const added = count - (before.get(word) ?? 0);
-          if (added > 0) next.set(word, (theirs.get(word) ?? 0) + added);
-        }
-        return next;
-      },
-    },
-    filterTransaction(tr, state) {
-      if (!isHistoryTransaction(tr)) return true;
-
-      const [before, after] = [countWords(tr.before), countWords(tr.doc)];
-      const isSpared = ([word, count]: [string, number]) =>
-        (after.get(word) ?? 0) >= Math.min(count, before.get(word) ?? 0);
-      return [...(plugin.getState(state) ?? [])].every(isSpared);
-    },
-  });
-  return plugin;
-}

@@ -12,6 +12,7 @@ export interface Line {
   depth: number;
   // 0: 1, or the next number of its list.
   firstNumber: number;
+  numbering?: string;
 }
 
 export interface PlacedLine extends Line {
@@ -35,15 +36,16 @@ export const withAttrs = (node: Node, attrs: object): Node =>
 
 export function linesOf(doc: Node): PlacedLine[] {
   const lines: PlacedLine[] = [];
-  const walk = (parent: Node, start: number, depth: number, first?: Pick<Line, "kind" | "firstNumber">) =>
+  const walk = (parent: Node, start: number, depth: number, first?: Pick<Line, "kind" | "firstNumber" | "numbering">) =>
     parent.forEach((node, offset, index) => {
       const pos = start + offset;
       if (node.type === nodes.table) {
         walk(node, pos + 1, 0);
       } else if (node.type === nodes.list) {
-        const kind = node.attrs.isNumbered ? "number" : "bullet";
+        const { isNumbered, firstNumber, numbering } = node.attrs;
+        const kind = isNumbered ? "number" : "bullet";
         node.forEach((point, at, n) => {
-          walk(point, pos + at + 2, depth + 1, { kind, firstNumber: n === 0 ? node.attrs.firstNumber : 0 });
+          walk(point, pos + at + 2, depth + 1, { kind, numbering, firstNumber: n === 0 ? firstNumber : 0 });
         });
       } else if (first && index === 0) {
         lines.push({ node, pos, isInList: true, depth: depth - 1, ...first });
@@ -57,17 +59,20 @@ export function linesOf(doc: Node): PlacedLine[] {
   return lines;
 }
 
-// nested gives each line a depth and a number that a tree can show.
+// nested gives each line a depth and a number that a tree can show, and each point the numbering of its list.
 export function nested<L extends Line>(lines: L[]): L[] {
-  let open: Kind[] = [];
+  let open: Line[] = [];
   return lines.map((line) => {
     const { kind } = line;
     const continuesPoint = kind === "text" && open.length > 0;
     const depth = Math.min(line.depth, maxDepth, isPoint(line) || continuesPoint ? open.length : maxDepth);
-    const isDefault = kind !== "number" || (line.firstNumber === 1 && open[depth] !== "number");
+    const previous = open[depth]?.kind === "number" ? open[depth] : undefined;
+    const firstNumber = kind !== "number" || (line.firstNumber === 1 && !previous) ? 0 : line.firstNumber;
+    const { numbering = "" } = previous && !firstNumber ? previous : line;
+    const placed = { ...line, depth, firstNumber, numbering: kind === "number" ? numbering : "" };
 
-    open = isPoint(line) ? [...open.slice(0, depth), kind] : open.slice(0, continuesPoint ? depth : 0);
-    return { ...line, depth, firstNumber: isDefault ? 0 : line.firstNumber };
+    open = isPoint(line) ? [...open.slice(0, depth), placed] : open.slice(0, continuesPoint ? depth : 0);
+    return placed;
   });
 }
 
@@ -91,9 +96,9 @@ export function docOf(unchecked: Line[]): Node {
     return nodes.point.create(null, [take(line, 0), ...takeWhile(isInside, block)]);
   };
   const list = (first: Line): Node => {
-    const { kind, depth, firstNumber } = first;
+    const { kind, depth, firstNumber, numbering } = first;
     const belongs = (line: Line) => line === first || (line.kind === kind && line.depth === depth && !line.firstNumber);
-    return nodes.list.create({ isNumbered: kind === "number", firstNumber }, takeWhile(belongs, point));
+    return nodes.list.create({ isNumbered: kind === "number", firstNumber, numbering }, takeWhile(belongs, point));
   };
   const table = () => {
     const rows = takeWhile(

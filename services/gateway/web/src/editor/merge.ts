@@ -1,7 +1,8 @@
 // Brings the record's paragraphs to the screen. Lines that the record did not change stay as they are, with the empty
 // lines and the spaces that only the screen has.
+import { undoDepth } from "prosemirror-history";
 import { Fragment } from "prosemirror-model";
-import type { Transaction } from "prosemirror-state";
+import type { EditorState, Transaction } from "prosemirror-state";
 import { type Paragraph, type Versioned, isSame, writtenOf } from "../console/paragraphs";
 import { type Line, type Spot, docOf, isEmpty, linesOf, spotAt } from "./lines";
 import { type Names, lettersOf } from "./names";
@@ -48,7 +49,8 @@ function offsetAfter(old: Line, next: Line, offset: number): number {
 }
 
 // merge changes the document from the paragraphs `before`, which it shows, to the paragraphs `after`.
-export function merge(tr: Transaction, before: Versioned[], after: Versioned[], names: Names): Transaction {
+export function merge(state: EditorState, before: Versioned[], after: Versioned[], names: Names): Transaction {
+  const { tr } = state;
   const shown = linesOf(tr.doc);
   const saved = paragraphsOf(shown, names);
   const isUnchanged = (paragraph: Versioned, n: number) => saved[n] && isSame(saved[n], paragraph);
@@ -81,8 +83,9 @@ export function merge(tr: Transaction, before: Versioned[], after: Versioned[], 
     moved.set(old.line, lines.push(withEndingSpaces(fresh.at(-1) as Line, shown[old.line] as Line)) - 1);
   }
 
-  // The writer may be about to begin a paragraph at the end. The one line of an empty field is no such sign.
-  if (saved.length > 0 || shown.length > 1) keep(startOf(saved.length), shown.length);
+  // The writer may be about to begin a paragraph at the end. The one line of an empty field is no such sign, but if
+  // she has emptied it, undo needs that line.
+  if (saved.length > 0 || shown.length > 1 || undoDepth(state) > 0) keep(startOf(saved.length), shown.length);
 
   const follow = (pos: number): Spot | undefined => {
     const { line, offset } = spotAt(shown, pos);

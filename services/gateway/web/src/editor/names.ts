@@ -5,6 +5,7 @@ import type { Transaction } from "prosemirror-state";
 import { withoutAccents } from "../marks/edits";
 import { type Mention, type NameFinder, markNames } from "../marks/recognise";
 import { type Run, joinRuns } from "../marks/runs";
+import { withSurnames } from "../marks/surnames";
 import { marks, nodes } from "./schema";
 
 export type Verdict = Pick<Run, "name" | "notAName">;
@@ -133,7 +134,7 @@ function computeRuns(block: Node, find: NameFinder): Run[] {
     }
   });
 
-  return markNames(joinRuns(runs), find).map(tidy);
+  return markNames(joinRuns(runs), find);
 }
 
 // sizeOf returns how many positions of the document a run takes.
@@ -146,8 +147,8 @@ export class Names {
 
   constructor(readonly finders: Finders) {}
 
-  // setRecorded says that the server has these blocks. They get no nickname until they change, because the screen would
-  // show a mark that the minutes lack.
+  // setRecorded says that the server has these blocks. They get no nickname or surname until they change, because the
+  // screen would show a mark that the minutes lack.
   setRecorded(doc: Node): void {
     doc.descendants(({ isTextblock, content }) => {
       if (isTextblock && !this.#recorded.has(content)) {
@@ -162,8 +163,9 @@ export class Names {
 
   runsOf(block: Node): Run[] {
     const { findNames, findMemberNames } = this.finders;
-    const runs =
-      this.#runs.get(block.content) ?? computeRuns(block, this.isRecorded(block) ? findMemberNames : findNames);
+    const compute = () =>
+      this.isRecorded(block) ? computeRuns(block, findMemberNames) : withSurnames(computeRuns(block, findNames));
+    const runs = this.#runs.get(block.content) ?? compute().map(tidy);
     this.#runs.set(block.content, runs);
     return runs;
   }

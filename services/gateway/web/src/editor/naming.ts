@@ -1,7 +1,9 @@
 // The words about which the menu of names asks.
 import type { EditorState, Transaction } from "prosemirror-state";
 import { TextSelection } from "prosemirror-state";
+import type { Run } from "../marks/runs";
 import { type Names, type Verdict, lettersOf, nameMark, wholeWords } from "./names";
+import { marks } from "./schema";
 
 const maxName = 80; // characters
 
@@ -54,5 +56,16 @@ export function giveVerdict(
     }
     return false;
   });
+  return tr;
+}
+
+// shorten gives the words the marks of these runs, which have the same letters.
+export function shorten({ tr }: EditorState, { from, to }: Words, runs: Run[]): Transaction {
+  tr.removeMark(from, to, marks.name);
+  let at = from;
+  for (const { text = "", ...verdict } of runs) {
+    if (verdict.name || verdict.notAName) tr.addMark(at, at + text.length, nameMark(verdict, text));
+    at += text.length;
+  }
   return tr;
 }

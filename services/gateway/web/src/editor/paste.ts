@@ -3,6 +3,7 @@
 import { type Written, maxBlankLines, maxDepth, maxFirstNumber } from "../console/paragraphs";
 import type { ParagraphLayoutJson } from "../gen/tavolo/event/v1/notes_pb";
 import { plainOf, sliceRuns } from "../marks/runs";
+import { Counter } from "./numbering";
 import { type PastedLine, linesOfHtml } from "./pastedhtml";
 
 const kinds = {
@@ -11,7 +12,7 @@ const kinds = {
   row: "PARAGRAPH_KIND_ROW",
 } as const;
 
-export const paragraphsFromHtml = (html: string): Written[] => paragraphsOf(linesOfHtml(html));
+export const paragraphsFromHtml = (html: string, text: string): Written[] => paragraphsOf(linesOfHtml(html, text));
 
 export function paragraphsFromText(text: string): Written[] {
   const lines = text.split(/\r\n|[\n\r\v\f\u0085\u2028\u2029]/);
@@ -30,7 +31,8 @@ export function paragraphsFromText(text: string): Written[] {
 }
 
 // As people type a list in an e-mail, and as word processors copy one into plain text.
-const typedPoint = /^\s*(?:(?:[-*•–·▪◦§]|o(?=\t))|(\d{1,2})[.)])\s+(?=\S)/;
+const typedPoint =
+  /^\s*(?:(?:[-*•–·▪◦§]|o(?=\t))|(\d{1,2}[.)]|(?:[a-zA-Z]|[ivx]{2,4}|[IVX]{2,4})(?:\)|\.(?=\t))))\s+(?=\S)/;
 
 // withTypedForm reads the indent and the bullet that a line of plain text begins with. `indents` has the widths of the
 // indents around it.
@@ -38,7 +40,7 @@ function withTypedForm(line: PastedLine, indents: number[]): PastedLine {
   const text = plainOf(line.runs);
   const indent = /^\s*/.exec(text)?.[0] ?? "";
   const width = indent.replaceAll("\t", "    ").length;
-  const [start = indent, number] = typedPoint.exec(text) ?? [];
+  const [start = indent, label] = typedPoint.exec(text) ?? [];
   const isPoint = start !== indent;
 
   while (indents.length > 0 && width <= (indents.at(-1) ?? 0)) indents.pop();
@@ -47,7 +49,7 @@ function withTypedForm(line: PastedLine, indents: number[]): PastedLine {
 
   const runs = sliceRuns(line.runs, start.length, text.trimEnd().length);
   if (!isPoint) return { kind: "text", depth: line.depth + depth, runs };
-  return number ? { kind: "number", depth, runs, number: Number(number) } : { kind: "bullet", depth, runs };
+  return label ? { kind: "number", depth, runs, label } : { kind: "bullet", depth, runs };
 }
 
 function paragraphsOf(lines: PastedLine[]): Written[] {
@@ -55,7 +57,7 @@ function paragraphsOf(lines: PastedLine[]): Written[] {
   const isPhrase = lines.filter((line) => !isEmpty(line)).length === 1;
   const paragraphs: Written[] = [];
   const indents: number[] = [];
-  let numbers: number[] = []; // the last number of each list around the line
+  let counter = new Counter();
   let blankLines = 0;
 
   for (const given of lines) {
@@ -72,16 +74,12 @@ function paragraphsOf(lines: PastedLine[]): Written[] {
     };
     if (blankLines > 0) {
       layout.blankLines = Math.min(blankLines, maxBlankLines);
-      [blankLines, numbers] = [0, []];
+      [blankLines, counter] = [0, new Counter()];
     }
 
-    const next = (numbers[depth] ?? 0) + 1;
-    const number = Math.min(line.number || next, maxFirstNumber);
-    numbers.length = depth;
-    if (line.kind === "number") {
-      numbers[depth] = number;
-      if (number !== next) layout.firstNumber = number;
-    }
+    const point = counter.count({ ...line, depth });
+    if (point && !point.isNext) layout.firstNumber = Math.max(1, Math.min(point.number, maxFirstNumber));
+    if (point?.numbering) layout.numbering = point.numbering;
 
     paragraphs.push({ runs: line.runs, layout });
   }

@@ -1,12 +1,11 @@
 // Reads the HTML that Word, LibreOffice, Google Docs, spreadsheets and e-mail programs put on the clipboard.
 import { trimmed } from "../marks/edits";
 import { type Run, joinRuns, plainOf, sliceRuns } from "../marks/runs";
-import { labelsInCell } from "./celllists";
+import { type Point, labelOf, labelsInCell, numberingOf } from "./numbering";
+import { styleOf, visibleBodyOf } from "./visible";
 
-export interface PastedLine {
+export interface PastedLine extends Point {
   kind: "text" | "bullet" | "number" | "row";
-  depth: number;
-  number?: number;
   runs: Run[];
 }
 
@@ -20,29 +19,9 @@ interface Place {
 }
 
 const blocks = /^(p|div|h[1-6]|li|dd|dt|ul|ol|blockquote|pre|table|tr|td|th|caption|section|article|hr)$/;
-const dropped = /^(head|script|style|title|template|noscript|svg|math|object|iframe|select|textarea|button|xml)$/;
-const hidden = /display:\s*none|mso-hide:\s*all|mso-element:\s*comment|mso-special-character:\s*comment/;
 const pointsPer: Record<string, number> = { pt: 1, px: 0.75, cm: 28.35, mm: 2.835, in: 72, em: 12 };
 const indentStep = 32; // points; word processors indent by 30 to 36
 const maxSpan = 50; // cells
-
-type Policies = { createPolicy: (name: string, rules: Policy) => Policy };
-type Policy = { createHTML: (html: string) => string };
-
-// parse returns a document of its own, which runs no script and loads nothing. Styles are renamed or taken out, because
-// the page's security policy would report each.
-function parse(html: string): Document {
-  const quiet = html
-    .replace(/<style[\s\S]*?(<\/style>|$)/gi, "")
-    .replace(/<(base|link|meta)\b[^<>]*>/gi, "")
-    .replace(/<[a-z][^<>]*>/gi, (tag) => tag.replace(/\sstyle\s*=/gi, " data-style="));
-  const policy = (window as { trustedTypes?: Policies }).trustedTypes?.createPolicy("paste", {
-    createHTML: (inert) => inert,
-  });
-  return new DOMParser().parseFromString(policy?.createHTML(quiet) ?? quiet, "text/html");
-}
-
-const styleOf = (element: Element): string => (element.getAttribute("data-style") ?? "").toLowerCase();
 
 const countIn = (element: Element, attribute: string): number =>
   Number.parseInt(element.getAttribute(attribute) ?? "", 10) || 0;
@@ -76,7 +55,10 @@ class Reader {
   #point: Omit<PastedLine, "runs"> | undefined;
 
   // Excel marks bold cells only by their class.
-  constructor(readonly boldClasses: Set<string>) {}
+  constructor(
+    readonly boldClasses: Set<string>,
+    readonly plainText: string,
+  ) {}
 
   endLine({ lists, indent }: Place, keepsEmpty = false): void {
     const runs = joinRuns(this.#runs);
@@ -115,7 +97,7 @@ class Reader {
 
   #readElement(element: Element, outer: Place): void {
     const [name, style] = [element.localName, styleOf(element)];
-    if (dropped.test(name) || hidden.test(style) || element.hasAttribute("hidden") || isStruck(element)) return;
+    if (isStruck(element)) return;
     if (style.includes("mso-list:ignore") || element.matches(".MsoCommentReference, .Apple-interchange-newline"))
       return;
     if (name === "br") {
@@ -127,7 +109,7 @@ class Reader {
     const isBlock = blocks.test(name);
     if (isBlock) this.endLine(outer);
 
-    this.#point = pointOf(element, place) ?? this.#point;
+    this.#point = pointOf(element, place, this.plainText) ?? this.#point;
     if (element instanceof HTMLTableElement && isData(element)) this.#readTable(element, place);
     else this.readChildren(element, place);
 
@@ -169,12 +151,12 @@ class Reader {
       for (const [column, rows] of rowsTaken.entries()) rowsTaken[column] = rows - 1;
 
       const runs = joinRuns(cells.flatMap((cell, i) => (i > 0 ? [{ text: "\t" }, ...cell] : cell)));
-      if (!hidden.test(styleOf(row))) this.lines.push({ kind: "row", depth: 0, runs });
+      this.lines.push({ kind: "row", depth: 0, runs });
     }
   }
 
   #wordsOf(cell: Element, place: Place): Run[] {
-    const reader = new Reader(this.boldClasses);
+    const reader = new Reader(this.boldClasses, this.plainText);
     reader.#readElement(cell, place);
     const lines = reader.lines.filter(({ runs }) => runs.length > 0);
     const labels = labelsInCell(lines);
@@ -184,15 +166,14 @@ class Reader {
   }
 }
 
-function pointOf(element: Element, { lists }: Place): Omit<PastedLine, "runs"> | undefined {
+function pointOf(element: Element, { lists }: Place, plainText: string): Omit<PastedLine, "runs"> | undefined {
   // Word and Outlook have no lists, but paragraphs with a level, which begin with their bullet or number.
   const level = /mso-list:\s*\w+ level(\d)/.exec(styleOf(element))?.[1];
   if (level && element.localName !== "li") {
     const label = [...element.querySelectorAll("span")].find((span) => styleOf(span).includes("mso-list:ignore"));
     const text = label?.textContent?.trim() ?? "";
     const depth = Number(level) - 1;
-    const number = Number(/(\d+)\W*$/.exec(text)?.[1] ?? 0);
-    return /\d|\w[.)]/.test(text) ? { kind: "number", depth, number } : { kind: "bullet", depth };
+    return /\d|\w[.)]/.test(text) ? { kind: "number", depth, label: text } : { kind: "bullet", depth };
   }
   if (element.localName !== "li") return undefined;
 
@@ -200,15 +181,27 @@ function pointOf(element: Element, { lists }: Place): Omit<PastedLine, "runs"> |
   const depth = Math.max(0, (countIn(element, "aria-level") || countIn(element, "data-aria-level") || lists) - 1);
   if (list?.localName !== "ol") return { kind: "bullet", depth };
 
-  const start = list.querySelector("li") === element ? countIn(list, "start") || 1 : 0;
-  return { kind: "number", depth, number: countIn(element, "value") || start };
+  const start = countIn(list, "start") || 1;
+  const number = countIn(element, "value") || (list.querySelector("li") === element ? start : 0);
+  const one = firstNumberOf(element) ?? firstNumberOf(list) ?? "1";
+  // HTML cannot say that a bracket follows the numbers, but the same list in plain text does.
+  const hasBracket = new RegExp(`^[ \\t(]*${labelOf({ number: start, numbering: one }).slice(0, -1)}\\)\\s`, "m");
+  return { kind: "number", depth, number, numbering: numberingOf(one, hasBracket.test(plainText) ? ")" : ".") };
 }
 
-export function linesOfHtml(html: string): PastedLine[] {
+function firstNumberOf(element: Element): string | undefined {
+  const [, size, kind] = /list-style(?:-type)?:\s*(lower|upper)-(alpha|latin|roman)/.exec(styleOf(element)) ?? [];
+  if (!kind) return /^[1aAiI]$/.exec(element.getAttribute("type") ?? "")?.[0];
+
+  const one = kind === "roman" ? "i" : "a";
+  return size === "upper" ? one.toUpperCase() : one;
+}
+
+export function linesOfHtml(html: string, plainText: string): PastedLine[] {
   const boldRules = html.matchAll(/\.(xl\d+)\s*\{[^{}]*?font-weight:\s*700/g);
-  const reader = new Reader(new Set([...boldRules].map(([, name = ""]) => name)));
+  const reader = new Reader(new Set([...boldRules].map(([, name = ""]) => name)), plainText);
   const place = { marks: {}, lists: 0, indent: 0, keepsSpaces: false, isRaised: false };
-  reader.readChildren(parse(html).body, place);
+  reader.readChildren(visibleBodyOf(html), place);
   reader.endLine(place);
   return reader.lines;
 }

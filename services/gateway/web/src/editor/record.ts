@@ -45,13 +45,14 @@ export function paragraphsOf(lines: PlacedLine[], names: Names): Saved[] {
       continue;
     }
 
-    const { depth, firstNumber } = line;
+    const { depth, firstNumber, numbering } = line;
     const kind = storedKinds[line.kind];
     const layout = {
       ...(kind && { kind }),
       ...(depth > 0 && { depth }),
       ...(blankLines > 0 && { blankLines }),
       ...(firstNumber > 0 && { firstNumber }),
+      ...(numbering && { numbering }),
       ...(line.node.attrs.keptOut && { keptOut: true }),
     };
     saved.push({ runs: runsOfLine(line, names), layout, line: line.index });
@@ -102,7 +103,7 @@ function cellsOf(runs: Run[]): Node[] {
 
 // linesFor returns the line of a paragraph, after the empty lines that precede it.
 export function linesFor({ runs, layout }: Written): Line[] {
-  const { depth = 0, blankLines = 0, firstNumber = 0, keptOut = false } = layout;
+  const { depth = 0, blankLines = 0, firstNumber = 0, numbering = "", keptOut = false } = layout;
   const kinds = Object.keys(storedKinds) as Kind[];
   const kind = kinds.find((candidate) => storedKinds[candidate] === layout.kind) ?? "text";
   const node =
@@ -110,5 +111,5 @@ export function linesFor({ runs, layout }: Written): Line[] {
       ? nodes.row.create({ keptOut }, cellsOf(runs))
       : nodes.paragraph.create({ keptOut }, contentOf(runs));
 
-  return [...Array.from({ length: blankLines }, () => textLine()), { node, kind, depth, firstNumber }];
+  return [...Array.from({ length: blankLines }, () => textLine()), { node, kind, depth, firstNumber, numbering }];
 }

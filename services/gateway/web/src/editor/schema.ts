@@ -16,9 +16,18 @@ export const schema = new Schema({
     },
     list: {
       content: "point+",
-      attrs: { isNumbered: { default: false }, firstNumber: { default: 0 } },
+      attrs: { isNumbered: { default: false }, firstNumber: { default: 0 }, numbering: { default: "" } },
       parseDOM: [{ tag: "ul" }, { tag: "ol", attrs: { isNumbered: true } }],
-      toDOM: ({ attrs }) => [attrs.isNumbered ? "ol" : "ul", { class: "points", start: attrs.firstNumber || null }, 0],
+      toDOM: ({ attrs }) => [
+        attrs.isNumbered ? "ol" : "ul",
+        {
+          class: "points",
+          start: attrs.firstNumber || null,
+          type: attrs.numbering[0],
+          "data-numbering": attrs.numbering || null,
+        },
+        0,
+      ],
     },
     point: { content: "paragraph (paragraph | list)*", parseDOM: [{ tag: "li" }], toDOM: () => ["li", 0] },
     table: { content: "row+", isolating: true, parseDOM: [{ tag: "table" }], toDOM: () => ["table", ["tbody", 0]] },

@@ -7,11 +7,12 @@ import { called } from "../parts/people";
 import { OutsidersRead } from "../sheets/outsiders";
 import { own } from "../typed";
 import { t } from "../words";
-import { type Range, afterEdit, inPlainField, isMarked, trimmed, wholeWords, withMark, withRanges } from "./edits";
+import { type Range, afterEdit, inPlainField, isMarked, trimmed, wholeWords, withRanges, withRuns } from "./edits";
 import { type FieldText, markedAs, onScreen, passedOn } from "./fields";
-import { type Mark, NameMenu } from "./namemenu";
+import { NameMenu } from "./namemenu";
 import { type NameFinder, markNames } from "./recognise";
 import { type Run, gap, plainOf } from "./runs";
+import { withSurnames } from "./surnames";
 import "./chips.css";
 
 interface Props extends FieldText {
@@ -43,7 +44,7 @@ function useMarks({ field, text, findNames, stored, passesOn, corrected }: Props
     fixed.current ?? first.passed?.runs ?? stored.find(({ runs = [] }) => plainOf(runs) === first.text)?.runs;
   fixed.current = start && afterEdit(inPlainField(start), text, findNames);
   const base = fixed.current ?? [{ text }];
-  const runs = markNames(base, findNames);
+  const runs = withSurnames(markNames(base, findNames));
 
   const isCorrected = corrections > 0 || isRestored.current || !!first.passed?.isCorrected;
   useLayoutEffect(() => void onScreen.set(field, { text: text.trim(), runs: trimmed(runs), isCorrected }));
@@ -65,8 +66,8 @@ function useMarks({ field, text, findNames, stored, passesOn, corrected }: Props
     if (corrections > 0) corrected?.();
   }, [corrections]);
 
-  const mark = (range: Range, chosen: Mark) => {
-    fixed.current = withMark(base, range, chosen);
+  const mark = (range: Range, marked: Run[]) => {
+    fixed.current = withRuns(base, range, marked);
     setCorrections(corrections + 1);
   };
   return { runs, mark };
@@ -147,8 +148,13 @@ export function NameChips(props: Props) {
           members={members}
           near={() => document.getElementById(asked.id)?.getBoundingClientRect() ?? new DOMRect()}
           choose={(chosen) => {
-            mark(asked.range, chosen);
+            mark(asked.range, [{ text: asked.words, ...chosen }]);
             close();
+          }}
+          shorten={(shorter) => {
+            mark(asked.range, shorter);
+            setOpen(undefined);
+            document.getElementById(field)?.focus();
           }}
           close={close}
           leave={() => setOpen(undefined)}

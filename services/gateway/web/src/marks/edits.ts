@@ -30,11 +30,11 @@ export const inPlainField = (runs: Run[]): Run[] =>
     ),
   );
 
-export function withMark(runs: Run[], [from, to]: Range, mark: Mark): Run[] {
-  const text = plainOf(runs);
-  const marked = { text: text.slice(from, to), ...mark };
-  return joinRuns([...sliceRuns(runs, 0, from), marked, ...sliceRuns(runs, to, text.length)]);
-}
+export const withRuns = (runs: Run[], [from, to]: Range, replacement: Run[]): Run[] =>
+  joinRuns([...sliceRuns(runs, 0, from), ...replacement, ...sliceRuns(runs, to)]);
+
+export const withMark = (runs: Run[], range: Range, mark: Mark): Run[] =>
+  withRuns(runs, range, [{ text: plainOf(runs).slice(...range), ...mark }]);
 
 // wholeWords returns the words that a range touches, without the signs around them.
 export function wholeWords(text: string, [from, to]: Range): Range {

@@ -15,8 +15,10 @@ interface Props {
   members: ParticipantViewJson[];
   // near returns the place of the words in the window.
   near: () => { left: number; top: number; bottom: number };
-  // After choose and close, the caller removes the menu and takes the focus back.
+  // After choose, shorten and close, the caller removes the menu and takes the focus back.
   choose: (mark: Mark) => void;
+  // Gets the same words, of which fewer are the name.
+  shorten: (runs: TextRunJson[]) => void;
   close: () => void;
   // Replaces close after a tap elsewhere, which has moved the focus already.
   leave?: () => void;
@@ -37,7 +39,38 @@ const isCalled = ({ name }: ParticipantViewJson, words: string): boolean =>
 const isFullName = ({ name }: ParticipantViewJson, words: string): boolean =>
   wordsOf(name).length > 1 && wordsOf(name).sort().join() === wordsOf(words).sort().join();
 
-export function NameMenu({ words, mark, members, near, choose, close, leave = close }: Props) {
+// shorterNames returns the ways to end a mark sooner: at the member's listed name, or one word earlier. The other words
+// are dismissed, so that they are not proposed again.
+function shorterNames(
+  words: string,
+  mark: Mark | undefined,
+  owners: ParticipantViewJson[],
+): Map<string, TextRunJson[]> {
+  const parts = words.split(" ");
+  const isListed = (text: string) => owners.some((owner) => isCalled(owner, text));
+  const [first, end] = [Math.max(0, parts.findIndex(isListed)), parts.findLastIndex(isListed) + 1 || 1];
+  const shorter = new Map<string, TextRunJson[]>();
+
+  for (const [from, to] of mark?.name?.nickname
+    ? [
+        [first, end],
+        [0, Math.max(end, parts.length - 1)],
+      ]
+    : []) {
+    const [before, text = "", after] = [parts.slice(0, from), parts.slice(from, to), parts.slice(to)].map((some) =>
+      some.join(" "),
+    );
+    shorter.set(text, [
+      ...(before ? [{ text: before, notAName: true }, { text: " " }] : []),
+      { text, name: { ...mark?.name, nickname: !isListed(text) } },
+      ...(after ? [{ text: " " }, { text: after, notAName: true }] : []),
+    ]);
+  }
+  shorter.delete(words);
+  return shorter;
+}
+
+export function NameMenu({ words, mark, members, near, choose, shorten, close, leave = close }: Props) {
   const box = useRef<HTMLDivElement>(null);
   const [step, setStep] = useState<"candidates" | "members" | "confirm">("candidates");
   const toConfirm = useRef<Mark>({});
@@ -74,13 +107,16 @@ export function NameMenu({ words, mark, members, near, choose, close, leave = cl
 
   const chosen = mark?.name?.participants ?? [];
   const named = members.filter((member) => member.name).sort((a, b) => called(a).localeCompare(called(b)));
-  const namesakes = named.filter((member) => isCalled(member, words));
-  const candidates = named.filter((member) => namesakes.includes(member) || chosen.includes(member.participant ?? ""));
+  const owners = named.filter(({ participant = "" }) => chosen.includes(participant));
+  const shorter = shorterNames(words, mark, owners);
+  const [shortest = words] = shorter.keys();
+  const namesakes = named.filter((member) => isCalled(member, shortest));
+  const candidates = named.filter((member) => namesakes.includes(member) || owners.includes(member));
   const offered = step === "candidates" && namesakes.length > 0 ? candidates : named;
   // Both "another person" and "not a name" end a member's wishes for these words.
   const dismiss = (verdict: Mark) => () => {
     const isDismissed = mark && chosen.length === 0;
-    if (isDismissed || !named.some((member) => isFullName(member, words))) return choose(verdict);
+    if (isDismissed || !named.some((member) => isFullName(member, shortest))) return choose(verdict);
     toConfirm.current = verdict;
     setStep("confirm");
   };
@@ -109,6 +145,9 @@ export function NameMenu({ words, mark, members, near, choose, close, leave = cl
           {(mark?.name || mark?.notAName) && (
             <>
               <hr />
+              {[...shorter].map(([words, runs]) => (
+                <Entry key={words} label={t("web/name-only", { words })} press={() => shorten(runs)} />
+              ))}
               <Entry label={t("web/name-none")} on={!!mark.notAName} press={dismiss({ notAName: true })} />
             </>
           )}

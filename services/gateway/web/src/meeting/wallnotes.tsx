@@ -8,6 +8,7 @@ import { Button } from "../parts/form";
 import type { useOpened } from "../parts/opened";
 import { type Key, t } from "../words";
 import type { Here } from "./here";
+import "../numbering.css";
 import "./wallnotes.css";
 
 const gaps: Record<string, Key> = {
@@ -18,6 +19,7 @@ const gaps: Record<string, Key> = {
 const row = "PARAGRAPH_KIND_ROW";
 const number = "PARAGRAPH_KIND_NUMBER";
 const maxColumns = 30;
+const columnsInFullSize = 7;
 
 const kindOf = ({ layout }: NoteParagraphJson) => layout?.kind ?? "PARAGRAPH_KIND_UNSPECIFIED";
 const depthOf = ({ layout }: NoteParagraphJson) => layout?.depth ?? 0;
@@ -68,7 +70,7 @@ function takeTable(first: NoteParagraphJson, rest: NoteParagraphJson[]) {
 
   const length = Math.max(...rows.map((cells) => cells.length));
   return (
-    <table>
+    <table style={{ fontSize: `${Math.min(1, columnsInFullSize / length)}em` }}>
       <tbody>
         {rows.map((cells, r) => (
           <tr key={r}>
@@ -95,7 +97,13 @@ function takeList(first: NoteParagraphJson, rest: NoteParagraphJson[]) {
 
   const points = [takePoint(first)];
   while (follows(rest[0], first)) points.push(...rest.splice(0, 1).map(takePoint));
-  return kindOf(first) === number ? <ol start={first.layout?.firstNumber || 1}>{points}</ol> : <ul>{points}</ul>;
+  return kindOf(first) === number ? (
+    <ol start={first.layout?.firstNumber || 1} data-numbering={first.layout?.numbering || undefined}>
+      {points}
+    </ol>
+  ) : (
+    <ul>{points}</ul>
+  );
 }
 
 function takeAll(rest: NoteParagraphJson[], depth: number): ComponentChild[] {
