@@ -12,7 +12,7 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  decision: 63.2, enter: 54.9, following: 54.2, home: 62.3, settings: 62.1, me: 63.9, nowhere: 47.6, past: 81.1, projector: 62.2, session: 59.5,
+  decision: 63.2, enter: 54.9, following: 54.2, home: 62.3, settings: 62.1, me: 63.9, nowhere: 47.6, past: 84.7, projector: 62.2, session: 59.5,
   "session with preparing": 77.8, "session with charter": 80.3,
 };
 
@@ -125,7 +125,10 @@ const { code } = await esbuild.transform(fonts + kit.css + own, { loader: "css",
 const style = hashed("app.css", code);
 const frameRules = ["icons", "screens", "frame", "pages", "firstpage", "territory", "evaluation"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
 const frameStyle = hashed("frame.css", (await esbuild.transform(frameRules, { loader: "css", minify: true })).code);
-for (const name of ["minutes.css", "people.css"]) hashed(name, (await esbuild.transform(readFileSync(`src/${name}`, "utf8"), { loader: "css", minify: true })).code);
+for (const names of [["minutes.css", "numbering.css"], ["people.css"]]) {
+  const rules = names.map((name) => readFileSync(`src/${name}`, "utf8")).join("");
+  hashed(names[0], (await esbuild.transform(rules, { loader: "css", minify: true })).code);
+}
 
 // A screen loads the start, its own file, what these share with others, the style and the words of one language.
 const size = (file) => gzipSync(readFileSync(join(assets, basename(file)))).length;
@@ -138,7 +141,7 @@ const kb = (bytes) => (bytes / 1024).toFixed(1);
 const sum = (files) => [...files].reduce((bytes, file) => bytes + size(file), 0);
 const css = size(style) + size(warm);
 const longest = (part = "") => Math.max(...languages.map((l) => size(wordsFile(l + part))));
-const apart = { following: ["-following"], past: ["-past", "-notebook"], home: ["-entering", "-home"], enter: ["-entering"], me: ["-entering", "-forgetting", "-profile"], settings: ["-entering", "-preparing"] };
+const apart = { following: ["-following"], past: ["-past", "-notebook", "-attendance"], home: ["-entering", "-home"], enter: ["-entering"], me: ["-entering", "-forgetting", "-profile"], settings: ["-entering", "-preparing"] };
 // The page, and one a screen and language which names at once all that it will need, so that nothing is asked for only when something else has come.
 const escape = (text) => text.replace(/&/g, "&amp;").replace(/</g, "&lt;");
 const page = (ahead, framed = true) => readFileSync("src/index.html", "utf8")

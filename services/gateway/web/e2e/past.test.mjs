@@ -48,9 +48,11 @@ test("by hand, the page names the one answer that a role still lacks", async () 
   const coffee = rowOf(page, "Compriamo la macchina.");
   await look("past-empty");
   await page.getByLabel("Giorno", { exact: true }).fill("2025-01-15");
-  await button(page, "Persone e parti").click();
-  await sheet.getByLabel("Altre persone", { exact: true }).fill("Mirto Selva, Pina Valle");
-  await button(sheet, "Fatto").click();
+  await button(page, "Aggiungi").click();
+  await button(page, /^Una persona nuova/).click();
+  await sheet.getByLabel("Nome", { exact: true }).fill("Mirto Selva, Pina Valle");
+  await button(sheet, "Aggiungi").click();
+  await sheet.waitFor({ state: "detached" });
   await page.getByLabel("Scrivi un altro punto").fill("Macchina del caffè");
   await page.keyboard.press("Enter");
   await page.getByLabel("Appunti: Macchina del caffè").fill("È rotta. Compriamo la macchina.");
@@ -138,6 +140,28 @@ L'équipe approva all'unanimità i turni di agosto.`);
   await button(sheetOf(page), "Nessuno era contrario").click();
   const minutes = await finish();
   assert.deepEqual([roles(minutes), ballots(minutes)], [["consultative voice_only"], []]);
+});
+
+test("a guest who comes twice is one guest, and gives service users no role", async () => {
+  await agreesUsually();
+  for (const [day, guest] of [
+    [16, "Rina Poggio"],
+    [23, "Rina Poggio (utente)"],
+  ]) {
+    await begin(`Verbale del ${day} aprile 2026
+Presenti: Ugo Prato (infermiere), Vera Colle (psicologa)
+Ospite, senza diritto di voto: ${guest}
+
+1. Turni
+Si decide di cambiare i turni.`);
+    await kind("Lo decidiamo noi", "Si decide").click();
+    await rowOf(page, "Si decide").locator(".past-users").waitFor();
+    await confirmAll(page);
+    assert.equal((await finish()).decisions[0].users.role, "none");
+  }
+
+  const { guests } = await tavolo.call("InitiativeService/GetInitiative", { workspace, initiative });
+  assert.equal(guests.filter(({ name }) => name === "Rina Poggio").length, 1);
 });
 
 test("three decisions in three wordings take at most 15 taps, and give one role", async (t) => {

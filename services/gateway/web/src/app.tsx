@@ -103,7 +103,7 @@ const screens = {
   settings,
   newMeeting: settings,
   start: settings,
-  past: () => withWords(import("./screens/past"), "past", "notebook"),
+  past: () => withWords(import("./screens/past"), "past", "notebook", "attendance"),
   session: () => import("./screens/session"),
   projector: () => import("./screens/projector"),
   decision: () => import("./screens/decision"),

@@ -469,17 +469,24 @@ test("The holder of a proxy is recorded, and no unnamed voter is invented", () =
   assert.equal(decision?.present_count, undefined);
 });
 
-test("A guest is present, and gets no ballot", () => {
-  const people = [{ name: "Ada Riva" }, { name: "Lidia Monte", withoutSay: true }];
-  const m = read({ day: { value: "2026-04-09" }, people }, [ada]);
+test("A guest joins no group, and a member without a say is informed", () => {
+  const people = [
+    { name: "Ada Riva" },
+    { name: "Lidia Monte", withoutSay: true },
+    { name: "Bruno Monti", withoutSay: true },
+  ];
+  const m = read({ day: { value: "2026-04-09" }, people }, [ada, monti]);
   m.points = [{ ...point("Turni"), decisions: [{ ...decided("Si approva"), how: "all" }] }];
 
   const file = written(m);
   const [decision] = file.items[0]?.decisions ?? [];
-  assert.equal(file.participants.length, 2);
+  assert.deepEqual(
+    file.participants.map(({ guest }) => guest),
+    [undefined, true, undefined],
+  );
   assert.deepEqual(decision?.electorate, [
     { participant: "u1", standing: "binding_vote", ballot: "for" },
-    { participant: m.people[1]?.id, standing: "informed" },
+    { participant: "p3", standing: "informed" },
   ]);
   assert.equal(decision?.present_count, undefined);
 });

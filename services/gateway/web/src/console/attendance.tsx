@@ -2,17 +2,18 @@
 import { useRef, useState } from "preact/hooks";
 import { now } from "../clock";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { runs } from "../me";
 import { LeftOrNever } from "../meeting/leftornever";
 import { Button } from "../parts/form";
 import { MissingSides } from "../parts/missingsides";
 import { named } from "../parts/people";
 import { hasAgreements } from "../parts/summary";
+import { Adding, type Roll } from "../sheets/adding";
 import { PeopleChips } from "../sheets/chips";
 import { t, time } from "../words";
-import { type Addition, AddMenu, AddSheet } from "./adding";
 import { type Book, presentIn } from "./book";
 import { RoomQuestion } from "./roomquestion";
-import { correct, isJustMarked, leave, seat, seatOf } from "./seating";
+import { correct, isJustMarked, leave, seat, seatEarlierGuest, seatNewPerson, seatOf } from "./seating";
 import { opens } from "./tool";
 
 // isMarked reports whether attendance has begun: the facilitator alone is no meeting.
@@ -110,10 +111,31 @@ export function Everyone({ book, isMain }: { book: Book; isMain: boolean }) {
   );
 }
 
+const rollOf = (book: Book): Roll => ({
+  workspace: book.workspace,
+  offered: [
+    ...(runs(book.workspace, book.initiative) ? (["guest", "member"] as const) : []),
+    ...(book.closed ? [] : (["late"] as const)),
+    "excused",
+  ],
+  guests: book.guests ?? [],
+  missing: book.members.filter(({ participant }) => seatOf(book, participant)?.absent ?? !seatOf(book, participant)),
+  is(addition, who) {
+    if (addition === "guest") return !!book.view.guests?.some(({ participant }) => participant === who);
+    return !!seatOf(book, who)?.[addition === "excused" ? "excused" : "present"];
+  },
+  set(addition, who, isOn) {
+    if (addition === "excused") correct(book, isOn ? { excused: [who] } : { notExcused: [who] });
+    else if (!isOn) correct(book, { absent: [who] });
+    else if (addition === "late") seat(book, [who], true);
+    else seatEarlierGuest(book, who, addition === "guest");
+  },
+  addNew: (name, asGuest) => seatNewPerson(book, name, asGuest),
+});
+
 // Attendance starts folded on a phone if it is marked already. It never folds by itself, which would move the notes.
 export function Attendance({ book }: { book: Book }) {
   const [isOpen, setOpen] = useState(() => !isMarked(book));
-  const [addition, add] = useState<Addition>();
   const count = { n: presentIn(book).length, all: listed(book).length };
   const guests = book.view.guests?.length ?? 0;
 
@@ -134,9 +156,8 @@ export function Attendance({ book }: { book: Book }) {
       </div>
       <div class="attendance-acts">
         <Everyone book={book} isMain={!isMarked(book)} />
-        <AddMenu book={book} add={add} />
+        <Adding roll={rollOf(book)} />
       </div>
-      {addition && <AddSheet book={book} addition={addition} close={() => add(undefined)} />}
       <RoomQuestion book={book} />
       <SidesOfRoom book={book} />
     </section>

@@ -13,7 +13,7 @@ import { turnTo } from "./agenda";
 import { type Book, presentIn } from "./book";
 import { type DrawerName, type DrawerState, drawerTitles } from "./drawer";
 import { openVoteOf, votesInFull } from "./phase";
-import { usePopup } from "./popup";
+import { usePopup } from "../parts/popup";
 import { type ToolName, opens } from "./tool";
 import { toolTitles } from "./tools";
 

@@ -11,9 +11,10 @@ import { DecisionRow, Sequel, otherOutcomes } from "./decision";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
 import { kindAnswers } from "./kind";
-import { type Decided, type How, type Point, type Unused, decided, point, withPoint } from "./meeting";
+import { type Decided, type How, type Point, type Unused, decided, notesOf, point, withPoint } from "./meeting";
+import { withApprovalAnswer } from "./lastminutes";
 import { lastSentence } from "./lastsentence";
-import { withTextAsNotes, withoutSuggestion } from "./sentence";
+import { itemAt, withApproval, withTextAsNotes, withoutSuggestion } from "./sentence";
 import { takeDecision } from "./take";
 
 export function Agenda({ draft }: { draft: Draft }) {
@@ -68,9 +69,14 @@ function Suggestion({ draft, suggestion }: { draft: Draft; suggestion: Unused })
   const words = [suggestion, ...(suggestion.pieces ?? [])].map((piece) => piece.words).join(" ");
   const take = (answer: Partial<Decided>) => void sending.send(() => takeDecision(draft, suggestion, answer));
   const dismiss: Answer = [t("web/past-dismiss"), () => draft.put(withoutSuggestion(draft.m, suggestion))];
+  const answers = withApprovalAnswer(
+    { answers: kindAnswers(take), others: [...otherOutcomes(take), dismiss] },
+    (itemAt(draft.m, suggestion.line)?.title ?? "") + words,
+    () => draft.put(withApproval(draft.m, suggestion)),
+  );
 
   return (
-    <Guess about={words} next="past-likely" answers={kindAnswers(take)} others={[...otherOutcomes(take), dismiss]}>
+    <Guess about={words} next="past-likely" {...answers}>
       <p aria-busy={sending.busy}>
         <q>{own(words)}</q> {suggestion.learnt && t("web/past-like-earlier")}
       </p>
@@ -116,6 +122,7 @@ interface ItemProps {
 function Item({ draft, item, number, isActive, activate }: ItemProps) {
   const { m, put, open } = draft;
   const title = own(item.title) || t("web/past-point", { n: number });
+  const proposer = m.people.find(({ id }) => id === item.proposedBy);
   const hasOutcome = item.decisions.length > 0 || item.postponed;
   const postpone = (postponed: boolean) => () => put(withPoint(m, { ...item, postponed }));
 
@@ -154,17 +161,22 @@ function Item({ draft, item, number, isActive, activate }: ItemProps) {
           {t("web/sheet-change")}
         </Button>
       </header>
+      <div class="pills proposers">
+        <Button look="small" onClick={() => open({ name: "proposer", item: item.id })}>
+          {proposer ? t("web/proposed-by", { who: own(proposer.name) }) : t("web/item-proposer")}
+        </Button>
+      </div>
       <div class="past-notes">
-        <div aria-hidden="true">{`${item.notes} `}</div>
+        <div aria-hidden="true">{`${notesOf(item)} `}</div>
         <textarea
           id={`past-notes-${item.id}`}
           rows={1}
-          value={item.notes}
+          value={notesOf(item)}
           aria-label={t("web/notes-of", { title })}
           placeholder={t("web/notes-empty")}
           onClick={activate}
           onKeyUp={activate}
-          onInput={({ currentTarget }) => put(withPoint(m, { ...item, notes: currentTarget.value }))}
+          onInput={({ currentTarget }) => put(withPoint(m, { ...item, notes: currentTarget.value, approval: "" }))}
         />
       </div>
       {hasOutcome && (

@@ -10,7 +10,8 @@ const together = ["title", "place", "from", "until", "points"];
 
 const groups: Record<string, (p: Person) => boolean> = {
   here: (p) => !p.away,
-  away: (p) => p.away && !p.proxy,
+  away: (p) => p.away && !p.proxy && !p.excused,
+  excused: (p) => p.away && !p.proxy && !!p.excused,
   proxy: (p) => p.away && p.proxy,
 };
 
@@ -22,7 +23,7 @@ const peopleOf = (m: Meeting, key: string): Person[] =>
       : m.people.filter(groups[key] ?? (() => false));
 
 export const aboutPeople = (m: Meeting): string[] =>
-  Object.keys(m.lines).filter((key) => /^(here|away|proxy|others)$|^(side|known):/.test(key));
+  Object.keys(m.lines).filter((key) => /^(here|away|excused|proxy|others)$|^(side|known):/.test(key));
 
 // guessesAboutPeople words what was read about the attendance, except about people who have been removed since.
 // It leaves sides to the sheet of people, because neighbours see the notebook.
@@ -35,6 +36,7 @@ export function guessesAboutPeople(m: Meeting): string[] {
     if (people.length === 0) return "";
     if (key === "here") return `${t("web/past-present")} ${people.length}`;
     if (key === "away") return `${t("web/past-absent")} ${who}`;
+    if (key === "excused") return `${t("web/past-excused")} ${who}`;
     if (key === "proxy") return `${t("web/past-proxy")} ${list(people.map((p) => withHolder(m, p)))}`;
     return t(key.startsWith("known:") ? "web/past-is-member" : "web/past-sides-read", { who });
   };

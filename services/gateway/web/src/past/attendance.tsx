@@ -1,15 +1,28 @@
 // Who was there: one chip for each member, and for each other person whom the minutes name.
+import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Button, Refused, useSending } from "../parts/form";
 import { enumerate } from "../parts/many";
+import { Adding, type Roll } from "../sheets/adding";
 import { PeopleChips } from "../sheets/chips";
 import { own } from "../typed";
 import { t } from "../words";
 import { aboutPeople, guessesAboutPeople, without } from "./asked";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
-import { type Person, mayStateSide, member, presentIn, unnamedIn, withPerson, withoutPerson } from "./meeting";
+import {
+  type Person,
+  isVisitor,
+  knownIn,
+  mayStateSide,
+  member,
+  person,
+  presentIn,
+  unnamedIn,
+  withPerson,
+  withoutPerson,
+} from "./meeting";
 import { type Sentence, suggestedLists, withoutSuggestion } from "./sentence";
-import { takePeople } from "./take";
+import { presences, takePeople } from "./take";
 
 // unlisted returns the members whom the draft does not mention, under an id that stays the same between renderings.
 export const unlisted = ({ view, m }: Draft): Person[] =>
@@ -24,24 +37,69 @@ interface ChipsProps {
   press: (p: Person) => void;
 }
 
+function viewsOf({ view, m }: Draft, people: Person[]): ParticipantViewJson[] {
+  const known = new Map(knownIn(view).map((one) => [one.participant, one]));
+  return people.map((p) => ({
+    ...(known.get(p.known) ?? { name: p.name }),
+    participant: p.id,
+    guest: isVisitor(m, p),
+  }));
+}
+
 export function Chips({ draft, people, isOn, press }: ChipsProps) {
-  const members = new Map((draft.view.participants ?? []).map((one) => [one.participant, one]));
-  const byId = (id: string) => people.find((p) => p.id === id) as Person;
+  const byId = (id = "") => people.find((p) => p.id === id) as Person;
+  const note = ({ participant, guest }: ParticipantViewJson) =>
+    guest ? t("web/here-guest") : byId(participant).excused ? t("web/here-excused") : "";
+
   return (
     <PeopleChips
-      people={people.map((p) => ({ ...(members.get(p.known) ?? { name: p.name }), participant: p.id }))}
+      people={viewsOf(draft, people)}
       isOn={(id) => isOn(byId(id))}
       press={(id) => press(byId(id))}
+      note={note}
     />
   );
+}
+
+const attending = { away: false, excused: false, proxy: false };
+
+// rollOf offers no late arrival, like the notebook of any meeting that is over.
+function rollOf(draft: Draft): Roll {
+  const { workspace, view, m, put } = draft;
+  const guests = (view.guests ?? []).filter((one) => !one.forgotten && !one.mergedInto);
+  const find = (people: Person[], who: string) => people.find(({ id, known }) => id === who || known === who);
+
+  return {
+    workspace,
+    offered: ["guest", "member", "excused"],
+    guests,
+    missing: viewsOf(draft, [...m.people.filter((p) => p.away && !isVisitor(m, p)), ...unlisted(draft)]),
+    namesHint: t("web/past-name-hint"),
+    is: (addition, who) => !!(addition === "excused" ? find(m.people, who)?.excused : find(presentIn(m), who)),
+    set(addition, who, isOn) {
+      const p = find([...m.people, ...unlisted(draft), ...guests.map(member)], who);
+      const change =
+        addition === "excused" ? { away: true, excused: isOn } : { ...attending, guest: addition === "guest" };
+      if (p) put(withPerson(m, { ...p, ...change }));
+    },
+    addNew(names, guest) {
+      const added = names.split(/[,;]/).flatMap((name) => (name.trim() ? [{ ...person(name.trim()), guest }] : []));
+      put({ ...m, people: [...m.people, ...added] });
+    },
+  };
 }
 
 export function AttendanceChips({ draft }: { draft: Draft }) {
   const { m, put } = draft;
   const isThere = (p: Person) => m.people.includes(p) && !p.away;
   const toggle = (p: Person) => {
-    if (!isThere(p)) put(withPerson(m, { ...p, away: false, proxy: false }));
-    else put(p.known ? withoutPerson(m, p) : withPerson(m, { ...p, away: true }));
+    if (!isThere(p)) put(withPerson(m, { ...p, ...attending }));
+    else
+      put(
+        p.known && !m.points.some(({ proposedBy }) => proposedBy === p.id)
+          ? withoutPerson(m, p)
+          : withPerson(m, { ...p, away: true }),
+      );
   };
 
   return <Chips draft={draft} people={[...m.people, ...unlisted(draft)]} isOn={isThere} press={toggle} />;
@@ -51,7 +109,7 @@ export function Attendance({ draft }: { draft: Draft }) {
   const { view, m, put, open } = draft;
   const present = presentIn(m);
   const guesses = guessesAboutPeople(m);
-  const withoutSide = present.filter((p) => !p.side && mayStateSide(p));
+  const withoutSide = present.filter((p) => !p.side && mayStateSide(p) && !isVisitor(m, p));
   const isCurrent = (p: Person) => view.participants?.some((one) => one.participant === p.known && !one.membershipEnd);
   const everyone = () => put({ ...m, people: [...m.people, ...unlisted(draft).filter(isCurrent)] });
   const openPeople = () => open({ name: "people" });
@@ -71,6 +129,7 @@ export function Attendance({ draft }: { draft: Draft }) {
         <Button look="small" onClick={openPeople}>
           {t("web/past-people")}
         </Button>
+        <Adding roll={rollOf(draft)} />
       </div>
       <SuggestedPeople draft={draft} />
       {guesses.length > 0 && (
@@ -106,8 +165,9 @@ function SuggestedPeople({ draft }: { draft: Draft }) {
   const lists = suggestedLists(m);
   const single = m.unused.filter((u) => u.as === "people" && !lists.some((list) => list.includes(u))).map((u) => [u]);
   const answers = (list: Sentence[]): Answer[] => [
-    [t("web/past-use-present"), () => void sending.send(() => takePeople(draft, list, false))],
-    [t("web/past-use-absent"), () => void sending.send(() => takePeople(draft, list, true))],
+    ...presences.map(
+      ([presence, says]): Answer => [t(says), () => void sending.send(() => takePeople(draft, list, presence))],
+    ),
     [t("web/past-dismiss"), () => put(list.reduce(withoutSuggestion, m))],
   ];
 

@@ -13,6 +13,7 @@ import { type Key, constituency, label, t } from "../words";
 import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
 import { hasVotes, kindAnswers, lacksKind, lacksMatter, matterIn, withKind } from "./kind";
+import { withApprovalAnswer } from "./lastminutes";
 import {
   type Decided,
   type Meeting,
@@ -28,7 +29,7 @@ import {
   withDecided,
 } from "./meeting";
 import { contraryOutcome, lacksAnswer, usersIn } from "./preview";
-import { type Sentence, sentenceAfter, withoutDecision } from "./sentence";
+import { type Sentence, sentenceAfter, withApproval, withoutDecision } from "./sentence";
 import { howOf } from "./terms";
 
 export const outcomes: [Outcome, Key][] = [
@@ -205,7 +206,7 @@ interface Question {
 
 // openQuestion returns the first thing to settle: a contradiction, then the kind and the matter, then what a role lacks.
 function openQuestion(props: Props, previewed: PreviewedDecisionJson | undefined): Question | undefined {
-  const { draft, d } = props;
+  const { draft, item, d } = props;
   const { m, terms, put } = draft;
   const set = (changed: Partial<Decided>) => () => put(withDecided(m, { ...d, ...changed }));
   const noVotes = { tally: decided().tally, ballots: {}, hint: undefined };
@@ -246,11 +247,10 @@ function openQuestion(props: Props, previewed: PreviewedDecisionJson | undefined
       d.line > 0 && d.outcome !== "rejected" && !hasVotes(d)
         ? otherOutcomes((answer) => set({ ...answer, line: 0 })())
         : [];
-    return {
-      text: t("web/past-kind"),
-      answers: kindAnswers((answer) => put(withDecided(m, withKind(d, answer)))),
-      others: [...(isWithoutDissent ? [dissent] : []), ...ends, dismiss],
-    };
+    const answers = kindAnswers((answer) => put(withDecided(m, withKind(d, answer))));
+    const others = [...(isWithoutDissent ? [dissent] : []), ...ends, dismiss];
+    const approve = () => put(withApproval(withoutDecision(m, d), { line: d.source, words: d.words }, item));
+    return { text: t("web/past-kind"), ...withApprovalAnswer({ answers, others }, item.title + d.words, approve) };
   }
 
   if (d.line > 0) {

@@ -10,6 +10,9 @@ import {
   hasSay,
   hasTotals,
   isCount,
+  isVisitor,
+  knownIn,
+  notesOf,
   number,
   otherBody,
   presentIn,
@@ -27,7 +30,7 @@ interface Source {
 
 export function fileOf(m: Meeting, workspace: string, view: InitiativeViewJson) {
   const { id = "", title, scope, area, stage } = view.initiative ?? {};
-  const members = new Map((view.participants ?? []).map((p) => [p.participant ?? "", p]));
+  const members = new Map(knownIn(view).map((p) => [p.participant ?? "", p]));
   const ids = new Map(m.people.map((p) => [p.id, p.known ? fileId(members.get(p.known)?.ref ?? "") : p.id]));
   const source = { m, ids, terms: termsOf(m, view.standingRules) };
   const at = (hour: string) => (hour ? `${m.day}T${hour}` : m.day);
@@ -42,7 +45,8 @@ export function fileOf(m: Meeting, workspace: string, view: InitiativeViewJson) 
       body: known?.body || undefined,
       speaks_for: nonEmpty(known?.speaksFor ?? []),
       appointed: nonEmpty(p.offices),
-      present: p.away ? false : undefined,
+      guest: isVisitor(m, p) || undefined,
+      ...(p.away && (p.excused ? { excused: true } : { present: false })),
     };
   };
 
@@ -58,7 +62,7 @@ export function fileOf(m: Meeting, workspace: string, view: InitiativeViewJson) 
       place: m.place.trim() || undefined,
       present_count: headCount(m, unnamedIn(m)),
     },
-    participants: m.people.map(participant),
+    participants: m.people.filter((p) => !(p.away && isVisitor(m, p))).map(participant),
     items: m.points.filter((p) => p.title.trim() || p.notes.trim() || p.decisions.length).map((p) => item(source, p)),
   };
 }
@@ -66,6 +70,8 @@ export function fileOf(m: Meeting, workspace: string, view: InitiativeViewJson) 
 // encoded returns a file as the bytes of a request.
 export const encoded = (file: object): string =>
   btoa(Array.from(new TextEncoder().encode(JSON.stringify(file)), (byte) => String.fromCharCode(byte)).join(""));
+
+const membersAt = (m: Meeting): Person[] => presentIn(m).filter((p) => !isVisitor(m, p));
 
 const nonEmpty = <T>(list: T[]): T[] | undefined => (list.length > 0 ? list : undefined);
 
@@ -102,7 +108,12 @@ function item(source: Source, p: Point) {
   return {
     id: p.id,
     title: p.title.trim() || p.decisions[0]?.words.trim() || undefined,
-    notes: nonEmpty(p.notes.split("\n").filter((paragraph) => paragraph.trim())),
+    proposed_by: source.ids.get(p.proposedBy ?? ""),
+    notes: nonEmpty(
+      notesOf(p)
+        .split("\n")
+        .filter((paragraph) => paragraph.trim()),
+    ),
     postponed: p.postponed || undefined,
     contributions: nonEmpty(heard.map((who) => ({ by: source.ids.get(who.id), kind: "statement" }))),
     decisions: nonEmpty(
@@ -124,7 +135,7 @@ function actsOf({ outcome, became, due }: Decided): object[] {
 }
 
 function outsideDecision({ m, ids }: Source, d: Decided) {
-  const electorate = presentIn(m).map((p) => ({
+  const electorate = membersAt(m).map((p) => ({
     participant: ids.get(p.id),
     standing: hasSay(p, d) && d.hearing === "HEARING_HEARD_FIRST" ? "consulted" : "informed",
   }));
@@ -156,7 +167,7 @@ function groupDecision({ m, terms, ids }: Source, d: Decided) {
       ...(p.away && { present: false, proxy: { to: ids.get(p.proxyHolder ?? "") } }),
       ballot: ballotOf?.(p),
     })),
-    ...presentIn(m)
+    ...membersAt(m)
       .filter((p) => !hasSay(p, d))
       .map((p) => ({ participant: ids.get(p.id), standing: "informed" })),
   ];

@@ -3,7 +3,8 @@ import { ask } from "../api";
 import type { ReadDocumentResponseJson } from "../gen/tavolo/api/v1/draft_pb";
 import type { InitiativeViewJson, SessionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
 import { withHabits } from "./habits";
-import type { Meeting } from "./meeting";
+import { type Meeting, knownIn } from "./meeting";
+import { meetingsAround } from "./nearby";
 import { read } from "./read";
 
 // Only an imported meeting opens at the very moment for which it was planned.
@@ -16,17 +17,6 @@ function nearestImport(sessions: SessionSummaryJson[], day: string): SessionSumm
   return sessions.filter(isImported).sort((a, b) => distance(a) - distance(b))[0];
 }
 
-// meetingsAround returns the ended meetings in the year of a day and in the two years beside it. The view of a group
-// has only its latest meetings, and old minutes are usually far from those.
-async function meetingsAround(day: string, workspace: string, initiative: string): Promise<SessionSummaryJson[]> {
-  const ofYear = (year: number) =>
-    ask("GroupService/ListGroupMeetings", { workspace, initiative, page: { year, size: 200 } });
-
-  const year = Number(day.slice(0, 4)),
-    pages = year > 0 ? await Promise.all([year - 1, year, year + 1].map(ofYear)) : [];
-  return pages.flatMap((page) => page.meetings ?? []).flatMap((meeting) => meeting.session ?? []);
-}
-
 // formOf converts a draft into the form. If the earlier meeting cannot be loaded, the form has only the draft.
 export async function formOf(
   draft: ReadDocumentResponseJson,
@@ -36,7 +26,7 @@ export async function formOf(
   const day = draft.day?.value || draft.days?.find((one) => /^\d{4}-\d\d-\d\d$/.test(one)) || "",
     older = await meetingsAround(day, workspace, group.initiative?.id ?? "").catch(() => []);
 
-  const members = group.participants ?? [],
+  const members = knownIn(group),
     session = nearestImport([...(group.sessions ?? []), ...older], day)?.id,
     earlier = session ? await ask("SessionService/GetSession", { workspace, session }).catch(() => ({})) : {};
 

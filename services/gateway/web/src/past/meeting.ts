@@ -1,5 +1,5 @@
 // The draft of a past meeting, and its storage on the device. Values that the minutes do not contain stay empty.
-import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
 import type { OutsideDecision } from "../sheets/elsewhere";
 import { type Kind, type LastWord, kindOf } from "../sheets/kind";
@@ -29,7 +29,10 @@ export interface Person {
   side: string;
   // A member who has not been asked about their side, so that the minutes may state it.
   isUnasked?: boolean;
+  // A guest of earlier meetings, who is no member.
+  wasGuest?: boolean;
   away: boolean;
+  excused?: boolean;
   // The person was absent and voted by proxy.
   proxy: boolean;
   // The id of the person who held the proxy, if the minutes name them.
@@ -74,6 +77,10 @@ export interface Point {
   id: string;
   title: string;
   notes: string;
+  // The id of the person who proposed it.
+  proposedBy?: string;
+  // The sentence in which the meeting approves its last minutes.
+  approval?: string;
   postponed?: boolean;
   decisions: Decided[];
   line: number;
@@ -107,6 +114,8 @@ export interface Meeting {
   othersSide: string;
   // The sentences about guests that a person has answered.
   answered?: string[];
+  // The meeting approved the minutes of the one before it.
+  approves?: boolean;
   way: Way;
   points: Point[];
   // The text of the document, and for each field the line from which it was read, until a person confirms it.
@@ -174,7 +183,13 @@ export const member = (p: ParticipantViewJson): Person => ({
   ...person(p.name || p.ref || ""),
   known: p.participant ?? "",
   isUnasked: !p.constituency && !p.sideSource,
+  ...(p.guest && { guest: true, wasGuest: true }),
 });
+
+export const knownIn = ({ participants = [], guests = [] }: InitiativeViewJson): ParticipantViewJson[] => [
+  ...participants,
+  ...guests,
+];
 
 // The draft is stored on this device for each account until it is recorded or discarded. On a shared device it is
 // stored only until the tab is closed, because it contains names.
@@ -225,6 +240,9 @@ export function keep(initiative: string, m: Meeting | undefined): boolean {
 
 export const decisionsOf = (m: Meeting): Decided[] => m.points.flatMap((p) => p.decisions);
 
+// notesOf falls back on the approval, because an item with nothing in it would pass to the next meeting.
+export const notesOf = ({ notes, approval = "" }: Point): string => notes || approval;
+
 export const withPoint = (m: Meeting, now: Point): Meeting => ({
   ...m,
   points: m.points.map((p) => (p.id === now.id ? now : p)),
@@ -250,6 +268,18 @@ export const mayStateSide = (p: Person): boolean => !p.known || p.isUnasked === 
 export const presentIn = (m: Meeting): Person[] => m.people.filter((p) => !p.away);
 
 export const hasSay = (p: Person, d: Decided): boolean => !p.away && (d.say[p.id] ?? !p.guest);
+
+// isVisitor reports whether a person is a guest as in a live meeting, who joins no group and has no role. The record can
+// say only of a member that she had any part.
+export function isVisitor(m: Meeting, p: Person): boolean {
+  if (!p.guest || (p.known && !p.wasGuest) || p.proxy) return false;
+
+  return (
+    !decisionsOf(m).some((d) => hasSay(p, d) || d.heard.includes(p.id) || d.askedBy === p.id) &&
+    !m.points.some(({ proposedBy }) => proposedBy === p.id) &&
+    !m.people.some(({ proxyHolder }) => proxyHolder === p.id)
+  );
+}
 
 // votersOf returns those present with a say, and those whose proxy is held by a person who is present.
 export const votersOf = (m: Meeting, d: Decided): Person[] =>

@@ -7,7 +7,7 @@ import { type Key, t } from "../words";
 import type { Draft } from "./draft";
 import { type Meeting, decisionsOf, isRequest } from "./meeting";
 import { type Sentence, withItem } from "./sentence";
-import { takeDecision, takePeople } from "./take";
+import { presences, takeDecision, takePeople } from "./take";
 import { overlaps, sentencesOf } from "./wording";
 
 export function Paper({ draft }: { draft: Draft }) {
@@ -82,8 +82,7 @@ function Choosable({ draft, sentence }: { draft: Draft; sentence: Sentence }) {
         <p class="guess-answers">
           {choice("web/past-use-decision", () => takeDecision(draft, sentence))}
           {choice("web/past-use-item", () => draft.update((m) => withItem(m, sentence)))}
-          {choice("web/past-use-present", () => takePeople(draft, [sentence], false))}
-          {choice("web/past-use-absent", () => takePeople(draft, [sentence], true))}
+          {presences.map(([presence, says]) => choice(says, () => takePeople(draft, [sentence], presence)))}
         </p>
       )}
       {sending.refused && <Refused sending={sending} />}

@@ -86,7 +86,7 @@ export function read(
     const one = matched[i],
       base = one ? member(one) : person(p.name ?? "", p.constituency ?? "");
     const line = p.line ?? 0;
-    lines[p.byProxy ? "proxy" : p.absent ? "away" : "here"] ??= line;
+    lines[p.byProxy ? "proxy" : p.excused ? "excused" : p.absent ? "away" : "here"] ??= line;
     if (base.known && wordsOf(base.name).length > wordsOf(p.name ?? "").length) lines[`known:${base.known}`] = line;
     const readSide = mayStateSide(base) ? (p.constituency ?? "") : "";
     if (readSide) lines[`side:${readSide}`] ??= line;
@@ -95,6 +95,7 @@ export function read(
       side: readSide,
       line,
       away: p.absent ?? false,
+      ...(p.excused && { excused: true }),
       proxy: p.byProxy ?? false,
       ...(p.withoutSay && { guest: true }),
       offices: (p.offices ?? []).map((o) => String(o).replace("OFFICE_", "").toLowerCase()),

@@ -74,15 +74,22 @@ export function Recording({ draft }: { draft: Draft }) {
     ...problemsOf(draft),
     ...(corrects && !because.trim() && { "past-because": { key: "web/past-because-missing" } }),
   });
+  const record = async () => {
+    const receipt = await tell("MinutesService/ImportMinutes", {
+      name: t("web/past"),
+      file: encoded(fileOf(m, workspace, view)),
+      ...(corrects && { because: because.trim() }),
+    });
+    const approved = m.approves && draft.nearby.toApprove?.id;
+    return approved
+      ? tell("SessionService/AdoptMinutes", { workspace, session: approved, inSession: session })
+      : receipt;
+  };
   const send = async () => {
     const latest = draft.preview.isStale ? await preview(m, workspace, view).catch(() => []) : [];
     if (latest.some(contraryOutcome)) throw new Refusal({ key: "web/past-clash-open" });
 
-    const { sequence = "0" } = await tell("MinutesService/ImportMinutes", {
-      name: t("web/past"),
-      file: encoded(fileOf(m, workspace, view)),
-      ...(corrects && { because: because.trim() }),
-    }).catch(async (cause) => {
+    const { sequence = "0" } = await record().catch(async (cause) => {
       const group = await ask("InitiativeService/GetInitiative", groupWith(workspace, initiative, m)).catch(() => ({}));
       setArrived(isRecorded(group));
       throw cause;

@@ -15,7 +15,7 @@ import {
 import { namedMembers } from "./read";
 import { contains, overlaps, sentencesOf, withoutMark } from "./wording";
 
-export type Use = "decision" | "item" | "present" | "absent";
+export type Presence = "present" | "absent" | "excused";
 
 export interface Sentence {
   line: number;
@@ -26,7 +26,7 @@ export interface Sentence {
 const leadIn = /^[^:]*:|^\W*(?:c'era|era[nv]|mancava|partecipa|interven)\p{L}* /iu;
 
 // labelled returns the sentence under the label that makes the server read its numbers or its names.
-export const labelled = ({ words }: Sentence, use: Use): string =>
+export const labelled = ({ words }: Sentence, use: "decision" | Presence): string =>
   use === "decision"
     ? `Decisione: ${withoutMark(words)}`
     : `Presenti: ${withoutMark(words.replace(leadIn, "").replace(/^ · /, "")).replaceAll(" · ", ", ")}`;
@@ -109,18 +109,19 @@ export function suggestedLists(m: Meeting): Sentence[][] {
 }
 
 // withPeople adds the people of a sentence, or changes their attendance if the form has them already.
-export function withPeople(m: Meeting, sentence: Sentence, people: Person[], away: boolean): Meeting {
-  const isSame = (a: Person, b: Person) => (a.known ? a.known === b.known : a.name === b.name),
-    // A person whom the sentence itself calls absent stays absent.
-    isAway = (p: Person) => away || people.some((q) => isSame(q, p) && q.away),
-    changed = m.people.map((p) =>
-      people.some((q) => isSame(q, p)) ? { ...p, away: isAway(p), proxy: isAway(p) && p.proxy } : p,
-    ),
-    added = people
-      .filter((p) => !m.people.some((q) => isSame(p, q)))
-      .map((p) => ({ ...p, line: sentence.line, away: away || p.away }));
+export function withPeople(m: Meeting, sentence: Sentence, people: Person[], presence: Presence): Meeting {
+  const isSame = (a: Person, b: Person) => (a.known ? a.known === b.known : a.name === b.name);
+  const attending = (p: Person): Person => {
+    const written = people.find((q) => isSame(q, p));
+    if (!written) return p;
 
-  return { ...withoutSuggestion(m, sentence), people: [...changed, ...added] };
+    // A person whom the sentence itself calls absent stays absent.
+    const away = presence !== "present" || written.away;
+    return { ...p, away, excused: presence === "excused" || !!written.excused, proxy: away && p.proxy };
+  };
+  const added = people.filter((p) => !m.people.some((q) => isSame(p, q))).map((p) => ({ ...p, line: sentence.line }));
+
+  return { ...withoutSuggestion(m, sentence), people: [...m.people, ...added].map(attending) };
 }
 
 // pointsWith returns the items of the form with a new one, in the order of the document.
@@ -168,7 +169,7 @@ function headingAt(m: Meeting, text: string, line: number): Point | undefined {
   );
 }
 
-function itemAt(m: Meeting, line: number): Point | undefined {
+export function itemAt(m: Meeting, line: number): Point | undefined {
   const lines = m.text.split("\n");
   for (let n = line; n > 0; n--) {
     const item = headingAt(m, lines[n - 1] ?? "", n);
@@ -235,6 +236,12 @@ export const withoutDecision = (m: Meeting, decision: Decided): Meeting => ({
     return decisions.length > 0 || hasOwnTitle(p) || p.notes ? [{ ...p, decisions }] : [];
   }),
 });
+
+// withApproval takes a sentence as the approval of the last minutes, which is no decision and gives no role.
+export function withApproval(m: Meeting, sentence: Sentence, item = itemAt(m, sentence.line)): Meeting {
+  const points = m.points.map((p) => (p.id === item?.id ? { ...p, approval: sentence.words } : p));
+  return { ...withoutSuggestion(m, sentence), points, approves: true };
+}
 
 // withDecisionIn moves a decision to another item.
 export function withDecisionIn(m: Meeting, decision: Decided, item: string): Meeting {

@@ -2,6 +2,8 @@
 import { useState } from "preact/hooks";
 import { finderOfNames } from "../console/names";
 import { type FieldText, NamesLine } from "../marks/fields";
+import { markNames } from "../marks/recognise";
+import { withSurnames } from "../marks/surnames";
 import { Field, Form, Select } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { AgreementSheet } from "../sheets/agreement";
@@ -14,21 +16,24 @@ import { OutsidersRead } from "../sheets/outsiders";
 import { VoteSheet } from "../sheets/vote";
 import { own } from "../typed";
 import { type Key, t, withWords } from "../words";
-import { AttendanceChips, Chips } from "./attendance";
+import { AttendanceChips, Chips, unlisted } from "./attendance";
 import { isUnclear, outcomes } from "./decision";
 import type { Draft, Sheet } from "./draft";
 import {
   type Decided,
   type How,
+  type Person,
   type Point,
   decisionsOf,
   hasSay,
+  isVisitor,
   maxTitle,
   maxWords,
   presentIn,
   unnamedIn,
   votersOf,
   withDecided,
+  withPerson,
   withPoint,
 } from "./meeting";
 import { PeopleSheet } from "./people";
@@ -50,6 +55,7 @@ export function OpenSheet({
   if (sheet.name === "people") return <PeopleSheet draft={draft} />;
   if (sheet.name === "rule") return <RuleSheet draft={draft} refresh={refresh} />;
   if (!item) return null;
+  if (sheet.name === "proposer") return <ProposerSheet draft={draft} item={item} />;
   return sheet.name === "decision" ? (
     <DecisionSheet draft={draft} item={item} first={sheet.decision} />
   ) : (
@@ -103,6 +109,22 @@ function ItemSheet({ draft: { m, put, open }, item }: { draft: Draft; item: Poin
   );
 }
 
+function ProposerSheet({ draft, item }: { draft: Draft; item: Point }) {
+  const { m, put, open } = draft;
+  const members = [...m.people.filter((p) => !isVisitor(m, p)), ...unlisted(draft).map((p) => ({ ...p, away: true }))];
+  const isProposer = (p: Person) => p.id === item.proposedBy;
+  const choose = (p: Person) => {
+    put(withPoint(withPerson(m, p), { ...item, proposedBy: isProposer(p) ? "" : p.id }));
+    open(undefined);
+  };
+
+  return (
+    <Dialog title={t("web/item-proposer")} close={() => open(undefined)}>
+      <Chips draft={draft} people={members} isOn={isProposer} press={choose} />
+    </Dialog>
+  );
+}
+
 const ways: [How, Key][] = [
   ["agreed", "web/agree"],
   ["counted", "web/voted"],
@@ -120,7 +142,9 @@ function DecisionSheet(props: DecisionProps) {
   // A minutes file carries no marks, so there are none to correct.
   const findNames = finderOfNames(props.draft.m.people.map((p) => p.name));
   const line = ({ text, isPublished }: FieldText) =>
-    isPublished && <OutsidersRead runs={[{ text: text.trim() }]} findNames={findNames} />;
+    isPublished && (
+      <OutsidersRead runs={withSurnames(markNames([{ text: text.trim() }], findNames))} findNames={findNames} />
+    );
   return (
     <NamesLine.Provider value={line}>
       <SheetOfWay {...props} />

@@ -1,5 +1,6 @@
 // Puts sentences of the document into the draft, with what the server reads in them.
 import { Refusal, ask } from "../api";
+import type { Key } from "../words";
 import type { Draft } from "./draft";
 import {
   type Decided,
@@ -8,11 +9,13 @@ import {
   type Unused,
   decided,
   decisionsOf,
+  knownIn,
   point,
   withDecided,
 } from "./meeting";
 import { read } from "./read";
 import {
+  type Presence,
   type Sentence,
   labelled,
   peopleIn,
@@ -27,7 +30,7 @@ import { isException } from "./terms";
 
 async function parse({ workspace, view }: Draft, text: string): Promise<Meeting> {
   const request = { workspace, initiative: view.initiative?.id ?? "", text };
-  return read(await ask("MinutesService/ReadDocument", request), view.participants ?? []);
+  return read(await ask("MinutesService/ReadDocument", request), knownIn(view));
 }
 
 // takeDecision leaves the decision to be checked unless a person has answered for it, and the server read nothing
@@ -51,20 +54,26 @@ export async function takeDecision(draft: Draft, sentence: Sentence, answer?: Pa
   });
 }
 
+export const presences: [Presence, Key][] = [
+  ["present", "web/past-use-present"],
+  ["absent", "web/past-use-absent"],
+  ["excused", "web/past-use-excused"],
+];
+
 // takePeople reads each line alone, so that its people keep their line and its descriptions stay with them. The parts
 // of a line that the server could not read stay as a suggestion.
-export async function takePeople(draft: Draft, sentences: Sentence[], areAway: boolean): Promise<void> {
+export async function takePeople(draft: Draft, sentences: Sentence[], presence: Presence): Promise<void> {
   const lines: [Sentence, Person[], Unused[]][] = [];
   for (const sentence of sentences) {
     const parsed = await parse(draft, labelled(sentence, "present"));
-    const people = peopleIn(sentence, parsed, draft.view.participants ?? []);
+    const people = peopleIn(sentence, parsed, knownIn(draft.view));
     if (people.length > 0) lines.push([sentence, people, unreadIn(sentence, parsed, people)]);
   }
   if (lines.length === 0) throw new Refusal({ key: "web/past-no-names" });
 
   draft.update((before) =>
     lines.reduce((m, [line, people, unread]) => {
-      const after = withPeople(m, line, people, areAway);
+      const after = withPeople(m, line, people, presence);
       return { ...after, unused: [...after.unused, ...unread] };
     }, before),
   );

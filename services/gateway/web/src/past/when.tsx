@@ -1,9 +1,6 @@
 // The day of a past meeting, and what else heads its minutes.
-import { ask, useAsked } from "../api";
-import { dayAndHour } from "../hours";
 import { Field, Notice } from "../parts/form";
 import { A } from "../parts/screen";
-import { moment } from "../parts/sessions";
 import { address } from "../route";
 import { day, t } from "../words";
 import { without } from "./asked";
@@ -11,22 +8,9 @@ import type { Draft } from "./draft";
 import { type Answer, Guess } from "./guess";
 import { maxMeetingTitle, maxPlace } from "./meeting";
 
-function useMeetingOfSameDay({ workspace, view, m }: Draft) {
-  const initiative = view.initiative?.id ?? "";
-  const year = Number(m.day.slice(0, 4));
-  const { data } = useAsked(`past ${initiative} in ${year}`, async (signal) =>
-    year > 0
-      ? ask("GroupService/ListGroupMeetings", { workspace, initiative, page: { year, size: 200 } }, signal)
-      : undefined,
-  );
-
-  const meetings = [...(view.sessions ?? []), ...(data?.meetings ?? []).flatMap((meeting) => meeting.session ?? [])];
-  return m.day ? meetings.find((meeting) => dayAndHour(moment(meeting))[0] === m.day) : undefined;
-}
-
 export function When({ draft }: { draft: Draft }) {
   const { workspace, m, put } = draft;
-  const twin = useMeetingOfSameDay(draft);
+  const twin = draft.nearby.sameDay;
   const type = (key: "title" | "day" | "from" | "until" | "place") => (value: string) =>
     put({ ...m, [key]: value, lines: without(m.lines, [key]) });
   const offered = (m.day ? [] : (m.offeredDays ?? [])).map((one): Answer => [day(one), () => type("day")(one)]);

@@ -12,7 +12,9 @@ import { Agenda } from "../past/agenda";
 import { Attendance } from "../past/attendance";
 import { Document } from "../past/document";
 import type { Draft, Sheet } from "../past/draft";
+import { LastMinutes } from "../past/lastminutes";
 import { type Meeting, blank, keep, kept } from "../past/meeting";
+import { useNearby } from "../past/nearby";
 import { usePreview } from "../past/preview";
 import { Questions } from "../past/questions";
 import { Recording, groupWith } from "../past/recording";
@@ -82,6 +84,7 @@ function Notebook({ workspace, view, refresh }: Props) {
     view,
     m,
     terms: termsOf(m, view.standingRules),
+    nearby: useNearby(m.day, workspace, view),
     preview: usePreview(m, workspace, view),
     put,
     update: (change) => put(change(latest.current)),
@@ -109,6 +112,7 @@ function Notebook({ workspace, view, refresh }: Props) {
         <When draft={draft} />
         <Attendance draft={draft} />
         <Questions draft={draft} />
+        <LastMinutes draft={draft} />
         <Agenda draft={draft} />
         <Recording draft={draft} />
       </div>

@@ -1,18 +1,30 @@
 // Adds to the attendance list what a tap on a member cannot: a guest, a new member, a late arrival and apologies.
+// A live meeting and a past one each provide their Roll.
 import { useState } from "preact/hooks";
-import { runs } from "../me";
+import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { announce } from "../parts/announce";
 import { Button, Field, Form } from "../parts/form";
 import { NoticeLink } from "../parts/noticelink";
 import { called } from "../parts/people";
-import { PeopleChips } from "../sheets/chips";
-import { Dialog } from "../sheets/dialog";
+import { usePopup } from "../parts/popup";
 import { type Key, t } from "../words";
-import type { Book } from "./book";
-import { usePopup } from "./popup";
-import { correct, seat, seatEarlierGuest, seatNewPerson, seatOf } from "./seating";
+import { PeopleChips } from "./chips";
+import { Dialog } from "./dialog";
 
-export type Addition = "guest" | "member" | "late" | "excused";
+type Addition = "guest" | "member" | "late" | "excused";
+
+export interface Roll {
+  workspace: string;
+  offered: Addition[];
+  // The guests of all meetings, and the members who are not at this one.
+  guests: ParticipantViewJson[];
+  missing: ParticipantViewJson[];
+  // Set if addNew takes several names.
+  namesHint?: string;
+  is: (addition: Addition, who: string) => boolean;
+  set: (addition: Addition, who: string, isOn: boolean) => void;
+  addNew: (name: string, asGuest: boolean) => void;
+}
 
 const titles: Record<Addition, Key> = {
   guest: "web/here-add-guest",
@@ -22,14 +34,18 @@ const titles: Record<Addition, Key> = {
 };
 const hints: Partial<Record<Addition, Key>> = { guest: "web/here-add-guest-what", member: "web/here-add-member-what" };
 
-export function AddMenu({ book, add }: { book: Book; add: (addition: Addition) => void }) {
-  const { box, open, toggle, choose } = usePopup("here-add");
-  const offered: Addition[] = [
-    ...(runs(book.workspace, book.initiative) ? (["guest", "member"] as const) : []),
-    ...(book.closed ? [] : (["late"] as const)),
-    "excused",
-  ];
+export function Adding({ roll }: { roll: Roll }) {
+  const [addition, add] = useState<Addition>();
+  return (
+    <>
+      <AddMenu offered={roll.offered} add={add} />
+      {addition && <AddSheet roll={roll} addition={addition} close={() => add(undefined)} />}
+    </>
+  );
+}
 
+function AddMenu({ offered, add }: { offered: Addition[]; add: (addition: Addition) => void }) {
+  const { box, open, toggle, choose } = usePopup("here-add");
   return (
     <div class="add-menu" ref={box}>
       <Button id="here-add" look="small" expanded={open} onClick={toggle}>
@@ -49,12 +65,12 @@ export function AddMenu({ book, add }: { book: Book; add: (addition: Addition) =
 }
 
 interface SheetProps {
-  book: Book;
+  roll: Roll;
   addition: Addition;
   close: () => void;
 }
 
-export function AddSheet(props: SheetProps) {
+function AddSheet(props: SheetProps) {
   const { addition, close } = props;
   const asksName = addition === "guest" || addition === "member";
   return (
@@ -72,18 +88,18 @@ export function AddSheet(props: SheetProps) {
 const isSameName = (a: string, b: string): boolean =>
   a.localeCompare(b, "it", { sensitivity: "base", ignorePunctuation: true }) === 0;
 
-function NewPerson({ book, addition, close }: SheetProps) {
+function NewPerson({ roll, addition, close }: SheetProps) {
   const [typed, type] = useState("");
-  const { guests = [] } = book;
+  const { guests, namesHint } = roll;
   const name = typed.trim();
   const asGuest = addition === "guest";
   const namesake = name ? guests.find((guest) => isSameName(guest.name ?? "", name)) : undefined;
-  const away = guests.filter((guest) => !book.view.guests?.some((here) => here.participant === guest.participant));
+  const away = guests.filter(({ participant = "" }) => !roll.is("guest", participant));
 
   const add = (participant: string | undefined) => {
     const known = guests.find((guest) => guest.participant === participant);
-    if (participant) seatEarlierGuest(book, participant, asGuest);
-    else seatNewPerson(book, name, asGuest);
+    if (participant) roll.set(addition, participant, true);
+    else roll.addNew(name, asGuest);
     close();
     announce({ key: "web/here-added", with: { name: known ? called(known) : name } });
   };
@@ -102,10 +118,17 @@ function NewPerson({ book, addition, close }: SheetProps) {
         check={() => (name ? {} : { "new-name": { key: "web/here-name-missing" } })}
         send={async () => add(namesake?.participant)}
       >
-        <NoticeLink workspace={book.workspace} />
-        <Field id="new-name" label={t("web/here-name")} value={typed} set={type} max={80} draft={false} />
+        <NoticeLink workspace={roll.workspace} />
+        <Field
+          id="new-name"
+          label={t("web/here-name")}
+          value={typed}
+          set={type}
+          max={namesHint ? 400 : 80}
+          draft={false}
+        />
         <p class="hint" role="status">
-          {namesake && t("web/here-guest-known", { name: called(namesake) })}
+          {namesake ? t("web/here-guest-known", { name: called(namesake) }) : namesHint}
         </p>
       </Form>
     </>
@@ -113,17 +136,10 @@ function NewPerson({ book, addition, close }: SheetProps) {
 }
 
 // Missing keeps the people with whom it opened, so that a second tap takes the first one back.
-function Missing({ book, addition }: SheetProps) {
-  const [missing] = useState(() =>
-    book.members.filter(({ participant }) => seatOf(book, participant)?.absent ?? !seatOf(book, participant)),
-  );
+function Missing({ roll, addition }: SheetProps) {
+  const [missing] = useState(roll.missing);
   if (missing.length === 0) return <p>{t("web/here-none-missing")}</p>;
 
-  const isOn = (who: string) => !!(addition === "late" ? seatOf(book, who)?.present : seatOf(book, who)?.excused);
-  const press = (who: string) => {
-    if (addition === "excused") correct(book, isOn(who) ? { notExcused: [who] } : { excused: [who] });
-    else if (isOn(who)) correct(book, { absent: [who] });
-    else seat(book, [who], true);
-  };
-  return <PeopleChips people={missing} isOn={isOn} press={press} />;
+  const isOn = (who: string) => roll.is(addition, who);
+  return <PeopleChips people={missing} isOn={isOn} press={(who) => roll.set(addition, who, !isOn(who))} />;
 }
