@@ -3,6 +3,7 @@ package draft_test
 import (
 	"testing"
 
+	"tavolo/pkg/draft"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
@@ -50,13 +51,17 @@ func TestTable_TakesOnlyTheMeetingsDay(t *testing.T) {
 	t.Parallel()
 
 	for above, want := range map[string]string{
-		"Exported: 2025-02-04":                            "",
-		"Stampa del 04/02/2025":                           "",
-		"Presenze esportate il 04/02/2025":                "",
-		"Exported: 2025-02-04\t\nRiunione del 15/01/2025": "2025-01-15",
-		"15 gennaio 2025":                                 "2025-01-15",
+		"Exported: 2025-02-04":                           "",
+		"Stampa del 04/02/2025":                          "",
+		"Presenze esportate il 04/02/2025":               "",
+		"Exported: 2025-02-04;\nRiunione del 15/01/2025": "2025-01-15",
+		"15 gennaio 2025":                                "2025-01-15",
 	} {
-		if got := readText(t, above+"\t\nNome\tPresente\nAda Riva\tx\nPia Conti\tx").Day.GetValue(); got != want {
+		parsed, err := draft.Read("tabella.csv", []byte(above+";\nNome;Presente\nAda Riva;x\nPia Conti;x"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := parsed.Day.GetValue(); got != want {
 			t.Errorf("%q above a table: got the day %q, want %q", above, got, want)
 		}
 	}
