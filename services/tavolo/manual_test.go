@@ -29,7 +29,7 @@ var (
 	invocation = regexp.MustCompile("(?m)(?:^|`|\\./|sudo |-u tavolo |[;&] )tavolo ([a-z][a-z-]*)([^`#|;&\n]*)")
 	// quotedAddress matches an address of the server in backquotes.
 	quotedAddress = regexp.MustCompile("`(?:GET |POST )?(/[^` ?#]*[^` ?#/])(?:[?#][^` ]*)?`")
-	systemFolder  = regexp.MustCompile(`^/(dev|etc|home|mnt|opt|run|srv|tmp|usr|var)(/|$)`)
+	systemFolder  = regexp.MustCompile(`^/(dev|etc|home|mnt|opt|root|run|srv|tmp|usr|var)(/|$)`)
 )
 
 // readManual returns the code in the documents that describe today's program, by document.
