@@ -142,8 +142,10 @@ func selectDecisionRows(
 	} else if req.Session != "" {
 		where.Add("d.session = d.initiative || ':' || ?", req.Session)
 	}
-	if req.Decision != "" {
+	if strings.Contains(req.Decision, ":") {
 		where.Add("d.aggregate = (SELECT id FROM aggregate WHERE kind = 'decision' AND key = ?)", req.Decision)
+	} else if req.Decision != "" {
+		where.Add("d.own = ?", req.Decision)
 	}
 	where.AddIf(req.From != nil, "d.closed_at >= ?", req.From.AsTime().UnixMilli())
 	where.AddIf(req.To != nil, "d.closed_at < ?", req.To.AsTime().UnixMilli())

@@ -88,3 +88,19 @@ func TestPastRoleIgnoresLaterContributionKind(t *testing.T) {
 			slices.Contains(judgement.Evidence, server.Seq), reason == role.AdviceGiven)
 	}
 }
+
+func TestListRoles_TakesTheIDThatItReturns(t *testing.T) {
+	t.Parallel()
+
+	server := viewstest.Meeting(t, features...)
+	for _, id := range []string{"d1", "d2"} {
+		server.Decide(id, viewstest.Majority(), []*eventv1.Elector{viewstest.Voter("p1", "")}, nil)
+	}
+
+	for session, want := range map[string]int{"": 1, "s1": 1, "other:s1": 0} {
+		list := viewstest.Call(server, query.ListRoles, &apiv1.ListRolesRequest{
+			Workspace: "dsm", Session: session, Decision: "d1", AtLeastSequence: server.Seq,
+		})
+		viewstest.Equal(t, fmt.Sprintf("decisions d1 in session %q", session), len(list.Decisions), want)
+	}
+}
