@@ -1,6 +1,8 @@
 package apiinput
 
 import (
+	"regexp"
+
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/minutes"
@@ -12,10 +14,20 @@ type MisspeltSide struct{ Field, Meant string }
 // maxMisspeltSides keeps the warning about a whole assembly readable.
 const maxMisspeltSides = 10
 
+// The check of minutes files cannot learn these words, because it would then refuse files that a release accepted.
+var otherWordForUser = regexp.MustCompile(`^(service[-_]?users?|patients?|pazient[ei])$`)
+
+func meantSide(code string) string {
+	if otherWordForUser.MatchString(code) {
+		return "user"
+	}
+	return minutes.MeantConstituency(code)
+}
+
 // MisspeltSides applies the check of minutes files to a command.
 func MisspeltSides(command proto.Message) (found []MisspeltSide) {
 	check := func(p place, code string) {
-		if meant := minutes.MeantConstituency(code); meant != "" && len(found) < maxMisspeltSides {
+		if meant := meantSide(code); meant != "" && len(found) < maxMisspeltSides {
 			found = append(found, MisspeltSide{p.path(), meant})
 		}
 	}

@@ -33,6 +33,7 @@ func TestReceiptWarnsOfAMisspeltSide(t *testing.T) {
 	}
 
 	enrol("users").WantBody(`"fields":["enrolments[0].constituency"]`, "meant=user")
+	enrol("service_user").WantBody("meant=user")
 	enrol("user").WantBodyWithout("warning")
 	enrol("volunteer").WantBodyWithout("warning")
 	server.Post(openSession, `{"workspace":"dsm","session":"orari:s","unnamed":{"familiari":2}}`).WantBody("meant=family")
