@@ -25,7 +25,7 @@ import (
 // The room on one A4 page, as pages.css prints it: the lines of outcomes, and the characters in a line of each column.
 const (
 	linesPerSheet                                       = 32
-	askedWidth, answerWidth, waitingWidth, decidedWidth = 42, 36, 62, 72
+	askedWidth, answerWidth, waitingWidth, decidedWidth = 37, 36, 62, 72
 )
 
 type answersPage struct {
