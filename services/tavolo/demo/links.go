@@ -30,12 +30,15 @@ type Link struct {
 // Path returns the link without the server's address.
 func (l Link) Path() string { return gateway.DemoPath + l.secret }
 
+// evaluatorPage selects all years, because early in a year the visitor's own meeting is the only one of the latest.
+const evaluatorPage = "/w/" + Workspace + "/audit?period=all"
+
 // No one administers anything, so the links reach no department that is added later.
 var cast = [...]Link{
 	{Name: "Chiara", RoleKey: "cli/tour-facilitator", grant: apiv1.Grant_GRANT_FACILITATE, page: "/"},
 	{Name: "Anna", RoleKey: "cli/tour-user", grant: apiv1.Grant_GRANT_TAKE_PART, page: "/"},
 	{Name: "Teresa", RoleKey: "cli/tour-management", grant: apiv1.Grant_GRANT_TAKE_PART, page: "/"},
-	{Name: "Vera", RoleKey: "cli/tour-evaluator", grant: apiv1.Grant_GRANT_READ, page: "/w/" + Workspace + "/audit"},
+	{Name: "Vera", RoleKey: "cli/tour-evaluator", grant: apiv1.Grant_GRANT_READ, page: evaluatorPage},
 }
 
 // LinkCount is the number of links in a new demo.

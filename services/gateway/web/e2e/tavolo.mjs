@@ -120,7 +120,9 @@ export async function startTavolo({ year, tour, demo = !year && !tour, more = []
   };
   const linkOf = (name) => new RegExp(`${name}, .* (http\\S+)`).exec(said)[1];
   await start();
-  return { linkOf, base, port, start, stop, kill, call, callAs, token, get link() { return link; }, end };
+  // Until April, the demo's meetings are in the year before.
+  const yearOfTour = async () => (await call("RoleService/ListRoles", { workspace: "dsm-valle", decision: "casa:s2:d1" })).decisions[0].closedAt.slice(0, 4);
+  return { linkOf, yearOfTour, base, port, start, stop, kill, call, callAs, token, get link() { return link; }, end };
 }
 
 let entries = 0;
