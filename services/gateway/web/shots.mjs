@@ -358,7 +358,7 @@ async function paper(tavolo, language) {
   const reader = await newDevice(laptop);
   const sheets = {
     minutes: ["Chiara", "/w/dsm-valle/s/casa:s6/minutes"],
-    year: ["Chiara", "/w/dsm-valle/i/casa/answers"],
+    year: ["Chiara", `/w/dsm-valle/i/casa/answers?year=${await tavolo.yearOfTour()}`],
     report: ["Vera", "/w/dsm-valle/report"],
   };
   for (const [name, [person, path]] of Object.entries(sheets)) {
@@ -372,8 +372,12 @@ async function paper(tavolo, language) {
   if (!suffix) await shootScreens(reader, tavolo, { people, decisions: "/w/dsm-valle/audit/decisions" });
 
   const page = await open(reader, tavolo.base, people);
-  await page.setViewportSize({ width: 1200, height: 496 });
-  await shoot(page, `roles${suffix}`, { from: page.locator("main :is(p, li):has(strong, b)").first() });
+  const from = page.locator(".mark-key");
+  await page.setViewportSize({ ...laptop, width: 1200 });
+  await page.evaluate(() => document.fonts.ready);
+  const [key, fourthRow] = await Promise.all([from.boundingBox(), page.locator("tbody tr").nth(3).boundingBox()]);
+  await page.setViewportSize({ width: 1200, height: Math.round(fourthRow.y - key.y) + 16 });
+  await shoot(page, `roles${suffix}`, { from });
 }
 
 const inGroup = (language, scene) => ({
