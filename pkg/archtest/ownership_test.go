@@ -119,10 +119,12 @@ var ownershipTests = []struct{ rule, tests string }{
 	{"Only people's rights", "TestLaterChangesStandBesideApprovedMinutes"},
 	{"Reopening the meeting ends", "TestMostOfThosePresentApproveTheMinutes TestLaterChangesStandBesideApprovedMinutes"},
 
+	{"A member passes through any link", "TestEndedLinkLeadsOnlyMembersIn"},
+	{"A personal device stays signed in", "TestUseRenewsTheCookie"},
 	{"Only a valid invitation", "TestTheDoorAsksWhetherSomebodyIsHereAlready"},
 	{"\"Yes\" does not sign the person in", "TestTheDoorAsksWhetherSomebodyIsHereAlready"},
 	{"\"No, I am someone else\"", "TestTheDoorAsksWhetherSomebodyIsHereAlready"},
-	{"A person who does not answer", "TestTwoBrowsersOfOnePersonHaveOneVote"},
+	{"A person who types a similar name", "TestTwoBrowsersOfOnePersonHaveOneVote"},
 	{
 		"The facilitator of the group",
 		"TestTwoBrowsersOfOnePersonHaveOneVote TestSplitSeats_UndoesAMerge",

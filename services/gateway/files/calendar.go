@@ -55,7 +55,8 @@ func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (fl *Files) serveCalendar(w http.ResponseWriter, r *http.Request, workspace, sessionID string) error {
-	view, err := rpc.GetSession.Call(audience.ForMinutes(r.Context()), fl.API, &apiv1.GetSessionRequest{
+	ctx := rpc.ForPage(r.Context(), func() string { return fl.language(r) })
+	view, err := rpc.GetSession.Call(audience.ForMinutes(ctx), fl.API, &apiv1.GetSessionRequest{
 		Workspace: workspace, Session: sessionID,
 	})
 	if err != nil {

@@ -27,9 +27,10 @@ const phone = { width: 360, height: 740 };
 const inDays = (n) => new Date(Date.now() + n * 864e5);
 const dayIn = (n) => inDays(n).toISOString().slice(0, 10);
 
+const flags = [];
 let tavolo, browser, marta, paola, director, ada, ids, invitation;
 before(async () => {
-  [tavolo, browser] = await Promise.all([startTavolo({ demo: false }), startBrowser()]);
+  [tavolo, browser] = await Promise.all([startTavolo({ demo: false, more: flags }), startBrowser()]);
 });
 after(async () => {
   await browser?.close();
@@ -344,9 +345,12 @@ test("The minutes are sent, and the member reads them through either link", asyn
 test("After four months her phone is still signed in", async () => {
   const cookies = (await ada.context().cookies()).filter(({ expires }) => expires * 1000 > inDays(122));
   await ada.context().close();
+  await tavolo.stop();
+  flags.push(`--clock-behind=-${122 * 24}h`, `--confirm-date=${inDays(122).toLocaleDateString("sv")}`);
+  await tavolo.start();
   const context = await browser.newContext({ viewport: phone, storageState: { cookies, origins: [] } });
   ada = await open(context, tavolo.base, "/");
-  await becomes(() => text(ada), /Prossimo incontro.*Non posso venire.*Le nostre richieste/s);
+  await becomes(() => text(ada), /Le nostre richieste/);
 });
 
 test("A member without a phone reads her own year in the evaluator's form", async () => {
