@@ -250,7 +250,11 @@ test("Signing out without recovery words offers them first", async () => {
 test("With several groups, the start page is a short list", async () => {
   const other = { workspace, initiative: "orto" };
   await tavolo.call("InitiativeService/OpenInitiative", { ...other, title: { clear: "Gruppo orto" } });
-  await tavolo.call("SessionService/PrepareSession", { workspace, session: "orto:1", startsAt: "2099-02-08T14:00:00Z" });
+  await tavolo.call("SessionService/PrepareSession", {
+    workspace,
+    session: "orto:1",
+    startsAt: "2099-02-08T14:00:00Z",
+  });
   const { secret } = await tavolo.call("AccountService/Invite", other);
   const { memberships } = await enterAs(group.contexts.bruno, tavolo.base, secret, "");
   const { participant } = memberships.find((m) => m.initiative === other.initiative);
