@@ -48,7 +48,7 @@ tasks:
       - echo "Building the web client. The first time, npm downloads its libraries."
       - test -d node_modules && test node_modules/.package-lock.json -nt package-lock.json || npm ci --ignore-scripts --no-audit --no-fund
       - npm run --silent build
-    sources: [package.json, package-lock.json, build.mjs, copies.mjs, words.mjs, tsconfig.json, "src/**/*", ../../../internal/sentence/*.json, ../../../pkg/catalogue/*/*.json]
+    sources: [package.json, package-lock.json, build.mjs, copies.mjs, words.mjs, tsconfig.json, "src/**/*", ../../../internal/*/*.json, ../../../pkg/catalogue/*/*.json]
     generates: [dist/index.html]
 
   # These packages do not embed the client, so they use the processors while npm waits for the network.
@@ -292,7 +292,8 @@ tasks:
       - rm -rf .package
       - mkdir -p {{.USR}}/bin
       - "{{.RELEASE_GO}} {{.GO_BUILD}} -trimpath -o {{.USR}}/bin/tavolo ./services/tavolo"
-      - install -D -m 644 -t {{.USR}}/lib/systemd/system deploy/package/tavolo.service deploy/package/tavolo-backup.service deploy/package/tavolo-backup.timer
+      - install -D -m 644 -t {{.USR}}/lib/systemd/system deploy/package/*.service deploy/package/*.timer
+      - install -D -m 755 deploy/package/mount-storage.sh {{.USR}}/lib/tavolo/mount-storage
       - install -D -m 644 deploy/package/sysusers.conf {{.USR}}/lib/sysusers.d/tavolo.conf
       - mkdir -p {{.USR}}/share/man/man1 {{.USR}}/share/man/it/man1 {{.USR}}/share/bash-completion/completions {{.USR}}/share/doc/tavolo
       - TAVOLO_LANG=en {{.USR}}/bin/tavolo --man | gzip -9n > {{.USR}}/share/man/man1/tavolo.1.gz

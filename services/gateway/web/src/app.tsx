@@ -106,7 +106,7 @@ const screens = {
   me: () => withWords(import("./screens/me"), "entering", "forgetting", "profile"),
   settings,
   newMeeting: settings,
-  past: () => withWords(import("./screens/past"), "past", "notebook"),
+  past: () => withWords(import("./screens/past"), "past", "notebook", "attendance"),
   session: () => import("./screens/session"),
   projector: () => import("./screens/projector"),
   decision: () => import("./screens/decision"),
