@@ -342,6 +342,14 @@ test("The minutes are sent, and the member reads them through either link", asyn
 });
 
 // Only the phone ages: it loses what scripts stored, and the cookies that expire. The people service tests its own clock.
+test("A member without a phone reads her own year in the evaluator's form", async () => {
+  const hanna = await signInByCard("Hanna");
+  await hanna.goto(`${tavolo.base}/me`);
+  await follow(hanna, "Vedi l'elenco");
+  await becomes(() => text(hanna), /ad agosto.*Consultivo\s+Hai preso parte alla richiesta/s);
+  await hanna.close();
+});
+
 test("After four months her phone is still signed in", async () => {
   const cookies = (await ada.context().cookies()).filter(({ expires }) => expires * 1000 > inDays(122));
   await ada.context().close();
@@ -351,14 +359,6 @@ test("After four months her phone is still signed in", async () => {
   const context = await browser.newContext({ viewport: phone, storageState: { cookies, origins: [] } });
   ada = await open(context, tavolo.base, "/");
   await becomes(() => text(ada), /Le nostre richieste/);
-});
-
-test("A member without a phone reads her own year in the evaluator's form", async () => {
-  const hanna = await signInByCard("Hanna");
-  await hanna.goto(`${tavolo.base}/me`);
-  await follow(hanna, "Vedi l'elenco");
-  await becomes(() => text(hanna), /ad agosto.*Consultivo\s+Hai preso parte alla richiesta/s);
-  await hanna.close();
 });
 
 test("The secretary hands over and reads nothing afterwards, and her successor ends the group", async () => {
