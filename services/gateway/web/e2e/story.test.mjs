@@ -341,7 +341,6 @@ test("The minutes are sent, and the member reads them through either link", asyn
   }
 });
 
-// Only the phone ages: it loses what scripts stored, and the cookies that expire. The people service tests its own clock.
 test("A member without a phone reads her own year in the evaluator's form", async () => {
   const hanna = await signInByCard("Hanna");
   await hanna.goto(`${tavolo.base}/me`);
