@@ -264,7 +264,9 @@ func (ledger *testLedger) check(t rapid.TB, cmd *commandv1.Command) {
 		a, _ := ledger.load(b.Key)
 		trial := a.Clone()
 		for _, e := range b.Events {
-			if current := phase(trial); !strings.Contains(" "+lifeCycle[current]+" ", " "+e.Name()+" ") {
+			// A person who was never there also leaves the agreements that have closed.
+			leavesAgreement := cmd.GetCorrectAttendance() != nil && e.GetPresenceNoted() != nil
+			if current := phase(trial); !leavesAgreement && !strings.Contains(" "+lifeCycle[current]+" ", " "+e.Name()+" ") {
 				t.Fatalf("%v\ngot %s in phase %q, want only %s", cmd, e.Name(), current, lifeCycle[current])
 			}
 			trial.Evolve(decider.Fact{Event: e})
