@@ -6,9 +6,11 @@ if command -v systemd-sysusers >/dev/null; then
 elif ! id tavolo >/dev/null 2>&1; then
 	useradd --system --home-dir /var/lib/tavolo --shell /usr/sbin/nologin tavolo
 fi
-# The packaged settings must stay as released (see nfpm.yaml), but their example uses port 465, which some hosts block.
+# The packaged settings must stay as released (see nfpm.yaml), so a first installation updates their comments. Some hosts
+# block port 465.
 if [ -z "${2-}" ] && [ -f /etc/default/tavolo ]; then
-	sed -i --follow-symlinks 's,^\(# TAVOLO_SMTP=\)smtps://mail.example.it$,\1smtp://mail.example.it:587,' /etc/default/tavolo
+	sed -i --follow-symlinks -e 's,^\(# TAVOLO_SMTP=\)smtps://mail.example.it$,\1smtp://mail.example.it:587,' \
+		-e 's/Put them on two other disks, and let .*/Put them on rented storage or two other disks (install.md)./' /etc/default/tavolo
 fi
 # The settings may hold passwords. An upgrade keeps the mode of the file, and dpkg leaves copies of it.
 for file in /etc/default/tavolo /etc/default/tavolo.dpkg-*; do

@@ -16,6 +16,20 @@ if [ "${1-}" = unmount ]; then
 	exit
 fi
 
+# The mount points are read-only and outlast this service. While the storage is away, not even root can then put a backup
+# on the server's own disk in its place.
+if ! mountpoint -q $plain; then
+	install -d -m 755 $plain
+	if [ -n "$(find $plain ! -type d -print -quit)" ]; then
+		echo "$plain has files that are not on the storage. Move that folder away, and restart this service." \
+			"If they are backups, make a new one and then delete them." >&2
+		exit 1
+	fi
+	mount -t tmpfs -o mode=755 tavolo-storage $plain
+	install -d -m 755 $plain/record $plain/keys
+	mount -o remount,ro $plain
+fi
+
 # sshfs would not say why it cannot connect or sign in.
 sftp -b /dev/null -o ConnectTimeout=15 $host
 
@@ -31,17 +45,20 @@ if [ ! -s $password ]; then
 		echo "The storage already has backups. Write their password into $password." >&2
 		exit 1
 	fi
-	head -c 15 /dev/urandom | base32 >$password
+	# It will be typed from paper, and hexadecimal digits have no O or l to mistake.
+	od -An -N14 -tx2 /dev/urandom | sed 's/^ //; s/ /-/g' >$password
 	sync $password
 fi
 chmod 600 $password
+# A pasted password may bring spaces, which an editor does not show.
+if grep -qE '^\s|\s$' $password; then sed -i -E 's/^\s+|\s+$//g' $password; fi
 
 for half in record keys; do
 	mkdir -p $encrypted/$half
 	# gocryptfs refuses to initialize a folder that has files. Deterministic names need no extra file in each folder, which
 	# a lost connection could leave unwritten.
 	[ -e $encrypted/$half/gocryptfs.conf ] || gocryptfs -q -init -deterministic-names -passfile $password $encrypted/$half
-	install -d -m 755 $plain $plain/$half
+	mkdir -p $plain/$half
 	gocryptfs -q -allow_other -noprealloc -passfile $password $encrypted/$half $plain/$half
 done
 systemd-notify --ready
