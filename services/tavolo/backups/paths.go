@@ -57,12 +57,16 @@ func (b Backup) checkMounted(dir string) error {
 
 	last := monitor.ReadBackupFolders(b.statusDir())
 	wasUsed := dir == last.DataBackupDir || dir == last.KeysDir
-	isOnOtherDisk := last.Mounts[dir] != "" && last.Mounts[dir] != monitor.MountPoint(dir)
-	if wasUsed && (isMissing || isOnOtherDisk) || unix.Access(nearest, unix.W_OK) != nil {
+	if wasUsed && (isMissing || hasLostDisk(dir, last.Mounts[dir], monitor.MountPoint(dir))) || unix.Access(nearest, unix.W_OK) != nil {
 		command := "sudo install -d -m 700 -o " + datadir.UserName(datadir.Owner(b.DataDir)) + " " + datadir.ShellQuote(dir)
 		return decider.Refuse("backup/disk-missing", "folder", dir, "command", command)
 	}
 	return nil
+}
+
+// hasLostDisk is false for a folder that has become a mount point itself: there a disk has arrived.
+func hasLostDisk(dir, formerMount, mount string) bool {
+	return formerMount != "" && mount != formerMount && mount != dir
 }
 
 func explainFullDisk(err error, folders ...string) error {
@@ -125,5 +129,6 @@ func explainFileError(err error, folders ...string) error {
 	user := datadir.UserName(os.Geteuid())
 	owner := datadir.UserName(datadir.Owner(path))
 	command := "sudo chown -R " + user + " " + datadir.ShellQuote(chownTarget)
-	return decider.Refuse("backup/not-permitted", "file", path, "owner", owner, "user", user, "command", command)
+	remedy := terminal.Text("cli/remedy-owner", "owner", owner, "command", command)
+	return decider.Refuse("backup/not-permitted", "file", path, "user", user, "remedy", remedy)
 }

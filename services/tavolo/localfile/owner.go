@@ -12,6 +12,7 @@ import (
 
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
+	"tavolo/services/tavolo/terminal"
 )
 
 // InheritOwner gives folder and everything in it the same owner as referencePath. This lets the service's user read
@@ -70,7 +71,8 @@ func CheckUsable(uid int, paths ...string) error {
 
 // RefuseUnusable says that a user may not use a file, where chown may be no remedy.
 func RefuseUnusable(uid int, path string) error {
-	return decider.Refuse("folder/not-usable", "file", path, "user", datadir.UserName(uid))
+	remedy := terminal.Text("cli/remedy-rights")
+	return decider.Refuse("backup/not-permitted", "file", path, "user", datadir.UserName(uid), "remedy", remedy)
 }
 
 // credentialOf gives a user without an account the group with the same number.

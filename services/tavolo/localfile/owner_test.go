@@ -22,8 +22,8 @@ func TestRefusedChownFailsOnlyForUnusableFiles(t *testing.T) {
 	}{
 		"already the service's": {owner: service, mode: 0o700},
 		"open to the service":   {chowns: 1, mode: 0o777},
-		"only readable":         {chowns: 1, mode: 0o755, code: "folder/not-usable"},
-		"not searchable":        {chowns: 1, mode: 0o766, code: "folder/not-usable"},
+		"only readable":         {chowns: 1, mode: 0o755, code: "backup/not-permitted"},
+		"not searchable":        {chowns: 1, mode: 0o766, code: "backup/not-permitted"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir, err := os.MkdirTemp("/tmp", "owner") // no other user may enter t.TempDir
