@@ -250,8 +250,18 @@ func (s *Service) writeAnswerFile(ctx context.Context, ref aggregateRef, box *ba
 	}
 
 	defer crashPoint("answers stored")
-	file := answerFile{aggregateRef: ref, name: answerFileName(latestState, group, box, entry.Participant)}
-	return s.answers.put(file, answers, box.paddedSize)
+	put := func(respondent string, answers *ballotsv1.StoredAnswers) error {
+		return s.answers.put(answerFile{ref, answerFileName(latestState, group, box, respondent)}, answers, box.paddedSize)
+	}
+
+	// A restore cannot tell that two files are one person's, so those of her merged seats go.
+	err = put(entry.Participant, answers)
+	for _, seat := range group.Initiative.IDsOf(entry.Participant) {
+		if err == nil && seat != entry.Participant {
+			err = put(seat, &ballotsv1.StoredAnswers{})
+		}
+	}
+	return err
 }
 
 // listRestoredAnswers returns the answer files of a questionnaire that were restored from a backup. A backup contains

@@ -219,8 +219,16 @@ func (s *Service) countAnswers(
 		return nil, err
 	}
 
+	// Of two merged seats only the latest entry counts, also if it is a withdrawal.
 	var answers []questionnaire.SealedAnswers
-	for _, entry := range slices.Backward(entries) { // newest first, so that a person's latest answers count
+	seenPeople := map[string]bool{}
+	for _, entry := range slices.Backward(entries) {
+		person := group.Initiative.CanonicalID(entry.Participant)
+		if seenPeople[person] {
+			continue
+		}
+		seenPeople[person] = true
+
 		member, _ := group.Initiative.LookUpMember(entry.Participant)
 		answers = append(answers, questionnaire.SealedAnswers{
 			Respondent: entry.Participant, Constituency: member.Constituency, WithCode: len(entry.Code) > 0,
@@ -240,18 +248,8 @@ func (s *Service) countAnswers(
 		return nil, err
 	}
 
-	// A person whose two participant ids were merged counts once, and a person whose data was erased does not count.
-	seenPeople := map[string]bool{}
-	shouldCount := func(respondent string) bool {
-		if respondent == "" { // restored answers have no respondent
-			return true
-		}
-		person := group.Initiative.CanonicalID(respondent)
-		isFirst := !seenPeople[person]
-		seenPeople[person] = true
-		return isFirst && !group.Initiative.IsErased(respondent)
-	}
-
+	// Restored answers have no respondent.
+	shouldCount := func(respondent string) bool { return respondent == "" || !group.Initiative.IsErased(respondent) }
 	anonymized := state.Questionnaire.AnonymizeAnswers(append(answers, restored...), shouldCount)
 	return &commandv1.BoxWork{Answers: anonymized}, nil
 }

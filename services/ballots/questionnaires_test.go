@@ -151,6 +151,22 @@ func TestQuestionnaire_CountsLatestAnswersOfMergedSeats(t *testing.T) {
 	wantCounts(t, s.closeAndRead(t), 2, 0, 0, 0, 4) // the later 5 of u2 and u3 replaces the 1 of u1 and u4
 }
 
+func TestQuestionnaire_WithdrawalCoversMergedSeats(t *testing.T) {
+	t.Parallel()
+	s := startMeeting(t)
+	noError(t, s.sendAll(scaleCommand(wholeAnswers, askGroup)))
+
+	s.answerAll(t, "1", "u2", "p1", "p2")
+	s.answerAll(t, "5", "u3", "u4", "u5", "u6")
+	noError(t, s.sendAll(&commandv1.MergeSeats{
+		Workspace: "dsm", Initiative: "csm", Participant: "u2", With: "u1", Sessions: []string{"csm:s1"},
+	}))
+	s.answerAll(t, "", "u1")
+
+	wantEqual(t, "files for a backup", len(s.answerFiles()), 6)
+	wantCounts(t, s.closeAndRead(t), 2, 0, 0, 0, 4)
+}
+
 func TestQuestionnaire_ClosesAtItsClosingTime(t *testing.T) {
 	t.Parallel()
 	s := startMeeting(t)
