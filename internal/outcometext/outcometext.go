@@ -51,8 +51,17 @@ func (w Words) Sentences() string {
 	return join(w.Whose, w.Course, reason, w.Result)
 }
 
-// Of words an outcome. Without a summary, all words are empty.
+// Of words an outcome as scripts and the approved minutes of version 1.1.0 have it. Without a summary, all words are empty.
 func Of(lang string, summary *feedv1.Summary, names Names) Words {
+	return wordsOf(lang, summary, names, "page/outcome-answer-written-formerly")
+}
+
+// OnPage is Of, but says whose answer the group wrote down, because readers took it for the group's own.
+func OnPage(lang string, summary *feedv1.Summary, names Names) Words {
+	return wordsOf(lang, summary, names, "page/outcome-answer-written")
+}
+
+func wordsOf(lang string, summary *feedv1.Summary, names Names, writtenAnswerKey string) Words {
 	label := LabelOf(summary)
 	if label == "" {
 		return Words{}
@@ -61,7 +70,7 @@ func Of(lang string, summary *feedv1.Summary, names Names) Words {
 	o := outcome{Summary: summary, lang: lang, names: names, label: label}
 	words := Words{Label: o.labelText(), Tone: tones[label]}
 	if label.IsAdopted() {
-		words.Whose, words.Course = o.whose(), join(o.passingOn(), o.course())
+		words.Whose, words.Course = o.whose(), join(o.passingOn(), o.course(writtenAnswerKey))
 		words.Reason, words.Result = o.Request.GetReason(), o.result()
 	}
 	if o.Request != nil {
@@ -70,10 +79,10 @@ func Of(lang string, summary *feedv1.Summary, names Names) Words {
 	return words
 }
 
-// InList is Of for a row beside its label. It leaves out what the label says, and that the group asked the management,
+// InList is OnPage for a row beside its label. It leaves out what the label says, and that the group asked the management,
 // which most rows would repeat.
 func InList(lang string, summary *feedv1.Summary) Words {
-	words, kind := Of(lang, summary, Names{}), decision.Kind(summary.GetKind())
+	words, kind := OnPage(lang, summary, Names{}), decision.Kind(summary.GetKind())
 	if kind == decision.KindRequest && !summary.Request.GetToOtherBody() || LabelOf(summary) == decision.LabelDecided {
 		words.Whose = ""
 	}
@@ -222,14 +231,14 @@ func (o outcome) passingOn() string {
 	return o.say("page/outcome-passed-on", "body", body, "day", o.day(o.Request.PassedOnAt))
 }
 
-func (o outcome) course() string {
+func (o outcome) course(writtenAnswerKey string) string {
 	request, writer := o.Request, cmp.Or(o.names.RecordedBy, o.say("page/outcome-the-group"))
 	switch {
 	case request.GetAnswerWrittenAt() != nil:
 		return o.say("page/outcome-answer-reported", "name", writer, "day", o.day(request.AnsweredAt),
 			"written", o.day(request.AnswerWrittenAt))
 	case request.GetAnswer() != "" && request.WrittenDown:
-		return o.say("page/outcome-answer-written", "to", o.addressee(), "name", writer, "day", o.day(request.AnsweredAt))
+		return o.say(writtenAnswerKey, "to", o.addressee(), "name", writer, "day", o.day(request.AnsweredAt))
 	case request.GetAnswer() != "":
 		return o.say("page/outcome-answer-given", "to", o.addressee(), "day", o.day(request.AnsweredAt))
 	case request.GetStoppedAt() != nil:

@@ -32,9 +32,9 @@ func TestOutcomesAreWordedAsInTheSharedCases(t *testing.T) {
 		if err := protojson.Unmarshal(c.Summary, summary); err != nil {
 			t.Fatal(err)
 		}
-		got := Of(c.Lang, summary, c.Names)
+		got := OnPage(c.Lang, summary, c.Names)
 		if got.Label != c.Label || got.Tone != c.Tone || got.Sentences() != c.Sentences {
-			t.Errorf("Of(%v) = %q, %q, %q; want %q, %q, %q",
+			t.Errorf("OnPage(%v) = %q, %q, %q; want %q, %q, %q",
 				summary, got.Label, got.Tone, got.Sentences(), c.Label, c.Tone, c.Sentences)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // Progress tells a reader outside the group what has come of an outcome by now: the wait or the answer, its reason, and
 // the result. It names no one.
 func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
-	words := Of(lang, summary, Names{})
+	words := OnPage(lang, summary, Names{})
 	words.Whose, words.Reason = "", typed.Isolate(words.Reason)
 	if gaptext.IsWaiting(words.Reason) { // it waits for the close of the meeting that wrote it down
 		words.Reason = ""

@@ -18,6 +18,13 @@ import (
 
 func (b builder) saysOnlyAgreed() bool { return !b.input.Session.GetMinutesFrame().GetTellsSending() }
 
+func (b builder) wordsAsApproved(summary *feedv1.Summary, names outcometext.Names) outcometext.Words {
+	if b.saysOnlyAgreed() {
+		return b.OutcomeWords(summary, names)
+	}
+	return outcometext.Of(string(b.Locale), summary, names)
+}
+
 // atClose returns an outcome as the meeting knew it, and who wrote down its answer or its sending.
 func (b builder) atClose(view *apiv1.DecisionView) (summary *feedv1.Summary, recordedBy string) {
 	for _, outcome := range b.input.Session.GetMinutesFrame().GetOutcomesAtClose() {

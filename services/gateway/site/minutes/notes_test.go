@@ -124,7 +124,7 @@ func TestMinutes_SayDecidedOnlyOfTheGroupsDecision(t *testing.T) {
 	}
 }
 
-func TestMinutes_OfEarlierVersionsKeepTheSending(t *testing.T) {
+func TestMinutes_OfEarlierVersionsKeepTheirWords(t *testing.T) {
 	t.Parallel()
 
 	for _, tellsSending := range []bool{false, true} {
@@ -134,6 +134,12 @@ func TestMinutes_OfEarlierVersionsKeepTheSending(t *testing.T) {
 
 		text := doctest.Markdown(t, buildMinutes("it", input))
 		doctest.Want(t, "minutes and annex say that it is unsent", strings.Contains(text, "Da mandare"), tellsSending)
+
+		input.Session.Items[0].Decisions[0].Summary = &feedv1.Summary{
+			Kind: "request", Label: "refused", Request: &feedv1.RequestSummary{Answer: "no", WrittenDown: true},
+		}
+		text = doctest.Markdown(t, buildMinutes("it", input))
+		doctest.Want(t, "the answer has its former sentence", strings.Contains(text, "ha scritto la risposta"), tellsSending)
 	}
 }
 

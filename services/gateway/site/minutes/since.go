@@ -40,7 +40,7 @@ func (b builder) sinceLastTime() []doc.Block {
 }
 
 func (b builder) answerLine(summary *feedv1.Summary) doc.Line {
-	words := b.OutcomeWords(summary, outcometext.Names{})
+	words := b.wordsAsApproved(summary, outcometext.Names{})
 	return reportLine(outcometext.Answer(string(b.Locale), summary.Request.Answer), summary.Wording,
 		words.Whose, words.Course, quoted(words.Reason), words.Result)
 }
