@@ -43,15 +43,7 @@ func arrivals(group *apiv1.InitiativeView, accounts *apiv1.ListGrantsResponse) *
 	members := slices.DeleteFunc(slices.Clone(group.Participants), func(p *apiv1.ParticipantView) bool {
 		return !isCurrentPerson(p)
 	})
-	mergedInto, hasDevice := map[string]string{}, map[string]bool{}
-	for _, p := range group.Participants {
-		mergedInto[p.Participant] = p.MergedInto
-	}
-	for _, account := range accounts.Grants {
-		if account.HasDevice {
-			hasDevice[cmp.Or(mergedInto[account.Participant], account.Participant)] = true
-		}
-	}
+	hasDevice := MembersWithDevice(group, accounts.Grants)
 
 	found := &apiv1.ListArrivalsResponse{Claims: claims(members, accounts.Returning), Doubles: doubles(members, hasDevice)}
 	isNamed := map[string]bool{}
@@ -70,6 +62,20 @@ func arrivals(group *apiv1.InitiativeView, accounts *apiv1.ListGrantsResponse) *
 		}
 	}
 	return found
+}
+
+// MembersWithDevice returns the participants who have a device, also under a name that was merged into theirs.
+func MembersWithDevice(group *apiv1.InitiativeView, accounts []*apiv1.GrantLine) map[string]bool {
+	mergedInto, hasDevice := map[string]string{}, map[string]bool{}
+	for _, p := range group.Participants {
+		mergedInto[p.Participant] = p.MergedInto
+	}
+	for _, account := range accounts {
+		if account.HasDevice {
+			hasDevice[cmp.Or(mergedInto[account.Participant], account.Participant)] = true
+		}
+	}
+	return hasDevice
 }
 
 func isCurrentPerson(p *apiv1.ParticipantView) bool {

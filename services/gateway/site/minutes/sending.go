@@ -130,10 +130,7 @@ func (s sending) message(link string) string {
 
 // whoNeedsPaper returns "" if every member has a device.
 func (s sending) whoNeedsPaper() string {
-	hasDevice := map[string]bool{}
-	for _, grant := range s.grants {
-		hasDevice[grant.Participant] = hasDevice[grant.Participant] || grant.HasDevice
-	}
+	hasDevice := rpc.MembersWithDevice(s.group, s.grants)
 
 	var names []string
 	people := doc.NewGroupPeople(s.Locale, s.group.Participants)

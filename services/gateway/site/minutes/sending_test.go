@@ -12,9 +12,11 @@ func TestFacilitatorReadsWhoNeedsPaperDespiteRefusal(t *testing.T) {
 	t.Parallel()
 
 	s := sending{
-		Locale: "it", grants: []*apiv1.GrantLine{{Participant: "p1", HasDevice: true}},
+		Locale: "it", grants: []*apiv1.GrantLine{{Participant: "p1", HasDevice: true}, {Participant: "p3", HasDevice: true}},
 		group: &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{
 			{Participant: "p1", Name: "Marta"},
+			{Participant: "p2", Name: "Carla Rota"},
+			{Participant: "p3", Name: "Carla", MergedInto: "p2"},
 			{Participant: "p5", Ref: "t5", Name: "Ilaria", Consents: []*eventv1.ConsentStated{{Consent: "name_in_minutes"}}},
 		}},
 	}

@@ -10,8 +10,11 @@ export const useNeedsPaper = (workspace: string, initiative: string): string[] =
       ask("GroupService/GetGroup", { workspace, initiative }, signal),
       ask("AccountService/ListGrants", { workspace, initiative }, signal),
     ]);
-    return (group?.participants ?? [])
+    const all = group?.participants ?? [];
+    const devices = new Set(grants.filter((line) => line.hasDevice).map((line) => line.participant));
+    const reached = new Set(all.filter((p) => devices.has(p.participant)).map((p) => p.mergedInto || p.participant));
+    return all
       .filter((p) => !p.forgotten && !p.mergedInto && !p.membershipEnd && !p.body)
-      .filter((p) => !grants.some((line) => line.participant === p.participant && line.hasDevice))
+      .filter((p) => !reached.has(p.participant))
       .map((p) => own(p.name || p.ref || ""));
   }).data ?? [];
