@@ -84,3 +84,10 @@ test("A shortened name leaves no draft, is merged in one tap, and is separated o
   await press(facilitator, "Sì, separa");
   await facilitator.getByText("Non ha un telefono").waitFor();
 });
+
+test("A merge into a seat that has a phone warns the facilitator", async () => {
+  await signIn(await browser.newContext(), tavolo, { name: "Ottavia Bo", grant: "GRANT_TAKE_PART" });
+  await facilitator.goto(tavolo.base + group);
+  const card = facilitator.locator(".waiting-card", { hasText: "«Ottavia Bo» è Ottavia?" });
+  await card.getByText("Ottavia entra già da un altro telefono").waitFor();
+});

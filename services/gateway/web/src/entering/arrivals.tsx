@@ -8,7 +8,7 @@ import { type People, called, named, people, toChoose } from "../parts/people";
 import { Problem } from "../parts/screen";
 import { Settle } from "../parts/settle";
 import { own } from "../typed";
-import { day, dayAndTime, t } from "../words";
+import { type Key, day, dayAndTime, t } from "../words";
 import "./cards.css";
 
 interface Props {
@@ -18,6 +18,14 @@ interface Props {
 
 interface ListProps extends Props {
   list: ListArrivalsResponseJson;
+}
+
+// Letting in and merging both give a seat to a phone, so they have the same warnings.
+function warningAbout(seat: string | undefined, list: ListArrivalsResponseJson): Key | undefined {
+  const { claims = [], doubles = [], members = [] } = list;
+  const wanted = [...claims.map((claim) => claim.participant), ...doubles.map((double) => double.with)];
+  if (seat && wanted.filter((other) => other === seat).length > 1) return "web/arrival-contested";
+  return members.find((m) => m.participant === seat)?.hasDevice ? "web/arrival-has-device" : undefined;
 }
 
 // A card that moves into the place of an answered one ignores the second half of a double tap.
@@ -38,7 +46,7 @@ export function Arrivals({ title, ...props }: ListProps & { title: string | unde
         <div key={`${double.participant} ${double.with}`} class="waiting-card">
           {groupName}
           <Settle by={claims.length + i}>
-            <Double {...props} double={double} all={people(members)} />
+            <Double {...props} double={double} all={people(members)} warning={warningAbout(double.with, props.list)} />
           </Settle>
         </div>
       ))}
@@ -53,18 +61,12 @@ export function ClaimInMeeting({ group, id, waiting }: Props & { id: string | un
   return asked.data && claim ? <Claim group={group} list={asked.data} claim={claim} /> : <Problem asked={asked} />;
 }
 
-function Claim({
-  group,
-  list: { members = [] },
-  claim,
-
-  done,
-}: ListProps & { claim: SeatClaimJson }) {
+function Claim({ group, list, claim, done }: ListProps & { claim: SeatClaimJson }) {
   const { returnId = "", name = "", at = "", contested } = claim;
   const [chosen, choose] = useState("");
   const sending = useSending();
   const seat = claim.participant || chosen;
-  const hasDevice = members.find((m) => m.participant === seat)?.hasDevice;
+  const warning = contested ? "web/arrival-contested" : warningAbout(seat, list);
 
   const answer = (participant: string) =>
     void sending.send(async () => {
@@ -79,16 +81,14 @@ function Claim({
         <b>{t("web/waiting-kind-return", { name })}</b>
       </p>
       <p class="small">{t("web/arrival-check", { name, when: dayAndTime(at) })}</p>
-      {(contested || hasDevice) && (
-        <p class="notice bad">{t(contested ? "web/arrival-contested" : "web/arrival-has-device", { name })}</p>
-      )}
+      {warning && <p class="notice bad">{t(warning, { name })}</p>}
       {!claim.participant && (
         <Select
           id={`claim-${returnId}`}
           label={t("web/waits-person")}
           value={chosen}
           set={choose}
-          options={[{ value: "", label: t("web/room-choose") }, ...toChoose(members, called)]}
+          options={[{ value: "", label: t("web/room-choose") }, ...toChoose(list.members ?? [], called)]}
         />
       )}
       <div class="acts">
@@ -107,12 +107,13 @@ function Claim({
 interface DoubleProps extends Props {
   double: { participant?: string; with?: string; at?: string };
   all: People;
+  warning?: Key | undefined;
 }
 
 export const doubleQuestion = ({ double, all }: Omit<DoubleProps, "group">): string =>
   t("web/waiting-kind-twice", { one: named(all, double.participant), other: named(all, double.with) });
 
-export function Double({ group, double, all, done }: DoubleProps) {
+export function Double({ group, double, all, warning, done }: DoubleProps) {
   const { participant = "", with: earlier = "", at } = double;
   const sending = useSending();
   const answer = (isSame: boolean) =>
@@ -129,6 +130,7 @@ export function Double({ group, double, all, done }: DoubleProps) {
         <b>{doubleQuestion({ double, all })}</b>
       </p>
       {at && <p class="small">{t("web/twice-since", { day: day(at), name: named(all, earlier) })}</p>}
+      {warning && <p class="notice bad">{t(warning, { name: named(all, earlier) })}</p>}
       <div class="acts">
         <Button look="plain" busy={sending.busy} onClick={() => answer(true)}>
           {t("web/twice-one")}
