@@ -81,7 +81,9 @@ func TestFounderKeepsNothingAfterAHandover(t *testing.T) {
 	giulia.ExpectPage(page, url.Values{"giver": {"leave"}, "administration": {"on"}, "end-invitations": {"on"}}, http.StatusOK)
 	forHer := &apiv1.HandOverRequest{Workspace: DSM, Initiative: Orari, Successor: elisa, Giver: founder, Administration: true}
 	ExpectCode(t, "handover in another's name", phone.Call(forHer, &apiv1.HandOverResponse{}), "gateway/not-permitted")
+	phone.ExpectPage(peopleAddress, nil, http.StatusOK, "can still open the group")
 	MustCallAs[apiv1.MeView](phone, &apiv1.AnswerHandoverRequest{Giver: phone.Me().Handover.GetGiver(), Accept: true})
+	phone.ExpectPage(peopleAddress, nil, http.StatusOK, "!can still open the group")
 
 	if me := giulia.Me(); me.Administers || len(me.Memberships) > 0 {
 		t.Errorf("founder = %v, want no right", me)

@@ -82,6 +82,12 @@ func (s pageState) peoplePage(
 		page.PrimaryButton = link{Text: s.Say("page/person-add"), Href: s.address("/people/new")}
 		page.Sections = slices.Insert(page.Sections, 0, s.facilitatorSection(access))
 	}
+	for _, person := range group.GetParticipants() {
+		hasLeft := person.MembershipEnd != nil && person.MergedInto == ""
+		if hasLeft && site.AccountOf(group, access.GetGrants(), person.Participant).GetWholeWorkspace() {
+			page.Introduction += " " + s.Say("page/person-still-reads", "name", names.Name(person.Participant))
+		}
+	}
 	if len(organisations) > 0 && pageNumber == pageCount {
 		rows := mapRows(organisations, toRow)
 		page.Sections = append(page.Sections, section{Title: s.Say("page/group-organisations"), Rows: rows})
