@@ -139,16 +139,24 @@ func (s pageState) memberRow(people doc.People, member *apiv1.ParticipantView, a
 }
 
 func (s pageState) memberState(member *apiv1.ParticipantView, account *apiv1.GrantLine) string {
-	lacksResearch := func(c *eventv1.ConsentStated) bool { return c.Consent == initiative.Research && c.Unasked }
 	switch {
 	case account.GetGrant() >= apiv1.Grant_GRANT_FACILITATE:
 		return s.Say("page/person-facilitates")
-	case member.OpenQuestions > 0, member.OrganisationKind() == "" && slices.ContainsFunc(member.Consents, lacksResearch):
+	case awaitsPrivateQuestion(member):
 		return s.Say("page/person-open-questions")
 	case member.OrganisationKind() == "" && !account.GetHasDevice():
 		return s.Say("page/person-without-phone")
 	}
 	return ""
+}
+
+// awaitsPrivateQuestion leaves out the name in the minutes, which OpenQuestions counts, because that is asked in the room.
+func awaitsPrivateQuestion(member *apiv1.ParticipantView) bool {
+	isUnasked := func(code string) bool {
+		return slices.ContainsFunc(member.Consents, func(c *eventv1.ConsentStated) bool { return c.Consent == code && c.Unasked })
+	}
+	lacksSide := member.OpenQuestions > 1 || member.OpenQuestions == 1 && !isUnasked(initiative.NameInMinutes)
+	return lacksSide || member.OrganisationKind() == "" && isUnasked(initiative.Research)
 }
 
 // constituencyOrder is the display order of stakeholder groups; "psw" means peer support workers. Groups that are not

@@ -96,6 +96,7 @@ test("The reminder leads to the open questions, and ends with them", async () =>
   await askInPrivate(lead, { Carla: ["No"] });
   assert.equal(await answersOf("Bruno"), "-, yes to wording 4");
   assert.equal(await answersOf("Carla"), "user, no to wording 4");
+  await becomes(() => lead.locator("main .row", { hasText: "Carla" }).innerText(), /telefono/);
 
   await lead.goto(tavolo.base + ids.group);
   await lead.getByRole("heading", { name: "Prossimo incontro" }).waitFor();
