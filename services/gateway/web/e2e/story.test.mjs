@@ -266,6 +266,7 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
   await askToEnter(ada, invitation, "Ada");
   await letIn(marta, ids.group);
   await ada.getByRole("heading", { name: "Incontro del 15 febbraio" }).waitFor();
+  await ada.getByText("Se cambi telefono").waitFor();
   await press(ada, "Non posso venire");
   await ada.getByText("Hai avvisato").waitFor();
 

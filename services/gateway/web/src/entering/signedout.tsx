@@ -1,6 +1,6 @@
 // Why a device is no longer signed in, and the greeting once it is again.
 import type { MeViewJson } from "../gen/tavolo/api/v1/account_pb";
-import { goAs, me } from "../me";
+import { entered, goAs, me } from "../me";
 import { announce } from "../parts/announce";
 import { Notice } from "../parts/form";
 import { address, secret } from "../route";
@@ -36,5 +36,6 @@ export function WhySignedOut() {
 export function cameBack(after: MeViewJson, back: string | undefined): void {
   secret.value = "";
   goAs(after, back ?? (after.card?.heldHere ? address.me : address.home));
+  entered.value = !after.hasWayBack && !after.card;
   announce({ key: "web/back-done", with: { name: after.name ?? "" } });
 }
