@@ -35,9 +35,9 @@ func (p roster) handoverPage(successor *apiv1.ParticipantView, form url.Values) 
 	page.Lead = []string{p.Say("page/handover-from-now")}
 	page.Points = []string{p.Say("page/handover-minutes"), p.Say("page/handover-people")}
 	page.Button, page.ButtonIfLeaving = p.Say("page/handover-send"), p.Say("page/handover-send-leave")
-	page.Warning = p.Say("page/handover-final")
+	page.Warning, page.Note = p.Say("page/handover-final"), p.Say("page/handover-letters", "name", name)
 	if slices.ContainsFunc(p.access.Grants, func(line *apiv1.GrantLine) bool { return line.CardPrintedAt != nil }) {
-		page.Note = p.Say("page/handover-cards", "name", name)
+		page.Note += " " + p.Say("page/handover-cards", "name", name)
 	}
 
 	option := func(field, text, hint string, isChosen bool) forms.Option {

@@ -91,7 +91,7 @@ test("The director answers several requests at once, and loses nothing to an err
   await choose(water, "Sì");
   await water.getByLabel("Entro quando si fa?").fill("2001-05-31");
   await choose(fieldsOf("sportello"), "Non ancora");
-  await choose(fieldsOf("sportello"), "Lascia per ora");
+  await choose(fieldsOf("sportello"), "Rispondo più tardi");
   await press("Invia le risposte");
   assert.match(await tab.getByRole("alert").innerText(), /Non è partito niente.*domenica: .*serve un motivo/s);
 
@@ -110,7 +110,7 @@ test("The director answers several requests at once, and loses nothing to an err
 
 test("The management corrects an answer that was written down for it", async () => {
   await tell("orari", "La direzione ha risposto", "A marzo.");
-  assert.match(await visit("franco", allRequests), /Non aspettano più te.*Giulia.* ha scritto.*A marzo/s);
+  assert.match(await visit("franco", allRequests), /Qui non devi più rispondere.*Giulia.* ha scritto.*A marzo/s);
   await readable(group.contexts.franco, tab.url(), "answers-written");
 
   assert.doesNotMatch(await visit(undefined, link), /Giulia/);

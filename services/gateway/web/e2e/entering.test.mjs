@@ -85,7 +85,7 @@ test("By the first link: a name, a workspace, an initiative, a seat, a session",
 
   await page.getByText("Ciao, Giulia.").waitFor();
   await look(t, page, "home-first");
-  await page.getByRole("button", { name: "Crea solo il dipartimento" }).click();
+  await page.getByRole("button", { name: "Comincia senza un gruppo" }).click();
   await page.getByLabel("Nome del dipartimento").fill("Salute mentale di Vallechiara");
   const deletes = page.getByLabel("Cancella i dati delle persone dopo il tempo proposto");
   assert.equal(await deletes.isChecked(), false, "only a tap decides how long data are kept");

@@ -78,7 +78,7 @@ test("The first screen shows the item and the main button", async () => {
   assert.ok(at.y < 100, `the item begins at ${at.y} px`);
   assert.ok(button.y + button.height < phone.height && button.height >= 44, JSON.stringify(button));
   await fromMenu(lead, "Cambia il testo o lo scopo"); // the item had no purpose yet
-  await lead.getByLabel("Che cosa si fa").selectOption({ label: "Si decide" });
+  await lead.getByLabel("A che cosa serve").selectOption({ label: "Si decide" });
   await lead.getByRole("button", { name: "Salva" }).click();
   await ada.getByText("Si decide").waitFor();
 });

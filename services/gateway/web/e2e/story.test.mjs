@@ -260,7 +260,7 @@ test("A listed member enters by phone, proposes an item, and sends an apology", 
   await marta.getByRole("heading", { name: "Incontro del 15 febbraio" }).waitFor();
   await marta.getByText("L'incontro è spostato").waitFor();
   await press(marta, "Copia l'invito");
-  [invitation] = /http\S+/.exec(await marta.getByLabel("Il testo dell'invito").inputValue());
+  [, invitation] = /è spostato.*(http\S+)/s.exec(await marta.getByLabel("Il testo dell'invito").inputValue());
 
   ada = await (await browser.newContext({ viewport: phone })).newPage();
   await askToEnter(ada, invitation, "Ada");

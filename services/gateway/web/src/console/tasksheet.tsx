@@ -53,6 +53,7 @@ export function ItemTaskSheet(props: ItemSheetProps) {
           </Chip>
         ))}
       </div>
+      {decision && <p class="hint">{t("web/duty-belongs-hint")}</p>}
     </fieldset>
   );
 

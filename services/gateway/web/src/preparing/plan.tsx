@@ -103,10 +103,11 @@ function Begin({ here: { workspace, session, all }, look }: { here: Here; look: 
 function CopyInvitation({ here: { workspace, initiative, session, view }, isNext }: { here: Here; isNext: boolean }) {
   const [link, setLink] = useState("");
   const sending = useSending();
-  const { title = "", untitled, startsAt, place } = view.session ?? {};
+  const { title = "", untitled, startsAt, place, movedFrom = [] } = view.session ?? {};
   const message = (to: string) =>
     [
       [untitled ? t("web/session") : title, startsAt && weekdayAndTime(startsAt), place].filter(Boolean).join(" · "),
+      ...movedFrom.slice(-1).map((before) => t("web/moved-from", { when: weekdayAndTime(before) })),
       ...(view.items ?? []).map((item, i) => `${i + 1}. ${item.title}`),
       `${t("web/plan-invite-link")} ${to}`,
     ].join("\n");
