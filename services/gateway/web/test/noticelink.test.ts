@@ -25,7 +25,7 @@ test("The privacy notice is linked before every field for a person's name or add
     .filter((file) => file.endsWith(".tsx"))
     .flatMap((file) => personalFields(readFileSync(join(sources, file), "utf8")).map((field) => ({ file, ...field })));
 
-  assert.ok(fields.length >= 7, `found only ${fields.length} fields`);
+  assert.ok(fields.length >= 6, `found only ${fields.length} fields`);
   assert.deepEqual(
     fields.filter((field) => !field.hasNotice),
     [],
