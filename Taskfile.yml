@@ -13,6 +13,8 @@ vars:
   # Packages are built with the Go that go.mod names, also where GOTOOLCHAIN=local keeps daily builds on the installed one.
   RELEASE_GO: GOTOOLCHAIN=$(sed -n 's/^toolchain //p' go.mod)
   BIOME: npx --yes --package=@biomejs/biome@2.6.11 biome
+  # It reads the sources with a TypeScript of its own, because it cannot use the client's version 7.
+  DEPCRUISE: npx --yes --package=dependency-cruiser@17.4.3 --package=typescript@5.9.3 depcruise
 
 # With the same flags for every Go command, the program, the checks and the tests share what was compiled. They leave out
 # debugging data, except in the standard library: `go tool` has compiled that for task, and any flag would compile it again.
@@ -184,7 +186,7 @@ tasks:
   check:
     desc: Every check of the source, the contract and the libraries. It goes on after a failure.
     deps: [client]
-    cmds: ["{{.TESTALL}} each format types biome proto-lint proto-breaking generated vulnerable vet staticcheck"]
+    cmds: ["{{.TESTALL}} each format types biome imports proto-lint proto-breaking generated vulnerable vet staticcheck"]
 
   vet:
     desc: Refuse what go vet finds.
@@ -205,6 +207,12 @@ tasks:
     desc: Refuse what Biome finds in new TypeScript.
     dir: services/gateway/web
     cmds: ["{{.BIOME}} ci --no-errors-on-unmatched"]
+
+  imports:
+    desc: Refuse an import of the client that goes against its layers or closes a circle.
+    deps: [client]
+    dir: services/gateway/web
+    cmds: ["{{.DEPCRUISE}} src"]
 
   format:
     desc: Refuse Go files that gofmt would change.

@@ -160,7 +160,7 @@ for (const screen of screens) for (const language of languages) {
   writeFileSync(join(out, `${screen}.${language}.html`), page(files.filter((file) => basename(file) !== entry), framed));
 }
 
-// What an evening can load, for the copy on the device (src/copy/client.ts): all that the session's screen reaches, however late, but no other screen.
+// What an evening can load, for the copy on the device (src/offline/copy/client.ts): all that the session's screen reaches, however late, but no other screen.
 const reachedFrom = (file, all = new Set()) => {
   if (all.has(file) || !outputs[file] || /^src\/screens\/(?!session)/.test(outputs[file].entryPoint ?? "")) return all;
   all.add(file);

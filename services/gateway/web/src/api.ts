@@ -44,7 +44,6 @@ import type { AdoptMinutesJson } from "./gen/tavolo/command/v1/commitments_pb";
 import type { EndInitiativeJson, ReopenInitiativeJson } from "./gen/tavolo/command/v1/ending_pb";
 import type * as command from "./gen/tavolo/command/v1/command_pb";
 import { heard } from "./clock";
-import { me } from "./me";
 import { notesInLanguage } from "./notetexts";
 import { hearClient, renew } from "./renew";
 import { uuid } from "./uuid";
@@ -349,6 +348,9 @@ export const signedOut = signal(0);
 
 // Times that something was refused because another person is signed in here than the one whose page this is.
 export const otherPerson = signal(0);
+
+// me is undefined until the first answer; without an account nobody is signed in.
+export const me = signal<MeViewJson | undefined>(undefined);
 
 // here is the account whose page this is; "": nobody's.
 const here = (): string => me.value?.account ?? "";

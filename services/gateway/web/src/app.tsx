@@ -1,17 +1,21 @@
 // The current screen in its frame. Each screen is loaded when it is opened.
 import { computed, effect } from "@preact/signals";
 import { ask, askEarly, otherPerson, roomOf, signedOut, stuck } from "./api";
-import { device, loadDevice } from "./device";
+import { device, loadDevice } from "./meeting/device";
 import { Above } from "./entering/above";
 import { entered, facilitated, me, recognise } from "./me";
-import { outbox } from "./outbox";
+import { outbox } from "./offline/outbox";
 import { Announcer, announce, hush } from "./parts/announce";
 import { frame, inRoom, loadFrame, pageTitle } from "./parts/frame";
 import { Loaded, bring } from "./parts/loaded";
 import { Button } from "./parts/form";
+import { supplied } from "./parts/supplied";
 import { renew } from "./renew";
 import { address, go, moves, route } from "./route";
 import { languages, speak, spoken, t, withWords } from "./words";
+
+supplied.frame = () => import("./frame");
+supplied.passkeys = () => withWords(import("./entering/passkeys"), "passkeys");
 
 export function App() {
   if (route.value.screen === "projector") return <Screen />;

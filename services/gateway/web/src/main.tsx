@@ -1,9 +1,9 @@
 // The web client: the room in which a group meets, and what can be read of its record.
 import { render } from "preact";
 import { App, fetchScreen } from "./app";
-import { loadDevice } from "./device";
+import { loadDevice } from "./meeting/device";
 import { recognise } from "./me";
-import { startOutbox } from "./outbox";
+import { startOutbox } from "./offline/outbox";
 import { keepLong } from "./parts/form";
 import { watch } from "./renew";
 import { start } from "./route";

@@ -1,11 +1,10 @@
 // Who is at this device, and what they may do. The gateway decides; this only keeps buttons away that would be refused.
 import { batch, signal } from "@preact/signals";
-import { ask } from "./api";
+import { ask, me } from "./api";
 import { go, initiativeOf, route, sessionOf } from "./route";
 import type { MembershipJson, MeViewJson } from "./gen/tavolo/api/v1/account_pb";
 
-// me is undefined until the first answer; without an account nobody is signed in.
-export const me = signal<MeViewJson | undefined>(undefined);
+export { me };
 
 // entered: somebody has just come in here, and is shown the words to come back with.
 export const entered = signal(false);

@@ -1,5 +1,5 @@
 // Runs on every page of the server, and looks after what the client keeps in this browser.
-import { unsentWork } from "./unsentwork";
+import { unsentWork } from "./offline/unsentwork";
 
 function hasStored(): boolean {
   try {
@@ -18,7 +18,7 @@ sheet?.removeAttribute("data-prints");
 // Most browsers have neither an outbox nor a copy, and load nothing more.
 async function lookAfterDevice(): Promise<void> {
   if (hasStored() || (await globalThis.caches?.keys())?.length) {
-    await (await import("./waiting/onpage")).start({ prints: sheet !== null });
+    await (await import("./pagewaiting")).start({ prints: sheet !== null });
   }
 }
 lookAfterDevice().catch(() => {});

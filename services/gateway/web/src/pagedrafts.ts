@@ -1,5 +1,5 @@
 // Keeps drafts of the multi-line fields on the server's pages. site/forms/drafts.go marks the fields and loads this.
-import { readDraft, writeDraft } from "./drafts";
+import { readDraft, writeDraft } from "./offline/drafts";
 
 interface Draft {
   text: string;

@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Refusal } from "../src/api";
-import { awaited, castBy, shownOf, standingOf } from "../src/deciding/ballots";
+import { awaited, shownOf, standingOf } from "../src/deciding/ballots";
+import { castBy } from "../src/deciding/desk";
 import { turnoutOf } from "../src/deciding/turnout";
 import { gain, hundredOf, inHundred, width } from "../src/deciding/hundred";
 import { near } from "../src/deciding/near";
@@ -12,9 +13,9 @@ import { type Plan, type RuleChoice, charterOf, choices, electorsOf, firstPlan, 
 import { kindTerms, usualKind } from "../src/deciding/votekind";
 import type { ParticipantViewJson } from "../src/gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../src/gen/tavolo/event/v1/decision_pb";
-import { type Unsent } from "../src/outbox";
+import { type Unsent } from "../src/offline/outbox";
 import { isLate } from "../src/parts/task";
-import { inDays, usualTerms } from "../src/sheets/requestterms";
+import { inDays, usualTerms } from "../src/record/requestterms";
 import { type Texts, render, spoken } from "../src/words";
 // @ts-expect-error: a plain script of the build
 import { wordsOf } from "../words.mjs";

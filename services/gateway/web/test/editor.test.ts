@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { history, redo, undo } from "prosemirror-history";
 import type { Node } from "prosemirror-model";
 import { AllSelection, type Command, EditorState, TextSelection, type Transaction } from "prosemirror-state";
-import { type Paragraph, type Written, editsBetween, withEdits } from "../src/console/paragraphs";
+import { type Paragraph, type Written, editsBetween, withEdits } from "../src/record/paragraphs";
 import { insertParagraphs, selectedParagraphs } from "../src/editor/clipboard";
 import { applySparing, colleagues } from "../src/editor/colleagues";
 import * as commands from "../src/editor/commands";
@@ -17,8 +17,8 @@ import { giveVerdict, wordsToName } from "../src/editor/naming";
 import { linesFor, paragraphsOf } from "../src/editor/record";
 import { marks } from "../src/editor/schema";
 import * as tables from "../src/editor/tables";
-import { nameFinder } from "../src/marks/recognise";
-import { plainOf } from "../src/marks/runs";
+import { nameFinder } from "../src/record/recognise";
+import { plainOf } from "../src/record/runs";
 import { seededRandom } from "./random";
 
 const members = Object.entries({

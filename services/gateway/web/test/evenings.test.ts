@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Command } from "../src/api";
-import { type Entry, type Known, correctionsBefore, eveningToShow, eveningsOf } from "../src/copy/evenings";
+import { type Entry, type Known, correctionsBefore, eveningToShow, eveningsOf } from "../src/offline/copy/evenings";
 import type { SessionViewJson } from "../src/gen/tavolo/api/v1/record_pb";
-import { thingsIn } from "../src/waiting/count";
+import { thingsIn } from "../src/offline/entries/count";
 
 const day = 24 * 3600_000;
 const iso = (days: number) => new Date(days * day).toISOString();

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { finderOfNames } from "../src/console/names";
+import { finderOfNames } from "../src/record/names";
 import { afterEdit } from "../src/marks/edits";
 import { forOutsiders } from "../src/marks/outside";
-import { nameFinder } from "../src/marks/recognise";
-import type { Run } from "../src/marks/runs";
+import { nameFinder } from "../src/record/recognise";
+import type { Run } from "../src/record/runs";
 
 const findNames = nameFinder([
   { text: "Massimo Verdi", participants: ["m"] },

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import cases from "../../../../pkg/domain/decision/testdata/hands.json";
 import type { RuleJson } from "../src/gen/tavolo/event/v1/decision_pb";
-import { handsResult } from "../src/sheets/handsresult";
+import { handsResult } from "../src/record/handsresult";
 
 const voters = ["u1", "u2", "u3", "u4", "u5", "u6"];
 const letters = { adopted: "A", rejected: "R", undecided: "-", unknown: "?" };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { laterParagraphs } from "../src/console/laterwords";
-import type { Unsent } from "../src/outbox";
+import type { Unsent } from "../src/offline/outbox";
 
 const entries = (...list: [Unsent["name"], object, string?][]) =>
   list.map(([name, request, text = ""], i) => ({ id: `c${i}`, name, request, text }));

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import cases from "../../../../internal/markedtext/testdata/cases.json";
-import { markNames, nameFinder } from "../src/marks/recognise";
-import { type Run, plainOf } from "../src/marks/runs";
-import { sentencesOf } from "../src/marks/sentences";
+import { markNames, nameFinder } from "../src/record/recognise";
+import { type Run, plainOf } from "../src/record/runs";
+import { sentencesOf } from "../src/record/sentences";
 import { withSurnames } from "../src/marks/surnames";
-import { type MarkedParagraph, withheldRanges } from "../src/marks/withheld";
+import { type MarkedParagraph, withheldRanges } from "../src/record/withheld";
 
 const formsOf = (areNicknames: boolean) =>
   cases.forms

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Paragraph, type Written, breakLong, editsBetween, withEdits, writtenOf } from "../src/console/paragraphs";
-import { notesWith, viewWith } from "../src/console/pending";
+import { type Paragraph, type Written, breakLong, editsBetween, withEdits, writtenOf } from "../src/record/paragraphs";
+import { notesWith, viewWith } from "../src/offline/entries/pending";
 import type { SessionViewJson } from "../src/gen/tavolo/api/v1/record_pb";
-import { plainOf } from "../src/marks/runs";
-import type { Unsent } from "../src/outbox";
+import { plainOf } from "../src/record/runs";
+import type { Unsent } from "../src/offline/outbox";
 import { lastSentence } from "../src/past/lastsentence";
 import { seededRandom } from "./random";
 

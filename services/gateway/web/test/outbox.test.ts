@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Refusal, isOfTheHouse, noAnswer as noLine } from "../src/api";
 import { me } from "../src/me";
-import { outbox, send, whyWaiting } from "../src/outbox";
-import { type Lock, Outbox } from "../src/outbox/box";
-import { Shelf, type Store } from "../src/outbox/shelf";
-import { type Unsent, datingHeaders } from "../src/outbox/unsent";
+import { outbox, send, whyWaiting } from "../src/offline/outbox";
+import { type Lock, Outbox } from "../src/offline/outbox/box";
+import { Shelf, type Store } from "../src/offline/outbox/shelf";
+import { type Unsent, datingHeaders } from "../src/offline/outbox/unsent";
 
 const refusal = () => new Refusal({ key: "catalogue/missing", with: { code: "x" } }, "item/nothing-said");
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { paragraphsFromText } from "../src/editor/paste";
-import { plainOf } from "../src/marks/runs";
+import { plainOf } from "../src/record/runs";
 
 const pasted = (text: string): string[] =>
   paragraphsFromText(text).map(({ runs, layout: { kind = "", depth = 0, blankLines = 0, firstNumber = "" } }) => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SessionViewJson } from "../src/gen/tavolo/api/v1/record_pb";
-import { replacedEntries, withReports } from "../src/since/pending";
-import * as rows from "../src/since/rows";
+import { replacedEntries, withReports } from "../src/offline/entries/pendingreports";
+import * as rows from "../src/record/openpoints";
 
 test("A denied request has one row, and older drafts come last", () => {
   const view: SessionViewJson = {

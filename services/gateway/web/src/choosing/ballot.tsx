@@ -2,14 +2,14 @@
 // ballot it stays in the outbox until the server has recorded it.
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { ask, useAsked, useSlowly } from "../api";
-import { aboutAdvice, aboutBallot, castBy } from "../deciding/ballots";
-import { type Desk, of } from "../deciding/desk";
+import { aboutAdvice, aboutBallot } from "../deciding/ballots";
+import { type Desk, castBy, of } from "../deciding/desk";
 import { forgetChoice, noteChoice } from "../deciding/unconfirmed";
 import type { OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson, SelectionJson } from "../gen/tavolo/event/v1/decision_pb";
 import { me } from "../me";
 import { Act, Trouble, useDoing } from "../meeting/doing";
-import { outbox, send, whyWaiting } from "../outbox";
+import { outbox, send, whyWaiting } from "../offline/outbox";
 import { closes } from "../parts/closes";
 import { focusOn } from "../parts/form";
 import { Heading } from "../parts/heading";

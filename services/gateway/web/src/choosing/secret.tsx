@@ -2,15 +2,15 @@
 // shows its content, not even this one. It can be replaced until the close.
 import { Fragment } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
-import { aboutBallot, castBy } from "../deciding/ballots";
+import { aboutBallot } from "../deciding/ballots";
 import { ballotsOf, noteInBox } from "../deciding/box";
-import { type Desk, of } from "../deciding/desk";
+import { type Desk, castBy, of } from "../deciding/desk";
 import { forgetChoice } from "../deciding/unconfirmed";
 import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Act, Trouble, useDoing } from "../meeting/doing";
-import { outbox, send, whyWaiting } from "../outbox";
+import { outbox, send, whyWaiting } from "../offline/outbox";
 import { Heading } from "../parts/heading";
 import { named } from "../parts/people";
 import { Loaded } from "../parts/loaded";

@@ -2,9 +2,9 @@
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { textOf } from "../marks/fields";
 import { type Here, agendaOf, current, where } from "../meeting/here";
+import { write } from "../offline/entries";
 import { newId } from "../uuid";
 import { t } from "../words";
-import { write } from "./entries";
 import { openVoteOf } from "./phase";
 
 // turnTo moves the members' phones and the projector to an item.

@@ -1,22 +1,17 @@
 // Everything that the notebook shows: the meeting, its group and its notes, with the entries that are not recorded yet.
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Asked } from "../api";
-import { now } from "../clock";
-import type { MarkedTextJson, NotebookViewJson } from "../gen/tavolo/api/v1/notes_pb";
-import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { MarkedTextJson } from "../gen/tavolo/api/v1/notes_pb";
+import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { useGroup, useLive } from "../live";
 import { recognise } from "../me";
-import { type NameFinder, nameFinder } from "../marks/recognise";
-import { withheldRanges } from "../marks/withheld";
+import { type Documents, type Group, groupIn, nextOnDevice, useKept } from "../offline/copy";
+import { entriesAfter, entriesOfGroup, groupWith, namesWith, notesWith, viewWith } from "../offline/entries";
+import { type NameFinder, nameFinder } from "../record/recognise";
 import type { Here } from "../meeting/here";
-import { isMember, people } from "../parts/people";
-import { dayOf } from "../parts/weekday";
-import type { Group } from "./copyfields";
-import { entriesAfter, entriesOfGroup } from "./entries";
-import { type Documents, nextOnDevice, useKept } from "./offline";
-import { type Paragraph, writtenOf } from "./paragraphs";
-import { notesWith, viewWith } from "./pending";
-import { groupWith, namesWith } from "./pendingpeople";
+import { people } from "../parts/people";
+import { dayOf } from "../record/weekday";
+import type { Paragraph } from "../record/paragraphs";
 
 export interface Book extends Here, Group {
   // The paragraphs of each item.
@@ -48,41 +43,6 @@ function useLatest<T>({ data, problem, again }: Asked<T>): { data: T | undefined
   }, [problem]);
 
   return latest.current;
-}
-
-const nameOnly = ({ participant = "", ref = "", name = "", namesake = 0, forgotten = false }: ParticipantViewJson) => ({
-  participant,
-  ref,
-  name,
-  namesake,
-  forgotten,
-});
-
-const personIn = ({ awaitsRoomQuestion = false, guest = false, ...p }: ParticipantViewJson) => ({
-  ...nameOnly(p),
-  body: p.body ?? "",
-  awaitsRoomQuestion,
-  guest,
-});
-
-export function groupIn({ participants = [], sessions = [], ...view }: InitiativeViewJson): Group {
-  const { guests = [], roomIsTold = false, sequence = "0" } = view;
-  const members = participants.filter(isMember).map(personIn);
-  const [nextMeeting] = sessions
-    .filter((s) => s.phase === "SESSION_PHASE_PREPARED" && Date.parse(s.startsAt ?? "") > now())
-    .map(({ id = "", startsAt = "" }) => ({ id, startsAt }))
-    .sort((a, b) => a.startsAt.localeCompare(b.startsAt));
-
-  return { members, guests: guests.filter(isMember).map(personIn), roomIsTold, sequence, nextMeeting };
-}
-
-// greyIn returns the ids of the paragraphs of which the minutes leave out more than the writer's own marks say.
-export function greyIn({ paragraphs = [], notQuoted = [] }: NotebookViewJson): string[] {
-  return [...notesWith(paragraphs, []).values()].flatMap((ofItem) => {
-    const written = ofItem.map(writtenOf);
-    const [all, keptOut] = [withheldRanges(written, notQuoted), withheldRanges(written, [])];
-    return ofItem.filter((_, n) => String(all[n]) !== String(keptOut[n])).map(({ id = "" }) => id);
-  });
 }
 
 // useBook returns no book while the documents are loading. If they cannot be loaded, new notes can still be written.

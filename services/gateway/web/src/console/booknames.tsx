@@ -4,9 +4,9 @@ import type { MarkedTextJson } from "../gen/tavolo/api/v1/notes_pb";
 import type { TextJson } from "../gen/tavolo/command/v1/text_pb";
 import { NameChips } from "../marks/chips";
 import { type FieldText, NamesLine } from "../marks/fields";
-import type { Unsent } from "../outbox";
+import { unsentEntries } from "../offline/entries";
+import type { Unsent } from "../offline/outbox";
 import { type Book, nameableIn } from "./book";
-import { unsentEntries } from "./entries";
 import { tool } from "./tool";
 
 function textsOf({ request }: Unsent): MarkedTextJson[] {

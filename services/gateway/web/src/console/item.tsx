@@ -1,7 +1,8 @@
 // One item of the notebook: its title, what prepared it, its notes, its outcomes, and the five ways to add one.
 import { lastSentenceIn } from "../editor/typing";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { plainOf } from "../marks/runs";
+import { isFromCopy } from "../offline/copy";
+import { plainOf } from "../record/runs";
 import { isRoundOn } from "../meeting/forms";
 import { Button } from "../parts/form";
 import { Loaded } from "../parts/loaded";
@@ -17,9 +18,8 @@ import type { Book } from "./book";
 import { ItemMarks } from "./closed";
 import type { DrawerState } from "./drawer";
 import { LastTime } from "./lasttime";
-import { isShownAs } from "./names";
+import { isShownAs } from "../record/names";
 import { Notes } from "./notes";
-import { isFromCopy } from "./offline";
 import { Outcomes } from "./outcomes";
 import { decisionsOf, hasOutcome, hasRecord, isUnderWay, openVoteOf, tasksOn, votesInFull } from "./phase";
 import { Sources } from "./sources";

@@ -1,18 +1,16 @@
 // What was said on an item in the meeting that postponed it, as its minutes show it.
 import { ask, useAsked } from "../api";
-import { eveningsAround, keptMeetingOf } from "../copy/meetings";
 import type { NoteParagraphJson } from "../gen/tavolo/api/v1/notes_pb";
 import type { ItemViewJson, SessionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
-import { markNames } from "../marks/recognise";
-import { withheldRanges } from "../marks/withheld";
+import { eveningsAround, isFromCopy, keptMeetingOf } from "../offline/copy";
+import { entriesAfter, notesWith, viewWith } from "../offline/entries";
+import { markNames } from "../record/recognise";
+import { withheldRanges } from "../record/withheld";
 import { shownNotes } from "../meeting/wallnotes";
 import { address } from "../route";
 import { day, t } from "../words";
 import type { Book } from "./book";
-import { entriesAfter } from "./entries";
-import { isFromCopy } from "./offline";
-import { writtenOf } from "./paragraphs";
-import { notesWith, viewWith } from "./pending";
+import { writtenOf } from "../record/paragraphs";
 
 interface Of {
   book: Book;

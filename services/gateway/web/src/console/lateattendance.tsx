@@ -1,12 +1,12 @@
 // Corrects the attendance of a closed meeting with a reason. It also lists those who have left the group since.
 import { useState } from "preact/hooks";
 import { useGroup } from "../live";
+import { write } from "../offline/entries";
 import { Field, Form, type Problems } from "../parts/form";
 import { hasAgreements } from "../parts/summary";
 import { PeopleChips } from "../sheets/chips";
 import { t } from "../words";
 import type { Book } from "./book";
-import { write } from "./entries";
 import { closeTool, tool } from "./tool";
 
 const maxReason = 500; // characters

@@ -1,10 +1,9 @@
 // One card for everything that arrived after the minutes were approved, in the meeting's page and beside its minutes.
-import { type Unsent, outbox } from "../outbox";
+import { newEntry, unsentEntries, workspaceOf } from "../offline/entries";
+import { type Unsent, outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { uuid } from "../uuid";
-import { workspaceOf } from "../waiting/count";
 import { t } from "../words";
-import { newEntry, unsentEntries } from "./entries";
 import { laterParagraphs, wordsOf } from "./laterwords";
 
 const paragraphsOf = (entries: Unsent[]) => laterParagraphs(entries, (counts) => t("web/tally", counts));

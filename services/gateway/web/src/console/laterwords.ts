@@ -1,7 +1,7 @@
 // The words of entries that arrived after the approval, as the paragraphs of a later note (docs/rules/offline.md).
 import type { ParagraphEditJson } from "../gen/tavolo/command/v1/notes_pb";
 import type { TextJson } from "../gen/tavolo/command/v1/text_pb";
-import type { Unsent } from "../outbox";
+import type { Unsent } from "../offline/outbox";
 
 export type LaterParagraph = Pick<ParagraphEditJson, "layout"> & { text: TextJson };
 

@@ -1,11 +1,11 @@
 // Moves all notes of an item to the end of another item's.
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { agendaOf } from "../meeting/here";
+import { write } from "../offline/entries";
 import { announce } from "../parts/announce";
 import { titleOf } from "../parts/summary";
 import { t } from "../words";
 import type { Book } from "./book";
-import { write } from "./entries";
 import { closeTool } from "./tool";
 
 export function MoveNotes({ book: { workspace, session, view }, item }: { book: Book; item: ItemViewJson }) {

@@ -1,11 +1,10 @@
 // What the note-taker must know about this device: what it cannot keep, and that a meeting has ended only here.
 import { useLayoutEffect } from "preact/hooks";
 import { now } from "../clock";
-import { nextOf } from "../copy/evenings";
-import { beginMeeting, eveningsAround } from "../copy/meetings";
-import { isCopyFull } from "../copy/store";
+import { beginMeeting, eveningsAround, isCopyFull, isCutOff, nextOf } from "../offline/copy";
 import { me, runs } from "../me";
-import { outbox } from "../outbox";
+import { unsentEntries, writeUndated } from "../offline/entries";
+import { outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { A } from "../parts/screen";
 import { address, go } from "../route";
@@ -13,8 +12,6 @@ import { own } from "../typed";
 import { t } from "../words";
 import type { Book } from "./book";
 import { planNext } from "./closing";
-import { unsentEntries, writeUndated } from "./entries";
-import { isCutOff } from "./offline";
 
 export function OnDevice({ book }: { book: Book }) {
   const isFull = outbox().isFull.value || isCopyFull.value;

@@ -5,15 +5,15 @@ import type { DecisionViewJson, SessionViewJson, TaskViewJson } from "../gen/tav
 import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
 import { hasNewMarks, textOf } from "../marks/fields";
 import { type Assignment, changedFields, newTaskFields, taskOf } from "../parts/task";
-import { type Answer, grants, stepOfAnswer } from "../sheets/answer";
+import { type Answer, grants, stepOfAnswer } from "../record/answer";
 import type { OutsideDecision } from "../sheets/elsewhere";
-import type { Hands } from "../sheets/handsresult";
+import type { Hands } from "../record/handsresult";
 import { type Kind, kindOf, lastWordOf } from "../sheets/kind";
 import { hasMatter, matterTerms, recordedAbout } from "../sheets/matter";
-import { type RequestTerms, daysToAnswer, inDays, usualDays, usualTerms } from "../sheets/requestterms";
-import { type TaskRef, taskRef } from "../since/rows";
-import { isShownAs } from "./names";
-import { handsOf } from "./showofhands";
+import { type RequestTerms, daysToAnswer, inDays, usualDays, usualTerms } from "../record/requestterms";
+import { type TaskRef, taskRef } from "../record/openpoints";
+import { isShownAs } from "../record/names";
+import { handsOf } from "../record/showofhands";
 
 export type Way = "agreement" | "member" | "elsewhere";
 

@@ -1,11 +1,11 @@
 // Entries that the server refused. They keep their words until the note-taker sends them again or removes them.
 import { Trouble } from "../meeting/doing";
 import type { Here } from "../meeting/here";
-import { type Unsent, outbox } from "../outbox";
+import { unsentEntries } from "../offline/entries";
+import { type Unsent, outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { Loaded } from "../parts/loaded";
 import { type Message, t, withWords } from "../words";
-import { unsentEntries } from "./entries";
 import { type OutcomeName, opens } from "./tool";
 
 // A refused decision is asked again in its sheet, because it records who is present.

@@ -2,6 +2,7 @@
 // question, and nobody's answer, so neighbours who see the laptop learn no refusal.
 import { useState } from "preact/hooks";
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { write } from "../offline/entries";
 import { Button } from "../parts/form";
 import { enumerate } from "../parts/many";
 import { called } from "../parts/people";
@@ -9,7 +10,6 @@ import { PeopleChips } from "../sheets/chips";
 import { Dialog } from "../sheets/dialog";
 import { t } from "../words";
 import type { Book } from "./book";
-import { write } from "./entries";
 import { closeTool, opens } from "./tool";
 
 const mostNames = 3;

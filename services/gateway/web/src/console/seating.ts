@@ -2,8 +2,8 @@
 import type { Commands } from "../api";
 import { now } from "../clock";
 import { enrolment } from "../meeting/enrolment";
+import { write } from "../offline/entries";
 import type { Book } from "./book";
-import { write } from "./entries";
 
 const undoWithin = 60_000; // milliseconds
 const markedAt = new Map<string, number>();

@@ -1,8 +1,8 @@
 // What the sheets over an item share when they write their answers.
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
+import { write } from "../offline/entries";
 import { type Book, presentIn } from "./book";
-import { write } from "./entries";
 import type { Entry, Target } from "./outcomedraft";
 import type { Tool } from "./tool";
 

@@ -1,16 +1,16 @@
 // Opens the editor of a task for an item of the live meeting, and writes its answers as an entry.
 import { useState } from "preact/hooks";
+import { write } from "../offline/entries";
 import { isAdopted } from "../parts/outcomelabel";
 import { asks } from "../parts/summary";
 import { type Task, changedFields, newTaskFields, taskOf } from "../parts/task";
 import { Chip } from "../sheets/chips";
 import { TaskSheet } from "../sheets/task";
-import { taskKey, taskRef } from "../since/rows";
+import { taskKey, taskRef } from "../record/openpoints";
 import { own } from "../typed";
 import { t } from "../words";
 import { assignable } from "./attendance";
 import { nextMeetingDay } from "./book";
-import { write } from "./entries";
 import { dropTaskEntries } from "./outcomedraft";
 import { decisionsOf } from "./phase";
 import { type ItemSheetProps, fieldsId, targetOf, writeAll } from "./sheetentries";

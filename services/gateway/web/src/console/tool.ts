@@ -3,7 +3,7 @@ import { signal } from "@preact/signals";
 import type { ChosenKind } from "../deciding/votekind";
 import { inPlainField, trimmed } from "../marks/edits";
 import { passedOn } from "../marks/fields";
-import { type Run, plainOf } from "../marks/runs";
+import { type Run, plainOf } from "../record/runs";
 
 export type ToolName =
   | "vote"

@@ -1,7 +1,7 @@
 // Where a ballot stands: not given, on its way, in the log, or refused. What is in the outbox is newer than what the record says.
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import type { BallotOriginJson, ChoiceJson, ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
-import type { Unsent } from "../outbox";
+import type { Unsent } from "../offline/outbox";
 import type { Message } from "../words";
 import { ballotsOf } from "./box";
 import { votes } from "./desk";
@@ -37,12 +37,6 @@ function choiceIn(request: object): Given | undefined {
   return stated(choice) ? choice : undefined;
 }
 
-// castBy gives the electors whose ballot somebody can cast: their own first, also when they gave it to somebody else, then those whose proxy they hold.
-export function castBy(mine: string, electors: ElectorJson[]): ElectorJson[] {
-  const voters = electors.filter(votes);
-  return [...voters.filter((e) => e.participant === mine), ...voters.filter((e) => e.proxy?.to === mine)];
-}
-
 // awaited gives the electors who can vote now and have not.
 export function awaited(electors: ElectorJson[], ballots: { participant?: string }[]): ElectorJson[] {
   const voted = new Set(ballots.map((b) => b.participant));
@@ -65,7 +59,3 @@ export function shownOf(own: OwnBallotJson | undefined, sent: Sent | undefined, 
   const before = stated(own?.choice) ? own.choice : undefined;
   return before === sent.before && answers - sent.answers < 2 ? { choice: sent.choice } : own;
 }
-
-// votesAgain finds the open vote that puts the question again, if the person here has a vote in it.
-export const votesAgain = (all: DecisionViewJson[], cancelled: string, mine: string | undefined): DecisionViewJson | undefined =>
-  all.find((d) => d.repeats === cancelled && d.phase === "DECISION_PHASE_OPEN" && !d.stopped && mine !== undefined && castBy(mine, d.electors ?? []).length > 0);

@@ -15,8 +15,9 @@ import { Field, Form } from "../parts/form";
 import { named } from "../parts/people";
 import { day, label, list, number, t } from "../words";
 import type { Given } from "./ballots";
+import { choiceName } from "./choicename";
 import { type Desk, of } from "./desk";
-import { choiceName, choicesOf } from "./voting";
+import { choicesOf } from "./voting";
 
 const saying = (desk: Desk, choice: string | number | undefined, selection: SelectionJson | undefined): string =>
   selection ? said(desk.d, selection) : choiceName(desk, String(choice));

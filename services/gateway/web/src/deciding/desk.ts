@@ -2,10 +2,10 @@
 import type { DecisionViewJson, ParticipantViewJson, SessionViewJson, SideViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { CharterJson, ElectorJson, ProxyJson, RuleJson } from "../gen/tavolo/event/v1/decision_pb";
 import { may, seat } from "../me";
-import { type People, people } from "../parts/people";
+import { type People, named, people } from "../parts/people";
 import { hasAgreements } from "../parts/summary";
 import { initiativeOf, sessionOf } from "../route";
-import { votesAgain } from "./ballots";
+import { t } from "../words";
 
 export interface Desk {
   workspace: string;
@@ -81,3 +81,17 @@ export const inRounds = (rule: RuleJson | undefined): boolean => rule?.method ==
 
 // followsRoom tells whether the record itself says who has a vote, from who came and went: then none is stated when voting opens.
 export const followsRoom = (c: CharterJson | undefined): boolean => c?.electorate?.rule === "ELECTORATE_RULE_HERE" || c?.electorate?.rule === "ELECTORATE_RULE_GROUP";
+
+// castBy gives the electors whose ballot somebody can cast: their own first, also when they gave it to somebody else, then those whose proxy they hold.
+export function castBy(mine: string, electors: ElectorJson[]): ElectorJson[] {
+  const voters = electors.filter(votes);
+  return [...voters.filter((e) => e.participant === mine), ...voters.filter((e) => e.proxy?.to === mine)];
+}
+
+// votesAgain finds the open vote that puts the question again, if the person here has a vote in it.
+export const votesAgain = (all: DecisionViewJson[], cancelled: string, mine: string | undefined): DecisionViewJson | undefined =>
+  all.find((d) => d.repeats === cancelled && d.phase === "DECISION_PHASE_OPEN" && !d.stopped && mine !== undefined && castBy(mine, d.electors ?? []).length > 0);
+
+// recorderOf names the person who recorded a proxy. Older records do not contain that name.
+export const recorderOf = (desk: Desk, proxy: ProxyJson | undefined): string =>
+  proxy?.enteredBy ? named(desk.all, proxy.enteredBy) : t("web/whoever-facilitates");

@@ -1,12 +1,17 @@
 // What a decision has to say first when it went otherwise: its vote was stopped, cancelled or repeated, or somebody contests the minutes. What one can do about that
 // is in dispute.tsx and lead.tsx.
+import type { ComponentChildren } from "preact";
+import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
 import { A } from "../parts/screen";
 import { address } from "../route";
-import { day, label, t } from "../words";
+import { day, label, t, withWords } from "../words";
 import { Cancelled } from "./cancelled";
 import type { Desk } from "./desk";
-import { Claims } from "./later";
+
+const claims = () => withWords(import("./claim"), "charter", "choosing");
+// Claims are counted ballots that are said to be wrong, or were corrected.
+const Claims = ({ children }: { children: (m: typeof import("./claim")) => ComponentChildren }) => <Loaded file={claims}>{children}</Loaded>;
 
 // Disputed shows what somebody says is wrong in the minutes beside what is proposed to settle it.
 export function Disputed({ desk }: { desk: Desk }) {

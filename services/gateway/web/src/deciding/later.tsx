@@ -16,15 +16,11 @@ const after = () => withWords(import("./after"), "charter");
 const closed = () => withWords(import("./closed"), "charter", "choosing");
 const disputed = () => withWords(import("./disputed"), "charter");
 const rounds = () => import("./rounds");
-const askedAgain = () => withWords(import("./askedagain"), "charter");
-const claims = () => withWords(import("./claim"), "charter", "choosing");
-const posed = () => withWords(import("./posed"), "charter");
 const rule = () => import("../parts/ruleinwords");
 
 export const Wizard = (props: WizardProps) => <Loaded file={wizard}>{(m) => <m.Wizard {...props} />}</Loaded>;
 export const Decide = (props: ComponentProps<Awaited<ReturnType<typeof decide>>["Decide"]>) => <Loaded file={decide}>{(m) => <m.Decide {...props} />}</Loaded>;
 const PowerIn = ({ desk }: { desk: Desk }) => <Loaded file={power}>{(m) => <m.PowerOf desk={desk} />}</Loaded>;
-export const Posed = (props: { desk: Desk }) => <Loaded file={posed}>{(m) => <m.Posed {...props} />}</Loaded>;
 export const Lead = ({ desk }: { desk: Desk }) => <Loaded file={lead}>{(m) => <m.Lead desk={desk} />}</Loaded>;
 export const After = ({ desk }: { desk: Desk }) => <Loaded file={after}>{(m) => <m.After desk={desk} />}</Loaded>;
 export const Closed = ({ desk }: { desk: Desk }) => <Loaded file={closed}>{(m) => <m.Closed desk={desk} />}</Loaded>;
@@ -35,9 +31,6 @@ export const Rule = ({ desk, power }: { desk: Desk; power?: boolean }) => (
     {(d) => <><Loaded file={rule}>{(m) => <m.RuleInWords d={planned(d)} all={desk.all} />}</Loaded>{power && <PowerIn desk={{ ...desk, d }} />}</>}
   </Whole>
 );
-// Claims are counted ballots that are said to be wrong, or were corrected.
-export const Claims = ({ children }: { children: (m: typeof import("./claim")) => ComponentChildren }) => <Loaded file={claims}>{children}</Loaded>;
-export const AskedAgain = ({ desk }: { desk: Desk }) => desk.d.askedAgain ? <Loaded file={askedAgain}>{(m) => <m.AskedAgain d={desk.d} all={desk.all} />}</Loaded> : null;
 export const Rounds = ({ desk }: { desk: Desk }) => inRounds(desk.d.charter?.rule) ? <Loaded file={rounds}>{(m) => <m.Rounds desk={desk} />}</Loaded> : null;
 export const Objections = ({ desk }: { desk: Desk }) => inRounds(desk.d.charter?.rule) ? <Loaded file={rounds}>{(m) => <m.Objections desk={desk} />}</Loaded> : null;
 export const Proposal = ({ desk }: { desk: Desk }) => desk.d.proposal ? <Loaded file={rounds}>{(m) => <m.Proposal desk={desk} />}</Loaded> : null;

@@ -3,11 +3,12 @@ import { Fragment } from "preact";
 import { Choosing, Secret, several } from "../choosing/later";
 import { me } from "../me";
 import { t } from "../words";
-import { type Given, castBy, standingOf } from "./ballots";
+import { type Given, standingOf } from "./ballots";
 import { boxed } from "./box";
-import { type Desk, followsRoom, listed } from "./desk";
+import { choiceName } from "./choicename";
+import { type Desk, castBy, followsRoom, listed } from "./desk";
 import { Proxied } from "./proxied";
-import { Ballot, choiceName, useOwn, whoLeads } from "./voting";
+import { Ballot, useOwn, whoLeads } from "./voting";
 
 export function Voting({ desk }: { desk: Desk }) {
   const { d, mine } = desk,

@@ -7,10 +7,11 @@ import { Act, Trouble, useDoing } from "../meeting/doing";
 import { me } from "../me";
 import { named } from "../parts/people";
 import { t } from "../words";
+import { choiceName } from "./choicename";
 import { Claim, WrongBallot } from "./claim";
 import { type Desk, of } from "./desk";
 import { Own } from "./dispute";
-import { choiceName, choicesOf } from "./voting";
+import { choicesOf } from "./voting";
 
 // OwnVote is shown to participants. With `room` it also shows the claims of others, which that screen has nowhere
 // else.

@@ -1,8 +1,6 @@
 // The proxy of the person here. Its code is loaded only if there is a proxy, because few people have one.
-import type { ProxyJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Loaded } from "../parts/loaded";
-import { named } from "../parts/people";
-import { t, withWords } from "../words";
+import { withWords } from "../words";
 import { type Desk, lapsedProxy, ownProxy } from "./desk";
 
 const proxies = () => withWords(import("./proxies"), "charter");
@@ -17,7 +15,3 @@ export function Proxied({ desk, give = false }: { desk: Desk; give?: boolean }) 
     <Loaded file={proxies}>{(m) => (proxy ? <m.Given desk={desk} proxy={proxy} /> : <m.Give desk={desk} />)}</Loaded>
   );
 }
-
-// recorderOf names the person who recorded a proxy. Older records do not contain that name.
-export const recorderOf = (desk: Desk, proxy: ProxyJson | undefined): string =>
-  proxy?.enteredBy ? named(desk.all, proxy.enteredBy) : t("web/whoever-facilitates");

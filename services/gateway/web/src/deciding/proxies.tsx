@@ -8,8 +8,7 @@ import { announce } from "../parts/announce";
 import { Check, Form, Select } from "../parts/form";
 import { called, named, toChoose } from "../parts/people";
 import { t } from "../words";
-import { type Desk, of, planned } from "./desk";
-import { recorderOf } from "./proxied";
+import { type Desk, of, planned, recorderOf } from "./desk";
 
 export function Given({ desk, proxy }: { desk: Desk; proxy: ProxyJson }) {
   const doing = useDoing(),

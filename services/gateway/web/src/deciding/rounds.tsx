@@ -1,11 +1,14 @@
 // A decision by consent: where its rounds stand, the text as it is now and how it came to be, and the objections.
 import type { RoundJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Heading } from "../parts/heading";
+import { Loaded } from "../parts/loaded";
 import { named } from "../parts/people";
-import { type Key, dayAndTime, t } from "../words";
+import { type Key, dayAndTime, t, withWords } from "../words";
 import { type Desk, inRounds } from "./desk";
-import { AskedAgain } from "./later";
 import { objectionsOf } from "./objections";
+
+const askedAgain = () => withWords(import("./askedagain"), "charter");
+const AskedAgain = ({ desk }: { desk: Desk }) => desk.d.askedAgain ? <Loaded file={askedAgain}>{(m) => <m.AskedAgain d={desk.d} all={desk.all} />}</Loaded> : null;
 
 export const steps: [Extract<RoundJson, string>, Key, Key][] = [
   ["ROUND_PRESENT", "web/round-present", "web/round-present-what"], ["ROUND_CLARIFY", "web/round-clarify", "web/round-clarify-what"], ["ROUND_REACT", "web/round-react", "web/round-react-what"],

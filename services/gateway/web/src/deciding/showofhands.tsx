@@ -10,9 +10,9 @@ import { named } from "../parts/people";
 import { Settle } from "../parts/settle";
 import { Hand } from "../sheets/hand";
 import { t } from "../words";
+import { choiceName } from "./choicename";
 import { closingEffect } from "./closing";
 import { type Desk, advisesHere, inRounds, of, roundOf, votes } from "./desk";
-import { choiceName } from "./voting";
 import "./showofhands.css";
 
 type Choice = "CHOICE_FOR" | "CHOICE_AGAINST" | "CHOICE_ABSTAIN";

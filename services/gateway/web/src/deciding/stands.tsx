@@ -1,17 +1,21 @@
 // The current state of a decision, and what the person here can do about it.
 import { useState } from "preact/hooks";
 import { closes } from "../parts/closes";
+import { Loaded } from "../parts/loaded";
 import { isOutcome } from "../parts/summary";
-import { t } from "../words";
+import { t, withWords } from "../words";
 import { awaited } from "./ballots";
 import { ballotsOf, boxed } from "./box";
 import type { Desk } from "./desk";
 import { missing } from "./missing";
-import { After, Closed, Disputed, Lead, Objections, Posed, Proposal, Rounds, Rule } from "./later";
+import { After, Closed, Disputed, Lead, Objections, Proposal, Rounds, Rule } from "./later";
 import { turnoutOf } from "./turnout";
 import { Unconfirmed } from "./unconfirmed";
 import { Voting } from "./ownballots";
 import { Unsent, whoLeads } from "./voting";
+
+const posed = () => withWords(import("./posed"), "charter");
+const Posed = (props: { desk: Desk }) => <Loaded file={posed}>{(m) => <m.Posed {...props} />}</Loaded>;
 
 // Standing is shown on the session's card of a decision and on its own page. The page has separate sections for the
 // rule and for what happened later, so these are left out there.

@@ -4,8 +4,8 @@ import type { OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import { Act } from "../meeting/doing";
 import { t } from "../words";
 import type { Given } from "./ballots";
+import { choiceName } from "./choicename";
 import { type Desk, inRounds } from "./desk";
-import { choiceName } from "./voting";
 
 interface Props {
   // Descriptions of the two ballots: the one that counts until the person chooses, and the other one.

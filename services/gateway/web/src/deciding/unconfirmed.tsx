@@ -24,6 +24,8 @@ export function Unconfirmed({ d, leads }: { d: DecisionViewJson; leads: string }
     was = changes.value >= 0 ? kept<"changes" | "first">(key(id)) : undefined;
   if (!was || (d.phase !== "DECISION_PHASE_CLOSED" && !d.stopped)) return null;
   return (
-    <Loaded file={notCounted}>{(m) => <m.NotCounted decision={id} changes={was === "changes"} leads={leads} />}</Loaded>
+    <Loaded file={notCounted}>
+      {(m) => <m.NotCounted changes={was === "changes"} leads={leads} dismiss={() => forgetChoice(id)} />}
+    </Loaded>
   );
 }

@@ -7,7 +7,7 @@ import { textOf } from "../marks/fields";
 import type { Problems } from "../parts/form";
 import { type Kind, kindOf, lastWordOf } from "../sheets/kind";
 import { type About, hasMatter, matterProblems, matterTerms } from "../sheets/matter";
-import { type RequestTerms, daysToAnswer, hasValidDay, termsProblems, usualTerms } from "../sheets/requestterms";
+import { type RequestTerms, daysToAnswer, hasValidDay, termsProblems, usualTerms } from "../record/requestterms";
 
 export interface VoteKind extends About {
   kind: Kind | undefined;

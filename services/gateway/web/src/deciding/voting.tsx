@@ -6,21 +6,21 @@ import type { GetOwnBallotsResponseJson, OwnBallotJson } from "../gen/tavolo/api
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import { me } from "../me";
 import { Act, Trouble, useDoing } from "../meeting/doing";
-import { outbox, send, whyWaiting } from "../outbox";
+import { outbox, send, whyWaiting } from "../offline/outbox";
 import { closes } from "../parts/closes";
 import { Field, focusOn } from "../parts/form";
 import { fieldKey, keep } from "../parts/kept";
 import { Heading } from "../parts/heading";
 import { Loaded } from "../parts/loaded";
+import { choiceName } from "./choicename";
 import { useInPlace } from "./inplace";
 import { named } from "../parts/people";
-import { type Key, label, list, say, t, withWords } from "../words";
+import { list, say, t, withWords } from "../words";
 import { type Given, type Sent, aboutAdvice, aboutBallot, aboutObjection, shownOf, standingOf } from "./ballots";
 import { ballotsOf, boxed, noteInBox } from "./box";
-import { type Desk, inRounds, of, roundOf } from "./desk";
+import { type Desk, inRounds, of, recorderOf, roundOf } from "./desk";
 import { insist } from "./lists";
 import { standing } from "./objections";
-import { recorderOf } from "./proxied";
 import { forgetChoice, noteChoice } from "./unconfirmed";
 
 const twice = () => withWords(import("./twice"), "entering");
@@ -48,16 +48,11 @@ export function useOwn(desk: Desk, cast: ElectorJson[]): { ballots: GetOwnBallot
   return asked.data ?? { ballots: undefined, answers: count.current };
 }
 
-const rounds: Partial<Record<Given, Key>> = { CHOICE_FOR: "web/vote-assent", CHOICE_AGAINST: "web/vote-object", CHOICE_ABSTAIN: "web/vote-aside" };
-
 // choicesOf gives what can be chosen: standing aside is for consensus only, in consent one consents or objects.
 export function choicesOf(desk: Desk, advice: boolean): Given[] {
   const method = desk.d.charter?.rule?.method;
   return method === "METHOD_CONSENT" && !advice ? ["CHOICE_FOR", "CHOICE_AGAINST"] : ["CHOICE_FOR", "CHOICE_AGAINST", "CHOICE_ABSTAIN"];
 }
-
-export const choiceName = (desk: Desk, choice: string | undefined, advice = false): string =>
-  inRounds(desk.d.charter?.rule) && !advice && rounds[choice as Given] ? t(rounds[choice as Given]!) : label("choice", choice) ?? "";
 
 // Unsent shows what this person still has in the outbox for a vote that is over: it was on its way when the vote closed.
 export function Unsent({ desk }: { desk: Desk }) {

@@ -2,8 +2,8 @@
 import { Fragment, type Node } from "prosemirror-model";
 import { type EditorState, TextSelection, type Transaction } from "prosemirror-state";
 import type { EditorProps, EditorView } from "prosemirror-view";
-import type { Written } from "../console/paragraphs";
-import { plainOf } from "../marks/runs";
+import type { Written } from "../record/paragraphs";
+import { plainOf } from "../record/runs";
 import { caretIn, deleteSelected, halves, joined, ownContent } from "./commands";
 import { type Line, type PlacedLine, isEmpty, isPoint, withAttrs } from "./lines";
 import { looksLikeAddress } from "./links";

@@ -2,7 +2,7 @@
 import { Fragment, type Node } from "prosemirror-model";
 import { InputRule, undoInputRule } from "prosemirror-inputrules";
 import type { Command, EditorState, Transaction } from "prosemirror-state";
-import { maxDepth } from "../console/paragraphs";
+import { maxDepth } from "../record/paragraphs";
 import { type Kind, type Line, type PlacedLine, type Spot, isPoint, linesOf, spotAt, withAttrs } from "./lines";
 import { linkAddress } from "./links";
 import { numberingOf } from "./numbering";

@@ -6,7 +6,7 @@ import { keymap } from "prosemirror-keymap";
 import type { Node } from "prosemirror-model";
 import { type Command, EditorState, Plugin, Selection, TextSelection } from "prosemirror-state";
 import { EditorView } from "prosemirror-view";
-import { type Paragraph, type Versioned, type Written, writtenOf } from "../console/paragraphs";
+import { type Paragraph, type Versioned, type Written, writtenOf } from "../record/paragraphs";
 import { clipboardProps } from "./clipboard";
 import { applySparing, colleagues } from "./colleagues";
 import * as commands from "./commands";

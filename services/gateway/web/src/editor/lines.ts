@@ -1,7 +1,7 @@
 // The document is a tree, so that the screen has real lists and tables. The record and the commands see it as a flat
 // list of lines, each of which is a paragraph or a row.
 import { Fragment, type Node } from "prosemirror-model";
-import { maxDepth } from "../console/paragraphs";
+import { maxDepth } from "../record/paragraphs";
 import { nodes } from "./schema";
 
 export type Kind = "text" | "bullet" | "number" | "row";

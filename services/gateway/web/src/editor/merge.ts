@@ -3,7 +3,7 @@
 import { undoDepth } from "prosemirror-history";
 import { Fragment } from "prosemirror-model";
 import type { EditorState, Transaction } from "prosemirror-state";
-import { type Paragraph, type Versioned, isSame, writtenOf } from "../console/paragraphs";
+import { type Paragraph, type Versioned, isSame, writtenOf } from "../record/paragraphs";
 import { type Line, type Spot, docOf, isEmpty, linesOf, spotAt } from "./lines";
 import { type Names, lettersOf } from "./names";
 import { changedRange, patch, select } from "./patch";

@@ -3,8 +3,8 @@
 import type { Fragment, Mark, Node } from "prosemirror-model";
 import type { Transaction } from "prosemirror-state";
 import { withoutAccents } from "../marks/edits";
-import { type Mention, type NameFinder, markNames } from "../marks/recognise";
-import { type Run, joinRuns } from "../marks/runs";
+import { type Mention, type NameFinder, markNames } from "../record/recognise";
+import { type Run, joinRuns } from "../record/runs";
 import { withSurnames } from "../marks/surnames";
 import { marks, nodes } from "./schema";
 

@@ -1,7 +1,7 @@
 // The words about which the menu of names asks.
 import type { EditorState, Transaction } from "prosemirror-state";
 import { TextSelection } from "prosemirror-state";
-import type { Run } from "../marks/runs";
+import type { Run } from "../record/runs";
 import { type Names, type Verdict, lettersOf, nameMark, wholeWords } from "./names";
 import { marks } from "./schema";
 

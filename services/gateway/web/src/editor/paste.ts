@@ -1,8 +1,8 @@
 // Turns what is pasted into paragraphs of the notes. It keeps words, lists, tables, indents, blank lines, bold and links
 // to web pages, and drops everything else. No pasted element ever reaches the page.
-import { type Written, maxBlankLines, maxDepth, maxFirstNumber } from "../console/paragraphs";
+import { type Written, maxBlankLines, maxDepth, maxFirstNumber } from "../record/paragraphs";
 import type { ParagraphLayoutJson } from "../gen/tavolo/event/v1/notes_pb";
-import { plainOf, sliceRuns } from "../marks/runs";
+import { plainOf, sliceRuns } from "../record/runs";
 import { Counter } from "./numbering";
 import { type PastedLine, linesOfHtml } from "./pastedhtml";
 

@@ -1,6 +1,6 @@
 // Reads the HTML that Word, LibreOffice, Google Docs, spreadsheets and e-mail programs put on the clipboard.
 import { trimmed } from "../marks/edits";
-import { type Run, joinRuns, plainOf, sliceRuns } from "../marks/runs";
+import { type Run, joinRuns, plainOf, sliceRuns } from "../record/runs";
 import { type Point, labelOf, labelsInCell, numberingOf } from "./numbering";
 import { styleOf, visibleBodyOf } from "./visible";
 

@@ -1,7 +1,7 @@
 // Turns one document into another with small steps, so that the rest of the field, its caret and its undo history stay.
 import { Fragment, type Node } from "prosemirror-model";
 import { TextSelection, type Transaction } from "prosemirror-state";
-import { differences } from "../console/paragraphs";
+import { differences } from "../record/paragraphs";
 import { type Line, type Spot, docOf, linesOf, positionOf, spotAt } from "./lines";
 
 // changedRange returns where two contents begin to differ, and where the difference ends in each.

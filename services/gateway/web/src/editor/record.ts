@@ -1,8 +1,8 @@
 // Translates between the lines of the screen and the paragraphs of the record.
 import { Fragment, type Node } from "prosemirror-model";
-import { type Written, maxBlankLines, withoutEndingSpaces } from "../console/paragraphs";
+import { type Written, maxBlankLines, withoutEndingSpaces } from "../record/paragraphs";
 import type { ParagraphKindJson } from "../gen/tavolo/event/v1/notes_pb";
-import { type Run, joinRuns } from "../marks/runs";
+import { type Run, joinRuns } from "../record/runs";
 import { type Kind, type Line, type PlacedLine, isEmpty, nested, textLine } from "./lines";
 import { type Names, nameMark, wholeWords } from "./names";
 import { isWebAddress, marks, nodes, schema } from "./schema";

@@ -1,7 +1,7 @@
 // What waits on this device and was written by somebody who is not here now: they were signed out before it went out. It is said how much, and never what,
 // since whoever is here may be another; a vote least of all.
 import { me, signedIn } from "../me";
-import { dropLeft, leftHere } from "../outbox/left";
+import { dropLeft, leftHere } from "../offline/outbox";
 import { Button, Notice } from "../parts/form";
 import { t } from "../words";
 

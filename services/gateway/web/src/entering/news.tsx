@@ -6,7 +6,7 @@ import { me } from "../me";
 import { announce } from "../parts/announce";
 import { Button, Field, Form, Refused, useSending } from "../parts/form";
 import { NoticeLink } from "../parts/noticelink";
-import { workerAddress } from "../parts/worker";
+import { workerAddress } from "../worker";
 import { uuid } from "../uuid";
 import { type Key, spoken, t } from "../words";
 

@@ -1,13 +1,13 @@
 // Says what is unsent before a person signs out or passes a shared device on, and lets her send it or stay.
 import { render } from "preact";
 import { useState } from "preact/hooks";
-import { sendDrafts } from "../console/unfinished";
 import { me } from "../me";
-import { outbox } from "../outbox";
+import { sendDrafts } from "../offline/entries";
+import { outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { Dialog } from "../sheets/dialog";
 import { own } from "../typed";
-import { type Work, type WorkKind, unsentWork } from "../unsentwork";
+import { type Work, type WorkKind, unsentWork } from "../offline/unsentwork";
 import { type Key, t } from "../words";
 import "./unsent.css";
 

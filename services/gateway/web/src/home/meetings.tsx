@@ -6,7 +6,7 @@ import { meetingTitle } from "../notetexts";
 import { Apology } from "../parts/apology";
 import { Phase } from "../parts/badges";
 import { A, Section } from "../parts/screen";
-import { formatDay } from "../parts/weekday";
+import { formatDay } from "../record/weekday";
 import { address } from "../route";
 import { own } from "../typed";
 import { type Key, t, weekdayAndTime } from "../words";

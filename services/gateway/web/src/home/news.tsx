@@ -6,7 +6,7 @@ import { Came } from "../parts/badges";
 import { addressee, sentences, wordsInList } from "../parts/outcomewords";
 import { Section } from "../parts/screen";
 import { titleOf } from "../parts/summary";
-import { dayLength } from "../parts/weekday";
+import { dayLength } from "../record/weekday";
 import { type Key, day, t } from "../words";
 import { addressOf } from "./address";
 import { Details, Row } from "./row";

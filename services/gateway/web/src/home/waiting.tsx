@@ -9,7 +9,7 @@ import { everyMeeting, stopAsking } from "../parts/influence";
 import { Loaded } from "../parts/loaded";
 import { maxPaperNames, useNeedsPaper } from "../parts/paper";
 import { titleOf } from "../parts/summary";
-import { dayLength, weekday } from "../parts/weekday";
+import { dayLength, weekday } from "../record/weekday";
 import { initiativeOf } from "../route";
 import { type Key, list, t, time, withWords } from "../words";
 import { addressOf } from "./address";

@@ -10,8 +10,8 @@ import { t } from "../words";
 import { type Range, afterEdit, inPlainField, isMarked, trimmed, wholeWords, withRanges, withRuns } from "./edits";
 import { type FieldText, markedAs, onScreen, passedOn } from "./fields";
 import { NameMenu } from "./namemenu";
-import { type NameFinder, markNames } from "./recognise";
-import { type Run, gap, plainOf } from "./runs";
+import { type NameFinder, markNames } from "../record/recognise";
+import { type Run, gap, plainOf } from "../record/runs";
 import { withSurnames } from "./surnames";
 import "./chips.css";
 

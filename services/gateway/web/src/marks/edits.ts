@@ -1,7 +1,7 @@
 // How the marks of a text in a plain field follow the writer's edits.
 import type { Mark } from "./namemenu";
-import type { NameFinder } from "./recognise";
-import { type Run, gap, joinRuns, plainOf, sliceRuns } from "./runs";
+import type { NameFinder } from "../record/recognise";
+import { type Run, gap, joinRuns, plainOf, sliceRuns } from "../record/runs";
 
 export type Range = [from: number, to: number];
 

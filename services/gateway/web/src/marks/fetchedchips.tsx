@@ -4,8 +4,14 @@ import { ask, useAsked } from "../api";
 import { isMember } from "../parts/people";
 import { NameChips } from "./chips";
 import type { FieldText } from "./fields";
-import type { GroupProps } from "./ofgroup";
-import { nameFinder } from "./recognise";
+import { nameFinder } from "../record/recognise";
+
+export interface GroupProps {
+  workspace: string;
+  initiative: string;
+  // Absent: the meeting does not exist yet.
+  session: string | undefined;
+}
 
 async function fetchNames({ workspace, initiative, session }: GroupProps, signal: AbortSignal) {
   const group = await ask("InitiativeService/GetInitiative", { workspace, initiative, recent: true }, signal);

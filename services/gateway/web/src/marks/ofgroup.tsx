@@ -4,14 +4,8 @@ import type { ComponentChildren } from "preact";
 import { useContext, useEffect, useState } from "preact/hooks";
 import { runs } from "../me";
 import { withWords } from "../words";
+import type { GroupProps } from "./fetchedchips";
 import { type FieldText, NamesLine } from "./fields";
-
-export interface GroupProps {
-  workspace: string;
-  initiative: string;
-  // Absent: the meeting does not exist yet.
-  session: string | undefined;
-}
 
 export function GroupNames({ children, ...group }: GroupProps & { children: ComponentChildren }) {
   const [loaded, setLoaded] = useState<typeof import("./fetchedchips")>();

@@ -1,7 +1,7 @@
 // What people outside the group read of a title, a wording or a task (docs/rules/names.md).
 import type { Range } from "./edits";
-import { type NameFinder, markNames } from "./recognise";
-import { type Run, gap, plainOf, wordsOfRun } from "./runs";
+import { type NameFinder, markNames } from "../record/recognise";
+import { type Run, gap, plainOf, wordsOfRun } from "../record/runs";
 
 // forOutsiders returns a text as the server shows it outside the group. Names that follow each other share one gap. A
 // member's full name is hidden even if the writer has dismissed it.

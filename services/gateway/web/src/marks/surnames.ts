@@ -1,7 +1,7 @@
 // A member who is listed as Enzo is often written "Enzo Trabucchi". This is the twin of internal/markedtext/surnames.go,
 // and test/marks.test.ts gives both the same cases.
 import { beforePlaces, noSurnames } from "../../../../../internal/markedtext/surnames.json";
-import { type Run, joinRuns, plainOf, sliceRuns } from "./runs";
+import { type Run, joinRuns, plainOf, sliceRuns } from "../record/runs";
 
 const capitalised = /\p{Lu}[\p{L}\p{M}]*(?:['’-]\p{Lu}[\p{L}\p{M}]*)*/u.source;
 const wordAfter = new RegExp(

@@ -1,9 +1,9 @@
 // A session before it opens and after it has closed: its description, who attended, the agenda and the minutes.
 import { now } from "../clock";
-import { loadDevice } from "../device";
+import { loadDevice } from "./device";
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
-import { outbox } from "../outbox";
+import { outbox } from "../offline/outbox";
 import { Apology } from "../parts/apology";
 import { Phase } from "../parts/badges";
 import { Button } from "../parts/form";
@@ -17,15 +17,16 @@ import { day, dayAndTime, label, t, time, withWords } from "../words";
 import { Agenda, prepare, prepares, since } from "./agenda";
 import { leftOver } from "./aside";
 import { Part, documents, judged, tasksOf } from "./behind";
+import { course } from "./course";
 import { Trouble, useDoing } from "./doing";
 import { Unheard } from "./floor";
 import { KeepFocus } from "./focus";
 import type { Here } from "./here";
 import { Hint } from "./hint";
-import { WhoLeads, course } from "./lead";
+import { WhoLeads } from "./lead";
 import { Minutes } from "./minutes";
 import { Presence } from "./presence";
-import { useHere } from "./room";
+import { useHere } from "./usehere";
 
 const talk = () => import("./talk"),
   meter = () => import("../deciding/rolemeter"),

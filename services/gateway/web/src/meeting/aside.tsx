@@ -6,7 +6,7 @@ import { deskOf, lapsedProxy, ownProxy } from "../deciding/desk";
 import { Proxied } from "../deciding/proxied";
 import { Unsent } from "../deciding/voting";
 import { isPrivate, useUnasked } from "../entering/unasked";
-import { outbox } from "../outbox";
+import { outbox } from "../offline/outbox";
 import { Loaded } from "../parts/loaded";
 import { A } from "../parts/screen";
 import { address } from "../route";

@@ -12,9 +12,9 @@ import { t, withWords } from "../words";
 import { Agenda } from "./agenda";
 import { companion } from "./aside";
 import { Contributions } from "./contributions";
+import { course } from "./course";
 import { Speaker } from "./floor";
 import { type Here, current } from "./here";
-import { course } from "./lead";
 import { Minutes } from "./minutes";
 import { Presence } from "./presence";
 

@@ -3,7 +3,7 @@
 import { useId } from "preact/hooks";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ReplyJson } from "../gen/tavolo/event/v1/item_pb";
-import { send } from "../outbox";
+import { send } from "../offline/outbox";
 import { Choice, Field, Form, type Problems, Select, since } from "../parts/form";
 import { called, named, toChoose } from "../parts/people";
 import { type Key, t } from "../words";

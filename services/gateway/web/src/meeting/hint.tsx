@@ -2,7 +2,7 @@
 import { awaits } from "../deciding/ballots";
 import { ballotsOf } from "../deciding/box";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { type Unsent, outbox } from "../outbox";
+import { type Unsent, outbox } from "../offline/outbox";
 import { A } from "../parts/screen";
 import { address } from "../route";
 import { asks } from "../parts/summary";

@@ -25,6 +25,3 @@ export function Missing({ here }: { here: Here }) {
     </>
   );
 }
-
-// What a meeting needs that goes otherwise than announced comes by itself, with its words.
-export const course = () => withWords(import("../preparing/course"), "preparing");

@@ -2,7 +2,7 @@
 // pushing the content down.
 import type { ComponentChildren } from "preact";
 import { state } from "../live";
-import { outbox } from "../outbox";
+import { outbox } from "../offline/outbox";
 import { Announcer, said } from "../parts/announce";
 import { named } from "../parts/people";
 import { Shown, isOld } from "../parts/shown";

@@ -1,14 +1,15 @@
 // The main button of the live session. It names the one thing that the person can do now, and never moves: take a
 // seat, raise or lower the hand, end a turn, vote, change the vote.
 import { signal } from "@preact/signals";
-import { awaited, aboutBallot, aboutAdvice, castBy, standingOf, type Given } from "../deciding/ballots";
+import { awaited, aboutBallot, aboutAdvice, standingOf, type Given } from "../deciding/ballots";
 import { ballotsOf } from "../deciding/box";
-import { type Desk, deskOf } from "../deciding/desk";
-import { choiceName, useOwn } from "../deciding/voting";
+import { choiceName } from "../deciding/choicename";
+import { type Desk, castBy, deskOf } from "../deciding/desk";
+import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import { me } from "../me";
-import { outbox } from "../outbox";
+import { outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { named } from "../parts/people";
 import { type Key, t } from "../words";

@@ -1,8 +1,8 @@
 // The text under discussion in three lines, or, after the vote, the result and the person's own role in it. It shows
 // no numbers; they are one tap away.
 import { useState } from "preact/hooks";
+import { votesAgain } from "../deciding/desk";
 import { asks, isOutcome } from "../parts/summary";
-import { votesAgain } from "../deciding/ballots";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Button } from "../parts/form";
 import { kept } from "../parts/kept";

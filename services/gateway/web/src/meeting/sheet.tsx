@@ -2,10 +2,12 @@
 // the choices, and the button that confirms them.
 import { useEffect, useState } from "preact/hooks";
 import { Choosing, Secret, several } from "../choosing/later";
-import { Ballot, choiceName, useOwn } from "../deciding/voting";
+import { choiceName } from "../deciding/choicename";
+import { castBy } from "../deciding/desk";
+import { Ballot, useOwn } from "../deciding/voting";
 import { asks } from "../parts/summary";
 import { boxed } from "../deciding/box";
-import { castBy, type Given } from "../deciding/ballots";
+import type { Given } from "../deciding/ballots";
 import { besideName, postponed, useUnasked } from "../entering/unasked";
 import { me } from "../me";
 import { own } from "../typed";

@@ -1,7 +1,7 @@
 // Ends a turn to speak and records the text that was typed during it, by the speaker, the facilitator or the
 // note-taker.
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { send } from "../outbox";
+import { send } from "../offline/outbox";
 import { since } from "../parts/form";
 import { keep, kept } from "../parts/kept";
 import { over } from "../typed";

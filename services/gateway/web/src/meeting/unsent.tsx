@@ -1,5 +1,5 @@
 // What was typed here and is not in the log yet: it waits for the line and goes out by itself, or it was refused and somebody must look.
-import { outbox, unsent, whyWaiting } from "../outbox";
+import { outbox, unsent, whyWaiting } from "../offline/outbox";
 import { Button } from "../parts/form";
 import type { People } from "../parts/people";
 import { t } from "../words";

@@ -3,7 +3,7 @@
 import type { ComponentChild } from "preact";
 import type { NoteParagraphJson, NotePartJson } from "../gen/tavolo/api/v1/notes_pb";
 import { useLive } from "../live";
-import { sentenceBreaks } from "../marks/sentences";
+import { sentenceBreaks } from "../record/sentences";
 import { Button } from "../parts/form";
 import type { useOpened } from "../parts/opened";
 import { type Key, t } from "../words";

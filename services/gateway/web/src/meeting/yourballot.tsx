@@ -1,12 +1,13 @@
 // What a person must know about their part in an open vote without opening anything: that another person entered
 // their ballot, that they voted from two devices, or why they have no vote.
 import { said } from "../choosing/marks";
-import { aboutBallot, castBy, type Given } from "../deciding/ballots";
-import { type Desk, deskOf, followsRoom, of, roundOf } from "../deciding/desk";
-import { choiceName, useOwn, whoLeads } from "../deciding/voting";
+import { aboutBallot, type Given } from "../deciding/ballots";
+import { choiceName } from "../deciding/choicename";
+import { type Desk, castBy, deskOf, followsRoom, of, roundOf } from "../deciding/desk";
+import { useOwn, whoLeads } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
-import { outbox, send } from "../outbox";
+import { outbox, send } from "../offline/outbox";
 import { announce } from "../parts/announce";
 import { Button } from "../parts/form";
 import { named } from "../parts/people";

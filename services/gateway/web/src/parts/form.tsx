@@ -9,9 +9,10 @@ import { type ComponentChildren, createContext } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { Refusal } from "../api";
 import { over } from "../typed";
-import { type Message, say, t, withWords } from "../words";
+import { type Message, say, t } from "../words";
 import { fieldKey, keep, kept, useKept } from "./kept";
 import { useSettling } from "./settle";
+import { type Passkeys, supplied } from "./supplied";
 
 // Problems are by the id of the field.
 export type Problems = Record<string, Message>;
@@ -127,8 +128,8 @@ export function focusOn(id: string): void {
 
 // Refused says why something that was sent was not accepted, and is heard at once.
 export function Refused({ sending }: { sending: Sending }) {
-  const { refused, again } = sending, [passkeys, set] = useState<typeof import("../entering/passkeys")>(), lacks = refused?.code.split("passkey-")[1];
-  useEffect(() => { if (lacks) void withWords(import("../entering/passkeys"), "passkeys").then(set); }, [lacks]);
+  const { refused, again } = sending, [passkeys, set] = useState<Passkeys>(), lacks = refused?.code.split("passkey-")[1];
+  useEffect(() => { if (lacks) void supplied.passkeys?.().then(set); }, [lacks]);
   return (
     <>
       <div role="alert">{refused && <p class="notice bad">{say(refused.says)}</p>}</div>

@@ -1,5 +1,6 @@
 // What the screens and their frame (frame.tsx) know of each other.
 import { signal } from "@preact/signals";
+import { type Frame, supplied } from "./supplied";
 
 // inRoom is set while the live session is shown, which has its own place for notices. The participants' room has a thin
 // header instead of the frame.
@@ -12,10 +13,10 @@ export const pageTitle = signal("");
 export const onlyGroup = signal<{ workspace: string; id: string } | undefined>(undefined);
 
 // frame is undefined until loadFrame has succeeded.
-export const frame = signal<typeof import("../frame") | undefined>(undefined);
+export const frame = signal<Frame | undefined>(undefined);
 
 export async function loadFrame(): Promise<void> {
-  const loaded = await import("../frame");
-  await loaded.styled;
+  const loaded = await supplied.frame?.();
+  await loaded?.styled;
   frame.value = loaded;
 }

@@ -1,6 +1,6 @@
 // The drafts of the person at this device (see drafts.ts).
 import { useEffect, useRef } from "preact/hooks";
-import { readDraft, writeDraft } from "../drafts";
+import { readDraft, writeDraft } from "../offline/drafts";
 import { me } from "../me";
 
 export const kept = <T>(key: string): T | undefined => readDraft<T>(me.value ?? {}, key);

@@ -1,14 +1,11 @@
 // Who is at the table, and how they are called.
 import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
+import { type People, isMember, people } from "../record/people";
 import { own } from "../typed";
 import type { Option } from "./form";
 import { t } from "../words";
 
-export type People = Map<string, ParticipantViewJson>;
-
-export const people = (list: ParticipantViewJson[] | undefined): People => new Map((list ?? []).map((p) => [p.participant ?? "", p]));
-
-export const isMember = (p: ParticipantViewJson): boolean => !p.forgotten && !p.mergedInto && !p.membershipEnd;
+export { type People, isMember, people };
 
 // named gives the name that somebody goes by, or their alias.
 export function named(all: People, participant: string | undefined): string {

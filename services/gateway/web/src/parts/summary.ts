@@ -27,9 +27,5 @@ export const hasAgreements = (view: SessionViewJson | undefined): boolean =>
     item.decisions?.some((d) => (d.summary?.way || d.showOfHands) && d.phase === "DECISION_PHASE_CLOSED"),
   );
 
-// hasOwnAnswer reports whether those who were asked have answered themselves. The notebook cannot change that.
-export const hasOwnAnswer = ({ summary }: Summarized): boolean =>
-  Boolean(summary?.request?.answer && !summary.request.writtenDown);
-
 // pending reports whether the decision waits to be carried out.
 export const pending = (d: Summarized): boolean => d.summary?.waitsFor === "implementation";

@@ -6,7 +6,7 @@ import { RoleName } from "../parts/badges";
 import { Button, Field, focusOn } from "../parts/form";
 import { enumerate } from "../parts/many";
 import { followings } from "../sheets/followed";
-import { maxBody } from "../sheets/requestterms";
+import { maxBody } from "../record/requestterms";
 import { matters } from "../sheets/matter";
 import { own } from "../typed";
 import { type Key, constituency, label, t } from "../words";

@@ -1,4 +1,4 @@
-import { sentenceBreaks } from "../marks/sentences";
+import { sentenceBreaks } from "../record/sentences";
 
 // lastSentence returns the end of some notes, with which the sheet of a decision starts.
 export function lastSentence(notes: string): string {

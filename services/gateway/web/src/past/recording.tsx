@@ -5,7 +5,7 @@ import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { announce } from "../parts/announce";
 import { Button, Field, Form, Notice, type Problems } from "../parts/form";
 import { address, go } from "../route";
-import { maxBody } from "../sheets/requestterms";
+import { maxBody } from "../record/requestterms";
 import { over } from "../typed";
 import { say, t } from "../words";
 import { looked, minor, unseen } from "./asked";

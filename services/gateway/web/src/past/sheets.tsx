@@ -1,8 +1,8 @@
 // Opens the sheets of src/sheets for a past meeting, and writes their answers into the draft.
 import { useState } from "preact/hooks";
-import { finderOfNames } from "../console/names";
+import { finderOfNames } from "../record/names";
 import { type FieldText, NamesLine } from "../marks/fields";
-import { markNames } from "../marks/recognise";
+import { markNames } from "../record/recognise";
 import { withSurnames } from "../marks/surnames";
 import { Field, Form, Select } from "../parts/form";
 import { Loaded } from "../parts/loaded";

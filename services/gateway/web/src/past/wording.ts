@@ -1,5 +1,5 @@
 // Splits and compares the words of a document.
-import { sentenceBreaks } from "../marks/sentences";
+import { sentenceBreaks } from "../record/sentences";
 
 // wordsOf returns the words of a text in lower case and without accents.
 export const wordsOf = (text: string): string[] =>

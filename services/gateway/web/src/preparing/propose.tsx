@@ -4,7 +4,7 @@ import { ask, tell } from "../api";
 import type { ItemPurposeJson } from "../gen/tavolo/event/v1/item_pb";
 import { FieldNames, textOf } from "../marks/fields";
 import { Unsent } from "../meeting/unsent";
-import { outbox, send } from "../outbox";
+import { outbox, send } from "../offline/outbox";
 import { announce } from "../parts/announce";
 import { Field, Form, type Problems, since } from "../parts/form";
 import { fieldKey, kept as keptDraft } from "../parts/kept";

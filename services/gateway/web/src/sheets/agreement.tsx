@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { Button, Form, type Problems } from "../parts/form";
 import { t } from "../words";
 import { Dialog } from "./dialog";
-import type { Hands } from "./handsresult";
+import type { Hands } from "../record/handsresult";
 import type { Kind } from "./kind";
 import { KindField } from "./kindfield";
 import { type About, asksIfFinal, hasMatter, matterProblems } from "./matter";

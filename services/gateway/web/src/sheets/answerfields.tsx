@@ -3,7 +3,7 @@ import type { FollowUpStepJson } from "../gen/tavolo/event/v1/request_pb";
 import { FieldNames } from "../marks/fields";
 import { Choice, Field, type Problems } from "../parts/form";
 import { type Key, t } from "../words";
-import { type Answer, grants } from "./answer";
+import { type Answer, grants } from "../record/answer";
 import { maxWording } from "./outcome";
 
 const notYet = "FOLLOW_UP_STEP_NOT_YET";

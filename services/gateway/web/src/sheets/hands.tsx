@@ -13,7 +13,7 @@ import {
   goesByObjection,
   handsResult,
   talksUntilAgreed,
-} from "./handsresult";
+} from "../record/handsresult";
 import "./hands.css";
 
 export interface Voting {

@@ -3,7 +3,7 @@ import type { MatterJson } from "../gen/tavolo/event/v1/decision_pb";
 import type { Problems } from "../parts/form";
 import type { Key } from "../words";
 import type { Kind } from "./kind";
-import type { RequestTerms } from "./requestterms";
+import type { RequestTerms } from "../record/requestterms";
 
 export interface About {
   // Only what a person chose, so that the prefilled matter goes when the kind changes.

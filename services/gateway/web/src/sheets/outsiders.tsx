@@ -1,8 +1,8 @@
 // Shows, under a wording that names a member, what people outside the group will read (docs/rules/names.md). It asks
 // the server nothing, so it also works without a connection.
 import { forOutsiders } from "../marks/outside";
-import type { NameFinder } from "../marks/recognise";
-import { type Run, plainOf } from "../marks/runs";
+import type { NameFinder } from "../record/recognise";
+import { type Run, plainOf } from "../record/runs";
 import { own } from "../typed";
 import { t } from "../words";
 

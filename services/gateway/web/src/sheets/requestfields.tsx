@@ -3,9 +3,9 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { FieldNames } from "../marks/fields";
 import { Button, Check, Choice, Field, focusOn } from "../parts/form";
-import { nearDay } from "../parts/weekday";
+import { nearDay } from "../record/weekday";
 import { t } from "../words";
-import { type RequestTerms, maxBody, termsProblems } from "./requestterms";
+import { type RequestTerms, maxBody, termsProblems } from "../record/requestterms";
 
 interface Props {
   id: string;

@@ -4,7 +4,7 @@ import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { FieldNames } from "../marks/fields";
 import { Button, Field, Form, type Problems, focusOn } from "../parts/form";
 import type { Assignment, Task } from "../parts/task";
-import { nearDay } from "../parts/weekday";
+import { nearDay } from "../record/weekday";
 import { t } from "../words";
 import { PeopleChips } from "./chips";
 import { Dialog } from "./dialog";

@@ -10,7 +10,7 @@ import { address } from "../route";
 import { own } from "../typed";
 import { type Key, day, list, t } from "../words";
 import { LateChanges } from "./changes";
-import * as rows from "./rows";
+import * as rows from "../record/openpoints";
 import "./since.css";
 
 export const stepNames: Partial<Record<rows.Step, Key>> = {

@@ -1,0 +1,13 @@
+// What a note-taker's device does beyond a member's: it keeps meetings for a room without a connection, and says what
+// waits. Members never load it.
+import { signal } from "@preact/signals";
+import { withWords } from "../words";
+
+// device is undefined until loadDevice has succeeded.
+export const device = signal<typeof import("./notetaker") | undefined>(undefined);
+
+export async function loadDevice(): Promise<typeof import("./notetaker")> {
+  const loaded = await withWords(import("./notetaker"), "unsent");
+  device.value = loaded;
+  return loaded;
+}

@@ -1,0 +1,57 @@
+// "Since last time" for a meeting whose predecessor Tavolo has not received. It follows
+// services/views/internal/meeting/openpoints.go as far as the copy can.
+import type { OpenPointJson, SessionSummaryJson, SessionViewJson } from "../../gen/tavolo/api/v1/record_pb";
+import { grants, stepOfAnswer } from "../../record/answer";
+import * as rows from "../../record/openpoints";
+
+const kindOfLabel: Record<string, OpenPointJson["kind"]> = {
+  unsent: "OPEN_POINT_KIND_UNSENT",
+  waiting: "OPEN_POINT_KIND_WAITING",
+  passed_on: "OPEN_POINT_KIND_WAITING",
+  accepted: "OPEN_POINT_KIND_TO_DO",
+  accepted_in_part: "OPEN_POINT_KIND_TO_DO",
+};
+
+const endingSteps: rows.Step[] = [rows.no, rows.answered, rows.stopped, rows.done, rows.askedAgain];
+
+// afterSteps returns a point as the next meeting finds it, or nothing if it is finished.
+function afterSteps(point: OpenPointJson, day: string): OpenPointJson[] {
+  const { steps: _, ...open } = point;
+  if (rows.choicesOf(point).length === 0 || endingSteps.some((step) => rows.hasStep(point, step))) return [];
+
+  const { step, reason = "" } = rows.stepsOf(point).find(({ step }) => grants(step)) ?? {};
+  if (step) {
+    const answer = Object.keys(stepOfAnswer).find((code) => stepOfAnswer[code] === step) ?? "";
+    const request = { ...point.summary?.request, answer, answeredAt: day, writtenDown: true, reason };
+    const summary = { ...point.summary, request, label: step === rows.yes ? "accepted" : "accepted_in_part" };
+    return [{ ...open, summary, kind: "OPEN_POINT_KIND_TO_DO", late: false }];
+  }
+  return [rows.hasStep(point, rows.sent) ? { ...open, kind: "OPEN_POINT_KIND_WAITING" } : open];
+}
+
+function newPoints({ session, items = [], tasks = [] }: SessionViewJson): OpenPointJson[] {
+  const requests = items
+    .flatMap((item) => item.decisions ?? [])
+    .flatMap(({ id = "", phase, summary }): OpenPointJson[] => {
+      const kind = phase !== "DECISION_PHASE_STRUCK" && kindOfLabel[summary?.label ?? ""];
+      return kind ? [{ kind, decision: id, summary: { decidedAt: session?.openedAt ?? "", ...summary } }] : [];
+    });
+  const work = tasks
+    .filter((task) => task.session === session?.id && !task.end)
+    .map((task): OpenPointJson => ({ kind: "OPEN_POINT_KIND_TASK", task }));
+
+  return [...requests, ...work];
+}
+
+// takenOverFrom returns the fields that the next meeting gets from one that is over. last includes its entries.
+export function takenOverFrom(last: SessionViewJson): SessionViewJson {
+  const { session, previousMinutes, earlierMinutes = [], openPoints = [] } = last;
+  const isUnapproved = ({ approval }: SessionSummaryJson) => approval?.state !== "MINUTES_STATE_APPROVED";
+
+  return {
+    previousMinutes: { ...session, phase: "SESSION_PHASE_CLOSED", approval: { state: "MINUTES_STATE_DRAFT" } },
+    earlierMinutes: [...earlierMinutes, ...(previousMinutes ? [previousMinutes] : [])].filter(isUnapproved),
+    previousAgreements: [],
+    openPoints: [...openPoints.flatMap((point) => afterSteps(point, session?.openedAt ?? "")), ...newPoints(last)],
+  };
+}

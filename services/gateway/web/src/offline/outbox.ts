@@ -1,0 +1,91 @@
+// Words and ballots that must not get lost on a bad connection. Gestures that are only right now (a hand, the floor, a
+// pause) do not belong here, and are sent with `tell`. Each account has its own outbox, because people take turns on a
+// shared device.
+import { effect } from "@preact/signals";
+import { type Command, type Commands, tell } from "../api";
+import { state } from "../live";
+import { me } from "../me";
+import { type Deliver, type Lock, Outbox } from "./outbox/box";
+import { Shelf } from "./outbox/shelf";
+import { type Unsent, datingHeaders, isWaiting } from "./outbox/unsent";
+
+export { type Outbox, type Unsent, isWaiting };
+
+export const outboxPrefix = "tavolo-outbox:";
+const retryEvery = 2_000; // milliseconds, on average
+const boxes = new Map<string, Outbox>();
+
+// A command goes out in its owner's name. If another person has taken the device, it waits for the owner.
+export function outboxOf(account: string): Outbox {
+  const key = outboxPrefix + account;
+  const post: Deliver = (u) => tell(u.name, u.request as never, u.id, account, datingHeaders(u));
+  const deliver: Deliver = (u) =>
+    post(u).catch(async (cause) => {
+      if (cause.code !== "session/not-on-the-agenda" || !u.written) throw cause;
+      return (await import("./outbox/goneitem")).deliverWithItem(u, post);
+    });
+  const lock: Lock = async (work) => {
+    if (box.shelf.read().some(({ written }) => written)) await markReleased().catch(() => {});
+    return navigator.locks ? navigator.locks.request(key, work) : work();
+  };
+
+  const box: Outbox = boxes.get(account) ?? new Outbox(new Shelf(key, () => localStorage), deliver, lock);
+  boxes.set(account, box);
+  return box;
+}
+
+// outbox returns the outbox of the person at this device.
+export const outbox = (): Outbox => outboxOf(me.value?.account ?? "");
+
+export const send = <C extends Command>(name: C, request: Commands[C], about = "", text = ""): Promise<boolean> =>
+  outbox().send(name, request as object, about, text);
+
+// unsent returns the waiting and refused commands. A first try needs no word on the screen.
+export const unsent = (about = ""): Unsent[] =>
+  outbox().unsent.value.filter((u) => u.state !== "sending" && (about === "" || u.about === about));
+
+// whyWaiting gives the reason only where the sender can do something about it.
+export const whyWaiting = (u: Pick<Unsent, "why"> | undefined): "web/unsent-no-room" | undefined =>
+  u?.why === "eventlog/no-room" ? "web/unsent-no-room" : undefined;
+
+// markReleased precedes every round, because a tab of an earlier version can add entries at any time.
+async function markReleased(): Promise<void> {
+  const names = (await globalThis.caches?.keys()) ?? [];
+  if (names.some((name) => name.startsWith("notebook-2")))
+    await (await import("./outbox/releasednames")).markReleasedNotes(outboxOf);
+}
+
+// startOutbox sends whenever the connection may be back. A page calls it once.
+export function startOutbox(): void {
+  const flush = () => me.value?.account && outbox().flush();
+  effect(() => {
+    if (me.value && state.value !== "broken") void flush();
+  });
+  addEventListener("online", flush);
+  addEventListener("storage", () => outbox().read());
+
+  // After a restart a whole room has something waiting, and must not retry at the same moment.
+  const retry = () => {
+    if (outbox().unsent.value.some(isWaiting)) void flush();
+    setTimeout(retry, retryEvery * (0.5 + Math.random()));
+  };
+  retry();
+}
+
+// boxesOfOthers returns the outboxes of the people who are not at this device now.
+function boxesOfOthers(): Outbox[] {
+  try {
+    return Object.keys(localStorage)
+      .flatMap((key) => (key.startsWith(outboxPrefix) ? [key.slice(outboxPrefix.length)] : []))
+      .filter((account) => account && account !== me.value?.account)
+      .map(outboxOf);
+  } catch {
+    return []; // a browser without storage
+  }
+}
+
+export const leftHere = (): number => boxesOfOthers().reduce((sum, box) => sum + box.unsent.value.length, 0);
+
+export function dropLeft(): void {
+  for (const box of boxesOfOthers()) for (const { id } of box.unsent.value) box.drop(id);
+}

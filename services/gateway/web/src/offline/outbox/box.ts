@@ -1,0 +1,169 @@
+// The outbox of one person. A command is stored, then sent in order, and removed when it is in the log.
+import { signal } from "@preact/signals";
+import { type Command, Refusal } from "../../api";
+import type { ReceiptJson } from "../../gen/tavolo/command/v1/command_pb";
+import { uuid } from "../../uuid";
+import type { Shelf } from "./shelf";
+import { type Unsent, queueOf, toRefused, toRetried, toWaiting } from "./unsent";
+
+// Deliver resolves when the command is in the log, and otherwise throws a Refusal.
+export type Deliver = (unsent: Unsent) => Promise<ReceiptJson>;
+
+// Lock runs work while no other tab runs any for this outbox.
+export type Lock = (work: () => Promise<void>) => Promise<void>;
+
+interface Caller {
+  resolve: (isInLog: boolean) => void;
+  reject: (cause: unknown) => void;
+}
+
+// These failures would meet every other command too.
+const stopsEverything = ({ code }: Refusal): boolean => !code || /^(account|gateway)\/(?!internal)/.test(code);
+
+export class Outbox {
+  // The commands, in order.
+  readonly unsent = signal<Unsent[]>([]);
+  // The browser's storage did not take the last command, so what waits is lost with this tab.
+  readonly isFull = signal(false);
+  // The last command that this tab delivered. It changes before the command leaves `unsent`.
+  readonly delivered = signal<{ unsent: Unsent; receipt: ReceiptJson } | undefined>(undefined);
+
+  #callers = new Map<string, Caller>();
+  #flushing: Promise<void> | undefined;
+  #isFlushWanted = false;
+
+  constructor(
+    readonly shelf: Shelf,
+    readonly deliver: Deliver,
+    readonly lock: Lock = (work) => work(),
+  ) {
+    this.read();
+  }
+
+  // add is for a caller that goes on at once. If the command is refused, it stays here with its words.
+  add(unsent: Unsent): void {
+    this.#change((list) => [...list.filter(({ id }) => id !== unsent.id), unsent]);
+    void this.flush();
+  }
+
+  // submit resolves to true when the command is in the log, and to false when it waits. A refused command leaves the
+  // outbox, and its caller gets the Refusal.
+  submit(unsent: Unsent): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      this.#callers.set(unsent.id, { resolve, reject });
+      this.add(unsent);
+    });
+  }
+
+  send(name: Command, request: object, about = "", text = ""): Promise<boolean> {
+    return this.submit({ id: uuid(), name, request, about, text, state: "sending" });
+  }
+
+  // again retries a refused command.
+  again(id: string): Promise<void> {
+    this.#changeOne(id, toRetried);
+    return this.flush();
+  }
+
+  drop(id: string): void {
+    this.#change((list) => list.filter((unsent) => unsent.id !== id));
+  }
+
+  dropAbout(about: string): void {
+    this.#change((list) => list.filter((unsent) => unsent.about !== about));
+  }
+
+  rewrite(change: (unsent: Unsent) => Unsent): void {
+    this.#change((list) => list.map(change));
+  }
+
+  // read takes over what another tab wrote.
+  read(): void {
+    const list = this.shelf.read();
+    if (JSON.stringify(list) !== JSON.stringify(this.unsent.peek())) this.unsent.value = list;
+  }
+
+  // flush sends until nothing more can be sent. A call during a flush adds one more round to it.
+  flush(): Promise<void> {
+    this.#isFlushWanted = true;
+    this.#flushing ??= this.#rounds();
+    return this.#flushing;
+  }
+
+  async #rounds(): Promise<void> {
+    try {
+      while (this.#isFlushWanted) {
+        this.#isFlushWanted = false;
+        await this.lock(() => this.#round());
+      }
+    } finally {
+      this.#flushing = undefined;
+    }
+  }
+
+  async #round(): Promise<void> {
+    const blockedQueues = new Set<string>();
+    for (;;) {
+      this.read();
+      const next = this.unsent.peek().find((u) => u.state !== "refused" && !blockedQueues.has(queueOf(u)));
+      const failure = next && (await this.#attempt(next));
+      if (!next) break;
+      if (!failure) continue;
+
+      if (stopsEverything(failure)) {
+        this.rewrite((u) => toWaiting(u));
+        break;
+      }
+      blockedQueues.add(queueOf(next));
+      this.rewrite((u) => (queueOf(u) === queueOf(next) ? toWaiting(u, failure.code) : u));
+    }
+    this.#answerCallers();
+  }
+
+  // #attempt returns the failure if the command has to wait.
+  async #attempt(unsent: Unsent): Promise<Refusal | undefined> {
+    try {
+      this.delivered.value = { unsent, receipt: await this.deliver(unsent) };
+      this.drop(unsent.id);
+      this.#takeCaller(unsent.id)?.resolve(true);
+    } catch (cause) {
+      if (cause instanceof Refusal && cause.passes) return cause;
+      this.#refuse(unsent.id, cause);
+    }
+    return undefined;
+  }
+
+  // #answerCallers also covers the commands that another tab has sent, or was refused.
+  #answerCallers(): void {
+    for (const id of this.#callers.keys()) {
+      const unsent = this.unsent.peek().find((u) => u.id === id);
+      if (unsent?.refused) this.#refuse(id, new Refusal(unsent.refused));
+      else if (unsent?.state !== "sending") this.#takeCaller(id)?.resolve(!unsent);
+    }
+  }
+
+  #refuse(id: string, cause: unknown): void {
+    const caller = this.#takeCaller(id);
+    const { says } =
+      cause instanceof Refusal ? cause : new Refusal({ key: "web/error-other", with: { code: `${cause}` } });
+    if (caller) this.drop(id);
+    else this.#changeOne(id, (unsent) => toRefused(unsent, says));
+    caller?.reject(cause);
+  }
+
+  #takeCaller(id: string): Caller | undefined {
+    const caller = this.#callers.get(id);
+    this.#callers.delete(id);
+    return caller;
+  }
+
+  #changeOne(id: string, change: (unsent: Unsent) => Unsent): void {
+    this.rewrite((unsent) => (unsent.id === id ? change(unsent) : unsent));
+  }
+
+  #change(change: (list: Unsent[]) => Unsent[]): void {
+    this.shelf.write(change(this.shelf.read()));
+    this.isFull.value = this.shelf.isFull;
+    this.read();
+  }
+}

@@ -1,0 +1,68 @@
+// A command that is not known to be in the log, and its states:
+//
+//   sending ──► (in the log)      The first try is under way, or comes after the commands before it.
+//   waiting ──► (in the log)      A try got no answer, or Tavolo failed. The outbox tries again by itself.
+//   refused ──► waiting           A rule refused it. It keeps its words until a person retries or removes it.
+//
+// A sending command can become waiting or refused, and a waiting one refused.
+import type { Command } from "../../api";
+import type { Message } from "../../words";
+
+export interface Unsent {
+  // The command id. It never changes, so a command that is sent twice counts once.
+  id: string;
+  name: Command;
+  request: object;
+  // Lets a screen find its commands, such as "ballot:<decision>:<participant>" or "entry:<session>".
+  about: string;
+  // The typed words, to show while the command is here.
+  text: string;
+  state: "sending" | "waiting" | "refused";
+  // Only while waiting: the code of Tavolo's own failure. Absent if Tavolo did not answer.
+  why?: string | undefined;
+  // Only when refused: the reason.
+  refused?: Message | undefined;
+  // Only for an entry of the notebook: the meeting during which it was written, and when, by this device's clock.
+  written?: { session: string; at: number };
+  // Only for a correction that was written between two meetings: when. The next one dates it (copy/meetings.ts).
+  correctedAt?: number;
+}
+
+export const isWaiting = ({ state }: Unsent): boolean => state === "waiting";
+
+// A refused command stays refused until a person acts.
+export const toWaiting = (unsent: Unsent, why?: string): Unsent =>
+  unsent.state === "refused" ? unsent : { ...unsent, state: "waiting", why };
+
+export const toRefused = (unsent: Unsent, refused: Message): Unsent => ({ ...unsent, state: "refused", refused });
+
+export const toRetried = (unsent: Unsent): Unsent => ({ ...unsent, state: "waiting", refused: undefined });
+
+// queueOf names the commands that must not overtake each other: those about one ballot or item, and all entries of one
+// group, because a meeting builds on the one before.
+export function queueOf({ about }: Unsent): string {
+  const [kind, ...subject] = about.split(":");
+  return subject.slice(0, kind === "entry" ? 1 : undefined).join(":");
+}
+
+const freshFor = 30_000; // milliseconds
+
+// datingHeaders lets the server date an entry back. A sending entry can be old too, if its page was closed at once.
+export function datingHeaders({ written, state }: Unsent): Record<string, string> {
+  const age = Math.max(0, Date.now() - (written?.at ?? 0));
+  if (!written || (state === "sending" && age < freshFor)) return {};
+  return { "Tavolo-Written-In": written.session, "Tavolo-Written-Ago": `${age}` };
+}
+
+// The stored form has `failed` instead of `state`. It must stay so, because during an upgrade the tabs of two versions
+// share it.
+type Stored = Omit<Unsent, "state"> & { failed?: boolean };
+
+export const serialise = (list: Unsent[]): string =>
+  JSON.stringify(list.map(({ state, ...rest }): Stored => ({ ...rest, failed: state !== "sending" })));
+
+// Earlier versions refused an entry for its age. It now waits like any other.
+export function fromStored({ failed, ...rest }: Stored): Unsent {
+  const unsent: Unsent = { ...rest, state: rest.refused ? "refused" : failed ? "waiting" : "sending" };
+  return `${unsent.refused?.key}` === "gateway/written-too-long-ago" ? toRetried(unsent) : unsent;
+}
