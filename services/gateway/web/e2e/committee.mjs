@@ -93,13 +93,16 @@ export async function foundCommittee(tavolo, browser, initiative = "comitato") {
 }
 
 // hasCopy reports whether the browser could show a meeting without a connection. The copy must contain text, and the
-// meeting of the page's address if that has one.
+// meeting of the page's address if that has one. Beside a notebook, a copy from before the opening does not count.
 export const hasCopy = (page, text = "") =>
   page.evaluate(async (wanted) => {
     const [meetings, client] = await Promise.all(["/copy/meetings", "/copy/page"].map((key) => caches.match(key)));
     const kept = (await meetings?.text()) ?? "";
     const session = /\/s\/([^/]+)/.exec(location.pathname)?.[1] ?? "";
-    return Boolean(navigator.serviceWorker.controller && client) && kept.includes(wanted) && kept.includes(session);
+    const isCurrent = ({ room }) =>
+      room.session.id === session && (room.session.openedAt || !document.querySelector(".console"));
+    const hasMeeting = !session || JSON.parse(kept || "{}").groups?.some((group) => group.meetings.some(isCurrent));
+    return Boolean(navigator.serviceWorker.controller && client && hasMeeting) && kept.includes(wanted);
   }, text);
 
 // withoutOfflineCopy takes service workers from a context, as plain HTTP does. Its notebooks then save the work of

@@ -62,6 +62,8 @@ export function useCopy({ workspace, initiative, session, view }: Meeting, { gro
   const isWanted = canCopy() && !shared;
   const isConnected = !isCutOff(view);
   const hasClient = useRef(false);
+  // What Tavolo last sent. It is saved also if the connection fails during the delay.
+  const unsaved = useRef<{ view: SessionViewJson; group: Group; notebook: NotebookViewJson }>(undefined);
 
   useEffect(() => void askToPersist(), []);
 
@@ -69,15 +71,20 @@ export function useCopy({ workspace, initiative, session, view }: Meeting, { gro
     if (!isWanted) return undefined;
 
     // Without a connection the room is not as Tavolo has it. Writing then only extends the copy's life.
-    const isAsSent = group && notebook && isConnected && !view.seatsOmitted;
+    if (group && notebook && isConnected && !view.seatsOmitted) unsaved.current = { view, group, notebook };
     const save = async () => {
-      if (!isAsSent) return saveGroups(account, (groups) => groups);
+      const sent = unsaved.current;
+      unsaved.current = undefined;
+      if (!sent) return saveGroups(account, (groups) => groups);
 
       const id = { workspace, initiative };
       await saveGroups(account, (groups) => {
         const others = groups.find((other) => isSameGroup(other, id))?.meetings.filter((m) => idOf(m) !== session);
-        const meetings = [...(others ?? []), keptMeeting(view, notebook)];
-        return [...groups.filter((other) => !isSameGroup(other, id)), { ...id, group: groupFields(group), meetings }];
+        const meetings = [...(others ?? []), keptMeeting(sent.view, sent.notebook)];
+        return [
+          ...groups.filter((other) => !isSameGroup(other, id)),
+          { ...id, group: groupFields(sent.group), meetings },
+        ];
       });
       if (!hasClient.current) await keepClient();
       hasClient.current = true;
