@@ -6,14 +6,15 @@ import { promisify } from "node:util";
 import { brotliCompress, constants, gzipSync } from "node:zlib";
 import * as esbuild from "esbuild";
 import { PurgeCSS } from "purgecss";
+import { forOldest, missingInScript, missingInStyle } from "./browsers.mjs";
 import { copies } from "./copies.mjs";
 import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.mjs";
 
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  decision: 63.2, enter: 54.9, following: 54.2, home: 62.8, settings: 62.1, me: 63.9, nowhere: 47.6, past: 84.7, projector: 62.2, session: 59.5,
-  "session with preparing": 77.8, "session with charter": 80.3,
+  decision: 63.2, enter: 57.8, following: 54.5, home: 66, settings: 62.1, me: 66.5, nowhere: 48.8, past: 87.7, projector: 62.2, session: 63.3,
+  "session with preparing": 81.2, "session with charter": 82.9,
 };
 
 const out = "dist", assets = join(out, "assets");
@@ -26,7 +27,7 @@ const hashOf = (data) => createHash("sha256").update(data).digest("hex").slice(0
 const wordsFiles = new Map(languages.flatMap((language) => [undefined, ...partsApart].map((part) => [[language, part].filter(Boolean).join("-"), wordsModule(language, part)])));
 const wordsVersion = hashOf([...wordsFiles.values()].join());
 const wordsFile = (name) => `words-${name}-${wordsVersion}.js`;
-for (const [name, module] of wordsFiles) writeFileSync(join(assets, wordsFile(name)), (await esbuild.transform(module, { minify: true, target: "es2022" })).code);
+for (const [name, module] of wordsFiles) writeFileSync(join(assets, wordsFile(name)), (await esbuild.transform(module, { minify: true, ...forOldest })).code);
 
 // source gives a file of the client with the short keys of its words.
 const source = (path) => readFileSync(path, "utf8").replace(/"(web\/[a-z0-9-]+)"/g, (all, key) => shortKeys[key] ? `"${shortKeys[key]}"` : all);
@@ -45,12 +46,15 @@ const together = (shares) => ({
   },
 });
 
+const importedStyles = new Map();
+
 // styles makes a script of each imported .css file, which adds its rules to the stylesheet. So only the screens that use them load them.
 const styles = {
   name: "styles",
   setup(build) {
     build.onLoad({ filter: /src\/.*\.css$/ }, async ({ path }) => {
-      const { code } = await esbuild.transform(`@media all{${readFileSync(path, "utf8")}}`, { loader: "css", minify: true });
+      const { code } = await esbuild.transform(`@media all{${readFileSync(path, "utf8")}}`, { loader: "css", minify: true, ...forOldest });
+      importedStyles.set(relative(".", path), code);
       return { contents: `const { sheet } = document.querySelector("link[rel=stylesheet]"); sheet?.insertRule(${JSON.stringify(code)}, sheet.cssRules.length);`, loader: "js" };
     });
   },
@@ -59,7 +63,7 @@ const styles = {
 const bundle = (plugins, write) => esbuild.build({
   entryPoints: { app: "src/main.tsx" },
   outdir: assets, entryNames: "[name]-[hash]", chunkNames: "[name]-[hash]",
-  bundle: true, splitting: true, format: "esm", minify: true, target: "es2022", legalComments: "none", metafile: true, write,
+  bundle: true, splitting: true, format: "esm", minify: true, ...forOldest, legalComments: "none", metafile: true, write,
   // The library of ballot papers mentions require, for Node.js. Without this, every screen would load a stand-in for it.
   jsx: "automatic", jsxImportSource: "preact", define: { wordsVersion: JSON.stringify(wordsVersion), require: "undefined" }, plugins: [...plugins, styles],
 });
@@ -88,14 +92,10 @@ const grouped = together({
 });
 const scripts = await bundle([grouped, copies((await bundle([grouped], false)).metafile.outputs)], true);
 
-// By itself: it comes before everything, and needs nothing of the rest.
-const warm = basename(Object.keys((await esbuild.build({ entryPoints: ["src/warm.ts"], outdir: assets, entryNames: "[name]-[hash]", format: "esm", minify: true, target: "es2022", metafile: true })).metafile.outputs)[0]);
-
-// For the server's pages, which load nothing else of the client.
-const forPages = { outdir: assets, entryNames: "[name]-[hash]", bundle: true, format: "esm", minify: true, target: "es2022" };
-await esbuild.build({ ...forPages, entryPoints: ["src/pagedrafts.ts"] });
+// For the server's pages, which load nothing else of the client. The two scripts share one store.
+const forPages = { outdir: assets, entryNames: "[name]-[hash]", bundle: true, format: "esm", minify: true, ...forOldest };
 await esbuild.build({
-  ...forPages, entryPoints: ["src/pagedevice.ts"], splitting: true, chunkNames: "page-[hash]", legalComments: "none",
+  ...forPages, entryPoints: ["src/pagedevice.ts", "src/pagedrafts.ts"], splitting: true, chunkNames: "page-[hash]", legalComments: "none",
   jsx: "automatic", jsxImportSource: "preact", define: { wordsVersion: JSON.stringify(wordsVersion) }, plugins: [together({}), styles],
 });
 
@@ -105,6 +105,9 @@ const hashed = (name, data) => {
   writeFileSync(join(assets, file), data);
   return file;
 };
+
+// By itself: it comes before everything, needs nothing of the rest, and runs in any browser.
+const warm = hashed("warm.js", (await esbuild.transform(source("src/oldbrowser.ts") + source("src/warm.ts"), { loader: "ts", format: "iife", minify: true, target: "es5" })).code);
 
 const fontDir = "node_modules/bootstrap-italia/dist/fonts/Titillium_Web";
 const face = ([weight, name]) => {
@@ -121,13 +124,13 @@ const [kit] = await new PurgeCSS().purge({
   blocklist: "active alert autocomplete border close forward placeholder lead small btn-check card col com disabled github icon io is-invalid just-validate-success-field order-first progress rounded row section show upload visible".split(" "), // words of the sources that are also classes of the kit
 });
 const own = readFileSync("src/style.css", "utf8");
-const { code } = await esbuild.transform(fonts + kit.css + own, { loader: "css", minify: true, legalComments: "none" });
+const { code } = await esbuild.transform(fonts + kit.css + own, { loader: "css", minify: true, ...forOldest, legalComments: "none" });
 const style = hashed("app.css", code);
 const frameRules = ["icons", "screens", "frame", "pages", "firstpage", "territory", "evaluation"].map((name) => readFileSync(`src/${name}.css`, "utf8")).join("");
-const frameStyle = hashed("frame.css", (await esbuild.transform(frameRules, { loader: "css", minify: true })).code);
+const frameStyle = hashed("frame.css", (await esbuild.transform(frameRules, { loader: "css", minify: true, ...forOldest })).code);
 for (const names of [["minutes.css", "numbering.css"], ["people.css"]]) {
   const rules = names.map((name) => readFileSync(`src/${name}`, "utf8")).join("");
-  hashed(names[0], (await esbuild.transform(rules, { loader: "css", minify: true })).code);
+  hashed(names[0], (await esbuild.transform(rules, { loader: "css", minify: true, ...forOldest })).code);
 }
 
 // A screen loads the start, its own file, what these share with others, the style and the words of one language.
@@ -148,9 +151,7 @@ const page = (ahead, framed = true) => readFileSync("src/index.html", "utf8")
   .replace('href="{frame-style}"', `${framed ? "href" : "data-later"}="/assets/${frameStyle}"`)
   .replace("{warm}", `/assets/${warm}`).replace("{script}", `/assets/${entry}`).replace("{style}", `/assets/${style}`).replace("{icon}", `data:image/svg+xml,${encodeURIComponent(readFileSync("src/icon.svg", "utf8").trim())}`)
   .replace("{ahead}", ahead.map((file) => `\n<link rel="modulepreload" href="/assets/${basename(file)}">`).join(""))
-  .replace("{no-script-it}", escape(wordsOf("it")["web/no-script"])).replace("{no-script-en}", escape(wordsOf("en")["web/no-script"]))
-  .replace(/\{(unloaded(?:-again)?)-(it|en)\}/g, (_, key, language) => escape(wordsOf(language)[`web/${key}`]))
-  .replace("{no-script-link-it}", escape(wordsOf("it")["web/no-script-link"])).replace("{no-script-link-en}", escape(wordsOf("en")["web/no-script-link"]));
+  .replace(/\{(unloaded(?:-again)?|old-browser|no-script(?:-link)?)-(it|en)\}/g, (_, key, language) => escape(wordsOf(language)[`web/${key}`]));
 const screens = readdirSync("src/screens").filter((file) => file.endsWith(".tsx")).map((file) => file.replace(".tsx", "")).sort();
 const scriptsOf = (screen) => needs(built(`src/screens/${screen}.tsx`)); // with what begins, for all screens share it
 writeFileSync(join(out, "index.html"), page([]));
@@ -173,6 +174,11 @@ writeFileSync(join(assets, entry.replace(/\.js$/, ".json")), JSON.stringify({
   files: inAssets([...reachedFrom(built("src/screens/session.tsx")), warm, style, frameStyle, ...readdirSync(assets).filter((file) => file.endsWith(".woff2"))]),
   words: Object.fromEntries(languages.map((l) => [l, inAssets([l, ...partsApart.map((part) => `${l}-${part}`)].map(wordsFile))])),
 }));
+
+const shipped = [assets, "../site/public"].flatMap((folder) => readdirSync(folder).filter((name) => /^(?!words-).*\.(css|js)$/.test(name)).map((name) => join(folder, name)));
+const missing = [...shipped.map((file) => [file, readFileSync(file, "utf8")]), ...importedStyles]
+  .flatMap(([file, code]) => (file.endsWith(".css") ? missingInStyle : missingInScript)(code).map((what) => `${file}: ${what}`));
+if (missing.length > 0) throw new Error(`Do without these, or test for them first (in CSS with @supports):\n${missing.join("\n")}`);
 
 // Packed as well as can be, once, for browsers that take it; who takes gzip only is served by the program itself (embed.go).
 await Promise.all(readdirSync(assets).filter((name) => /\.(css|js)$/.test(name)).map(async (file) => {

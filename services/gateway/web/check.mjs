@@ -11,7 +11,7 @@ await esbuild.build({
   bundle: true, format: "esm", platform: "node", target: "node20", jsx: "automatic", jsxImportSource: "preact",
   define: { "import.meta.dirname": JSON.stringify(import.meta.dirname) }, logLevel: "warning",
   banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
-  external: ["esbuild", "../words.mjs"],
+  external: ["esbuild", "../browsers.mjs", "../words.mjs"],
 });
 const { status } = spawnSync(process.execPath, ["--test", "--test-reporter=spec", ...tests.map((name) => join(dir, name.replace(".ts", ".mjs")))], { stdio: "inherit" });
 rmSync(dir, { recursive: true });

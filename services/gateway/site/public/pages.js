@@ -13,6 +13,7 @@ for (const button of document.querySelectorAll("button[data-copy]")) {
 // If that fails, the form is sent as without this script, and the next page has the text.
 const copies = document.querySelector("button[data-copies]");
 copies?.addEventListener("click", async (event) => {
+  if (!window.ClipboardItem) return;
   event.preventDefault();
   try {
     const body = new URLSearchParams([...new FormData(copies.form), [copies.name, copies.value]]);
@@ -38,14 +39,8 @@ for (const form of document.querySelectorAll("form[data-applies]")) {
   addEventListener("pageshow", () => form.reset());
 }
 
-// Minutes, invitations and letters print themselves. The dialog waits for the font, and does not return with the page.
+// A page that prints itself at once does so in web/src/pagedevice.ts, which knows whether minutes lack something.
 document.querySelector("button[data-print]")?.addEventListener("click", () => print());
-if (document.querySelector("[data-prints]")) {
-  const address = new URL(location);
-  address.searchParams.delete("print");
-  history.replaceState(null, "", address);
-  document.fonts.ready.then(() => print());
-}
 
 // A browser that can write into the margins repeats the footer on each page. The policy allows no style in the page.
 const footer = document.querySelector("[data-page-number]");

@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { phone } from "./committee.mjs";
 import { askToEnter } from "./entering.mjs";
 import { inspect, photograph } from "./screens.mjs";
+import { everythingStored } from "./stored.mjs";
 import { initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const group = `/w/${workspace}/i/${initiative}`;
@@ -65,7 +66,7 @@ test("A shortened name leaves no draft, is merged in one tap, and is separated o
   await tablet.goto((await invite()).link);
   await tablet.getByLabel("Come ti chiami?").fill("Zita");
   await tablet.getByLabel("Questo dispositivo lo usano più persone").check();
-  assert.doesNotMatch(await tablet.evaluate(() => JSON.stringify([sessionStorage, localStorage])), /Zita/);
+  assert.doesNotMatch(await everythingStored(tablet), /Zita/);
   await look(tablet, "enter-name");
   await press(tablet, "Entra");
   await tablet.waitForURL((url) => url.pathname !== "/enter");

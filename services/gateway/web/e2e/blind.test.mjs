@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 import { buildSync } from "esbuild";
 import { beginVote } from "./console.mjs";
 import { accessible, photograph, turn } from "./screens.mjs";
+import { everythingStored } from "./stored.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-06-26`,
@@ -185,7 +186,7 @@ test("People vote with blindly signed papers, and check them", async () => {
     const whole = JSON.stringify([await request.allHeaders(), request.postData()]);
     assert.doesNotMatch(whole, new RegExp(`cookie|referer|${pia.who}|${pia.account}`, "i"));
   }
-  assert.doesNotMatch(await pia.page.evaluate(() => JSON.stringify({ ...localStorage })), /CHOICE_|inverse|blinded/);
+  assert.doesNotMatch(await everythingStored(pia.page), /CHOICE_|inverse|blinded/);
   await pia.page.close();
 
   await vote(nora.page, "A favore");

@@ -10,6 +10,7 @@ import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 import { fromMenu } from "./console.mjs";
 import { accessible, photograph, turn, unknown } from "./screens.mjs";
+import { everythingStored } from "./stored.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const session = `${initiative}:2026-06-12`,
@@ -388,7 +389,7 @@ test("Eleven people choose in secret among four options", async () => {
   // Two people without a device vote one after the other on the shared tablet. The second must not find the first
   // one's choice there.
   const shared = await open(tablet, tavolo.base, at, "it", cards),
-    stored = () => shared.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }]));
+    stored = () => everythingStored(shared);
   await vote(shared, "Il gruppo D");
   await becomes(() => stands(shared), /è nell'urna/);
   await shared.keyboard.press("Escape");

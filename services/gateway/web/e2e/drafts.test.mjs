@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { gather } from "./group.mjs";
 import { accessible } from "./screens.mjs";
+import { everythingStored, storedWith } from "./stored.mjs";
 import { becomes, initiative, open, read, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const next = `${initiative}:2026-09-03`;
@@ -31,6 +32,7 @@ test("Words for a meeting wait for their writer, and are gone once sent", async 
   const first = await group.at("ada", "it", `${nextPath}/beforehand`);
   await first.locator("textarea").fill(words);
   await first.locator("select").selectOption(items[1]);
+  await storedWith(first, items[1]);
   await first.close();
 
   const page = await group.at("ada", "it", `${nextPath}/beforehand`);
@@ -52,7 +54,7 @@ test("The next person at a shared tablet does not get the draft", async () => {
   const lia = await signIn(tablet, tavolo, { ...person, name: "Lia" });
   const page = await open(tablet, tavolo.base, `${nextPath}/beforehand`, "it");
   await page.locator("textarea").fill("Solo mio.");
-  assert.doesNotMatch(await page.evaluate(() => JSON.stringify({ ...localStorage })), /Solo mio/);
+  assert.doesNotMatch(await everythingStored(page, { lasting: true }), /Solo mio/);
 
   await signIn(tablet, tavolo, { ...person, name: "Ugo" });
   await page.goto(`${tavolo.base}${nextPath}/beforehand`);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { foundCommittee, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { inspect } from "./screens.mjs";
+import { leaveAsReleased } from "./stored.mjs";
 import { startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const fiveDays = 5 * 86_400_000;
@@ -76,10 +77,7 @@ test("An end is confirmed with one tap, and late words become a note", async () 
     failed: true,
     written: { session, at: Date.now() - fiveDays },
   }));
-  await page.evaluate(
-    ([key, list]) => localStorage.setItem(key, list),
-    [`tavolo-outbox:${account}`, JSON.stringify(left)],
-  );
+  await leaveAsReleased(page, `tavolo-outbox:${account}`, left);
 
   const add = page.getByRole("button", { name: "Aggiungi come nota" });
   for (const [name, path] of [

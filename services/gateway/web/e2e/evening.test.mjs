@@ -205,7 +205,7 @@ test("On a phone without a connection the evening takes at most 15 taps, survive
       await page.context().setOffline(true);
     },
     typed: async (page) => {
-      await page.getByText("Non ancora salvato.").waitFor();
+      await page.getByText("Salvato qui").waitFor();
       await page.reload();
       await page.getByText(task).waitFor();
       assert.equal(await readNotes(page, coffee), notes[coffee].join("\n"));

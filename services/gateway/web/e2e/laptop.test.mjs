@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { foundCommittee, hasCopy, laptop, phone } from "./committee.mjs";
 import { notesOf, openVote } from "./console.mjs";
 import { inspect, photograph, turn } from "./screens.mjs";
+import { everythingStored, leaveAsReleased, storedWith } from "./stored.mjs";
 import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const trip = "Gita di primavera";
@@ -31,27 +32,12 @@ async function type(page, text) {
   await page.keyboard.type(text);
 }
 
-// everythingStored returns all that the browser keeps for Tavolo as one text, except the client's own files.
-const everythingStored = (page) =>
-  page.evaluate(async () => {
-    const found = [localStorage, sessionStorage].flatMap((storage) => Object.entries(storage).flat());
-    found.push(document.cookie, ...(await indexedDB.databases()).map(({ name }) => `database ${name}`));
-    for (const { scope } of await navigator.serviceWorker.getRegistrations()) found.push(`worker ${scope}`);
-
-    for (const name of await caches.keys()) {
-      found.push(`cache ${name}`);
-      const responses = await (await caches.open(name)).matchAll();
-      for (const response of responses) if (!response.url.includes("/assets/")) found.push(await response.text());
-    }
-    return found.join("\n");
-  });
-
 // copyGoes reads only names, because opening a cache that has just been deleted would create it again.
 function copyGoes(page, why) {
   const left = () =>
     page.evaluate(async () => {
       const workers = (await navigator.serviceWorker.getRegistrations()).map(({ scope }) => scope);
-      return [...(await caches.keys()), ...workers, ...(await indexedDB.databases()).map(({ name }) => name)].join();
+      return [...(await caches.keys()), ...workers].join();
     });
   return becomes(async () => `left ${why}: ${await left()}`, `left ${why}: `);
 }
@@ -80,7 +66,7 @@ test("The browser stores no refusal, consent or side, and no notes of older meet
   const secrets =
     /in_?minutes|consent|constituenc|"(user|family|professional)"|employed|leftOut|openQuestions|elector/i;
   assert.doesNotMatch(stored, secrets);
-  assert.doesNotMatch(stored, /del mese scorso|Io non vengo|^database /m);
+  assert.doesNotMatch(stored, /del mese scorso|Io non vengo/);
   const mino = stored.match(/\{[^{}]*"(name|text)":"Mino"[^{}]*\}/g);
   const bruno = stored.match(/\{[^{}]*"(name|text)":"Bruno"[^{}]*\}/g);
   const fields = (entries) => entries.map((entry) => Object.keys(JSON.parse(entry)));
@@ -142,6 +128,7 @@ test("Words that a crash left are sent from the next meeting, also those of the 
   await type(page, "Frase finita.\nFrase a metà");
   await recorded(earlier, "Frase finita.");
   await until("the copy", () => hasCopy(page, "Frase finita."));
+  await storedWith(page, "Frase a metà");
   const crashed = page.waitForEvent("crash");
   (await writer.context.newCDPSession(page)).send("Page.crash").catch(() => {});
   await crashed;
@@ -152,11 +139,11 @@ test("Words that a crash left are sent from the next meeting, also those of the 
   const next = await meeting.show(writer, laptop, "/help");
 
   const key = `tavolo-notes:${account}:${earlier.session} ${earlier.items[1]}`;
-  await next.evaluate((key) => localStorage.setItem(key, '{"base":[],"text":"Alle otto"}'), key);
+  await leaveAsReleased(next, key, { base: [], text: "Alle otto" });
   await next.goto(tavolo.base + meeting.path);
   await recorded(earlier, "Frase a metà");
   await recorded(earlier, "Alle otto");
-  await becomes(() => next.evaluate(() => /Frase|Alle otto/.test(Object.values(localStorage))), false, "drafts stay");
+  await becomes(async () => /tavolo-(notes|outbox):/.test(await everythingStored(next)), false, "drafts stay");
   await writer.context.close();
 });
 
@@ -200,9 +187,9 @@ test("A shared tablet keeps no copy, and passes on no unsent words unannounced",
 
   await page.route(/TakeNotes/, (route) => route.abort());
   await type(page, "Parole di Nora");
-  const stored = await everythingStored(page);
-  assert.match(stored, /Parole di Nora/);
-  assert.doesNotMatch(stored, /già salvate|^(cache|worker) /m);
+  await storedWith(page, "Parole di Nora");
+  await until("the sent words to go", async () => !/già salvate/.test(await everythingStored(page)));
+  assert.doesNotMatch(await everythingStored(page), /^(cache|worker) /m);
 
   const question = page.getByRole("dialog");
   await press(page, "Passa a…");

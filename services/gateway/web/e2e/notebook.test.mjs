@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { foundCommittee, hasCopy, laptop, phone } from "./committee.mjs";
 import { activeItem, agree, fromMenu, notesOf, openVote, readNotes, turnTo, writeNotes } from "./console.mjs";
 import { inspect, photograph, tidy, turn } from "./screens.mjs";
+import { storedWith } from "./stored.mjs";
 import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const titles = ["Gita di primavera", "La macchina del caffè", "Navetta del sabato", "Turni in cucina"];
@@ -74,12 +75,14 @@ test("A hand and a signal appear without moving the text or the caret", async ()
 
 test("An unfinished paragraph survives a closed tab and a crash", async () => {
   await writeNotes(lead, trip, "Scritto prima di chiudere");
+  await storedWith(lead, "Scritto prima di chiudere");
   await lead.close();
   lead = await meeting.show(committee.marta);
   await recorded("Scritto prima di chiudere");
 
   // A crash sends no pagehide, so only the draft on the device has the words.
   await writeNotes(lead, trip, "\nScritto prima del guasto");
+  await storedWith(lead, "Scritto prima del guasto");
   const crashed = lead.waitForEvent("crash");
   const devtools = await lead.context().newCDPSession(lead);
   devtools.send("Page.crash").catch(() => {});
@@ -95,7 +98,7 @@ test("Notes survive a killed server and a reload", async () => {
   await until("the copy of the page", () => hasCopy(lead, "Scritto prima del guasto"));
   await tavolo.kill();
   await writeNotes(lead, trip, "\nScritto </script> senza il server\n");
-  await lead.getByText("Non ancora salvato.").waitFor();
+  await lead.getByText("Salvato qui").waitFor();
   await lead.reload();
   assert.match(await readNotes(lead, trip), /del guasto\nScritto <\/script> senza il server$/);
 

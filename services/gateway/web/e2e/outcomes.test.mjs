@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { foundCommittee, hasCopy, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { activeItem, finishVote, turnTo } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
+import { unsentOn } from "./stored.mjs";
 import { becomes, holds, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const title = "Il Centro diurno";
@@ -62,9 +63,8 @@ async function holdMeeting(t, name, { size = laptop, lastWord, offline = false, 
     },
     // recorded waits until the server has everything, and returns the outcomes and the tasks that were not dropped.
     recorded: async () => {
-      const isSent = () => !Object.keys(localStorage).some((key) => key.startsWith("tavolo-outbox:"));
       await sheet.waitFor({ state: "detached" });
-      await until("the entries to be sent", () => page.evaluate(isSent));
+      await until("the entries to be sent", async () => (await unsentOn(page)).length === 0);
       await page.getByText("Da salvare").first().waitFor({ state: "detached" });
 
       const { items, tasks = [] } = await meeting.view();
@@ -302,8 +302,7 @@ test("A refused outcome comes back with its task", async (t) => {
   await needs(20);
   await begin("Mettiamo una bacheca.");
   for (const name of [addTask, "Enzo", "Nessuno è contrario"]) await press(name);
-  const refusals = () => JSON.parse(Object.entries(localStorage).find(([key]) => key.startsWith("tavolo-outbox:"))[1]);
-  await until("both refusals", async () => (await page.evaluate(refusals)).every((entry) => entry.refused));
+  await until("both refusals", async () => (await unsentOn(page)).every((entry) => entry.refused));
   assert.equal(await page.locator(".refused-entry").count(), 1);
 
   await needs(5);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { bring, button, confirmAll, previewed, record, recorded, rowOf, sheetOf } from "./past.mjs";
 import { inspect, inspectInItalian, photograph, turn } from "./screens.mjs";
+import { forgetStored, leaveAsReleased, storedWith } from "./stored.mjs";
 import { becomes, initiative, open, signIn, startBrowser, startTavolo, workspace } from "./tavolo.mjs";
 
 const maxTaps = 15;
@@ -27,7 +28,7 @@ const look = async (name) => {
   await onLaptop();
 };
 const begin = async (text, name = "verbale.txt") => {
-  await page.evaluate(() => localStorage.clear());
+  await forgetStored(page);
   await turn(page, `${group}/past`);
   await bring(page, { name, text });
 };
@@ -82,13 +83,14 @@ test("by hand, the page names the one answer that a role still lacks", async () 
   await sheet.getByLabel("No, ci ha solo informati").check();
   await sheet.getByLabel("Un servizio").check();
   await button(sheet, "Scrivi la decisione").click();
-  const draft = await page.evaluate(() => Object.entries(localStorage).find(([key]) => key.startsWith("tavolo-past:")));
+  const draft = await storedWith(page, "HEARING_ONLY_TOLD");
   const minutes = await finish();
   assert.deepEqual(roles(minutes), ["decisive binding_vote", "none informed_only"]);
   assert.deepEqual(minutes.items[0].notes, ["È rotta. Compriamo la macchina."]);
 
   // If the response to the first attempt was lost, the draft is still there. Sending it again needs a reason.
-  await page.evaluate(([key, value]) => localStorage.setItem(key, value), draft);
+  await forgetStored(page);
+  await leaveAsReleased(page, ...draft);
   await turn(page, `${group}/past`);
   await button(page, "Registra l'incontro").click();
   await page.locator("#past-because-wrong").waitFor();
@@ -172,7 +174,7 @@ test("three decisions in three wordings take at most 15 taps, and give one role"
   };
 
   await agreesUsually();
-  await page.evaluate(() => localStorage.clear());
+  await forgetStored(page);
   await turn(page, `${group}/meetings`);
   await tap(page.getByRole("link", { name: "Scrivi un incontro passato" }));
   taps += 2; // the button that chooses a file, and the file

@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { foundCommittee, hasCopy, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { activeItem, notesOf } from "./console.mjs";
 import { inspect, inspectInItalian, photograph, tidy } from "./screens.mjs";
+import { unsentOn } from "./stored.mjs";
 import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const maxTaps = 22;
@@ -222,9 +223,7 @@ test("A stand-in's answers arrive after the close, and a refused one says what i
     await row(page, shuttle).getByRole("textbox").fill(reason);
     await press(prices, "Fatto");
     // Only an entry that has failed once is sent as one from before the close.
-    await until("both entries to wait", () =>
-      page.evaluate(() => !Object.values(localStorage).some((stored) => stored.includes('"failed":false'))),
-    );
+    await until("both entries to wait", async () => (await unsentOn(page)).every(({ state }) => state !== "sending"));
   };
 
   await until("the copy of the page", () => hasCopy(page, shuttle));

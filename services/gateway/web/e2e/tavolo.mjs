@@ -161,6 +161,25 @@ export const startBrowser = (...more) => launch(findBrowser(), more);
 // startWholeBrowser is for what only a browser with windows can do, such as showing notices.
 export const startWholeBrowser = () => launch(findBrowser({ whole: true }));
 
+// startLaptop starts a browser with its profile in a folder. Other contexts keep everything in memory, as a private window does.
+// kill ends all its processes at once, as a flat battery does.
+export async function startLaptop(profile) {
+  const context = await chromium.launchPersistentContext(profile, { executablePath: findBrowser(), args: flags, reducedMotion: "reduce", locale: "it-IT" });
+  const devtools = await context.browser().newBrowserCDPSession();
+  const kill = async () => {
+    const closed = new Promise((resolve) => context.once("close", resolve));
+    for (const { id } of (await devtools.send("SystemInfo.getProcessInfo")).processInfo) {
+      try {
+        if (id > 0) process.kill(id, "SIGKILL");
+      } catch (error) {
+        if (error.code !== "ESRCH") throw error; // it ended with the first
+      }
+    }
+    await closed;
+  };
+  return { context, kill };
+}
+
 // open opens an address in a language and waits until there is something to read. It shows what a first-time user sees,
 // unless folds names the folds of the room that this person has opened before.
 export async function open(context, base, path, language, folds = []) {

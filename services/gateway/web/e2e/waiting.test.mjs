@@ -8,6 +8,7 @@ import { after, before, test } from "node:test";
 import { foundCommittee, hasCopy, laptop } from "./committee.mjs";
 import { notesOf, readNotes, writeNotes } from "./console.mjs";
 import { inspect, photograph } from "./screens.mjs";
+import { fillStorage, leaveAsReleased } from "./stored.mjs";
 import { becomes, holds, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
 
 const trip = "Gita di primavera";
@@ -82,25 +83,19 @@ test("Notes that waited bring back the item that another device removed", async 
 test("With a full storage the notebook sends directly, and says that it keeps no copy", async () => {
   const committee = await foundCommittee(tavolo, browser, "full");
   const meeting = await committee.hold([trip]);
-  const page = await meeting.show(committee.marta);
-  await page.evaluate(() => {
-    for (let size = 1 << 22, n = 0; size > 0; n++) {
-      try {
-        localStorage.setItem(`${n}`, "x".repeat(size));
-      } catch {
-        size >>= 1;
-      }
-    }
-  });
+  const page = await meeting.show(committee.marta, laptop, "/help");
+  await fillStorage(page);
+  await page.goto(tavolo.base + meeting.path);
 
   await writeNotes(page, trip, "Si parte alle nove.\n");
-  await page.getByText("Il browser è pieno e non può tenere una copia.").waitFor();
+  await page.getByText("Il browser è pieno e non può tenere una copia. Con la linea").waitFor();
   await becomes(async () => (await meeting.notes()).join(" "), "Si parte alle nove.");
 
   await page.context().setOffline(true);
   await writeNotes(page, trip, "Si torna alle sei.\n");
   await page.getByText("1 cosa non ancora inviata").click();
   await page.getByText("Sono solo in questa pagina.").waitFor();
+  await page.getByText("Non salvato.").waitFor();
   await photograph(page, "waiting-full");
   await page.context().setOffline(false);
   await becomes(async () => (await meeting.notes()).join(" "), "Si parte alle nove. Si torna alle sei.");
@@ -191,10 +186,7 @@ test("What the client of c6e25ef3 left arrives whole, and that client never come
   await whileReleased(async () => {
     await page.goto(tavolo.base);
     await page.evaluate(keepReleasedCopy, released);
-    await page.evaluate(
-      (stored) => localStorage.setItem(...stored),
-      [`tavolo-outbox:${account}`, JSON.stringify(outbox)],
-    );
+    await leaveAsReleased(page, `tavolo-outbox:${account}`, outbox);
     assert.equal(await headingOffline(path), "Il vecchio Tavolo");
   });
   await call("AccountService/ForgetPerson", { initiative, participant: irene, reason: "Prova", atOnce: true });

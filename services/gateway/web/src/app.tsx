@@ -1,7 +1,7 @@
 // The current screen in its frame. Each screen is loaded when it is opened.
 import { computed, effect } from "@preact/signals";
 import { ask, askEarly, otherPerson, roomOf, signedOut, stuck } from "./api";
-import { device, loadDevice } from "./meeting/device";
+import { device, loadDevice } from "./notetaker/device";
 import { Above } from "./entering/above";
 import { entered, facilitated, me, recognise } from "./me";
 import { outbox } from "./offline/outbox";

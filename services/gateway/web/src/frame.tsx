@@ -3,7 +3,7 @@
 import { effect, signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { ask } from "./api";
-import { device } from "./meeting/device";
+import { device } from "./notetaker/device";
 import { Pass } from "./entering/who";
 import { may, me, readOnly } from "./me";
 import { onlyGroup, pageTitle } from "./parts/frame";

@@ -1,8 +1,9 @@
 // The web client: the room in which a group meets, and what can be read of its record.
 import { render } from "preact";
 import { App, fetchScreen } from "./app";
-import { loadDevice } from "./meeting/device";
+import { loadDevice } from "./notetaker/device";
 import { recognise } from "./me";
+import { openStore, unlessSlow } from "./offline/drafts";
 import { startOutbox } from "./offline/outbox";
 import { keepLong } from "./parts/form";
 import { watch } from "./renew";
@@ -16,14 +17,15 @@ const politeness = 1500;
 // A function, and not the module itself, waits: the screens' files import from the file that this one is built into, and would wait for it.
 async function begin(): Promise<void> {
   start();
+  const stored = unlessSlow(openStore());
   startOutbox();
   addEventListener("submit", keepLong, true);
   watch();
-  if (document.body.dataset.copy) await (await loadDevice()).openCopy();
+  if (document.body.dataset.copy) await (await stored.then(loadDevice)).openCopy();
   const screen = fetchScreen();
   const known = recognise().catch(() => {}); // the screens say what they miss, and ask again
   const waited = new Promise((go) => setTimeout(go, politeness));
-  await Promise.all([speak(chosen()), Promise.race([Promise.all([known, screen]), waited])]);
+  await Promise.all([stored, speak(chosen()), Promise.race([Promise.all([known, screen]), waited])]);
   followTranslations(); // before the first text: a browser may translate it at once
   render(<App />, document.getElementById("app")!);
 }

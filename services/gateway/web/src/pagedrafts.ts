@@ -1,5 +1,5 @@
 // Keeps drafts of the multi-line fields on the server's pages. site/forms/drafts.go marks the fields and loads this.
-import { readDraft, writeDraft } from "./offline/drafts";
+import { openStore, readDraft, writeDraft } from "./offline/drafts";
 
 interface Draft {
   text: string;
@@ -56,15 +56,27 @@ function restore(field: HTMLTextAreaElement): void {
 }
 
 for (const field of fields) {
-  if ("unsaved" in field.dataset) save(field);
-  else restore(field);
   field.addEventListener("input", () => save(field));
   subjectOf(field)?.addEventListener("change", () => save(field));
 }
+
+// Words that were typed while the store opened are newer than the draft.
+const submitted = new Set<HTMLTextAreaElement>();
+void openStore().then(() => {
+  for (const field of fields) {
+    if (submitted.has(field)) discard(field);
+    else if ("unsaved" in field.dataset || field.value !== field.defaultValue) save(field);
+    else restore(field);
+  }
+});
 
 // A page submits the fields of all its forms together, but only the form around the pressed button is saved. If the
 // server refuses it, the next page has the text again, marked as unsaved.
 addEventListener("submit", ({ submitter, target, defaultPrevented }) => {
   const form = submitter && !submitter.hidden ? submitter.closest("form") : target;
-  if (!defaultPrevented) for (const field of fields) if (field.closest("form") === form) discard(field);
+  for (const field of fields) {
+    if (defaultPrevented || field.closest("form") !== form) continue;
+    submitted.add(field);
+    discard(field);
+  }
 });

@@ -10,7 +10,7 @@ import { me, recognise } from "./me";
 import { outbox, startOutbox } from "./offline/outbox";
 import { initiativeOf } from "./route";
 import { chosen, languages, speak, t, withWords } from "./words";
-import { Waiting, hasArrived } from "./parts/waiting";
+import { Waiting, hasArrived } from "./notetaker/waiting";
 
 const retryAfter = 3_000; // milliseconds
 
@@ -75,8 +75,8 @@ async function untilRecognised(): Promise<void> {
   while (!me.value) await recognise().catch(() => new Promise((wake) => setTimeout(wake, retryAfter)));
 }
 
-// start prints afterwards if the page was going to print at once, and the minutes lack nothing.
-export async function start({ prints }: { prints: boolean }): Promise<void> {
+// start calls ifComplete unless the page has minutes that lack something.
+export async function start(ifComplete?: () => void): Promise<void> {
   let isTouched = false;
   addEventListener("input", () => {
     isTouched = true;
@@ -85,7 +85,7 @@ export async function start({ prints }: { prints: boolean }): Promise<void> {
   hasArrived.value = sessionStorage.getItem(arrivedKey) !== null;
   sessionStorage.removeItem(arrivedKey);
   await untilRecognised();
-  sendDraftsOnce();
+  await sendDraftsOnce();
   const hasNews = hasArrived.value || outbox().unsent.value.length > 0;
   if (hasNews) {
     await withWords(speak(languages.find((l) => l === document.documentElement.lang) ?? chosen()), "unsent");
@@ -102,10 +102,7 @@ export async function start({ prints }: { prints: boolean }): Promise<void> {
     void showResult(() => !isTouched);
   });
 
-  if (prints && !lackOfMinutes()) {
-    history.replaceState(null, "", location.href.replace(/([?&])print(=[^&]*)?(&|$)/, "$1"));
-    void document.fonts.ready.then(() => print());
-  }
+  if (!lackOfMinutes()) ifComplete?.();
   const renew = () =>
     recognise()
       .then(refreshCopy)

@@ -4,20 +4,13 @@ import { Refusal, isOfTheHouse, noAnswer as noLine } from "../src/api";
 import { me } from "../src/me";
 import { outbox, send, whyWaiting } from "../src/offline/outbox";
 import { type Lock, Outbox } from "../src/offline/outbox/box";
-import { Shelf, type Store } from "../src/offline/outbox/shelf";
+import { Shelf } from "../src/offline/outbox/shelf";
 import { type Unsent, datingHeaders } from "../src/offline/outbox/unsent";
+import type { Database } from "../src/offline/store/database";
+import { Store } from "../src/offline/store/store";
+import { Disk } from "./disk";
 
 const refusal = () => new Refusal({ key: "catalogue/missing", with: { code: "x" } }, "item/nothing-said");
-
-// browser is a browser's memory, which its tabs share and which outlives them.
-function browser(): Store {
-  const held = new Map<string, string>();
-  return {
-    getItem: (k) => held.get(k) ?? null,
-    setItem: (k, v) => void held.set(k, v),
-    removeItem: (k) => void held.delete(k),
-  };
-}
 
 // ledger takes commands while there is a line, each id once, and can lose its answer on the way back.
 function ledger() {
@@ -37,22 +30,27 @@ function ledger() {
 
 type Tell = (name: string, request: { n?: string }, id: string) => Promise<void>;
 
-const boxOn = (key: string, store: Store, tell: Tell, lock?: Lock) =>
-  new Outbox(new Shelf(key, () => store), ({ name, request, id }) => tell(name, request, id).then(() => ({})), lock);
+const boxOn = (key: string, disk: Database, tell: Tell, lock?: Lock) =>
+  new Outbox(
+    new Shelf(new Store(disk), key),
+    ({ name, request, id }) => tell(name, request, id).then(() => ({})),
+    lock,
+  );
 
 const say = (box: Outbox, n: string) => box.send("ItemService/RecordContributions", { n }, "item:a", `text ${n}`);
 
 test("With a line a command goes out at once and leaves nothing behind", async () => {
-  const kept = browser(),
+  const kept = new Disk(),
     { log, tell } = ledger(),
     box = boxOn("k", kept, tell);
   assert.equal(await say(box, "1"), true);
   assert.deepEqual(log, ["1"]);
-  assert.equal(kept.getItem("k"), null);
+  await box.flush();
+  assert.equal(kept.texts.size, 0);
 });
 
 test("Without a line commands wait, survive a reload, and go out in order, once", async () => {
-  const kept = browser(),
+  const kept = new Disk(),
     { log, on, tell } = ledger();
   on.line = false;
   const box = boxOn("k", kept, tell);
@@ -67,6 +65,7 @@ test("Without a line commands wait, survive a reload, and go out in order, once"
   );
 
   const reloaded = boxOn("k", kept, tell);
+  await reloaded.flush();
   assert.deepEqual(
     reloaded.unsent.value.map((u) => u.about),
     ["item:a", "item:a"],
@@ -74,14 +73,14 @@ test("Without a line commands wait, survive a reload, and go out in order, once"
   on.line = true;
   await reloaded.flush();
   assert.deepEqual(log, ["1", "2"]);
-  assert.equal(kept.getItem("k"), null);
+  assert.equal(kept.texts.size, 0);
   await reloaded.flush();
   assert.deepEqual(log, ["1", "2"]);
 });
 
 test("When the answer is lost the same command is sent again, and counts once", async () => {
   const { log, on, tell } = ledger(),
-    box = boxOn("k", browser(), tell);
+    box = boxOn("k", new Disk(), tell);
   on.answers = false;
   assert.equal(await say(box, "1"), false);
   on.answers = true;
@@ -91,7 +90,7 @@ test("When the answer is lost the same command is sent again, and counts once", 
 
 test("A refusal comes to whoever waits for it, and does not hold up the others", async () => {
   const { log, on, tell } = ledger(),
-    box = boxOn("k", browser(), tell);
+    box = boxOn("k", new Disk(), tell);
   on.refuses = "bad";
   const [bad, good] = await Promise.allSettled([say(box, "bad"), say(box, "good")]);
   assert.equal(bad.status, "rejected");
@@ -101,7 +100,7 @@ test("A refusal comes to whoever waits for it, and does not hold up the others",
 
 test("A refusal after whoever sent it has gone on stays to be read, tried again or taken out", async () => {
   const { log, on, tell } = ledger(),
-    box = boxOn("k", browser(), tell);
+    box = boxOn("k", new Disk(), tell);
   on.line = false;
   await say(box, "bad");
   await say(box, "good");
@@ -118,7 +117,7 @@ test("A refusal after whoever sent it has gone on stays to be read, tried again 
 });
 
 test("Two tabs of one person send each command once, and both end empty", async () => {
-  const kept = browser(),
+  const kept = new Disk(),
     { log, tell } = ledger();
   let last = Promise.resolve();
   const alone: Lock = (work) => {
@@ -128,28 +127,39 @@ test("Two tabs of one person send each command once, and both end empty", async 
   const one = boxOn("k", kept, tell, alone),
     two = boxOn("k", kept, tell, alone);
   assert.deepEqual(await Promise.all([say(one, "1"), say(two, "2"), say(one, "3")]), [true, true, true]);
-  assert.deepEqual(log, ["1", "2", "3"]);
-  one.read(); // what the storage event does
-  two.read();
-  assert.deepEqual([one.unsent.value, two.unsent.value, kept.getItem("k")], [[], [], null]);
+  assert.deepEqual(log.toSorted(), ["1", "2", "3"]);
+  await Promise.all([one.flush(), two.flush()]);
+  assert.deepEqual([one.unsent.value, two.unsent.value, kept.texts.size], [[], [], 0]);
 });
 
 test("People who take turns on a device each have their own box", async () => {
-  const kept = browser(),
+  const kept = new Disk(),
     { on, tell } = ledger();
   on.line = false;
   await say(boxOn("ada", kept, tell), "1");
-  assert.deepEqual(boxOn("bruno", kept, tell).unsent.value, []);
+  const next = boxOn("bruno", kept, tell);
+  await next.flush();
+  assert.deepEqual(next.unsent.value, []);
 });
 
-test("What is kept and cannot be read is no reason to stop", () => {
-  const kept = browser();
-  kept.setItem("k", "{");
-  assert.deepEqual(boxOn("k", kept, ledger().tell).unsent.value, []);
+test("What is kept and cannot be read is no reason to stop", async () => {
+  const kept = new Disk();
+  kept.texts.set("tavolo-outbox:k:1", "{");
+  assert.equal(await say(boxOn("k", kept, ledger().tell), "2"), true);
+});
+
+test("A ballot reaches the disk only if it has to wait", async () => {
+  const kept = new Disk();
+  const { on, tell } = ledger();
+  const box = boxOn("k", kept, tell);
+  await box.send("DecisionService/CastBallots", { n: "first" }, "ballot:d:p");
+  on.line = false;
+  await box.send("DecisionService/CastBallots", { n: "second" }, "ballot:d:p");
+  assert.deepEqual(`${kept.writes}`.match(/first|second/g), ["second"]);
 });
 
 test("What was refused because nobody is signed in stays, in order, until whoever sent it has come in again", async () => {
-  const kept = browser(),
+  const kept = new Disk(),
     { log, tell } = ledger();
   let signedIn = false;
   const box = boxOn("ada", kept, (name, request, id) =>
@@ -165,16 +175,16 @@ test("What was refused because nobody is signed in stays, in order, until whoeve
       ["text 2", "waiting", undefined],
     ],
   );
-  assert.notEqual(kept.getItem("ada"), null);
+  assert.notEqual(kept.texts.size, 0);
   signedIn = true;
   await box.flush();
-  assert.deepEqual([log, box.unsent.value, kept.getItem("ada")], [["1", "2"], [], null]);
+  assert.deepEqual([log, box.unsent.value, kept.texts.size], [["1", "2"], [], 0]);
 });
 
 test("What Tavolo fails at holds up what is about the same, and nothing else", async () => {
   const log: string[] = [],
     on = { broken: true };
-  const box = boxOn("k", browser(), async (_, request: { n?: string }) => {
+  const box = boxOn("k", new Disk(), async (_, request: { n?: string }) => {
     await Promise.resolve();
     if (on.broken && request.n === "bad") throw new Refusal({ key: "bus/internal" }, "bus/internal", true);
     log.push(request.n ?? "");
@@ -192,7 +202,7 @@ test("What Tavolo fails at holds up what is about the same, and nothing else", a
 
 test("What waits for room on the disk says so, and what waits for the line does not", async () => {
   const fails = { with: "eventlog/no-room" };
-  const box = boxOn("k", browser(), () => Promise.reject(new Refusal({ key: "web/error-network" }, fails.with, true)));
+  const box = boxOn("k", new Disk(), () => Promise.reject(new Refusal({ key: "web/error-network" }, fails.with, true)));
   await box.send("ItemService/RecordContributions", {}, "item:a");
   assert.equal(whyWaiting(box.unsent.value[0]), "web/unsent-no-room");
   fails.with = "";
@@ -279,7 +289,7 @@ const states = (box: Outbox) => box.unsent.value.map(({ id, state }) => `${id} $
 
 test("A command is sending, then waiting, then refused, and waits again when it is retried", async () => {
   const { on, tell } = ledger(),
-    box = boxOn("k", browser(), tell);
+    box = boxOn("k", new Disk(), tell);
   on.line = false;
   box.add(entry("a"));
   assert.deepEqual(states(box), ["a sending"]);
@@ -297,32 +307,6 @@ test("A command is sending, then waiting, then refused, and waits again when it 
   assert.deepEqual([states(box), box.unsent.value[0]?.refused], [["a waiting", "b waiting"], undefined]);
 });
 
-test("The stored form is that of the released client, in both directions", async () => {
-  const { state: _, ...fields } = entry("a", "g:s1", { written: { session: "g:s1", at: 5 } });
-  const released = [
-    { ...fields, id: "a", failed: true, refused: { key: "session/closed" } },
-    { ...fields, id: "b", failed: true, why: "eventlog/no-room" },
-    { ...fields, id: "c", failed: false },
-  ];
-  const store = browser();
-  store.setItem("k", JSON.stringify(released));
-
-  const box = boxOn("k", store, ledger().tell);
-  assert.deepEqual(states(box), ["a refused", "b waiting", "c sending"]);
-  box.drop("another");
-  assert.deepEqual(JSON.parse(store.getItem("k") ?? ""), released);
-});
-
-test("What the released client refused for its age is sent without a tap", async () => {
-  const { state: _, ...fields } = entry("a", "g:s1");
-  const store = browser();
-  store.setItem("k", JSON.stringify([{ ...fields, failed: true, refused: { key: "gateway/written-too-long-ago" } }]));
-
-  const { log, tell } = ledger();
-  await boxOn("k", store, tell).flush();
-  assert.deepEqual([log, store.getItem("k")], [["a"], null]);
-});
-
 test("An entry is dated back if it waited, also if its page closed before the first try", () => {
   const isDated = (state: Unsent["state"], age: number) =>
     "Tavolo-Written-Ago" in
@@ -334,7 +318,7 @@ test("An entry is dated back if it waited, also if its page closed before the fi
 test("A later meeting does not overtake an earlier one of its group", async () => {
   const { log, tell } = ledger();
   const failure = new Refusal({ key: "bus/internal" }, "bus/internal", true);
-  const box = boxOn("k", browser(), (name, request, id) =>
+  const box = boxOn("k", new Disk(), (name, request, id) =>
     id === "a" ? Promise.reject(failure) : tell(name, request, id),
   );
   for (const unsent of [entry("a", "g:s1"), entry("b", "g:s2"), entry("c", "other:s1")]) box.add(unsent);
@@ -348,40 +332,35 @@ const throwing = (): never => {
 
 test("With a full storage commands are sent all the same, in order and once, and the outbox says that it is full", async () => {
   const { log, on, tell } = ledger(),
-    store = browser(),
-    { setItem } = store;
+    store = new Disk();
   const box = boxOn("k", store, tell);
   on.line = false;
   await say(box, "1");
   assert.equal(box.isFull.value, false);
 
-  store.setItem = throwing;
+  store.isFull = true;
   await say(box, "2");
   assert.deepEqual([box.isFull.value, box.unsent.value.map((u) => u.state)], [true, ["waiting", "waiting"]]);
   on.line = true;
   assert.equal(await say(box, "3"), true);
-  assert.deepEqual([log, box.unsent.value, store.getItem("k"), box.isFull.value], [["1", "2", "3"], [], null, true]);
+  await box.flush();
+  assert.deepEqual([log, box.unsent.value, store.texts.size, box.isFull.value], [["1", "2", "3"], [], 0, true]);
 
-  store.setItem = setItem;
+  store.isFull = false;
   await say(box, "4");
   assert.equal(box.isFull.value, false);
 });
 
-test("A tab whose storage is full still sees what another tab sends and adds", () => {
-  const store = browser(),
-    other = new Shelf("k", () => store);
-  const full = new Shelf("k", () => ({ ...store, setItem: throwing }));
-  other.write([entry("a")]);
-  full.write([...full.read(), entry("b")]);
-  other.write([entry("c")]);
-  assert.deepEqual(
-    full.read().map(({ id }) => id),
-    ["b", "c"],
-  );
+test("Two tabs that add at the same moment keep both commands", async () => {
+  const kept = new Disk();
+  const { on, tell } = ledger();
+  on.line = false;
+  await Promise.all([say(boxOn("k", kept, tell), "1"), say(boxOn("k", kept, tell), "2")]);
+  assert.equal(kept.texts.size, 2);
 });
 
 test("A browser that forbids storage sends directly", async () => {
   const { log, tell } = ledger();
-  const box = boxOn("k", { getItem: throwing, setItem: throwing, removeItem: throwing }, tell);
+  const box = boxOn("k", { read: throwing, write: throwing }, tell);
   assert.deepEqual([await say(box, "1"), log, box.isFull.value], [true, ["1"], true]);
 });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { GuessedDecisionJson, ReadDocumentResponseJson } from "../src/gen/tavolo/api/v1/draft_pb";
 import type { InitiativeViewJson, StandingRuleViewJson } from "../src/gen/tavolo/api/v1/record_pb";
+import { readPastMeeting, writePastMeeting } from "../src/offline/drafts";
 import { looked, unseen } from "../src/past/asked";
 import { fileOf } from "../src/past/file";
 import { possibleGuests } from "../src/past/guests";
@@ -231,7 +232,7 @@ test("One answer gives the kind and confirms the row, and leaves a vote to its c
   );
 });
 
-test("A draft of version 1.0.0 opens, and keeps only the last words of single decisions", (t) => {
+test("A draft of version 1.0.0 opens, and keeps only the last words of single decisions", () => {
   const answers = [
     { lastWord: "LAST_WORD_MANAGEMENT" },
     { lastWord: "LAST_WORD_GROUP" },
@@ -240,11 +241,7 @@ test("A draft of version 1.0.0 opens, and keeps only the last words of single de
   ];
   const decisions = answers.map((answer) => ({ ...decided("Al lago?"), outcome: "adopted", ...answer }));
   const stored = { ...blank(), lastWord: "LAST_WORD_GROUP", points: [{ ...point("Gita"), decisions }] };
-  Object.defineProperty(globalThis, "localStorage", {
-    configurable: true,
-    value: { getItem: () => JSON.stringify(stored) },
-  });
-  t.after(() => Reflect.deleteProperty(globalThis, "localStorage"));
+  void writePastMeeting({}, "csm", stored);
 
   assert.deepEqual(
     kept("csm")?.points[0]?.decisions.map((d) => [d.words, d.kind, lacksKind(d)]),
@@ -257,19 +254,14 @@ test("A draft of version 1.0.0 opens, and keeps only the last words of single de
   );
 });
 
-test("A stored draft has typed sides, but none from the record", (t) => {
+test("A stored draft has typed sides, but none from the record", () => {
   const typed = [{ ...member(sole), side: "family" }, person("Mirto", "professional")];
-  let stored = JSON.stringify({ ...blank(), people: [{ ...member(ada), side: "user" }, ...typed] });
-  Object.defineProperty(globalThis, "localStorage", {
-    configurable: true,
-    value: { getItem: () => stored, setItem: (_: string, value: string) => (stored = value) },
-  });
-  t.after(() => Reflect.deleteProperty(globalThis, "localStorage"));
+  void writePastMeeting({}, "csm", { ...blank(), people: [{ ...member(ada), side: "user" }, ...typed] });
 
   const sides = (m: Meeting | undefined) => m?.people.map((p) => p.side);
   assert.equal(member(ada).side, "");
   assert.deepEqual(sides(kept("csm")), ["", "family", "professional"]);
-  assert.deepEqual(sides(JSON.parse(stored)), ["", "family", "professional"]);
+  assert.deepEqual(sides(readPastMeeting({}, "csm")), ["", "family", "professional"]);
 });
 
 test("A person without a say in one decision is informed, and can be heard", () => {

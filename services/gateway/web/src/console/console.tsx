@@ -31,7 +31,7 @@ import { Item, loadVotes } from "./item";
 import { Menu } from "./menu";
 import { NewItem } from "./newitem";
 import { OuterNotes, notesId } from "./notes";
-import { OnDevice } from "./ondevice";
+import { OnDevice, SendSoon } from "./ondevice";
 import { hasRecord, itemsOf } from "./phase";
 import { UsersRoles, useUsersRoles } from "./roles";
 import { Side } from "./side";
@@ -116,6 +116,7 @@ function Notebook({ here, book, title, questionnaires }: Props & { book: Book })
         <OuterNotes book={book} item="closing" />
         {here.closed && <ItemMarks book={book} />}
         <End book={book} />
+        <SendSoon session={book.session} />
       </div>
       <div class="console-below">
         {here.closed ? (

@@ -6,13 +6,11 @@ import { type Words, giveVerdict, shorten, wordsToName } from "../editor/naming"
 import { Toolbar, type Tools, toolsOf } from "../editor/toolbar";
 import { useTyping } from "../editor/typing";
 import type { ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { state } from "../live";
 import { NameMenu } from "../marks/namemenu";
-import { unsentEntries } from "../offline/entries";
-import { whyWaiting } from "../offline/outbox";
 import { titleOf } from "../parts/summary";
 import { t } from "../words";
 import { type Book, nameableIn } from "./book";
+import { Saved } from "./saved";
 import "../editor/editor.css";
 import "../numbering.css";
 import "./notes.css";
@@ -148,21 +146,5 @@ function NotesField({
         </div>
       )}
     </div>
-  );
-}
-
-// Saved announces only that saving has stopped, because screen readers would otherwise speak at each paragraph.
-function Saved({ session, isUnfinished, isEmpty }: { session: string; isUnfinished: boolean; isEmpty: boolean }) {
-  const waiting = unsentEntries(session).filter((entry) => !entry.refused);
-  const failed = waiting.find((entry) => entry.state === "waiting");
-  const isStuck = failed !== undefined || (isUnfinished && state.value === "broken");
-  const isOnDevice = isUnfinished || waiting.length > 0;
-
-  return (
-    <p class="saved">
-      <b role="status">{isStuck && t(whyWaiting(failed) ?? "web/notes-not-saved")}</b>
-      {!isStuck && isOnDevice && <span>{t("web/notes-on-device")}</span>}
-      {!isStuck && !isOnDevice && !isEmpty && <span class="i-check">{t("web/notes-saved")}</span>}
-    </p>
   );
 }

@@ -3,8 +3,8 @@ import { useLayoutEffect } from "preact/hooks";
 import { now } from "../clock";
 import { beginMeeting, eveningsAround, isCopyFull, isCutOff, nextOf } from "../offline/copy";
 import { me, runs } from "../me";
-import { unsentEntries, writeUndated } from "../offline/entries";
-import { outbox } from "../offline/outbox";
+import { isPersistent, unsentEntries, writeUndated } from "../offline/entries";
+import { isWaiting, outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { A } from "../parts/screen";
 import { address, go } from "../route";
@@ -28,12 +28,22 @@ export function OnDevice({ book }: { book: Book }) {
   );
 }
 
+const mayBeDeleted = (): boolean =>
+  !isPersistent.value && !outbox().isFull.value && outbox().unsent.value.some(isWaiting);
+
+const hasWaitingClose = (session: string): boolean =>
+  unsentEntries(session).some((entry) => entry.name === "SessionService/CloseSession" && isWaiting(entry));
+
+// SendSoon stands at the notebook's end, where it moves no button when it appears. After the close, Ended says it.
+export function SendSoon({ session }: { session: string }) {
+  const isShown = mayBeDeleted() && !hasWaitingClose(session);
+  return <div role="status">{isShown && <p class="notice know">{t("web/copy-send-soon")}</p>}</div>;
+}
+
 // Ended leads on to the next meeting, which may have to begin before this one is sent.
 function Ended({ book }: { book: Book }) {
   const { workspace, initiative, session, view } = book;
-  const closeWaits = unsentEntries(session).some(
-    (e) => e.name === "SessionService/CloseSession" && e.state === "waiting",
-  );
+  const closeWaits = hasWaitingClose(session);
   useLayoutEffect(() => {
     if (closeWaits) scrollTo(0, 0);
   }, [closeWaits]);
@@ -54,6 +64,7 @@ function Ended({ book }: { book: Book }) {
   return (
     <div class="notice know">
       <p>{t(closeWaits ? "web/closing-waits" : "web/copy-earlier")}</p>
+      {closeWaits && mayBeDeleted() && <p>{t("web/copy-send-soon")}</p>}
       {next && (
         <A class="link" href={address.session(workspace, next.id)}>
           {t("web/copy-next", { title: own(next.view.session?.title ?? "") })}

@@ -2,6 +2,7 @@
 import { Fragment, type Node } from "prosemirror-model";
 import { type EditorState, TextSelection, type Transaction } from "prosemirror-state";
 import type { EditorProps, EditorView } from "prosemirror-view";
+import { spliced } from "../record/lists";
 import type { Written } from "../record/paragraphs";
 import { plainOf } from "../record/runs";
 import { caretIn, deleteSelected, halves, joined, ownContent } from "./commands";
@@ -80,7 +81,7 @@ export function insertParagraphs(tr: Transaction, paragraphs: Written[]): Transa
     if (!pasted.some(({ kind }) => kind === "row")) return insertWords(inOneCell(pasted));
 
     const at = isEmpty(current) ? line : line + 1;
-    return rewrite(tr, lines.toSpliced(at, line + 1 - at, ...pasted), {
+    return rewrite(tr, spliced(lines, at, line + 1 - at, ...pasted), {
       line: at + pasted.length - 1,
       offset: Infinity,
     });
@@ -109,7 +110,7 @@ export function insertParagraphs(tr: Transaction, paragraphs: Written[]): Transa
   else fitted[fitted.length - 1] = joined(end, after);
   return rewrite(
     tr,
-    lines.toSpliced(line, 1, ...fitted),
+    spliced(lines, line, 1, ...fitted),
     end.kind === "row" ? { line: caret.line + 1, offset: 0 } : caret,
   );
 }

@@ -2,6 +2,7 @@
 import { Fragment, type Node } from "prosemirror-model";
 import { InputRule, undoInputRule } from "prosemirror-inputrules";
 import type { Command, EditorState, Transaction } from "prosemirror-state";
+import { spliced } from "../record/lists";
 import { maxDepth } from "../record/paragraphs";
 import { type Kind, type Line, type PlacedLine, type Spot, isPoint, linesOf, spotAt, withAttrs } from "./lines";
 import { linkAddress } from "./links";
@@ -93,11 +94,11 @@ export const newLine = command((tr) => {
   if (current.kind === "row") return tr;
 
   const endsList = current.node.content.size === 0 && (isPoint(current) || current.depth > 0);
-  if (endsList) return rewrite(tr, lines.with(line, outdented(current)));
+  if (endsList) return rewrite(tr, spliced(lines, line, 1, outdented(current)));
 
   const [first, second] = halves(current, offset);
   if (offset === 0 && second.node.content.size > 0) first.node = withAttrs(first.node, { keptOut: false });
-  return rewrite(tr, lines.toSpliced(line, 1, first, second), { line: line + 1, offset: 0 });
+  return rewrite(tr, spliced(lines, line, 1, first, second), { line: line + 1, offset: 0 });
 });
 
 export const lineBreak = command((tr) => deleteSelected(tr).insertText("\n"));
@@ -109,20 +110,20 @@ function joinAt(tr: Transaction, lines: Line[], n: number): Transaction {
 
   const seam = { line: n - 1, offset: first.node.content.size };
   if (first.node.content.size === 0 && (!isPoint(first) || second.kind !== "text")) {
-    return rewrite(tr, lines.toSpliced(n - 1, 1), seam);
+    return rewrite(tr, spliced(lines, n - 1, 1), seam);
   }
   if (second.kind === "row") return tr;
   if (first.kind === "row") {
     const inLastCell = { ...seam, offset: seam.offset - 1 };
-    return rewrite(tr, second.node.content.size === 0 ? lines.toSpliced(n, 1) : lines, inLastCell);
+    return rewrite(tr, second.node.content.size === 0 ? spliced(lines, n, 1) : lines, inLastCell);
   }
-  return rewrite(tr, lines.toSpliced(n - 1, 2, joined(first, second)), seam);
+  return rewrite(tr, spliced(lines, n - 1, 2, joined(first, second)), seam);
 }
 
 export const deleteBackward = command((tr, { lines, current, line, offset }) => {
   if (!tr.selection.empty) return deleteSelected(tr);
   if (offset > 0 || current.kind === "row") return false;
-  if (isPoint(current) || current.depth > 0) return rewrite(tr, lines.with(line, outdented(current)));
+  if (isPoint(current) || current.depth > 0) return rewrite(tr, spliced(lines, line, 1, outdented(current)));
   return joinAt(tr, lines, line);
 });
 
@@ -220,7 +221,7 @@ const startList = new InputRule(/^(?:[-*•–]|(\d{1,3})([.)]))\s$/, (state, [,
 
   const sibling = lines.slice(0, line).findLast(({ depth }) => depth <= current.depth);
   const firstNumber = sibling?.kind === "number" && sibling.depth === current.depth ? 0 : Number(number ?? 0);
-  return rewrite(tr, lines.with(line, { ...current, kind, firstNumber, numbering: numberingOf("1", suffix) }));
+  return rewrite(tr, spliced(lines, line, 1, { ...current, kind, firstNumber, numbering: numberingOf("1", suffix) }));
 });
 
 // Between the rule's end and the caret lies nothing if a phone's keyboard has entered the space already.

@@ -1,6 +1,7 @@
 // What keys and buttons do in a table.
 import { Fragment, type Node } from "prosemirror-model";
 import type { Command, Transaction } from "prosemirror-state";
+import { spliced } from "../record/lists";
 import { type Caret, command } from "./commands";
 import { type Line, type Spot, cells, isEmpty, textLine } from "./lines";
 import { rewrite, select } from "./patch";
@@ -38,21 +39,21 @@ const toCell = (tr: Transaction, lines: Line[], line: number, column: number) =>
 function leave(tr: Transaction, lines: Line[], end: number): Transaction {
   const next = lines[end];
   const hasRoom = next?.kind === "text" && isEmpty(next) && lines[end + 1]?.kind !== "row";
-  return rewrite(tr, hasRoom ? lines : lines.toSpliced(end, 0, textLine()), { line: end, offset: 0 });
+  return rewrite(tr, hasRoom ? lines : spliced(lines, end, 0, textLine()), { line: end, offset: 0 });
 }
 
 // nextRow adds a row after the last one, and leaves the table if that one stays empty.
 function nextRow(tr: Transaction, { lines, current, line, end, columns }: Cell, column: number): Transaction {
   if (line + 1 < end) return toCell(tr, lines, line + 1, column);
-  if (isEmpty(current)) return leave(tr, lines.toSpliced(line, 1), line);
-  return toCell(tr, lines.toSpliced(end, 0, emptyRow(columns)), end, 0);
+  if (isEmpty(current)) return leave(tr, spliced(lines, line, 1), line);
+  return toCell(tr, spliced(lines, end, 0, emptyRow(columns)), end, 0);
 }
 
 export const insertTable = command((tr, { lines, current, last }) => {
   const at = isEmpty(current) && lines[last - 1]?.kind !== "row" ? last : last + 1;
   const rows = [emptyRow(3), emptyRow(3), ...(lines[at]?.kind === "row" ? [textLine()] : [])];
-  const rest = at === last ? lines.with(last, textLine()) : lines;
-  return toCell(tr, rest.toSpliced(at, 0, ...rows), at, 0);
+  const rest = at === last ? spliced(lines, last, 1, textLine()) : lines;
+  return toCell(tr, spliced(rest, at, 0, ...rows), at, 0);
 });
 
 export const leaveTable = inTable((tr, { lines, end }) => leave(tr, lines, end));
@@ -79,12 +80,12 @@ export const cellByArrow =
     })(state, dispatch);
 
 export const addRow = inTable((tr, { lines, line, columns }) =>
-  toCell(tr, lines.toSpliced(line + 1, 0, emptyRow(columns)), line + 1, 0),
+  toCell(tr, spliced(lines, line + 1, 0, emptyRow(columns)), line + 1, 0),
 );
 
 function withoutRow(tr: Transaction, { lines, line, column, top, end }: Cell): Transaction {
-  if (end - top === 1) return rewrite(tr, lines.with(line, textLine()), { line, offset: 0 });
-  return toCell(tr, lines.toSpliced(line, 1), Math.max(top, line - 1), column);
+  if (end - top === 1) return rewrite(tr, spliced(lines, line, 1, textLine()), { line, offset: 0 });
+  return toCell(tr, spliced(lines, line, 1), Math.max(top, line - 1), column);
 }
 
 export const removeRow = inTable(withoutRow);
@@ -95,15 +96,15 @@ const withCells = ({ lines, top, end }: Cell, change: (cells: readonly Node[]) =
   );
 
 export const addColumn = inTable((tr, cell) => {
-  const lines = withCells(cell, (row) => row.toSpliced(cell.column + 1, 0, nodes.cell.create()));
+  const lines = withCells(cell, (row) => spliced(row, cell.column + 1, 0, nodes.cell.create()));
   return toCell(tr, lines, cell.line, cell.column + 1);
 });
 
 export const removeColumn = inTable((tr, cell) => {
   const { lines, line, column, columns, top, end } = cell;
-  if (columns === 1) return rewrite(tr, lines.toSpliced(top, end - top, textLine()), { line: top, offset: 0 });
+  if (columns === 1) return rewrite(tr, spliced(lines, top, end - top, textLine()), { line: top, offset: 0 });
 
-  const narrower = withCells(cell, (row) => row.toSpliced(column, 1));
+  const narrower = withCells(cell, (row) => spliced(row, column, 1));
   return toCell(tr, narrower, line, Math.max(0, column - 1));
 });
 

@@ -2,12 +2,13 @@
 import { render } from "preact";
 import { useState } from "preact/hooks";
 import { me } from "../me";
+import { unlessSlow } from "../offline/drafts";
 import { sendDrafts } from "../offline/entries";
 import { outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { Dialog } from "../sheets/dialog";
 import { own } from "../typed";
-import { type Work, type WorkKind, unsentWork } from "../offline/unsentwork";
+import { type Work, type WorkKind, catchUp, unsentWork } from "../offline/unsentwork";
 import { type Key, t } from "../words";
 import "./unsent.css";
 
@@ -26,13 +27,14 @@ const kindNames: Record<WorkKind, Key> = {
   past: "web/leave-past",
 };
 
-const ownWork = (): Work[] => unsentWork(me.value?.account ?? "", outbox().unsent.value);
+const ownWork = (): Work[] => unsentWork(me.value?.account ?? "");
 const isDraft = ({ kind }: Work): boolean => kind === "drafts" || kind === "past";
 
 // mayLeave resolves to false if the person chooses to stay. With nothing unsent, it asks only if told to.
 export async function mayLeave(way: Way, { alwaysAsks = false } = {}): Promise<boolean> {
   if (!me.value?.account) return true;
 
+  await unlessSlow(catchUp());
   await Promise.race([outbox().flush(), new Promise((resolve) => setTimeout(resolve, patience))]);
   if (!alwaysAsks && ownWork().length === 0) return true;
 

@@ -1,6 +1,6 @@
 // A session before it opens and after it has closed: its description, who attended, the agenda and the minutes.
 import { now } from "../clock";
-import { loadDevice } from "./device";
+import { loadDevice } from "../notetaker/device";
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { runs } from "../me";
 import { outbox } from "../offline/outbox";

@@ -5,6 +5,7 @@ import { opens } from "../console/tool";
 import type { WaitingJson } from "../gen/tavolo/api/v1/record_pb";
 import { announce } from "../parts/announce";
 import { Button } from "../parts/form";
+import { spliced } from "../record/lists";
 import { own } from "../typed";
 import { t } from "../words";
 import { Trouble, useDoing } from "./doing";
@@ -18,7 +19,7 @@ export function Proposed({ here, w: { name: title = "", item = "" } }: { here: H
     const agenda = (view.items ?? []).map((i) => i.id ?? "").filter((id) => id !== item);
     const after = agenda.indexOf(view.currentItem ?? "") + 1 || agenda.length;
     await tell("ItemService/AdmitItem", { workspace, item, reason: { clear: t("web/waits-accept-reason") } });
-    await tell("SessionService/SetAgenda", { workspace, session, items: agenda.toSpliced(after, 0, item) });
+    await tell("SessionService/SetAgenda", { workspace, session, items: spliced(agenda, after, 0, item) });
     await tell("SessionService/SetCurrentItem", { workspace, session, item });
     announce({ key: "web/waits-accepted", with: { title } });
   };

@@ -3,7 +3,7 @@
 // rest. The facilitator has the console instead.
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { loadDevice } from "./device";
+import { loadDevice } from "../notetaker/device";
 import { Above } from "../entering/above";
 import { Who } from "../entering/who";
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";

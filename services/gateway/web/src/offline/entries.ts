@@ -1,6 +1,6 @@
 // The notebook's entries: writing them, and showing them in a meeting's documents until Tavolo has them.
 export { meetingOf, thingsIn, workspaceOf } from "./entries/count";
-export { keepingWords, watchKeeping } from "./entries/keeping";
+export { isPersistent, isWriting, keepingWords, watchKeeping } from "./entries/keeping";
 export { notesWith, viewWith } from "./entries/pending";
 export { pendingChanges } from "./entries/pendingchanges";
 export { groupWith, namesWith } from "./entries/pendingpeople";

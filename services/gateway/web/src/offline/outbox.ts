@@ -4,14 +4,18 @@
 import { effect } from "@preact/signals";
 import { type Command, type Commands, tell } from "../api";
 import { state } from "../live";
-import { me } from "../me";
+import { me, recognise } from "../me";
 import { type Deliver, type Lock, Outbox } from "./outbox/box";
+import { followErasures } from "./outbox/erasure";
 import { Shelf } from "./outbox/shelf";
 import { type Unsent, datingHeaders, isWaiting } from "./outbox/unsent";
+import { keysIn, outboxPrefix } from "./store/keys";
+import { openStore, store } from "./store/page";
+import { unlessSlow } from "./store/store";
+import { transfer } from "./store/transfer";
 
 export { type Outbox, type Unsent, isWaiting };
 
-export const outboxPrefix = "tavolo-outbox:";
 const retryEvery = 2_000; // milliseconds, on average
 const boxes = new Map<string, Outbox>();
 
@@ -25,11 +29,14 @@ export function outboxOf(account: string): Outbox {
       return (await import("./outbox/goneitem")).deliverWithItem(u, post);
     });
   const lock: Lock = async (work) => {
-    if (box.shelf.read().some(({ written }) => written)) await markReleased().catch(() => {});
-    return navigator.locks ? navigator.locks.request(key, work) : work();
+    const round = async () => {
+      if (box.unsent.peek().some(({ written }) => written)) await markReleased().catch(() => {});
+      await work();
+    };
+    return navigator.locks ? navigator.locks.request(key, round) : round();
   };
 
-  const box: Outbox = boxes.get(account) ?? new Outbox(new Shelf(key, () => localStorage), deliver, lock);
+  const box: Outbox = boxes.get(account) ?? new Outbox(new Shelf(store, account), deliver, lock);
   boxes.set(account, box);
   return box;
 }
@@ -57,16 +64,30 @@ async function markReleased(): Promise<void> {
 
 // startOutbox sends whenever the connection may be back. A page calls it once.
 export function startOutbox(): void {
-  const flush = () => me.value?.account && outbox().flush();
+  const flush = () => unlessSlow(openStore()).then(() => (me.value?.account ? outbox().flush() : undefined));
+  me.subscribe((person) => person && openStore().then(() => followErasures(person)));
   effect(() => {
     if (me.value && state.value !== "broken") void flush();
   });
   addEventListener("online", flush);
-  addEventListener("storage", () => outbox().read());
+
+  // An open tab of a released client shows its entries only while they are in localStorage. So they move here only when
+  // this tab is in front and can send them.
+  let hasReleased = false;
+  addEventListener("storage", ({ key }) => {
+    if (key?.startsWith(outboxPrefix)) hasReleased = keysIn("localStorage", outboxPrefix).length > 0;
+  });
+  const takeReleased = async () => {
+    await recognise();
+    hasReleased = false;
+    await transfer(store, outboxPrefix);
+    await flush();
+  };
 
   // After a restart a whole room has something waiting, and must not retry at the same moment.
   const retry = () => {
-    if (outbox().unsent.value.some(isWaiting)) void flush();
+    if (hasReleased && !document.hidden) takeReleased().catch(() => {});
+    if (me.value?.account) outbox().retry();
     setTimeout(retry, retryEvery * (0.5 + Math.random()));
   };
   retry();
@@ -74,14 +95,8 @@ export function startOutbox(): void {
 
 // boxesOfOthers returns the outboxes of the people who are not at this device now.
 function boxesOfOthers(): Outbox[] {
-  try {
-    return Object.keys(localStorage)
-      .flatMap((key) => (key.startsWith(outboxPrefix) ? [key.slice(outboxPrefix.length)] : []))
-      .filter((account) => account && account !== me.value?.account)
-      .map(outboxOf);
-  } catch {
-    return []; // a browser without storage
-  }
+  const accounts = store.keys(outboxPrefix).map((key) => key.slice(outboxPrefix.length, key.lastIndexOf(":")));
+  return [...new Set(accounts)].filter((account) => account && account !== me.value?.account).map(outboxOf);
 }
 
 export const leftHere = (): number => boxesOfOthers().reduce((sum, box) => sum + box.unsent.value.length, 0);

@@ -1,6 +1,11 @@
 // Finds what a person wrote on this device and Tavolo has not received. The client and the server's pages both use it.
-import { readDraft } from "./drafts";
+import { readDraft, readPastMeeting } from "./drafts";
 import type { Unsent } from "./outbox";
+import { Shelf } from "./outbox/shelf";
+import { draftPrefix, keysIn, notesPrefix, outboxPrefix, pastPrefix } from "./store/keys";
+import { store } from "./store/page";
+
+export { catchUp } from "./store/page";
 
 export type WorkKind = "notes" | "entries" | "votes" | "texts" | "drafts" | "past";
 
@@ -9,19 +14,11 @@ export interface Work {
   words: string;
 }
 
-const keysAfter = (prefix: string, storage: Storage): string[] =>
-  Object.keys(storage).flatMap((key) => (key.startsWith(prefix) ? [key.slice(prefix.length)] : []));
+// hasEntries reports whether anyone's commands or unfinished paragraphs are on this device.
+export const hasEntries = (): boolean => [outboxPrefix, notesPrefix].some((prefix) => store.keys(prefix).length > 0);
 
-function stored<T>(prefix: string, storage: Storage): [string, T][] {
-  return keysAfter(prefix, storage).map((key) => [key, JSON.parse(storage.getItem(prefix + key) ?? "") as T]);
-}
-
-// unfinishedNotes returns the entries that a crash left in each field of notes (console/unfinished.ts), with the key
-// after notesPrefix. An earlier version stored the field's whole text instead.
-export const unfinishedNotes = <Earlier = { text: string }>(account: string): [string, Unsent[] | Earlier][] =>
-  stored(notesPrefix(account), localStorage);
-
-export const notesPrefix = (account: string): string => `tavolo-notes:${account}:`;
+const keysAfter = (prefix: string): string[] =>
+  [...new Set([...store.keys(prefix), ...keysIn("sessionStorage", prefix)])].map((key) => key.slice(prefix.length));
 
 function ofEntry({ name, about, text }: Unsent): Work {
   if (name === "SessionService/TakeNotes") return { kind: "notes", words: text };
@@ -30,7 +27,7 @@ function ofEntry({ name, about, text }: Unsent): Work {
 }
 
 function drafts(account: string): Work[] {
-  const keys = [localStorage, sessionStorage].flatMap((storage) => keysAfter(`tavolo-draft:${account}:`, storage));
+  const keys = keysAfter(`${draftPrefix}${account}:`);
 
   // A text under the key of a field has "#" in it. Other texts are a screen's own marks.
   return keys.flatMap((key): Work[] => {
@@ -44,22 +41,23 @@ type PastMeeting = Record<"day" | "title" | "place" | "text", string> & Record<"
 
 // Discarding a past meeting stores a blank one.
 function pastMeetings(account: string): Work[] {
-  return [localStorage, sessionStorage]
-    .flatMap((storage) => stored<PastMeeting>(`tavolo-past:${account}:`, storage))
-    .filter(([, m]) => m.day || m.title || m.place || m.text || m.people.length > 0 || m.points.length > 0)
-    .map(([, m]) => ({ kind: "past", words: m.title }));
+  return keysAfter(`${pastPrefix}${account}:`)
+    .flatMap((group) =>
+      [false, true].flatMap((shared) => readPastMeeting<PastMeeting>({ account, shared }, group) ?? []),
+    )
+    .filter((m) => m.day || m.title || m.place || m.text || m.people?.length || m.points?.length)
+    .map((m) => ({ kind: "past", words: m.title }));
 }
 
-// unsentWork reads the outbox from the storage, unless the caller has it.
-export function unsentWork(account: string, outbox?: Unsent[]): Work[] {
-  try {
-    const waiting = outbox ?? (JSON.parse(localStorage.getItem(`tavolo-outbox:${account}`) ?? "[]") as Unsent[]);
-    const notes = unfinishedNotes(account).flatMap(([, draft]): Work[] =>
-      Array.isArray(draft) ? draft.map(ofEntry) : [{ kind: "notes", words: draft.text }],
-    );
+// An earlier version stored a field's whole text instead of its entries (entries/unfinished.ts).
+function unfinishedNotes(account: string): Work[] {
+  return store.keys(`${notesPrefix}${account}:`).flatMap((key): Work[] => {
+    const draft = store.get<Unsent[] | { text: string }>(key) ?? [];
+    return Array.isArray(draft) ? draft.map(ofEntry) : [{ kind: "notes", words: draft.text }];
+  });
+}
 
-    return [...waiting.map(ofEntry), ...notes, ...drafts(account), ...pastMeetings(account)];
-  } catch {
-    return (outbox ?? []).map(ofEntry); // a browser without storage
-  }
+export function unsentWork(account: string): Work[] {
+  const commands = new Shelf(store, account).read().map(ofEntry);
+  return [...commands, ...unfinishedNotes(account), ...drafts(account), ...pastMeetings(account)];
 }

@@ -1,4 +1,4 @@
-// The drafts of the person at this device (see drafts.ts).
+// The drafts of the person at this device (see offline/drafts.ts).
 import { useEffect, useRef } from "preact/hooks";
 import { readDraft, writeDraft } from "../offline/drafts";
 import { me } from "../me";
@@ -23,14 +23,4 @@ export function useKept(key: string | undefined, multiline: boolean, value: stri
     shown.current = value;
   }, [value]);
   return save;
-}
-
-// forget takes away what somebody keeps on this device (tavolo-<what>:<account>:…): whoever signs out here leaves no names behind.
-export function forget(what: string): void {
-  try {
-    const own = `tavolo-${what}:${me.value?.account ?? ""}:`;
-    for (const store of [localStorage, sessionStorage]) for (const key of Object.keys(store)) if (key.startsWith(own)) store.removeItem(key);
-  } catch {
-    // a browser that keeps nothing
-  }
 }

@@ -39,7 +39,7 @@ export function newTaskFields({ text, people: [participant = "", ...others], due
 // changedFields names only what the editor changed, so that what others did to the task meanwhile stays. It returns
 // undefined if nothing changed.
 export function changedFields(before: Task, after: Task): ChangeTaskJson | undefined {
-  const hasSamePeople = before.people.toSorted().join() === after.people.toSorted().join();
+  const hasSamePeople = [...before.people].sort().join() === [...after.people].sort().join();
   const fields = {
     ...((after.text !== before.text || hasNewMarks(after.text)) && { text: textOf(after.text) }),
     ...(!hasSamePeople && { people: { participants: after.people } }),

@@ -1,6 +1,7 @@
 // The draft of a past meeting, and its storage on the device. Values that the minutes do not contain stay empty.
 import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { me } from "../me";
+import { readPastMeeting, writePastMeeting } from "../offline/drafts";
 import type { OutsideDecision } from "../sheets/elsewhere";
 import { type Kind, type LastWord, kindOf } from "../sheets/kind";
 import type { Ballot } from "../sheets/vote";
@@ -191,11 +192,6 @@ export const knownIn = ({ participants = [], guests = [] }: InitiativeViewJson):
   ...guests,
 ];
 
-// The draft is stored on this device for each account until it is recorded or discarded. On a shared device it is
-// stored only until the tab is closed, because it contains names.
-const store = (): Storage => (me.value?.shared ? sessionStorage : localStorage);
-const name = (initiative: string): string => `tavolo-past:${me.value?.account ?? ""}:${initiative}`;
-
 // Earlier versions stored an agreement without its outcome, and a last word in place of the kind. A last word for the
 // whole meeting says nothing about one outcome, so its kind is asked, as it is where a question was still open.
 const restored = ({ lastWord, unsure, ...d }: Decided & { lastWord?: LastWord; unsure?: object }): Decided => ({
@@ -207,7 +203,7 @@ const restored = ({ lastWord, unsure, ...d }: Decided & { lastWord?: LastWord; u
 
 export function kept(initiative: string): Meeting | undefined {
   try {
-    const was = JSON.parse(store().getItem(name(initiative)) ?? "null") as Meeting | null;
+    const was = readPastMeeting<Meeting>(me.value ?? {}, initiative);
     if (!was) return undefined;
     const { people: here, ...lines } = was.lines ?? {}; // the format of an earlier version
     const m: Meeting = {
@@ -220,23 +216,17 @@ export function kept(initiative: string): Meeting | undefined {
     };
 
     // Earlier versions also stored the sides from the record.
-    if (was.people.some((p) => p.side && !mayStateSide(p))) keep(initiative, m);
+    if (was.people.some((p) => p.side && !mayStateSide(p))) void keep(initiative, m);
     return m;
   } catch {
-    return undefined; // no storage, or an invalid value
+    return undefined; // an invalid value
   }
 }
 
-// keep stores the draft and reports whether the browser allowed it.
-export function keep(initiative: string, m: Meeting | undefined): boolean {
-  try {
-    if (m) store().setItem(name(initiative), JSON.stringify(m));
-    else store().removeItem(name(initiative));
-    return true;
-  } catch {
-    return false;
-  }
-}
+// keep stores the draft until it is recorded or discarded, and reports whether the browser allowed it. A shared device
+// has it only until the tab is closed, because it contains names.
+export const keep = (initiative: string, m: Meeting | undefined): Promise<boolean> =>
+  writePastMeeting(me.value ?? {}, initiative, m);
 
 export const decisionsOf = (m: Meeting): Decided[] => m.points.flatMap((p) => p.decisions);
 

@@ -95,7 +95,7 @@ export function Recording({ draft }: { draft: Draft }) {
       throw cause;
     });
 
-    keep(initiative, undefined);
+    void keep(initiative, undefined);
     await ask("SessionService/GetSession", { workspace, session, atLeastSequence: sequence });
     announce({ key: "web/past-recorded" });
     go(address.session(workspace, session));

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "../api";
 import { now } from "../clock";
-import { loadDevice } from "../meeting/device";
+import { loadDevice } from "../notetaker/device";
 import { dayAndHour } from "../hours";
 import { Part, documents } from "../meeting/behind";
 import { Trouble, useDoing } from "../meeting/doing";

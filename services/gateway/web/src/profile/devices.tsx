@@ -7,9 +7,9 @@ import { needsWords } from "../entering/wayback";
 import { passing } from "../entering/who";
 import type { DeviceJson } from "../gen/tavolo/api/v1/account_pb";
 import { me } from "../me";
+import { forgetDrafts } from "../offline/drafts";
 import { announce } from "../parts/announce";
 import { Button, Refused, useSending } from "../parts/form";
-import { forget } from "../parts/kept";
 import { Loading, Problem } from "../parts/screen";
 import { dayAndTime, t } from "../words";
 
@@ -30,11 +30,10 @@ export function Devices() {
     void sending.send(async () => {
       if (device.here && !(await (await unsentQuestion()).mayLeave("sign-out"))) return;
 
+      const person = me.value ?? {};
       const after = await ask("AccountService/SignOut", { device: device.id ?? "" });
       if (device.here) {
-        forget("past");
-        forget("record");
-        forget("draft");
+        forgetDrafts(person, "tavolo-record:"); // with the checkpoints of entering/kept.tsx
         void hereNoMore();
       }
 

@@ -1,4 +1,4 @@
-// Compares and shortens texts that name members. marks/recognise.ts finds the names.
+// Compares and shortens texts that name members. recognise.ts finds the names.
 import { type NameFinder, nameFinder } from "./recognise";
 
 const word = /[\p{L}\p{N}\p{M}]+/gu;

@@ -4,6 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { ask, useAsked } from "../api";
 import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { may } from "../me";
+import { openStore } from "../offline/drafts";
 import { announce } from "../parts/announce";
 import { Button, Notice } from "../parts/form";
 import { Loaded, bring } from "../parts/loaded";
@@ -30,9 +31,10 @@ export function Past({ workspace, id }: { workspace: string; id: string }) {
   const [atLeastSequence, refresh] = useState("0");
   // The sheets come after the page, and before the connection can drop. Loaded tries again if they did not.
   useEffect(() => void bring(sheets).catch(() => {}), []);
-  const asked = useAsked(`past ${id} ${atLeastSequence}`, (signal) =>
-    ask("InitiativeService/GetInitiative", { ...groupWith(workspace, id, kept(id)), atLeastSequence }, signal),
-  );
+  const asked = useAsked(`past ${id} ${atLeastSequence}`, async (signal) => {
+    await openStore(); // however long it takes, because a blank draft would replace the stored one
+    return ask("InitiativeService/GetInitiative", { ...groupWith(workspace, id, kept(id)), atLeastSequence }, signal);
+  });
 
   return (
     <Screen kind={t("web/past")} asked={asked}>
@@ -63,7 +65,7 @@ function Notebook({ workspace, view, refresh }: Props) {
   const put = (now: Meeting) => {
     latest.current = now;
     setMeeting(now);
-    setLost(!keep(initiative, now));
+    void keep(initiative, now).then((isKept) => setLost(!isKept));
   };
   const replace = (now: Meeting) => {
     const { day, title, people, points } = latest.current;

@@ -2,7 +2,7 @@
 // page.
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { useOwnLines } from "../deciding/lists";
-import { device } from "../meeting/device";
+import { device } from "../notetaker/device";
 import { useRoom } from "../live";
 import { closingMeeting } from "../meeting/closing";
 import { Room, useNews } from "../meeting/room";

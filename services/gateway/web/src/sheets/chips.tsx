@@ -24,7 +24,9 @@ interface Props {
 }
 
 export function PeopleChips({ people, isOn, press, note }: Props) {
-  const sorted = people.toSorted((a, b) => Number(!!a.guest) - Number(!!b.guest) || called(a).localeCompare(called(b)));
+  const sorted = [...people].sort(
+    (a, b) => Number(!!a.guest) - Number(!!b.guest) || called(a).localeCompare(called(b)),
+  );
   return (
     <Many all={sorted} name={called} first={firstNames}>
       {(some) => (

@@ -35,8 +35,8 @@ export const cacheName = "notebook-3";
 export const documentKey = "/copy/meetings";
 export const pageKey = "/copy/page";
 
-// Long enough to miss one monthly meeting, and shorter than the 90 days after which an unused device is signed out.
-const lifetime = 70 * 24 * 3600_000; // milliseconds
+// Long enough for a summer without meetings, and shorter than the year after which an unused device is signed out.
+const lifetime = 180 * 24 * 3600_000; // milliseconds
 
 // copy is what this page last read or wrote.
 export const copy = signal<Copy | undefined>(undefined);

@@ -178,7 +178,7 @@ export const roomFields = only<SessionViewJson>(["currentItem", "paused"], {
   management: ({ participant }) => (participant ? { participant: "someone" } : {}),
 });
 
-export const meFields = only<MeViewJson>(["account", "name", "administers", "language"], {
+export const meFields = only<MeViewJson>(["account", "name", "administers", "language", "forgottenAt"], {
   memberships: only(["workspace", "initiative", "participant", "grant"]),
 });
 

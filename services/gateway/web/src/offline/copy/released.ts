@@ -1,6 +1,7 @@
 // What earlier versions left: a cache and a worker for each meeting, which would bring their client back.
 import { outboxOf } from "../outbox";
 import { markReleasedNotes } from "../outbox/releasednames";
+import { catchUp, store } from "../store/page";
 import { cacheName } from "./cache";
 
 export async function dropReleasedCopies(): Promise<void> {
@@ -9,6 +10,11 @@ export async function dropReleasedCopies(): Promise<void> {
     if (new URL(worker.scope).pathname !== "/") worker.unregister().catch(() => {});
   }
 
+  const released = (await caches.keys()).filter((name) => name !== cacheName);
+  if (released.length === 0) return;
+
+  await catchUp();
   await markReleasedNotes(outboxOf).catch(() => {});
-  for (const name of await caches.keys()) if (name !== cacheName) await caches.delete(name);
+  await store.save();
+  for (const name of released) await caches.delete(name);
 }

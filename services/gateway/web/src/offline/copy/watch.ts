@@ -10,7 +10,7 @@ import { askToPersist } from "../entries/keeping";
 import { eveningToShow } from "./evenings";
 import { eveningOf, eveningsAround, keptGroups } from "./meetings";
 import { refreshCopy } from "./refresh";
-import { copy, hasMeetings, readCopy } from "./cache";
+import { changeCopy, copy, hasMeetings, readCopy } from "./cache";
 
 const settleFor = 400; // milliseconds, so that a burst of changes renews the copy once
 
@@ -61,6 +61,7 @@ function leadToCopy(): void {
 // openCopy starts the page that the worker served in place of the server's.
 export async function openCopy(): Promise<void> {
   me.value = (await readCopy())?.me;
+  changeCopy((kept) => kept).catch(() => {}); // its life counts from its last use
   isPersonFromCopy = true;
   isOffline.value = true;
   answersWithoutNetwork = false;

@@ -2,10 +2,14 @@
 import { effect, signal } from "@preact/signals";
 import { outbox } from "../outbox";
 import type { Key } from "../../words";
+import { store } from "../store/page";
 
 // The browser has promised not to delete this site's storage by itself. It never does so in a private window or over
 // plain HTTP.
-const isPersistent = signal(false);
+export const isPersistent = signal(false);
+
+// A change is on its way to the disk.
+export const isWriting = signal(false);
 
 let hasAsked = false;
 
@@ -29,6 +33,10 @@ function warn(event: BeforeUnloadEvent): void {
 }
 
 export function watchKeeping(): void {
+  store.watch(() => {
+    isWriting.value = store.unwritten.size > 0;
+  });
+
   navigator.storage?.persisted?.().then(
     (granted) => {
       isPersistent.value = granted;

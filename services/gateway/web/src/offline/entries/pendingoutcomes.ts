@@ -4,6 +4,7 @@ import type { Commands } from "../../api";
 import { now } from "../../clock";
 import type { DecisionViewJson, SessionViewJson } from "../../gen/tavolo/api/v1/record_pb";
 import type { RequestSummaryJson, SummaryJson } from "../../gen/tavolo/feed/v1/summary_pb";
+import { spliced } from "../../record/lists";
 import type { People } from "../../record/people";
 import type { Unsent } from "../outbox";
 import { dayOf } from "../../record/weekday";
@@ -57,7 +58,7 @@ function withOutcome(
     const giveWay = (d: DecisionViewJson) => ({ ...d, summary: { ...d.summary, label: "replaced" } });
     const decisions = (item.decisions ?? []).map((d) => (d.id === command.inPlaceOf ? giveWay(d) : d));
     const at = decisions.findIndex((d) => d.id === id);
-    return { ...item, decisions: at < 0 ? [...decisions, outcome] : decisions.with(at, outcome) };
+    return { ...item, decisions: at < 0 ? [...decisions, outcome] : spliced(decisions, at, 1, outcome) };
   });
   return { ...view, items };
 }

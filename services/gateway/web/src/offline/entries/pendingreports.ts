@@ -1,4 +1,4 @@
-// Shows the entries of "Since last time" before the server does. As in console/pending.ts, applying one twice changes
+// Shows the entries of "Since last time" before the server does. As in pending.ts, applying one twice changes
 // nothing.
 import type { Commands } from "../../api";
 import type { OpenPointJson, SessionSummaryJson, SessionViewJson } from "../../gen/tavolo/api/v1/record_pb";

@@ -3,8 +3,9 @@ import type { ParagraphEditJson } from "../../gen/tavolo/command/v1/notes_pb";
 import { me } from "../../me";
 import { type Unsent, outbox } from "../outbox";
 import { initiativeOf } from "../../route";
-import { notesPrefix, unfinishedNotes } from "../unsentwork";
 import { uuid } from "../../uuid";
+import { notesPrefix } from "../store/keys";
+import { openStore, store } from "../store/page";
 import { newEntry } from "./write";
 import { type Paragraph, editsBetween, textOfEdit } from "../../record/paragraphs";
 
@@ -31,17 +32,13 @@ export function entriesFor({ workspace, session }: Meeting, item: string, edits:
   return entries;
 }
 
-export const draftKey = (session: string, item: string): string =>
-  `${notesPrefix(me.value?.account ?? "")}${session} ${item}`;
+const ownPrefix = (): string => `${notesPrefix}${me.value?.account ?? ""}:`;
+
+export const draftKey = (session: string, item: string): string => `${ownPrefix()}${session} ${item}`;
 
 // storeDraft stores only the changed paragraphs, so that a crash leaves no other notes on the device.
 export function storeDraft(key: string, entries: Unsent[]): void {
-  try {
-    if (entries.length > 0) localStorage.setItem(key, JSON.stringify(entries));
-    else localStorage.removeItem(key);
-  } catch {
-    // In a browser without storage, the text is still sent when its paragraph ends.
-  }
+  store.set(key, entries.length > 0 ? entries : undefined);
 }
 
 // workspaceOf returns undefined unless the person's memberships leave only one.
@@ -51,7 +48,7 @@ function workspaceOf(session: string): string | undefined {
 }
 
 // The edits are plain text, for which the server keeps a paragraph's marks and layout.
-function editsOf({ base, text }: Draft): ParagraphEditJson[] {
+function editsOf({ base = [], text = "" }: Draft): ParagraphEditJson[] {
   const plain = (line = "") => ({ runs: [{ text: line }], layout: {} });
   const before = base.map(({ id = "", version = "", text: line }) => ({ id, version, ...plain(line) }));
   const lines = text.split(/[\n\r\v\f\u0085\u2028\u2029]/).map((line) => line.trim());
@@ -70,23 +67,20 @@ function entriesOfEarlierVersion(field: string, draft: Draft, shown: Meeting | u
 
 // sendDrafts sends what the person was typing, in any meeting, when the browser crashed or the battery ran out.
 export function sendDrafts(shown?: Meeting): void {
-  const account = me.value?.account ?? "";
-  try {
-    for (const [field, draft] of unfinishedNotes<Draft>(account)) {
-      const entries = Array.isArray(draft) ? draft : entriesOfEarlierVersion(field, draft, shown);
-      if (!entries) continue;
+  for (const key of store.keys(ownPrefix())) {
+    const draft = store.get<Unsent[] | Draft>(key) ?? [];
+    const entries = Array.isArray(draft) ? draft : entriesOfEarlierVersion(key.slice(ownPrefix().length), draft, shown);
+    if (!entries) continue;
 
-      for (const entry of entries) outbox().add({ ...entry, state: "waiting" });
-      localStorage.removeItem(notesPrefix(account) + field);
-    }
-  } catch {
-    // A browser without storage has no drafts.
+    for (const entry of entries) outbox().add({ ...entry, state: "waiting" });
+    storeDraft(key, []);
   }
 }
 
 // sendDraftsOnce is for a page without a notebook. While another window has the focus, a draft may still be typed there.
-export function sendDraftsOnce(isTypedHere = () => false): void {
+export async function sendDraftsOnce(isTypedHere = () => false): Promise<void> {
+  await openStore();
   const send = () => isTypedHere() || sendDrafts();
   if (document.hasFocus()) send();
-  else addEventListener("focus", send, { once: true });
+  else addEventListener("focus", () => store.refresh().then(send), { once: true });
 }

@@ -3,6 +3,7 @@ import { signal } from "@preact/signals";
 import { type Command, Refusal } from "../../api";
 import type { ReceiptJson } from "../../gen/tavolo/command/v1/command_pb";
 import { uuid } from "../../uuid";
+import { unlessSlow } from "../store/store";
 import type { Shelf } from "./shelf";
 import { type Unsent, queueOf, toRefused, toRetried, toWaiting } from "./unsent";
 
@@ -23,7 +24,7 @@ const stopsEverything = ({ code }: Refusal): boolean => !code || /^(account|gate
 export class Outbox {
   // The commands, in order.
   readonly unsent = signal<Unsent[]>([]);
-  // The browser's storage did not take the last command, so what waits is lost with this tab.
+  // The browser's storage did not take the last words, so what waits may be lost with this tab.
   readonly isFull = signal(false);
   // The last command that this tab delivered. It changes before the command leaves `unsent`.
   readonly delivered = signal<{ unsent: Unsent; receipt: ReceiptJson } | undefined>(undefined);
@@ -37,7 +38,12 @@ export class Outbox {
     readonly deliver: Deliver,
     readonly lock: Lock = (work) => work(),
   ) {
-    this.read();
+    const update = (keys: string[]) => {
+      this.isFull.value = shelf.store.isFull;
+      if (keys.some((key) => key.startsWith(shelf.prefix))) this.#read();
+    };
+    shelf.store.watch(update);
+    update([shelf.prefix]);
   }
 
   // add is for a caller that goes on at once. If the command is refused, it stays here with its words.
@@ -77,8 +83,7 @@ export class Outbox {
     this.#change((list) => list.map(change));
   }
 
-  // read takes over what another tab wrote.
-  read(): void {
+  #read(): void {
     const list = this.shelf.read();
     if (JSON.stringify(list) !== JSON.stringify(this.unsent.peek())) this.unsent.value = list;
   }
@@ -88,6 +93,11 @@ export class Outbox {
     this.#isFlushWanted = true;
     this.#flushing ??= this.#rounds();
     return this.#flushing;
+  }
+
+  // retry leaves a running flush alone, which on a slow connection would otherwise never end.
+  retry(): void {
+    if (!this.#flushing && this.unsent.peek().some(({ refused }) => !refused)) void this.flush();
   }
 
   async #rounds(): Promise<void> {
@@ -102,9 +112,10 @@ export class Outbox {
   }
 
   async #round(): Promise<void> {
+    await unlessSlow(this.shelf.store.refresh());
+
     const blockedQueues = new Set<string>();
     for (;;) {
-      this.read();
       const next = this.unsent.peek().find((u) => u.state !== "refused" && !blockedQueues.has(queueOf(u)));
       const failure = next && (await this.#attempt(next));
       if (!next) break;
@@ -117,6 +128,9 @@ export class Outbox {
       blockedQueues.add(queueOf(next));
       this.rewrite((u) => (queueOf(u) === queueOf(next) ? toWaiting(u, failure.code) : u));
     }
+
+    // The next tab must find what this round did, and a caller hears that its command waits only once it is stored.
+    await unlessSlow(this.shelf.store.save());
     this.#answerCallers();
   }
 
@@ -163,7 +177,5 @@ export class Outbox {
 
   #change(change: (list: Unsent[]) => Unsent[]): void {
     this.shelf.write(change(this.shelf.read()));
-    this.isFull.value = this.shelf.isFull;
-    this.read();
   }
 }

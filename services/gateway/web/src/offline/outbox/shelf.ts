@@ -1,57 +1,57 @@
-// Where an outbox keeps its commands: in the browser's storage, which all tabs share. What a full or forbidden storage
-// does not take stays in this tab's memory, and is sent all the same.
-import { type Unsent, fromStored, serialise } from "./unsent";
+// Where an outbox keeps its commands. Each has a key of its own, so that two tabs never overwrite each other's.
+import type { Change } from "../store/database";
+import { outboxPrefix } from "../store/keys";
+import type { Store } from "../store/store";
+import type { Unsent } from "./unsent";
 
-export type Store = Pick<Storage, "getItem" | "setItem" | "removeItem">;
+type Shelved = [position: number, unsent: Unsent];
 
-const has = (list: Unsent[], { id }: Unsent): boolean => list.some((other) => other.id === id);
+// What a browser deletes can stay in its files, so a ballot reaches the disk only if its first try fails or is slow.
+const withholdBallotFor = 2_000; // milliseconds
 
 export class Shelf {
-  // The last write of a command failed.
-  isFull = false;
-  // After a failed write: the list that it should have stored, and the list that the storage had instead.
-  #failed: { wanted: Unsent[]; stored: Unsent[] } | undefined;
+  readonly prefix: string;
 
-  // store is a function, because a browser that forbids storage throws at the mere mention of localStorage.
   constructor(
-    readonly key: string,
-    readonly store: () => Store,
-  ) {}
+    readonly store: Store,
+    account: string,
+  ) {
+    this.prefix = `${outboxPrefix}${account}:`;
+  }
 
   read(): Unsent[] {
-    const now = this.#stored();
-    if (!this.#failed) return now;
-
-    const { wanted, stored } = this.#failed;
-    const notSentByOtherTabs = wanted.filter((unsent) => has(now, unsent) || !has(stored, unsent));
-    const addedByOtherTabs = now.filter((unsent) => !has(stored, unsent) && !has(wanted, unsent));
-    return [...notSentByOtherTabs, ...addedByOtherTabs];
+    const shelved = this.store
+      .keys(this.prefix)
+      .sort()
+      .map((key) => this.store.get<Shelved>(key));
+    return shelved
+      .filter((one) => one !== undefined)
+      .sort(([a], [b]) => a - b)
+      .map(([, unsent]) => unsent);
   }
 
   write(list: Unsent[]): void {
-    const isStored = this.#put(list);
-    if (list.length > 0) this.isFull = !isStored;
+    const { store, prefix } = this;
+    const changes = new Map(store.keys(prefix).map((key): Change => [key, null]));
+    const ballots = new Set<string>();
 
-    // A shorter list usually fits, and spares the next page the commands that were sent.
-    if (!isStored) this.#put(this.#stored().filter((unsent) => has(list, unsent)));
-    this.#failed = isStored ? undefined : { wanted: list, stored: this.#stored() };
+    let last = 0;
+    for (const unsent of list) {
+      const key = prefix + unsent.id;
+      const position = store.get<Shelved>(key)?.[0];
+      last = position && position > last ? position : Math.max(last + 1, Date.now());
+      changes.set(key, JSON.stringify([last, unsent]));
+
+      if (unsent.state === "sending" && unsent.about.startsWith("ballot:")) ballots.add(key);
+      if (ballots.has(key) && !position) this.#withhold(key);
+    }
+
+    for (const key of changes.keys()) if (!ballots.has(key)) store.withheld.delete(key);
+    store.change([...changes]);
   }
 
-  #put(list: Unsent[]): boolean {
-    try {
-      if (list.length > 0) this.store().setItem(this.key, serialise(list));
-      else this.store().removeItem(this.key);
-      return true;
-    } catch {
-      return false;
-    }
-  }
-
-  #stored(): Unsent[] {
-    try {
-      return JSON.parse(this.store().getItem(this.key) ?? "[]").map(fromStored);
-    } catch {
-      return [];
-    }
+  #withhold(key: string): void {
+    this.store.withheld.add(key);
+    setTimeout(() => this.store.withheld.delete(key) && this.store.save(), withholdBallotFor);
   }
 }

@@ -53,16 +53,3 @@ export function datingHeaders({ written, state }: Unsent): Record<string, string
   if (!written || (state === "sending" && age < freshFor)) return {};
   return { "Tavolo-Written-In": written.session, "Tavolo-Written-Ago": `${age}` };
 }
-
-// The stored form has `failed` instead of `state`. It must stay so, because during an upgrade the tabs of two versions
-// share it.
-type Stored = Omit<Unsent, "state"> & { failed?: boolean };
-
-export const serialise = (list: Unsent[]): string =>
-  JSON.stringify(list.map(({ state, ...rest }): Stored => ({ ...rest, failed: state !== "sending" })));
-
-// Earlier versions refused an entry for its age. It now waits like any other.
-export function fromStored({ failed, ...rest }: Stored): Unsent {
-  const unsent: Unsent = { ...rest, state: rest.refused ? "refused" : failed ? "waiting" : "sending" };
-  return `${unsent.refused?.key}` === "gateway/written-too-long-ago" ? toRetried(unsent) : unsent;
-}

@@ -4,7 +4,7 @@ import { sendDraftsOnce, watchKeeping } from "../offline/entries";
 import { inRoom } from "../parts/frame";
 
 export { beginMeeting, openCopy, roomOnDevice } from "../offline/copy";
-export { Waiting } from "../parts/waiting";
+export { Waiting } from "./waiting";
 export { KeptPlan } from "./keptplan";
 
 const isMeeting = (): boolean => inRoom.peek() !== undefined;
@@ -12,4 +12,4 @@ const hasNothingToShow = (): boolean => !isMeeting() && document.querySelector("
 
 watchCopy({ isMeeting, hasNothingToShow });
 watchKeeping();
-sendDraftsOnce(isMeeting);
+void sendDraftsOnce(isMeeting);

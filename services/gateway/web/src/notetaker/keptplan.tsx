@@ -1,7 +1,7 @@
 // A prepared meeting without a connection: its agenda, and the one thing that can be done with it.
 import type { SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { beginMeeting, eveningsAround, keptGroups, leftOpen } from "../offline/copy";
-import { agendaOf } from "./here";
+import { agendaOf } from "../meeting/here";
 import { Button } from "../parts/form";
 import { A, Section } from "../parts/screen";
 import { titleOf } from "../parts/summary";

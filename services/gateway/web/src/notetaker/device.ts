@@ -4,10 +4,10 @@ import { signal } from "@preact/signals";
 import { withWords } from "../words";
 
 // device is undefined until loadDevice has succeeded.
-export const device = signal<typeof import("./notetaker") | undefined>(undefined);
+export const device = signal<typeof import("./start") | undefined>(undefined);
 
-export async function loadDevice(): Promise<typeof import("./notetaker")> {
-  const loaded = await withWords(import("./notetaker"), "unsent");
+export async function loadDevice(): Promise<typeof import("./start")> {
+  const loaded = await withWords(import("./start"), "unsent");
   device.value = loaded;
   return loaded;
 }

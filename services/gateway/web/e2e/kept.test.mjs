@@ -1,0 +1,202 @@
+// Typed words outlast a killed browser and a closed tab, also beside other tabs, and go when their writer does.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { foundCommittee, hasCopy, laptop } from "./committee.mjs";
+import { readNotes, writeNotes } from "./console.mjs";
+import { inspect, photograph } from "./screens.mjs";
+import { everythingStored, holdDisk, leaveAsReleased, leftByReleased, storedWith } from "./stored.mjs";
+import { becomes, startBrowser, startLaptop, startTavolo, until, workspace } from "./tavolo.mjs";
+
+const trip = "Gita di primavera";
+
+let tavolo, browser, committee;
+before(async () => {
+  [tavolo, browser] = await Promise.all([startTavolo(), startBrowser()]);
+  committee = await foundCommittee(tavolo, browser);
+});
+after(async () => {
+  await browser?.close();
+  await tavolo?.end();
+});
+
+async function facilitator(t, name, device) {
+  const context = device ?? (await browser.newContext());
+  t.after(() => context.close());
+  const writer = await committee.join(name, { grant: "GRANT_FACILITATE", context });
+  return { ...writer, account: (await tavolo.callAs(context, "AccountService/GetMe", {})).account };
+}
+
+const savedHere = (page) => page.getByText("Salvato qui").waitFor();
+const recorded = (meeting, text) => becomes(async () => (await meeting.notes()).join("\n"), text);
+const cutOff = ({ context }) => context.route(/TakeNotes/, (route) => route.abort());
+const reconnect = ({ context }) => context.unroute(/TakeNotes/);
+
+async function tabWithoutClient({ context }) {
+  const page = await context.newPage();
+  await page.goto(`${tavolo.base}/livez`);
+  return page;
+}
+
+test("A browser killed after Saved loses nothing", async (t) => {
+  const profile = mkdtempSync(join(tmpdir(), "tavolo-profile-"));
+  let device = await startLaptop(profile);
+  t.after(async () => {
+    await device.context.close();
+    rmSync(profile, { recursive: true, maxRetries: 10 });
+  });
+  await facilitator(t, "Gina", device.context);
+  const cookies = await device.context.cookies();
+  const meeting = await committee.hold([trip]);
+  const page = await meeting.show(device);
+
+  await until("the copy", () => hasCopy(page));
+  const expires = await page.evaluate(async () => (await caches.match("/copy/meetings")).headers.get("Expires"));
+  assert.equal(Math.round((Date.parse(expires) - Date.now()) / 864e5), 180);
+
+  const text = Array.from({ length: 10 }, (_, n) => `Frase numero ${n + 1}.`).join("\n");
+  await device.context.setOffline(true);
+  await writeNotes(page, trip, text);
+  await savedHere(page);
+  await device.kill();
+  assert.deepEqual(await meeting.notes(), []);
+
+  // She signed in only seconds ago, and Chromium writes cookies late.
+  device = await startLaptop(profile);
+  await device.context.addCookies(cookies);
+  await meeting.show(device);
+  await recorded(meeting, text);
+});
+
+test("A tab closed before the write loses nothing", async (t) => {
+  const writer = await facilitator(t, "Elsa");
+  const meeting = await committee.hold([trip]);
+  const other = await tabWithoutClient(writer);
+  const page = await meeting.show(writer);
+  await cutOff(writer);
+  await writeNotes(page, trip, "Si parte alle nove.\n");
+  await savedHere(page);
+
+  const freeDisk = await holdDisk(other);
+  await page.keyboard.type("Alle sei");
+  await page.getByText("Sto salvando…").waitFor();
+  await page.close();
+  await freeDisk();
+
+  await reconnect(writer);
+  await meeting.show(writer);
+  await recorded(meeting, "Si parte alle nove.\nAlle sei");
+  await until(
+    "the sent words to go",
+    async () => !/tavolo-(handover|notes|outbox)/.test(await everythingStored(other)),
+  );
+});
+
+test("Two private tabs share what waits, and warn", async (t) => {
+  const writer = await facilitator(t, "Nora");
+  const meeting = await committee.hold([trip]);
+  const [first, second] = [await meeting.show(writer), await meeting.show(writer)];
+  await cutOff(writer);
+
+  await writeNotes(first, trip, "Uno.\n");
+  await becomes(() => readNotes(second, trip), "Uno.");
+  await writeNotes(second, trip, "\nDue.\n");
+  await savedHere(second);
+  await second.close();
+
+  await becomes(() => readNotes(first, trip), /Due\./);
+  await first.getByText("Apri Tavolo da qui, con la linea, entro sette giorni.").waitFor();
+  await savedHere(first);
+  await photograph(first, "kept-private");
+  await inspect(first, "it");
+  await reconnect(writer);
+  await recorded(meeting, "Uno.\nDue.");
+});
+
+test("A released tab keeps entries until Tavolo answers", async (t) => {
+  const writer = await facilitator(t, "Lia");
+  const meeting = await committee.hold([trip]);
+  const released = await tabWithoutClient(writer);
+  const page = await meeting.show(writer);
+
+  const { session, items } = meeting;
+  const text = "Dalla scheda vecchia.";
+  const request = { workspace, session, item: items[0], edits: [{ paragraph: "p1", text: { clear: text } }] };
+  const command = { id: "019aa000-0000-7000-8000-000000000801", name: "SessionService/TakeNotes", request };
+  const key = `tavolo-outbox:${writer.account}`;
+  await page.route(/GetMe/, (route) => route.abort());
+  await Promise.all([
+    page.waitForEvent("requestfailed", (failed) => failed.url().endsWith("GetMe")),
+    leaveAsReleased(released, key, [{ ...command, about: `entry:${session}`, text, failed: true }]),
+  ]);
+  assert.match(await leftByReleased(released, key), /scheda vecchia/);
+
+  await page.unroute(/GetMe/);
+  await recorded(meeting, text);
+  await becomes(() => leftByReleased(released, key), null);
+});
+
+// withDrafts opens a page on a device that has a draft and a past meeting of a released client.
+async function withDrafts(writer, path) {
+  const page = await tabWithoutClient(writer);
+  await page.setViewportSize(laptop);
+  await leaveAsReleased(page, `tavolo-draft:${writer.account}:/#words`, [Date.now(), "Parole a metà"]);
+  await leaveAsReleased(page, `tavolo-past:${writer.account}:comitato`, {
+    title: "Parole di marzo",
+    people: [],
+    points: [],
+  });
+  await page.goto(tavolo.base + path);
+  await storedWith(page, "Parole di marzo");
+  return page;
+}
+
+const wordsGo = (page) => until("the words to go", async () => !/Parole/.test(await everythingStored(page)));
+
+test("Signing out leaves no draft", async (t) => {
+  const writer = await facilitator(t, "Paola");
+  await tavolo.callAs(writer.context, "AccountService/MakeWayBack", {});
+  const page = await withDrafts(writer, "/me?show=devices");
+
+  await page.getByRole("button", { name: "Esci da qui" }).click();
+  for (const words of ["Parole a metà", "Parole di marzo"]) await page.getByRole("dialog").getByText(words).waitFor();
+  await page.getByRole("button", { name: "Esci lo stesso" }).click();
+  await wordsGo(page);
+});
+
+test("An announced erasure leaves no words", async (t) => {
+  const writer = await facilitator(t, "Rita");
+  const meeting = await committee.hold([trip]);
+  await tavolo.callAs(writer.context, "AccountService/AskToBeForgotten", {});
+  const page = await withDrafts(writer, meeting.path);
+  await cutOff(writer);
+  await writeNotes(page, trip, "Parole finite.\nParole non finite");
+  await savedHere(page);
+  await page.goto(`${tavolo.base}/livez`);
+
+  const erasure = { initiative: committee.initiative, participant: writer.participant, reason: "Prova", atOnce: true };
+  await committee.call("AccountService/ForgetPerson", erasure);
+  await until("the erasure", async () => !(await tavolo.callAs(writer.context, "AccountService/GetMe", {})).account);
+  await page.goto(`${tavolo.base}/enter`);
+  await wordsGo(page);
+});
+
+test("Chrome 109 works, and older browsers are told", async (t) => {
+  const writer = await facilitator(t, "Sara");
+  const meeting = await committee.hold([trip]);
+  await writer.context.addInitScript(() => {
+    for (const name of ["toSorted", "toSpliced", "toReversed", "with"]) delete Array.prototype[name];
+  });
+  const page = await meeting.show(writer);
+  await writeNotes(page, trip, "Uno.\nDue.\n");
+  await recorded(meeting, "Uno.\nDue.");
+  const sentence = page.getByText("Questo browser è troppo vecchio per Tavolo.");
+  assert.equal(await sentence.isVisible(), false);
+
+  await page.addInitScript(() => delete Array.prototype.findLast);
+  await page.reload();
+  await sentence.waitFor();
+  await photograph(page, "kept-old-browser");
+});
