@@ -121,7 +121,7 @@ func asvsProblems(text string, levels map[string]int, tests map[string]bool) (pr
 			problems = append(problems, id+" has the state "+state)
 		case state == "tested" && len(named) == 0 && !clientTests.MatchString(proof):
 			problems = append(problems, id+" is tested, but names no test")
-		case state == "built" && !citedFiles.MatchString(proof):
+		case state == "built" && !citedFiles.MatchString(proof) && !document.MatchString(proof):
 			problems = append(problems, id+" is built, but names no file")
 		}
 
