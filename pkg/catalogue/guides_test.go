@@ -11,7 +11,7 @@ import (
 )
 
 // guides are the pages in docs/ that use italics only for the words on a screen.
-var guides = []string{"facilitator", "votes", "evaluator", "trial"}
+var guides = []string{"members", "management", "facilitator", "votes", "evaluator", "trial"}
 
 var (
 	// notItalics matches the other uses of an asterisk in Markdown: code, bold and the bullet of a list.
