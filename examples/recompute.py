@@ -7,7 +7,7 @@
 
 It prints each figure beside the exported one, and ends with status 1 if any differ. Of departments on other servers
 (received.csv) it recomputes the roles from their signed counts, and takes the rows' words and the cautions as signed.
-docs/rules/figures.md has the definitions.
+docs/rules/figures.md and earlier-figures.md have the definitions.
 """
 from collections import defaultdict
 import csv

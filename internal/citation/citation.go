@@ -1,4 +1,4 @@
-// Package citation says which rules a request for figures follows (docs/rules/figures.md, "Citations").
+// Package citation says which rules a request for figures follows (docs/rules/earlier-figures.md, "Earlier citations").
 package citation
 
 import apiv1 "tavolo/proto/tavolo/api/v1"

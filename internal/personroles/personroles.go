@@ -1,5 +1,5 @@
 // Package personroles counts each person's roles over a period, and how decisive roles are spread among service users
-// (docs/rules/figures.md, "Each person's roles").
+// (docs/rules/earlier-figures.md, "Each person's roles").
 package personroles
 
 import (

@@ -15,7 +15,7 @@ import (
 
 // This file builds the tables that qualify a department's headline, which is the median role of its service users. A
 // caution is a warning that the headline may mislead. A check is the same median computed in another way. Further
-// tables have the data from which others can recompute both (docs/rules/figures.md).
+// tables have the data from which others can recompute both (docs/rules/figures.md and earlier-figures.md).
 
 // SummaryClient is an API client that can also fetch a summary ("headline") of each department: the typical role of
 // service users in its decisions, with warnings. With any other client, the tables that need summaries stay empty.

@@ -1,6 +1,6 @@
 package disclosure
 
-// This file decides which counts of a vote an evaluator may see (docs/rules/figures.md, "What evaluators read").
+// This file decides which counts of a vote an evaluator may see (docs/rules/readers.md, "What evaluators read").
 // Evaluators know who took part, so even the fact that a count is withheld must not reveal how anyone voted. The public
 // figures in vote.go build on these rules.
 

@@ -8,7 +8,7 @@ import (
 )
 
 // This file summarizes the roles in many decisions as a median role (see package role), with the details that
-// docs/rules/figures.md requires to be shown with it.
+// docs/rules/earlier-figures.md requires to be shown with it.
 
 // Aggregate is a statistical summary of the roles (none, consultative or decisive) that one person or group had in many
 // decisions. It holds the median role and the counts behind it. The name is unrelated to event sourcing.

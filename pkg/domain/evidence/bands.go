@@ -8,7 +8,7 @@ import (
 
 // This file summarizes how service users voted over a span of time. Facilitators see exact numbers. Evaluators see only
 // a band (low, middle or high), and only for spans with so many votes that the band does not reveal any single vote
-// (docs/rules/figures.md, "Bands").
+// (docs/rules/readers.md, "Bands").
 
 // Measure selects a statistic on the service users' ballots. Its values are part of the API and must not change.
 type Measure string

@@ -6,7 +6,7 @@ import (
 )
 
 // minSurveyRespondents is the number of organisations that must answer a survey question before their answers are shown
-// (docs/rules/figures.md, "Declared").
+// (docs/rules/figures.md, "The survey's Table 3").
 const minSurveyRespondents = 3
 
 // DeclaredKey is the map key for survey results. Item is a question code in the 2025 national survey, and Option an

@@ -10,7 +10,7 @@ import (
 )
 
 // This file computes the context for the headline, which is the median role of service users in a period: the data on
-// which it is based, its trend, and robustness checks that compute the role in other ways (docs/rules/figures.md).
+// which it is based, its trend, and robustness checks that compute the role in other ways (docs/rules/earlier-figures.md).
 
 // RoleCount counts how often service users had each role in decisions. Some recounts use meetings or items as the unit.
 type RoleCount struct{ Decisive, Consultative, None, Other int }

@@ -10,7 +10,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file restricts the statistics on ballots that evaluators see (docs/rules/figures.md, "What evaluators read").
+// This file restricts the statistics on ballots that evaluators see (docs/rules/earlier-figures.md, "Strength").
 // Evaluators can query any period and group, and could isolate a single vote by comparing two responses. These
 // statistics therefore cover whole calendar quarters of a department, or are omitted.
 

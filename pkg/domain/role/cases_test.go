@@ -96,7 +96,7 @@ func TestJudge_MatchesPublishedExamples(t *testing.T) {
 	}
 }
 
-// All figures and flags of the worked examples in roles.md. The file of cases has only some of them.
+// All figures and flags of the worked examples. The file of cases has only some of them.
 var publishedFigures = []struct {
 	id, who, power string
 	pivotal        role.Pivotal

@@ -11,7 +11,7 @@ import (
 )
 
 // This file computes the figures that accompany a role and show how strong it was, such as voting power and speaking
-// time. They never change the role itself (docs/rules/figures.md).
+// time. They never change the role itself (docs/rules/earlier-figures.md).
 
 // AnsweredWithin is the deadline for replying to a participant's advice. The statistic Strength.AdviceAnswered counts
 // only replies that come within this time.
@@ -328,7 +328,7 @@ func (f *roleFacts) pivotalInSecretVote() Pivotal {
 }
 
 // minVotersToPublish is the minimum number of voters that a constituency needs before its totals in a secret vote may
-// be published (docs/rules/figures.md).
+// be published (docs/rules/secret.md).
 const minVotersToPublish = 5
 
 // Publishable reports whether the totals by constituency of a secret vote may be shown without revealing individual

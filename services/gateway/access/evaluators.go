@@ -105,7 +105,7 @@ func pseudonymize(person *apiv1.ParticipantView) {
 }
 
 // hideVoters redacts a decision for evaluators. It removes each voter's side, how they voted or advised, and any counts
-// that would reveal an individual vote. It keeps the fact that a participant voted or advised. See figures.md, "What
+// that would reveal an individual vote. It keeps the fact that a participant voted or advised. See readers.md, "What
 // evaluators read".
 func hideVoters(decision *apiv1.DecisionView) {
 	WithholdCounts(decision)

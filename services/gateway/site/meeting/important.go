@@ -21,7 +21,7 @@ var (
 	})
 )
 
-// loadMarkFormPage offers only the items on which no vote has opened yet. See docs/rules/figures.md, "Checks".
+// loadMarkFormPage offers only the items on which no vote has opened yet. See docs/rules/earlier-figures.md, "Checks".
 func loadMarkFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 	if err != nil {
