@@ -22,6 +22,9 @@ var (
 	paragraphBreak = regexp.MustCompile(`\n\n|\n *(?:\*|\d+\.) `)
 )
 
+// endOfTranslation stands in an original before a last part to which the translation only links.
+const endOfTranslation = "<!-- The translation ends here. -->"
+
 // numberWords lacks one and six, because "una" is also an article and "sei" a verb.
 var numberWords = map[string]string{
 	"two": "2", "twice": "2", "due": "2", "three": "3", "tre": "3", "four": "4", "quattro": "4", "five": "5", "cinque": "5",
@@ -49,7 +52,8 @@ func TestItalianDocumentsMatchTheirOriginals(t *testing.T) {
 		original := strings.TrimSuffix(path, ".it.md") + ".md"
 		italian := readFile(t, path)
 
-		headings, want := outline(readFile(t, original))
+		english, _, _ := strings.Cut(readFile(t, original), endOfTranslation)
+		headings, want := outline(english)
 		_, got := outline(italian)
 		if len(got) != len(want) {
 			t.Errorf("%s has %d headings, want %d as in %s", path, len(got), len(want), original)
