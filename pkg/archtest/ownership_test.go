@@ -29,7 +29,8 @@ var ownershipTests = []struct{ rule, tests string }{
 
 	{"In a closed meeting no question", "TestNothingIsPosedOpenedOrVotedOnceTheMeetingIsOver TestAVoteWithAClosingTimeOfItsOwnGoesOnAfterTheMeeting TestTheEndOfAMeetingStopsItsVotesInTheSameBatch"},
 	{"A vote opened by mistake", "TestAVoteOpenedByMistakeIsCancelledWhileItsResultIsUnknown TestAQuestionIsPutAgainOnceItsVoteWasCancelled TestACancelledVoteIsAFindingAndInNoFigure TestAVoteThatIsStruckIsAFinding"},
-	{"A question that was only begun", "TestAQuestionThatWasOnlyBegunIsThrownAway TestAQuestionThatWasOnlyBegunIsReworded TestAMeetingThatWasAnnouncedCanBeCalledOff TestTheOldDayOfAMovedMeetingStaysReadable TestAMeetingClosedByMistakeGoesOnWithinADay TestAMeetingBegunByMistakeIsAnnouncedAgainUntilTheFirstVote TestAMeetingThatWasCalledOffStaysInCalendarsAsCancelled"},
+	{"A question that was only begun", "TestAQuestionThatWasOnlyBegunIsThrownAway TestAQuestionThatWasOnlyBegunIsReworded"},
+	{"A meeting can be called off", "TestAMeetingThatWasAnnouncedCanBeCalledOff TestTheOldDayOfAMovedMeetingStaysReadable TestAMeetingClosedByMistakeGoesOnWithinADay TestAMeetingBegunByMistakeIsAnnouncedAgainUntilTheFirstVote TestAMeetingThatWasCalledOffStaysInCalendarsAsCancelled"},
 
 	{"A dispute ends when its author", "TestFacilitatorCannotEndADispute TestContesterAgreesOrWithdraws TestWithoutAnAnswerForThirtyDaysADisputeLapses TestACorrectionDoesNotEndADispute TestADisputeWithoutAnAnswerLapses TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly"},
 	{"**The voter asks**", "TestAWrongBallotIsCorrectedWithOneWitnessWhileTheOutcomeStays TestOnlyPeopleWhoWereThereAnswerForThemselves"},
@@ -42,14 +43,14 @@ var ownershipTests = []struct{ rule, tests string }{
 		"**When enough people agree**",
 		"TestACorrectionIsDatedAtTheClose TestADisputeSettledInWordsChangesNoBallot TestACorrectedBallotOutlastsALaterCorrectionOfTheDecision",
 	},
-	{"**An outcome can no longer", "TestAnOutcomeThatPeopleActedOnStays"},
+	{"**An outcome cannot be corrected**", "TestAnOutcomeThatPeopleActedOnStays"},
 
 	{"The speaker can correct or withdraw", "TestSpeakerCorrectsTextAndDestroysTheEarlierOne TestOnlyTheTypistCorrectsATypedText TestWithdrawnTextKeepsSpeakerAndDuration TestApprovedMinutes_OnlyTheSpeakerCorrectsAText TestWordsTakenBackStayAwayWhateverAFileSays TestCorrectedWordsOutliveAnOlderFile"},
 	{"A newcomer gives only a name", "TestUnaskedConsentCountsAsRefusedUntilAnswered TestDeclareCapacity_AppliesAtOnceUntilThePersonVotes TestPlaceDecidesNamesAndQuotations"},
 	{"A withdrawn consent applies", "TestPlaceDecidesNamesAndQuotations"},
 	{"The facilitator can hide words", "TestTextIsHiddenWithAReasonAndShownAgain"},
-	{"They can write from the moment", "TestMembersWriteBeforehandUntilTheMeetingReachesTheItem"},
-	{"The words are their contribution", "TestMemberWritesOnAnItemBeforehand"},
+	{"A member can write from the moment", "TestMembersWriteBeforehandUntilTheMeetingReachesTheItem"},
+	{"The words are her contribution", "TestMemberWritesOnAnItemBeforehand"},
 	{"The facilitator sees them", "TestSessionShowsWordsWrittenBeforehand"},
 	{"They count for the role", "TestMembersWriteBeforehandUntilTheMeetingReachesTheItem"},
 
@@ -89,11 +90,11 @@ var ownershipTests = []struct{ rule, tests string }{
 		"TestEvaluatorsAndMembersReadWhatWasEntered TestSideChangesNeedAnEarlierSide",
 	},
 	{
-		"A facilitator can print a **personal card**",
+		"A facilitator can print a [personal card]",
 		"TestCardIsLimitedUntilItsWordsAreReplaced TestCardCannotLockItsOwnerOut",
 	},
 	{
-		"A card or a confirmation opens one group",
+		"A card or a confirmation opens",
 		"TestAdmission_LimitsEverythingThatDescendsFromIt TestAdmittedDevicesReadNoSecret TestMemberWithOnlyACardTakesPart",
 	},
 	{"An invitation to a meeting lasts", "TestInvitationLastsUntilItsMeetingHasEnded"},
