@@ -90,7 +90,7 @@ func TestPathsInReadmeExist(t *testing.T) {
 }
 
 func TestDocumentsLinkToExistingSections(t *testing.T) {
-	for _, path := range manual(t) {
+	for _, path := range projectFiles(t, ".md") {
 		for _, link := range sectionLink.FindAllStringSubmatch(readFile(t, path), -1) {
 			target := path
 			if link[1] != "" {
@@ -106,7 +106,7 @@ func TestDocumentsLinkToExistingSections(t *testing.T) {
 
 // anchors returns the anchors of a document's headings, as GitHub derives them.
 func anchors(text string) (names []string) {
-	for _, match := range heading.FindAllStringSubmatch(text, -1) {
+	for _, match := range heading.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
 		name := notInAnchor.ReplaceAllString(strings.ToLower(match[1]), "")
 		names = append(names, strings.ReplaceAll(name, " ", "-"))
 	}
@@ -124,9 +124,9 @@ func TestDocumentsNameExistingTasks(t *testing.T) {
 	}
 }
 
-func TestPicturesInDocumentsExist(t *testing.T) {
+func TestLinkedFilesAndPicturesExist(t *testing.T) {
 	shown := map[string]bool{}
-	for _, document := range manual(t) {
+	for _, document := range projectFiles(t, ".md") {
 		for _, match := range localLink.FindAllStringSubmatch(readFile(t, document), -1) {
 			target := match[1] + match[2]
 			shown[filepath.Base(target)] = true
