@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -13,14 +12,11 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/pkg/catalogue"
 	. "tavolo/tests/systemtest"
 )
 
 // These tests compare the documents with the program's commands, flags and routes. pkg/archtest does the same for
 // identifiers and files.
-
-const commandReferencePath = "../../docs/commands.md"
 
 var (
 	// codeSpan matches a block of code, or code within a line.
@@ -139,53 +135,5 @@ func TestDocumentsNameExistingRoutes(t *testing.T) {
 
 	if exists("/w/" + DSM + "/nowhere") {
 		t.Error("a planted address exists, want it to be unknown")
-	}
-}
-
-func commandReference() string {
-	program := kong.Must(&commands{}).Model.Node
-	fillHelp(program, func(key string, _ ...any) string { return catalogue.CommandLine.Template(catalogue.English, key) })
-
-	var page strings.Builder
-	page.WriteString("# Commands\n\n`tavolo COMMAND --help` explains each flag, and so does `man tavolo`. A flag such as " +
-		"`--public-url` can also be\nset as `TAVOLO_PUBLIC_URL`. `go test ./services/tavolo -run CommandReference -update` " +
-		"writes this page.\n")
-
-	heading := ""
-	for _, leaf := range program.Leaves(true) {
-		if title := leaf.ClosestGroup().Title; title != heading {
-			heading = title
-			fmt.Fprintf(&page, "\n## %s\n", strings.TrimSuffix(title, ":"))
-		}
-
-		fmt.Fprintf(&page, "* **`%s`**: %s", leaf.Path(), leaf.Help)
-		var flags []string
-		for _, flag := range leaf.Flags {
-			if !flag.Hidden {
-				flags = append(flags, "`--"+flag.Name+"`")
-			}
-		}
-		if len(flags) > 0 {
-			fmt.Fprintf(&page, "\n  It takes %s.", strings.Join(flags, ", "))
-		}
-		page.WriteString("\n")
-	}
-
-	return page.String()
-}
-
-func TestCommandReferenceMatchesTheProgram(t *testing.T) {
-	t.Parallel()
-
-	want := commandReference()
-	if *update {
-		if err := os.WriteFile(commandReferencePath, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	got, err := os.ReadFile(commandReferencePath)
-	if diff := cmp.Diff(want, string(got)); err != nil || diff != "" {
-		t.Errorf("docs/commands.md is outdated; run this test with -update: %v (-want +got):\n%s", err, diff)
 	}
 }

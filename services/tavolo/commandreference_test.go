@@ -1,0 +1,110 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/alecthomas/kong"
+	"github.com/google/go-cmp/cmp"
+
+	"tavolo/pkg/catalogue"
+)
+
+const commandReferencePath = "../../docs/commands.md"
+
+const commandReferenceStart = "# Commands\n\n" +
+	"`tavolo COMMAND --help` and `man tavolo` print the same explanations, and name the variable that can set a flag,\n" +
+	"such as `TAVOLO_PUBLIC_URL` for `--public-url`.\n\n" +
+	"<!-- Written by: go test ./services/tavolo -run CommandReference -update -->\n"
+
+var documentInHelp = regexp.MustCompile(`[\w/-]+\.md`)
+
+// commandReference explains a flag that several commands share only under the first of them.
+func commandReference(t *testing.T) string {
+	program := kong.Must(&commands{}).Model.Node
+	fillHelp(program, func(key string, _ ...any) string { return catalogue.CommandLine.Template(catalogue.English, key) })
+
+	var page strings.Builder
+	page.WriteString(commandReferenceStart)
+
+	heading, explainedUnder := "", map[string]string{}
+	for _, leaf := range program.Leaves(true) {
+		if title := leaf.ClosestGroup().Title; title != heading {
+			heading = title
+			fmt.Fprintf(&page, "\n## %s\n", strings.TrimSuffix(title, ":"))
+		}
+		fmt.Fprintf(&page, "\n### %s\n%s\n", leaf.Path(), leaf.Help)
+		writeFlags(&page, leaf, explainedUnder)
+	}
+
+	return documentInHelp.ReplaceAllStringFunc(page.String(), func(path string) string { return linkByTitle(t, path) })
+}
+
+func writeFlags(page *strings.Builder, command *kong.Node, explainedUnder map[string]string) {
+	var rows, shared []string
+	for _, argument := range command.Positional {
+		rows = append(rows, helpRow(strings.ToUpper(argument.Name), argument))
+	}
+
+	for _, flag := range slices.DeleteFunc(slices.Clone(command.Flags), func(f *kong.Flag) bool { return f.Hidden }) {
+		row := helpRow("--"+flag.Name, flag.Value)
+		if anchor, ok := explainedUnder[row]; ok {
+			shared = append(shared, fmt.Sprintf("[`--%s`](#%s)", flag.Name, anchor))
+			continue
+		}
+		explainedUnder[row] = strings.ReplaceAll(command.Path(), " ", "-")
+		rows = append(rows, row)
+	}
+
+	if len(rows) > 0 {
+		fmt.Fprintf(page, "\n%s\n", strings.Join(rows, "\n"))
+	}
+	if len(shared) > 0 {
+		fmt.Fprintf(page, "\nIt shares these flags with a command above: %s.\n", strings.Join(shared, ", "))
+	}
+}
+
+func helpRow(name string, value *kong.Value) string {
+	choices := slices.DeleteFunc(value.EnumSlice(), func(choice string) bool { return choice == "" })
+	listed := strings.Join(choices, ", ")
+	row := fmt.Sprintf("* `%s`: %s", name, strings.NewReplacer("{{.values}}", listed, "<", `\<`).Replace(value.Help))
+	if slices.ContainsFunc(choices, func(choice string) bool { return !strings.Contains(row, choice) }) {
+		row += " Values: " + listed + "."
+	}
+	if value.Default != "" {
+		row += " Default: `" + value.Default + "`."
+	}
+	return row
+}
+
+func linkByTitle(t *testing.T, path string) string {
+	text, err := os.ReadFile(filepath.Join("../..", path))
+	if err != nil {
+		t.Fatalf("the help names %s: %v", path, err)
+	}
+
+	title, _, _ := strings.Cut(strings.TrimPrefix(string(text), "# "), "\n")
+	target, _ := filepath.Rel("docs", path) // both are relative to the root
+	return fmt.Sprintf("[%s](%s)", title, target)
+}
+
+func TestCommandReferenceMatchesTheProgram(t *testing.T) {
+	t.Parallel()
+
+	want := commandReference(t)
+	if *update {
+		if err := os.WriteFile(commandReferencePath, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	got, err := os.ReadFile(commandReferencePath)
+	if diff := cmp.Diff(want, string(got)); err != nil || diff != "" {
+		t.Errorf("docs/commands.md is outdated; run this test with -update: %v (-want +got):\n%s", err, diff)
+	}
+}
