@@ -299,13 +299,13 @@ tasks:
       - TAVOLO_LANG=en {{.USR}}/bin/tavolo --man | gzip -9n > {{.USR}}/share/man/man1/tavolo.1.gz
       - TAVOLO_LANG=it {{.USR}}/bin/tavolo --man | gzip -9n > {{.USR}}/share/man/it/man1/tavolo.1.gz
       - echo 'complete -C /usr/bin/tavolo tavolo' > {{.USR}}/share/bash-completion/completions/tavolo
-      - cp -r README*.md CHANGELOG.md SECURITY.md LICENSE docs/*.md docs/rules {{.USR}}/share/doc/tavolo/
+      - deploy/package/manual.sh {{.USR}}/share/doc/tavolo
       - gzip -9n < CHANGELOG.md > {{.USR}}/share/doc/tavolo/changelog.gz
       - cat LICENSE deploy/package/copyright > {{.USR}}/share/doc/tavolo/copyright
       - deploy/package/licences.sh > {{.USR}}/share/doc/tavolo/libraries.txt
       - go run ./deploy/sbom {{.USR}}/bin/tavolo {{.VERSION}} > {{.USR}}/share/doc/tavolo/sbom.cdx.json
       - chmod -R u=rwX,go=rX .package/root
-      - find .package/root -exec touch --date=@{{.COMMITTED}} {} +
+      - find .package/root -exec touch --no-dereference --date=@{{.COMMITTED}} {} +
       - "{{.NFPM}} package --config deploy/package/nfpm.yaml --packager deb --target .package/"
       - tar -c --sort=name --format=gnu --owner=0 --group=0 --numeric-owner --transform 's,^,tavolo-{{.VERSION}}/,' -C .package/root/usr bin lib share | gzip -9n > .package/tavolo_{{.VERSION}}_{{.GOARCH}}.tar.gz
 
