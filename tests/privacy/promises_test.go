@@ -38,7 +38,7 @@ var readersOfRow = map[string][]string{
 	"a token for minutes":               {"minutes token"},
 	memberRow:                           {"member", "observer"},
 	"a stand-in, who leads one meeting": {"stand-in and companion"},
-	"a companion (tutor)":               {"stand-in and companion"},
+	"a member's supporter":              {"stand-in and companion"},
 	evaluatorRow:                        {"evaluator"},
 	facilitatorRow:                      {"facilitator"},
 	administratorRow:                    {"administrator", "operator"},
