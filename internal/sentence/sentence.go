@@ -1,4 +1,4 @@
-// Package sentence says where a sentence ends. The web client has a twin (src/marks/sentences.ts), which reads the same
+// Package sentence says where a sentence ends. The web client has a twin (src/record/sentences.ts), which reads the same
 // abbreviations and is tested with the same cases (internal/markedtext/testdata/cases.json).
 package sentence
 

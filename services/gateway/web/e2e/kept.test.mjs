@@ -30,7 +30,7 @@ async function facilitator(t, name, device) {
 }
 
 const savedHere = (page) => page.getByText("Salvato qui").waitFor();
-const recorded = (meeting, text) => becomes(async () => (await meeting.notes()).join("\n"), text);
+const recorded = (meeting, text) => until(text, async () => (await meeting.notes()).join("\n") === text);
 const cutOff = ({ context }) => context.route(/TakeNotes/, (route) => route.abort());
 const reconnect = ({ context }) => context.unroute(/TakeNotes/);
 
