@@ -11,9 +11,17 @@ import (
 )
 
 // Progress tells a reader outside the group what has come of an outcome by now: the wait or the answer, its reason, and
-// the result. It names no one.
+// the result. It names no one. Feeds and calendars use it, so other words would change entries that are published.
 func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
-	words := OnPage(lang, summary, Names{})
+	return progress(Of(lang, summary, Names{}), lang, summary, now)
+}
+
+// ProgressOnPage is Progress in the words of OnPage.
+func ProgressOnPage(lang string, summary *feedv1.Summary, now time.Time) string {
+	return progress(OnPage(lang, summary, Names{}), lang, summary, now)
+}
+
+func progress(words Words, lang string, summary *feedv1.Summary, now time.Time) string {
 	words.Whose, words.Reason = "", typed.Isolate(words.Reason)
 	if gaptext.IsWaiting(words.Reason) { // it waits for the close of the meeting that wrote it down
 		words.Reason = ""

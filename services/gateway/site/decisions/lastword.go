@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -81,11 +82,10 @@ func (b Builder) RemovedMembersWarning() string {
 }
 
 // ConfirmationStatus renders how far a request has come. It returns nil if no answer is expected.
-func (b Builder) ConfirmationStatus() []doc.Block {
+func (b Builder) ConfirmationStatus(words outcometext.Words) []doc.Block {
 	if b.Decision.Request == nil {
 		return nil
 	}
-	words := b.Words()
 	return append([]doc.Block{doc.Notice(words.Label + ". " + words.Course)}, b.reasonPanel()...)
 }
 

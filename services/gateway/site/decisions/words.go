@@ -15,11 +15,13 @@ import (
 // This file says what a decision is called, and how far it has come.
 
 // Words words the outcome, with the names that the reader may know.
-func (b Builder) Words() outcometext.Words {
-	names := outcometext.Names{
+func (b Builder) Words() outcometext.Words { return b.OutcomeWords(b.Decision.Summary, b.KnownNames()) }
+
+// KnownNames returns the people in the outcome whom the reader may know.
+func (b Builder) KnownNames() outcometext.Names {
+	return outcometext.Names{
 		AskedBy: b.knownName(b.Decision.AskedBy), RecordedBy: b.knownName(requeststage.Writer(b.Decision.Request)),
 	}
-	return b.OutcomeWords(b.Decision.Summary, names)
 }
 
 // About says what the decision is about. The assumed matter applies if the decision states none.

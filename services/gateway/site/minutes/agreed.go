@@ -71,7 +71,7 @@ func (b builder) answerInAnnex(renderer decisions.Builder) []doc.Block {
 	if b.isOnlyAsked(renderer.Decision.Summary) {
 		return nil
 	}
-	return renderer.ConfirmationStatus()
+	return renderer.ConfirmationStatus(b.wordsAsApproved(renderer.Decision.Summary, renderer.KnownNames()))
 }
 
 func isSendingOrOfTasks(act *apiv1.ActView) bool {

@@ -138,7 +138,9 @@ func TestMinutes_OfEarlierVersionsKeepTheirWords(t *testing.T) {
 		input.Session.Items[0].Decisions[0].Summary = &feedv1.Summary{
 			Kind: "request", Label: "refused", Request: &feedv1.RequestSummary{Answer: "no", WrittenDown: true},
 		}
+		input.Session.Items[0].Decisions[0].Request = &apiv1.ConfirmationView{}
 		text = doctest.Markdown(t, buildMinutes("it", input))
+		doctest.Want(t, "minutes or annex have today's sentence", strings.Contains(text, "ne ha preso nota"), !tellsSending)
 		doctest.Want(t, "the answer has its former sentence", strings.Contains(text, "ha scritto la risposta"), tellsSending)
 	}
 }
