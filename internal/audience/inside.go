@@ -142,7 +142,9 @@ func (a Audience) Notes(
 	}
 
 	opened := markedtext.OpenNotes(group, meeting, decrypt)
-	for i, parts := range markedtext.ShowNotes(opened, place.Privacy(group)) {
+	shown := markedtext.ShowNotes(opened, place.Privacy(group))
+	markedtext.CloseUp(meeting, opened, shown)
+	for i, parts := range shown {
 		notes = append(notes, Note{Paragraph: opened[i].Paragraph, Parts: parts})
 	}
 

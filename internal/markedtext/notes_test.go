@@ -169,3 +169,23 @@ func TestPlainTextHasBulletsAndNumbers(t *testing.T) {
 		t.Errorf("Bullets (-want +got):\n%s", d)
 	}
 }
+
+func TestAListKeepsItsStartWithoutItsFirstPoint(t *testing.T) {
+	const number = eventv1.ParagraphKind_PARAGRAPH_KIND_NUMBER
+	for isOfEarlierVersion, want := range map[bool]string{false: "5. 6. 9. ", true: "1. 2. 9. "} {
+		var notes []markedtext.Note
+		for _, layout := range []*eventv1.ParagraphLayout{
+			{Kind: number, FirstNumber: 5, KeptOut: true}, {Kind: number, Depth: 1}, {Kind: number, KeptOut: true},
+			{Kind: number}, {Kind: number}, {Kind: number, KeptOut: true}, {Kind: number, FirstNumber: 9},
+		} {
+			notes = append(notes, markedtext.Note{Paragraph: session.Paragraph{Layout: layout}, Today: markedtext.Plain("x")})
+		}
+		meeting, shown := &session.State{}, markedtext.ShowNotes(notes, minoIsNotQuoted)
+		meeting.Adoption.IsOfEarlierVersion = isOfEarlierVersion
+
+		markedtext.CloseUp(meeting, notes, shown)
+		if got := strings.Join(markedtext.Bullets(notes, shown), ""); got != want {
+			t.Errorf("numbers, approved by an earlier version: %t = %q, want %q", isOfEarlierVersion, got, want)
+		}
+	}
+}

@@ -33,6 +33,7 @@ type RecordedParagraph struct {
 func (r *Record) paragraphs(decrypt Open) (byItem map[string][]RecordedParagraph, markedByID map[string]markedtext.Text) {
 	notes := markedtext.OpenNotes(r.Initiative, r.Session, decrypt)
 	shown := markedtext.ShowNotes(notes, audience.MinutesFile.Privacy(r.Initiative))
+	markedtext.CloseUp(r.Session, notes, shown)
 	bullets := markedtext.Bullets(notes, shown)
 	markedByID = make(map[string]markedtext.Text, len(notes))
 	for i, note := range notes {
