@@ -16,7 +16,7 @@ import (
 //go:embed surnames.json
 var surnamesJSON []byte
 
-var surnameWords = sync.OnceValue(func() (words struct{ NoSurnames, BeforePlaces []string }) {
+var surnameWords = sync.OnceValue(func() (words struct{ CommonSurnames, NoSurnames, BeforePlaces []string }) {
 	_ = json.Unmarshal(surnamesJSON, &words) // the tests read the same file
 	return words
 })
@@ -24,11 +24,12 @@ var surnameWords = sync.OnceValue(func() (words struct{ NoSurnames, BeforePlaces
 const capitalised = `\p{Lu}[\pL\pM]*(?:['’-]\p{Lu}[\pL\pM]*)*`
 
 var (
-	wordAfter     = regexp.MustCompile(`^(\.?)(?: (?:de|di|van|von|der|den|ben|bin|el))* (?:d['’])?(` + capitalised + `)([\d.'’]?)`)
+	wordAfter     = regexp.MustCompile(`^(\.?)(?: (?:de|di|van|von|der|den|ben|bin|el))*[ \xA0]{1,2}(?:d['’])?(` + capitalised + `)([\d.'’]?)`)
 	wordBefore    = regexp.MustCompile(`(?:^|[\s(«“"])(((?:D[aei]|D[ae]l|D[ae]lla|L[ao]|V[ao]n) )?(` + capitalised + `)(\.?) )$`)
 	innerStop     = regexp.MustCompile(`^\.(?:[,;:)]| \p{Ll}| \()`)
 	midSentence   = regexp.MustCompile(`(?i)(?:[\pL,;]|\b(?:sig|dott|dr|ssa|ra)\.) $`)
-	surnameEnding = regexp.MustCompile(`(?i)^.{4,}i$`)
+	surnameEnding = regexp.MustCompile(`(?i)^(?:.{4,}i|.{2,}(?:iello|uolo|uccio|ddu))$`)
+	clauseEnd     = regexp.MustCompile(`^[.,;:!?)]`)
 	nounEnding    = regexp.MustCompile(`(?i)(?:ioni|menti)$`)
 )
 
@@ -51,7 +52,7 @@ func (n *Names) WithSurnames(t Text) (wide Text) {
 		before, after := words(i-1), words(i+1)
 		left, right := "", surnameAfter(name.Typed, *after)
 		if right == "" && !strings.Contains(name.Typed, " ") {
-			left = surnameBefore(name.Typed, *before)
+			left = surnameBefore(name.Typed, *before, *after)
 		}
 		*before, *after = strings.TrimSuffix(*before, left), strings.TrimPrefix(*after, right)
 		if left+right != "" && name.Typed != "" {
@@ -62,14 +63,18 @@ func (n *Names) WithSurnames(t Text) (wide Text) {
 	return wide.Append(t)
 }
 
-// endsLikeSurname decides where a capital says nothing. Many Italian surnames end in i, and no verb in the third person.
-func endsLikeSurname(word string) bool {
-	return surnameEnding.MatchString(word) && !nounEnding.MatchString(word)
+func isCommonSurname(word string) bool {
+	return slices.Contains(surnameWords().CommonSurnames, strings.ToLower(word))
+}
+
+// readsAsSurname decides where a capital says nothing. Many Italian surnames end in i, and no verb in the third person.
+func readsAsSurname(word string) bool {
+	return isCommonSurname(word) || surnameEnding.MatchString(word) && !nounEnding.MatchString(word)
 }
 
 func mayBeSurname(name, word string) bool {
 	isAllCapitals := strings.ToUpper(name+word) == name+word
-	return !slices.Contains(surnameWords().NoSurnames, strings.ToLower(word)) && (!isAllCapitals || endsLikeSurname(word))
+	return !slices.Contains(surnameWords().NoSurnames, strings.ToLower(word)) && (!isAllCapitals || readsAsSurname(word))
 }
 
 func isInitial(word string) bool { return utf8.RuneCountInString(word) == 1 }
@@ -83,11 +88,11 @@ func surnameAfter(name, text string) string {
 		}
 
 		stop, word, next := match[1], match[2], match[3]
-		belongs := mayBeSurname(name, word) && !strings.ContainsAny(next, "0123456789")
+		belongs := (isCommonSurname(word) || mayBeSurname(name, word)) && !strings.ContainsAny(next, "0123456789")
 		if isInitial(word) {
 			belongs = next == "." || next == "" && !strings.Contains("AEÈIO", word)
 		}
-		if !belongs || stop != "" && !(isInitial(last) && endsLikeSurname(word)) {
+		if !belongs || stop != "" && !(isInitial(last) && readsAsSurname(word)) {
 			break
 		}
 		end, last = end+len(match[0])-len(next), word
@@ -99,7 +104,7 @@ func surnameAfter(name, text string) string {
 	return text[:end]
 }
 
-func surnameBefore(name, text string) string {
+func surnameBefore(name, text, after string) string {
 	match := wordBefore.FindStringSubmatch(text)
 	if match == nil {
 		return ""
@@ -108,8 +113,10 @@ func surnameBefore(name, text string) string {
 	whole, particle, word, stop := match[1], match[2], match[3], match[4]
 	lead := strings.TrimSuffix(text, whole)
 	previous := strings.ToLower(strings.TrimSpace(lead))
-	isPlace := slices.Contains(surnameWords().BeforePlaces, previous[strings.LastIndex(previous, " ")+1:])
-	isSurname := mayBeSurname(name, word) && (particle != "" || !isPlace && (midSentence.MatchString(lead) || endsLikeSurname(word)))
+	// After a place, the name begins a clause: "A Napoli Ada vede il mare".
+	isPlace := !isCommonSurname(word) && !clauseEnd.MatchString(after) &&
+		slices.Contains(surnameWords().BeforePlaces, previous[strings.LastIndex(previous, " ")+1:])
+	isSurname := mayBeSurname(name, word) && (particle != "" || !isPlace && (midSentence.MatchString(lead) || readsAsSurname(word)))
 	if isInitial(word) != (stop != "") || !isInitial(word) && !isSurname {
 		return ""
 	}

@@ -1,11 +1,11 @@
 // A member who is listed as Enzo is often written "Enzo Trabucchi". This is the twin of internal/markedtext/surnames.go,
 // and test/marks.test.ts gives both the same cases.
-import { beforePlaces, noSurnames } from "../../../../../internal/markedtext/surnames.json";
+import { beforePlaces, commonSurnames, noSurnames } from "../../../../../internal/markedtext/surnames.json";
 import { type Run, joinRuns, plainOf, sliceRuns } from "./runs";
 
 const capitalised = /\p{Lu}[\p{L}\p{M}]*(?:['’-]\p{Lu}[\p{L}\p{M}]*)*/u.source;
 const wordAfter = new RegExp(
-  `^(\\.?)(?: (?:de|di|van|von|der|den|ben|bin|el))* (?:d['’])?(${capitalised})([\\d.'’]?)`,
+  `^(\\.?)(?: (?:de|di|van|von|der|den|ben|bin|el))*[ \\xA0]{1,2}(?:d['’])?(${capitalised})([\\d.'’]?)`,
   "u",
 );
 const wordBefore = new RegExp(
@@ -15,11 +15,14 @@ const wordBefore = new RegExp(
 const innerStop = /^\.(?:[,;:)]| \p{Ll}| \()/u;
 const midSentence = /(?:[\p{L},;]|\b(?:sig|dott|dr|ssa|ra)\.) $/iu;
 
-// endsLikeSurname decides where a capital says nothing. Many Italian surnames end in i, and no verb in the third person.
-const endsLikeSurname = (word: string): boolean => /^.{4,}i$/i.test(word) && !/(?:ioni|menti)$/i.test(word);
+const isCommonSurname = (word: string): boolean => commonSurnames.includes(word.toLowerCase());
+
+// readsAsSurname decides where a capital says nothing. Many Italian surnames end in i, and no verb in the third person.
+const readsAsSurname = (word: string): boolean =>
+  isCommonSurname(word) || (/^(?:.{4,}i|.{2,}(?:iello|uolo|uccio|ddu))$/i.test(word) && !/(?:ioni|menti)$/i.test(word));
 
 const mayBeSurname = (name: string, word: string): boolean =>
-  !noSurnames.includes(word.toLowerCase()) && (/\p{Ll}/u.test(name + word) || endsLikeSurname(word));
+  !noSurnames.includes(word.toLowerCase()) && (/\p{Ll}/u.test(name + word) || readsAsSurname(word));
 
 const isInitial = (word: string): boolean => word.length === 1;
 
@@ -29,21 +32,25 @@ function surnameAfter(name: string, text: string): string {
     const [whole, stop, word = "", next = ""] = wordAfter.exec(text.slice(end)) ?? [];
     const belongs = isInitial(word)
       ? next === "." || (!next && !"AEÈIO".includes(word))
-      : mayBeSurname(name, word) && !/\d/.test(next);
-    if (!whole || !belongs || (stop && !(isInitial(last) && endsLikeSurname(word)))) break;
+      : (isCommonSurname(word) || mayBeSurname(name, word)) && !/\d/.test(next);
+    if (!whole || !belongs || (stop && !(isInitial(last) && readsAsSurname(word)))) break;
     [end, last] = [end + whole.length - next.length, word];
   }
   return text.slice(0, isInitial(last) && innerStop.test(text.slice(end)) ? end + 1 : end);
 }
 
-function surnameBefore(name: string, text: string): string {
+function surnameBefore(name: string, text: string, after: string): string {
   const [, whole, particle, word = "", stop] = wordBefore.exec(text) ?? [];
   if (!whole || isInitial(word) !== !!stop) return "";
 
   const lead = text.slice(0, -whole.length);
-  const isPlace = beforePlaces.includes(lead.trim().toLowerCase().split(" ").at(-1) ?? "");
+  // After a place, the name begins a clause: "A Napoli Ada vede il mare".
+  const isPlace =
+    !isCommonSurname(word) &&
+    !/^[.,;:!?)]/.test(after) &&
+    beforePlaces.includes(lead.trim().toLowerCase().split(" ").at(-1) ?? "");
   const isSurname =
-    mayBeSurname(name, word) && (particle || (!isPlace && (midSentence.test(lead) || endsLikeSurname(word))));
+    mayBeSurname(name, word) && (particle || (!isPlace && (midSentence.test(lead) || readsAsSurname(word))));
   return isInitial(word) || isSurname ? whole : "";
 }
 
@@ -70,7 +77,7 @@ export function withSurnames(runs: Run[]): Run[] {
     if (!name?.participants?.length || !own[0]?.text) continue;
 
     const right = surnameAfter(words, unmarked(after)).length;
-    const left = right > 0 || words.includes(" ") ? 0 : surnameBefore(words, unmarked(before)).length;
+    const left = right > 0 || words.includes(" ") ? 0 : surnameBefore(words, unmarked(before), unmarked(after)).length;
     if (left + right === 0) continue;
 
     const start = plainOf(before).length - left;
