@@ -1,4 +1,5 @@
 // Pasting into the notes. clipboards/ has one document, written by hand in the form in which each program copies it.
+// calc.html is what LibreOffice Calc 7.4 itself copied.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
@@ -7,7 +8,7 @@ import { notesOf } from "./console.mjs";
 import { becomes, startBrowser, startTavolo } from "./tavolo.mjs";
 
 const programs = ["word", "libreoffice", "googledocs", "outlook"];
-const titles = [...programs, "excel", "unseen", "letters", "markup"];
+const titles = [...programs, "excel", "calc", "unseen", "letters", "markup"];
 
 let tavolo, browser, committee, meeting, page;
 before(async () => {
@@ -79,11 +80,16 @@ test("Merged cells of a spreadsheet keep their neighbours in their columns", asy
   await becomes(() => recorded("excel"), "ROW|*Marzo*\tQuote\t120\nROW|\tCaffè\t90\nROW|Aprile\tTè\t5");
 });
 
+test("Calc's comments and its white words on white are not pasted", async () => {
+  await paste("calc", readFileSync(new URL("clipboards/calc.html", import.meta.url), "utf8"));
+  await becomes(() => recorded("calc"), "ROW|Voce\tEuro\tNota\nROW|Quote\t101.5\t\nROW|Caffè\t90\t\nROW|Tè\t5\t");
+});
+
 test("What the writer could not see is neither pasted nor linked", async () => {
   await paste(
     "unseen",
-    `<style>comment { display:none; } .nota { display: none } @media print { td { display: none } }</style>
-    <table><tr><td><a class="comment-indicator"></a><comment>Non ha pagato</comment>Quote<td>120<i class=nota>0</i></table>
+    `<style>.nota { display: none } @media print { td { display: none } }</style>
+    <table><tr><td>Quote<td>120<i class=nota>0</i></table>
     <div style="font-size:0">anteprima<p style="font-size:12px">Vedi<span style="visibility:hidden"> mai</span>
     <a href="https://example.org/vecchia">https://example.org/nuova</a></p></div>`,
   );

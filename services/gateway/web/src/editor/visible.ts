@@ -64,11 +64,25 @@ function dropSizeless(element: Element, inherited: boolean): void {
   }
 }
 
+// Only LibreOffice states every background. Elsewhere, white words may stand on a picture or on a dark page.
+function inColourOfBackground(body: Element, html: string): Element[] {
+  if (!/name="generator" content="LibreOffice/i.test(html)) return [];
+
+  const painted = "[bgcolor], [background], [data-style*=background]";
+  return matching(body, "font[color]").filter((font) => {
+    const behind = font.closest(painted);
+    const colour = behind ? behind.getAttribute("bgcolor") : "#ffffff";
+    const isAlike = font.getAttribute("color")?.toLowerCase() === colour?.toLowerCase();
+    return isAlike && !font.querySelector(`${painted}, [color]`);
+  });
+}
+
 export function visibleBodyOf(html: string): Element {
   const { body } = parse(html);
   const unseen = [
     ...[neverShown, ...hidingSelectors(html)].flatMap((selector) => matching(body, selector)),
     ...matching(body, "[data-style]").filter((element) => hides(styleOf(element))),
+    ...inColourOfBackground(body, html),
   ];
 
   // Rows and cells stay, empty, so that no other cell moves.
