@@ -109,13 +109,13 @@ func TestPublicChannelsTellRequestsAndTheirAnswers(t *testing.T) {
 		"the page": page, "the feed": feed, "the summary": texts.Next(t),
 		"the calendar": strings.ReplaceAll(awaitPage("/public/dsm/calendar.ics?group=g", "VEVENT"), `\,`, ","),
 	} {
-		written := "The group wrote down the answer on" // published entries keep their words
+		written, decided := "The group wrote down the answer on", "The group decided." // published entries keep their words
 		if channel == "the page" {
-			written = "The group noted it on"
+			written, decided = "The group noted it on", "Decided"
 		}
 		ExpectTexts(t, channel, text, "Accepted in part", "drives once a month", written,
 			"No answer for 8 months", "Request of one member", "for the town council", "The pavement is too narrow",
-			"Decided", "!Approved", "!Ada", "!Refused by management")
+			decided, "!Approved", "!Ada", "!Refused by management")
 	}
 
 	waiting := awaitPage("/public/dsm?part=waiting", "A locker")
