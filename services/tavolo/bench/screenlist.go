@@ -173,7 +173,7 @@ func (s sessionOverride) matches(pattern string) bool {
 
 var sessionOverrides = []sessionOverride{
 	{"/when/", nextSession}, {"/confirm/", endedSession}, {"{decision}/reason", endedSession},
-	{"{session}/influence", endedSession}, {"{session}/themes", endedSession},
+	{"{session}/influence", endedSession}, {"{session}/themes", endedSession}, {"/minutes/send", endedSession},
 	{"/documents/{number}", runningSession},
 }
 
