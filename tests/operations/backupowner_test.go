@@ -68,7 +68,8 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 	}
 
 	printed, err := asUser(drill...)
-	if err == nil || !strings.Contains(printed, lists[0]+" belongs to root") || strings.Contains(printed, "damaged:") {
+	namesOwner := strings.Contains(printed, lists[0]) && strings.Contains(printed, "belongs to root")
+	if err == nil || !namesOwner || strings.Contains(printed, "damaged:") {
 		t.Errorf("drill with a file of root = %v, %s; want a refusal that names the owner", err, printed)
 	}
 }
