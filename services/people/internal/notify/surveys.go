@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"tavolo/internal/call/query"
@@ -39,6 +40,8 @@ type SurveyMailer struct {
 	db          *accountdb.DB
 	mail        *Mail // nil if e-mail is disabled
 	mailBuilder messageBuilder
+	// addresses is held while an address is replaced, and while the result of an attempt is stored for one.
+	addresses sync.Mutex
 }
 
 // organisation is an invited organisation with its delivery state. It is a decrypted row of the table "organisation".
@@ -115,6 +118,9 @@ func (s *SurveyMailer) storeAddresses(ctx context.Context, req *peoplev1.InviteO
 	if s.mail == nil {
 		return decider.Refuse("account/news-unavailable")
 	}
+
+	s.addresses.Lock()
+	defer s.addresses.Unlock()
 	stored, err := s.readOrganisations(ctx, whereSurvey, req.Workspace, req.Questionnaire)
 	if err != nil {
 		return err
@@ -296,7 +302,15 @@ func (s *SurveyMailer) deliver(
 	ctx context.Context, to organisation, content message, dueCount int, now time.Time,
 ) error {
 	saveDeliveryStatus := func(sent int, sentAt int64, addressUnknown bool) error {
-		return s.db.Exec(context.WithoutCancel(ctx),
+		s.addresses.Lock()
+		defer s.addresses.Unlock()
+
+		ctx := context.WithoutCancel(ctx)
+		stored, err := s.readOrganisations(ctx, `id = ?`, to.id)
+		if err != nil || len(stored) == 0 || stored[0].address != to.address || stored[0].code != to.code {
+			return err // an address that was corrected meanwhile still needs its own invitation
+		}
+		return s.db.Exec(ctx,
 			`UPDATE organisation SET sent = ?, sent_at = ?, wrong = ? WHERE id = ?`, sent, sentAt, addressUnknown, to.id)
 	}
 	markSent := func() error { return saveDeliveryStatus(dueCount, now.Unix(), false /* addressUnknown */) }

@@ -3,6 +3,7 @@ package notify_test
 import (
 	"fmt"
 	netmail "net/mail"
+	"sync"
 	"testing"
 	"time"
 
@@ -139,4 +140,16 @@ func TestSurvey_ShowsWrongAddresses(t *testing.T) {
 	WantEqual(t, "address after the link that ends the messages", f.organisations()[0].Address, "")
 
 	WantCode(t, ErrorOf(f.inviteToSurvey(department("1", "Ada <ada@example.it>"))), "account/mail-malformed")
+}
+
+func TestSurvey_InvitesAddressCorrectedDuringAnAttempt(t *testing.T) {
+	t.Parallel()
+	f := startWithSurvey(t)
+	f.mailServer.setHooks(mailHooks{onRecipient: sync.OnceValue(func() error {
+		_, err := f.inviteToSurvey(department("1", "perugia@example.it"))
+		return err
+	})})
+
+	OK(f.inviteToSurvey(department("1", "peruggia@example.it")))(t)
+	WantEqual(t, "second recipient", f.waitForEmail(1).to, "perugia@example.it")
 }
