@@ -34,6 +34,7 @@ var frozenSets = map[string]string{
 	"0.1.0-dev-c8db4010": "2b3bb269d7aaf72284f127fb",
 	"1.0.0":              "0c2bc02d297dc94b58e07fc1",
 	"1.1.0":              "daf980bc4dafc4eef7bcdf1e",
+	"1.2.0":              "82866fde9bd667c6a3309748",
 }
 
 func TestReleasedPrograms_Run(t *testing.T) {
