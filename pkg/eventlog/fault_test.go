@@ -47,7 +47,7 @@ func runChild() {
 	nc, err := server.Connect(bus.Ledger)
 	must(err)
 
-	if os.Getenv(childEnv) != "kill" {
+	if os.Getenv(childEnv) == "half" {
 		eventlog.SetTimeouts(300*time.Millisecond, time.Second)
 	}
 
