@@ -24,17 +24,25 @@ func (n *Names) KeepFullNames(t Text) (kept Text) {
 	return kept
 }
 
+// findFullNames tries each word as a beginning, so that the result does not depend on the names before it, which an erasure
+// can remove.
 func (n *Names) findFullNames(text string) (fullNames []foundName) {
-	previous := foundName{Form: &Form{}}
-	for _, name := range n.find(text) {
-		sharesOwner := slices.ContainsFunc(name.bearers, func(id string) bool { return slices.Contains(previous.bearers, id) })
-		if sharesOwner && strings.TrimSpace(text[previous.end:name.start]) == "" {
-			name.start = previous.start
+	for words := splitWords(text); len(words) > 0; words = words[1:] {
+		form := n.match(words)
+		if form == nil {
+			continue
 		}
-		if len(splitWords(text[name.start:name.end])) > 1 {
-			fullNames = append(fullNames, name)
+
+		count := len(form.words)
+		if rest := words[count:]; len(rest) > 0 && strings.TrimSpace(text[words[count-1].end:rest[0].start]) == "" {
+			isBearer := func(id string) bool { return slices.Contains(form.bearers, id) }
+			if next := n.match(rest); next != nil && slices.ContainsFunc(next.bearers, isBearer) {
+				count += len(next.words)
+			}
 		}
-		previous = name
+		if count > 1 {
+			fullNames = append(fullNames, foundName{words[0].start, words[count-1].end, form})
+		}
 	}
 	return fullNames
 }

@@ -54,11 +54,11 @@ func (t Text) runsAt(words []span) (runs []int) {
 // Positions returns where a text, as it was sealed, has names that only the search hides from outsiders. It leaves out
 // the words at the known positions.
 func (n *Names) Positions(sealed Text, known []*peoplev1.NamePosition) (found []*peoplev1.NamePosition) {
-	words, marked := sealed.countedWords(), n.Mark(n.KeepFullNames(sealed))
+	typed := sealed.Typed()
+	words, marked := sealed.countedWords(), n.Mark(n.KeepFullNames(sealed)).withMarks(n.findOverlapping(typed))
 	covering, sealedRuns, markedRuns := byWord(known, len(words)), sealed.runsAt(words), marked.runsAt(words)
 
 	// A name goes on across a change of style, but not into the next cell of a table.
-	typed := sealed.Typed()
 	continuesName := func(i int) bool {
 		between, previous, own := typed[words[i-1].end:words[i].start], markedRuns[i-1], markedRuns[i]
 		return own == previous && !strings.Contains(between, "\t") ||
@@ -80,10 +80,35 @@ func (n *Names) Positions(sealed Text, known []*peoplev1.NamePosition) (found []
 	return found
 }
 
-// AreIn reports whether a text has one of the names, or a mark for one of their people.
+// findOverlapping also returns the rest of a name that begins inside another, such as "Re" in "Costa Nicolo Re". A reader's
+// search finds that name once the words before it are erased.
+func (n *Names) findOverlapping(text string) (found []foundName) {
+	words, taken := splitWords(text), 0
+	for i := range words {
+		if form := n.match(words[i:]); form != nil && i+len(form.words) > taken {
+			start := words[max(i, taken)].start
+			taken = i + len(form.words)
+			found = append(found, foundName{start, words[taken-1].end, form})
+		}
+	}
+	return found
+}
+
+// AreIn reports whether a text has one of the names, or a mark for one of their people. It ignores capitals, because a
+// surname needs none where it is also another member's first name.
 func (n *Names) AreIn(t Text) bool {
 	isKnown := func(id string) bool { return n.byID[id].ID != "" }
-	return slices.ContainsFunc(t.People(), isKnown) || len(n.find(t.Typed())) > 0
+	if slices.ContainsFunc(t.People(), isKnown) {
+		return true
+	}
+
+	words := splitWords(t.Typed())
+	for i := range slices.Backward(words) {
+		if words[i].capital = true; n.match(words[i:]) != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // WithPositions returns a text, as it was sealed, with a mark at each position. An erased name loses its words.

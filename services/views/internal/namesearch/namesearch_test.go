@@ -200,6 +200,20 @@ func changeMembers(t *rapid.T) {
 	})
 }
 
+func TestNameThatOverlapsAnotherStaysHidden(t *testing.T) {
+	r := newRecord(t)
+	r.enrol("a", "Anna Costa")
+	wording := r.write(markedtext.Plain("anna costa Nicolo Re viene"))
+	r.endName("a", &eventv1.ParticipantForgotten{Participant: "a"})
+	r.enrol("n", "Nicolo Re")
+	r.enrol("c", "Costa Nicolò")
+	r.endName("n", &eventv1.ParticipantForgotten{Participant: "n"})
+
+	if got, want := r.readOutside(wording), "[…] viene"; got != want {
+		t.Errorf("outsiders read %q, want %q", got, want)
+	}
+}
+
 func TestNewcomerChangesNoWordOfApprovedMinutes(t *testing.T) {
 	r := newRecord(t)
 	r.append(aggregate.Session, "g:s", &eventv1.SessionPrepared{}, &eventv1.SessionOpened{})
