@@ -31,7 +31,7 @@ func TestClientPackages_AreThoseThatBrowsersGet(t *testing.T) {
 	}
 
 	want := []string{
-		"@cloudflare/blindrsa-ts", "@preact/signals", "@preact/signals-core", stylesPackage, "orderedmap", "preact",
+		"@cloudflare/blindrsa-ts", "@preact/signals", "@preact/signals-core", stylesPackage, "idb", "orderedmap", "preact",
 		"prosemirror-commands", "prosemirror-history", "prosemirror-inputrules", "prosemirror-keymap", "prosemirror-model",
 		"prosemirror-state", "prosemirror-transform", "prosemirror-view", "rope-sequence", "sjcl",
 		"w3c-keyname",
