@@ -109,6 +109,14 @@ test("An item that comes back replaces nothing newer", async () => {
   assert.deepEqual([(await openOn(disk)).get(pastKey), Object.keys(left)], ["newer", []]);
 });
 
+test("A receipt does not tell a ballot's length", async () => {
+  const { length } = leave({ [outboxKey]: [{ id: "a", request: { choice: "CHOICE_FOR" } }] })[outboxKey] ?? "";
+  const receipts = (await openOn(new Disk())).keys("tavolo-transferred:");
+
+  assert.equal(receipts.length, 1);
+  assert.doesNotMatch(`${receipts}`, new RegExp(`\\b${length}\\b`));
+});
+
 test("Only an announced erasure deletes unsent words", () => {
   const staysAfter = (...views: Parameters<typeof followErasures>[0][]) => {
     storeOfPage.set(`${outboxKey}:1`, "words");

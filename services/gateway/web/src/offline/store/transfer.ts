@@ -32,11 +32,11 @@ function changesIn(store: Store, key: string, text: string): Change[] | undefine
 }
 
 // A browser that is killed brings back what was deleted from localStorage in its last minute. The receipt keeps that
-// from replacing newer words.
+// from replacing newer words. It must not have the text's length, which tells a ballot's choice.
 function receiptFor(key: string, text: string): string {
   let hash = 0;
   for (const sign of key + text) hash = Math.imul(hash ^ (sign.codePointAt(0) ?? 0), 0x01000193);
-  return `${receiptPrefix}${text.length}:${hash}`;
+  return `${receiptPrefix}${hash}`;
 }
 
 // transfer also refreshes the store. It resolves when the store shows the items, and removes them after the write.
