@@ -148,14 +148,20 @@ test("What is kept and cannot be read is no reason to stop", async () => {
   assert.equal(await say(boxOn("k", kept, ledger().tell), "2"), true);
 });
 
-test("A ballot reaches the disk only if it has to wait", async () => {
-  const kept = new Disk();
-  const { on, tell } = ledger();
-  const box = boxOn("k", kept, tell);
-  await box.send("DecisionService/CastBallots", { n: "first" }, "ballot:d:p");
-  on.line = false;
-  await box.send("DecisionService/CastBallots", { n: "second" }, "ballot:d:p");
-  assert.deepEqual(`${kept.writes}`.match(/first|second/g), ["second"]);
+test("Only entries reach the disk before they wait", async () => {
+  const written = async (about: string) => {
+    const kept = new Disk();
+    const { on, tell } = ledger();
+    const box = boxOn("k", kept, tell);
+    await box.send("DecisionService/CastBallots", { n: "first" }, about);
+    on.line = false;
+    await box.send("DecisionService/CastBallots", { n: "second" }, about);
+    return ["first", "second"].filter((n) => `${kept.writes}`.includes(n));
+  };
+
+  assert.deepEqual(await written("ballot:d:p"), ["second"]);
+  assert.deepEqual(await written("item:a"), ["second"]);
+  assert.deepEqual(await written("entry:g:s1"), ["first", "second"]);
 });
 
 test("What was refused because nobody is signed in stays, in order, until whoever sent it has come in again", async () => {
@@ -347,7 +353,7 @@ test("With a full storage commands are sent all the same, in order and once, and
   assert.deepEqual([log, box.unsent.value, store.texts.size, box.isFull.value], [["1", "2", "3"], [], 0, true]);
 
   store.isFull = false;
-  await say(box, "4");
+  await box.submit(entry("4"));
   assert.equal(box.isFull.value, false);
 });
 
@@ -362,5 +368,5 @@ test("Two tabs that add at the same moment keep both commands", async () => {
 test("A browser that forbids storage sends directly", async () => {
   const { log, tell } = ledger();
   const box = boxOn("k", { read: throwing, write: throwing }, tell);
-  assert.deepEqual([await say(box, "1"), log, box.isFull.value], [true, ["1"], true]);
+  assert.deepEqual([await box.submit(entry("1")), log, box.isFull.value], [true, ["1"], true]);
 });

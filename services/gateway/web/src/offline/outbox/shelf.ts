@@ -6,8 +6,10 @@ import type { Unsent } from "./unsent";
 
 type Shelved = [position: number, unsent: Unsent];
 
-// What a browser deletes can stay in its files, so a ballot reaches the disk only if its first try fails or is slow.
-const withholdBallotFor = 2_000; // milliseconds
+// What a browser deletes can stay in its files, so a ballot or a member's words reach the disk only if their first try
+// fails or is slow. An entry of the notebook cannot wait, because it replaces its draft at once.
+const withholdFor = 2_000; // milliseconds
+const mayWithhold = ({ state, about }: Unsent): boolean => state === "sending" && !about.startsWith("entry:");
 
 export class Shelf {
   readonly prefix: string;
@@ -33,7 +35,7 @@ export class Shelf {
   write(list: Unsent[]): void {
     const { store, prefix } = this;
     const changes = new Map(store.keys(prefix).map((key): Change => [key, null]));
-    const ballots = new Set<string>();
+    const firstTries = new Set<string>();
 
     let last = 0;
     for (const unsent of list) {
@@ -42,16 +44,16 @@ export class Shelf {
       last = position && position > last ? position : Math.max(last + 1, Date.now());
       changes.set(key, JSON.stringify([last, unsent]));
 
-      if (unsent.state === "sending" && unsent.about.startsWith("ballot:")) ballots.add(key);
-      if (ballots.has(key) && !position) this.#withhold(key);
+      if (mayWithhold(unsent)) firstTries.add(key);
+      if (firstTries.has(key) && !position) this.#withhold(key);
     }
 
-    for (const key of changes.keys()) if (!ballots.has(key)) store.withheld.delete(key);
+    for (const key of changes.keys()) if (!firstTries.has(key)) store.withheld.delete(key);
     store.change([...changes]);
   }
 
   #withhold(key: string): void {
     this.store.withheld.add(key);
-    setTimeout(() => this.store.withheld.delete(key) && this.store.save(), withholdBallotFor);
+    setTimeout(() => this.store.withheld.delete(key) && this.store.save(), withholdFor);
   }
 }
