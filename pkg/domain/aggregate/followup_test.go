@@ -150,15 +150,20 @@ func TestManagementCorrectsAnOpinionThatIsDone(t *testing.T) {
 
 func TestAtCloseKeepsDoneThatALaterNoRemoved(t *testing.T) {
 	t.Parallel()
-	e := eveningWith(t, agreement(groupAdvises))
-	e.must(groupLink("secret"), report("csm:s1", yes), report("csm:s1", carriedOut))
-	e.beginSecondMeeting()
-	e.must(byLink(no, "secret"))
-	e.wantLabel(decision.LabelRefused)
+	for _, steps := range [][]eventv1.FollowUpStep{{yes, carriedOut}, {yes, carriedOut, inPart}} {
+		e := eveningWith(t, agreement(groupAdvises))
+		e.must(groupLink("secret"))
+		for _, step := range steps {
+			e.must(report("csm:s1", step))
+		}
+		e.beginSecondMeeting()
+		e.must(byLink(no, "secret"))
+		e.wantLabel(decision.LabelRefused)
 
-	atClose := e.decision(d1).AtClose("csm:s1", decidertest.Now.Add(-time.Second))
-	if got := atClose.Summary().At(decidertest.Now).Label; got != decision.LabelDone {
-		t.Errorf("label at the close = %s, want %s", got, decision.LabelDone)
+		atClose := e.decision(d1).AtClose("csm:s1", decidertest.Now.Add(-time.Second))
+		if got := atClose.Summary().At(decidertest.Now).Label; got != decision.LabelDone {
+			t.Errorf("label at the close after %v = %s, want %s", steps, got, decision.LabelDone)
+		}
 	}
 }
 

@@ -32,7 +32,9 @@ func (s *State) AtClose(sessionID string, closedAt time.Time) *State {
 	if slices.ContainsFunc(s.Acts, isAnswer) && !slices.ContainsFunc(then.Acts, isAnswer) {
 		answer := restoreLast(isAnswer)
 		restoreLast(func(a Act) bool {
-			return a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTED && answer.SameAsOutcome && a.Seq > answer.Seq
+			// A meeting's "done" stays when it then rewords its yes.
+			stood := a.Seq > answer.Seq || a.InSession == sessionID && !a.Mistaken
+			return a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTED && answer.SameAsOutcome && stood
 		})
 	}
 	slices.SortStableFunc(then.Acts, func(a, b Act) int { return cmp.Compare(a.Seq, b.Seq) })
