@@ -47,6 +47,10 @@ func (y *drawnYear) approveMinutes() bool {
 
 	y.send(y.noteTaker, &commandv1.AdoptMinutes{Session: y.meetings[earlier].id, InSession: y.current.id})
 	y.meetings[earlier].approved = y.earlierOutcomes(y.meetings[earlier])
+	y.meetings[earlier].approvedTasks = map[*modelTask]string{}
+	for _, task := range y.tasks {
+		y.meetings[earlier].approvedTasks[task] = task.mark
+	}
 	return true
 }
 

@@ -64,6 +64,8 @@ type modelMeeting struct {
 	unmarkedNote string
 	// approved has copies of the other meetings' outcomes from when these minutes were approved. It is nil for a draft.
 	approved []*modelOutcome
+	// approvedTasks has the marks that the tasks had then.
+	approvedTasks map[*modelTask]string
 }
 
 // outcomeTerms is what the sheet of an outcome asks.
@@ -201,7 +203,10 @@ func (m *yearModel) mayHaveLeftThePage(o *modelOutcome) bool {
 }
 
 func (o *modelOutcome) hasTaskOfOpenMeeting() bool {
-	return o.kind == groupDecision && slices.ContainsFunc(o.tasks, func(t *modelTask) bool { return !t.meeting.isClosed() })
+	isOpen := func(m *modelMeeting) bool { return !m.isClosed() }
+	return o.kind == groupDecision && slices.ContainsFunc(o.tasks, func(t *modelTask) bool {
+		return isOpen(t.meeting) || slices.ContainsFunc(slices.Collect(maps.Keys(t.reviews)), isOpen)
+	})
 }
 
 // earlierOutcomes returns the other meetings' outcomes as a meeting's minutes know them.

@@ -227,7 +227,7 @@ func (r *yearReading) minutes() {
 			}
 		}
 		for _, task := range matching(r.tasks, func(t *modelTask) bool { return t.mark != "" }) {
-			line := strings.Join(lines[task.mark], " ")
+			line := strings.Join(lines[cmp.Or(meeting.approvedTasks[task], task.mark)], " ")
 			if step := task.reviews[meeting]; (line != "") != (step != 0) || !strings.Contains(line, stepWords[step]) {
 				r.errorf("%s in %s: got the line %q, want the step %v", task.mark, meeting.id, line, step)
 			}
@@ -469,6 +469,10 @@ func (r *yearReading) feeds() {
 		}
 
 		got, want := factsOfSummary(entry.GetSummary()), r.factsOfModel(o.asReleased())
+		if answer := o.answer(); got.Label == "overdue" && answer != nil && !answer.mayLeave() { // a deadline does not wait
+			want = r.factsOfModel(o)
+			want.Reason = ""
+		}
 		if r.isToldAs(o, got.Label) {
 			want.Label = got.Label
 		}
