@@ -135,11 +135,14 @@ export async function speak(page, language) {
 
 // inspectInEachLanguage looks at a settled screen in Italian, then in the other languages on the same page, and leaves it in Italian.
 export async function inspectInEachLanguage(page, diagnostic = () => {}) {
-  for (const language of languages) {
-    if (language !== "it") await speak(page, language);
-    await inspect(page, language, diagnostic);
+  try {
+    for (const language of languages) {
+      if (language !== "it") await speak(page, language);
+      await inspect(page, language, diagnostic);
+    }
+  } finally {
+    await speak(page, "it");
   }
-  await speak(page, "it");
 }
 
 // inspectInItalian is for screens that are not a participant's main ones. Only EVERY_CHECK adds their other languages.
