@@ -126,11 +126,8 @@ tasks:
     desc: Every Go test, or those of GO_PACKAGES, and the slowest of them.
     vars:
       EVENTS: {sh: mktemp}
-    env:
-      # Most test programs are small and short-lived, and rarer garbage collections save processor time.
-      GOGC: "400"
-      # The usual run draws the same cases each time, so that only a change can fail it. With 0, the long run draws new ones.
-      RAPID_SEED: '{{if .EVERY_CHECK}}0{{else}}1{{end}}'
+    # Most test programs are small and short-lived, and rarer garbage collections save processor time.
+    env: {GOGC: "400"}
     cmds:
       - defer: rm -f {{.EVENTS}}
       # Two tests at a time in each of three packages keep two processors busy, and leave the whole servers in tests/
