@@ -58,15 +58,24 @@ func (a Act) Written() time.Time {
 	return a.WrittenAt.AsTime()
 }
 
+// recorded is an act's event, or a type that embeds it, such as Act and decision.Act.
+type recorded interface {
+	GetKind() eventv1.ActKind
+	GetByElectorate() bool
+	GetInSession() string
+}
+
 // IsReply reports whether an act answers a request or passes it on.
-func IsReply(a Act) bool { return isAnswer(a) || a.Kind == eventv1.ActKind_ACT_KIND_PASSED_ON }
+func IsReply[A recorded](a A) bool {
+	return a.GetKind() == eventv1.ActKind_ACT_KIND_FINAL_ACT || a.GetKind() == eventv1.ActKind_ACT_KIND_PASSED_ON
+}
 
 // IsDoubt reports whether an act is a member's doubt. Even its time could point at her, so no reader gets the act.
-func IsDoubt(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DOUBTED }
+func IsDoubt[A recorded](a A) bool { return a.GetKind() == eventv1.ActKind_ACT_KIND_DOUBTED }
 
 // HasSuccessor reports whether an act says that another outcome of a meeting has taken this one's place.
-func HasSuccessor(a Act) bool {
-	return a.Kind == eventv1.ActKind_ACT_KIND_REVERSED && a.ByElectorate && a.InSession != ""
+func HasSuccessor[A recorded](a A) bool {
+	return a.GetKind() == eventv1.ActKind_ACT_KIND_REVERSED && a.GetByElectorate() && a.GetInSession() != ""
 }
 
 // AccountsForDue reports whether an act keeps a due date from passing without a word.

@@ -80,7 +80,7 @@ func (t Terms) Step(e *eventv1.ActRecorded) Step {
 		e.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !e.SameAsOutcome && !t.ExpectsAnswer
 
 	switch {
-	case HasSuccessor(Act{ActRecorded: e}):
+	case HasSuccessor(e):
 		return StepAskedAgain
 	case isReversal && e.ByElectorate:
 		return StepReplaced

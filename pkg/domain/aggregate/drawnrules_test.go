@@ -144,7 +144,7 @@ func (d *drawing) checkWhoAnswers(before *decision.State, cmd *commandv1.Command
 
 	hasLink := cmd.GetAnswerConfirmation().GetLink()+cmd.GetTakeBackStep().GetLink() != ""
 	step := cmd.GetRecordFollowUp()
-	hasNotRead := history.Replies(step.GetStep()) && !step.Undo && step.AfterAnswer == 0 && !decision.IsCarriedOver(before, *was)
+	hasNotRead := history.Replies(step.GetStep()) && !step.Undo && step.AfterAnswer == 0 && !decision.IsCarriedOver(before, decision.Act(*was))
 	if is := d.history(d.id).Answer; (hasLink && was.By == "d1" || hasNotRead) && (is == nil || is.Seq != was.Seq) {
 		return "the management's own answer was replaced by a link, or by a group that had not read it"
 	}

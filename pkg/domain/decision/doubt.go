@@ -16,7 +16,7 @@ import (
 // it stands for all later ones.
 func doubtOutcome(s *State, c *commandv1.DoubtOutcome) (proto.Message, error) {
 	h := HistoryOf(s)
-	own := slices.IndexFunc(h.Doubts, func(a *Act) bool { return IsLinkSecret(c.Secret, a.UndoHash) })
+	own := slices.IndexFunc(h.Doubts, func(a *history.Act) bool { return IsLinkSecret(c.Secret, a.UndoHash) })
 	switch {
 	case c.Undo && own >= 0:
 		return &eventv1.ActTakenBack{Sequence: h.Doubts[own].Seq, Kind: eventv1.ActKind_ACT_KIND_DOUBTED}, nil
@@ -24,7 +24,7 @@ func doubtOutcome(s *State, c *commandv1.DoubtOutcome) (proto.Message, error) {
 		return nil, nil
 	case !s.IsAdopted() || h.Stage != history.Done:
 		return nil, decider.Refuse("decision/seen-before-done")
-	case own >= 0, slices.ContainsFunc(h.Doubts, func(a *Act) bool { return len(a.UndoHash) == 0 }):
+	case own >= 0, slices.ContainsFunc(h.Doubts, func(a *history.Act) bool { return len(a.UndoHash) == 0 }):
 		return nil, nil
 	}
 

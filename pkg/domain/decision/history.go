@@ -2,6 +2,7 @@ package decision
 
 import (
 	"slices"
+	"time"
 
 	"tavolo/internal/history"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -10,17 +11,49 @@ import (
 // This file hands a decision's acts to package history.
 
 // Act is something that was recorded about a decision, such as an objection, an answer or its implementation.
-type Act = history.Act
+// It is no alias, because a released type must keep its package.
+type Act history.Act
+
+// ByLink reports whether the act was sent through a secret link by a person without an account.
+func (a Act) ByLink() bool { return history.Act(a).ByLink() }
+
+// InPerson reports whether the person who acted also entered the act.
+func (a Act) InPerson() bool { return history.Act(a).InPerson() }
+
+// IsWrittenDown reports whether the group recorded the act, and not those who were asked.
+func (a Act) IsWrittenDown() bool { return history.Act(a).IsWrittenDown() }
+
+// IsLive reports whether the act was recorded in Tavolo after the close, and does not come from a minutes file.
+func (a Act) IsLive() bool { return history.Act(a).IsLive() }
+
+// Written returns when the act was written.
+func (a Act) Written() time.Time { return history.Act(a).Written() }
+
+func convertActs[To, From Act | history.Act](acts []From) []To {
+	converted := make([]To, len(acts))
+	for i, act := range acts {
+		converted[i] = To(act)
+	}
+	return converted
+}
 
 // HistoryOf returns what has come of a decision. Its stage means something only if the decision was adopted.
-func HistoryOf(s *State) history.History { return history.Fold(termsOf(s), s.Acts) }
+func HistoryOf(s *State) history.History {
+	return history.Fold(termsOf(s), convertActs[history.Act](s.Acts))
+}
 
-// StandingActs returns the acts that no later step has overtaken. The caller must not modify the result.
+// StandingActs returns the acts that no later step has overtaken.
 func StandingActs(s *State) []Act {
 	if len(s.Acts) == 0 {
 		return nil
 	}
-	return history.Standing(termsOf(s), s.Acts)
+	return convertActs[Act](history.Standing(termsOf(s), convertActs[history.Act](s.Acts)))
+}
+
+// CameWithAnswer reports whether an act is the due date that an answer promised.
+func CameWithAnswer(s *State, due Act) bool {
+	return due.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE &&
+		history.AnswerOf(convertActs[history.Act](s.Acts), history.Act(due)) != nil
 }
 
 func termsOf(s *State) history.Terms {
@@ -50,7 +83,7 @@ func (s *State) Step(a Act) eventv1.FollowUpStep {
 		ExpectsAnswer: ExpectsAnswer(s.Charter) || a.WrittenAt == nil, IsQuestion: s.Charter.GetOpenQuestion(),
 	}
 	step := terms.Step(a.ActRecorded)
-	if a.WrittenAt == nil && !isMeetingStep(step) || history.AnswerOf(s.Acts, a) != nil {
+	if a.WrittenAt == nil && !isMeetingStep(step) || CameWithAnswer(s, a) {
 		return eventv1.FollowUpStep_FOLLOW_UP_STEP_UNSPECIFIED
 	}
 	return step

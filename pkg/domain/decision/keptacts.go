@@ -117,8 +117,8 @@ func (s *State) restoreOrigin(act *Act) {
 
 // checkAnswerUnchanged refuses a correction that puts another reply before a fixed one, or in its place.
 func (s *State) checkAnswerUnchanged(corrected *State) error {
-	isLost := func(was, is *Act) bool {
-		return was != nil && s.IsFixed(*was) && (is == nil || is.FirstRecorded != was.Seq)
+	isLost := func(was, is *history.Act) bool {
+		return was != nil && s.IsFixed(Act(*was)) && (is == nil || is.FirstRecorded != was.Seq)
 	}
 
 	before, after := HistoryOf(s), HistoryOf(corrected)

@@ -63,7 +63,7 @@ func (s *State) Request() *Confirmation {
 	}
 
 	h := HistoryOf(s)
-	request := Confirmation{ConfirmationRequest: s.confirmationEdits, Sending: h.Sending, Answer: h.Answer}
+	request := Confirmation{ConfirmationRequest: s.confirmationEdits, Sending: (*Act)(h.Sending), Answer: (*Act)(h.Answer)}
 	request.Confirmer = cmp.Or(request.Confirmer, s.Charter.Confirmer)
 	keepsEarlierSending := request.Sending != nil && IsCarriedOver(s, *request.Sending) ||
 		s.InPlaceOf != "" && !request.SentAt.IsZero() && request.SentAt.Before(s.askedSince())

@@ -21,7 +21,7 @@ func CanBeTakenBack(s *State, a Act) bool {
 	}
 
 	isStep := termsOf(s).Step(a.ActRecorded) != 0 || a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_SEEN
-	return isStep && a.IsLive() && !a.FromTasks && a.Seq != s.ClosedSeq && history.AnswerOf(s.Acts, a) == nil &&
+	return isStep && a.IsLive() && !a.FromTasks && a.Seq != s.ClosedSeq && !CameWithAnswer(s, a) &&
 		!slices.ContainsFunc(s.Acts, history.HasSuccessor)
 }
 

@@ -254,7 +254,7 @@ func implementationState(d *decision.State) (progress implementationFacts) {
 	var firstDueSetAt time.Time
 	var wasPromised bool
 	h := decision.HistoryOf(d)
-	for _, act := range h.Standing {
+	for _, act := range decision.StandingActs(d) {
 		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
 			if deadline, err := decision.DueEnd(act.Due); err == nil {
@@ -262,7 +262,7 @@ func implementationState(d *decision.State) (progress implementationFacts) {
 				if progress.firstDue.IsZero() || !wasPromised && setsFirstDue(d, act, firstDueSetAt) {
 					progress.firstDue, firstDueSetAt = deadline, cmp.Or(firstDueSetAt, act.At)
 				}
-				wasPromised = wasPromised || history.AnswerOf(d.Acts, act) != nil && h.Answer != nil && h.Answer.WrittenAt != nil
+				wasPromised = wasPromised || decision.CameWithAnswer(d, act) && h.Answer != nil && h.Answer.WrittenAt != nil
 			}
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTED:
 			progress.done, progress.doneAt = true, act.At

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"tavolo/internal/history"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 )
@@ -25,7 +26,7 @@ func managementRequest(vote *decision.State) *decision.Confirmation {
 }
 
 // earliestTime allows for a step that a meeting wrote down, which can have happened at any time since the one before.
-func earliestTime(step *decision.Act) time.Time {
+func earliestTime(step *history.Act) time.Time {
 	if step.InSession != "" && !step.WholeDay {
 		return step.At.Add(-reportingGrace)
 	}
@@ -75,8 +76,8 @@ func isRequestOverdue(vote *decision.State) bool {
 	}
 
 	h, askedAt := decision.HistoryOf(vote), request.SentAt
-	if request.Sending != nil && askedAt.Equal(request.Sending.At) {
-		askedAt = earliestTime(request.Sending)
+	if h.Sending != nil && askedAt.Equal(h.Sending.At) {
+		askedAt = earliestTime(h.Sending)
 	} else if askedAt.IsZero() && h.FirstReply != nil {
 		askedAt = earliestTime(h.FirstReply)
 	}
@@ -107,7 +108,7 @@ func changedAnswerFindings(d *aggregate.Aggregate) []Finding {
 		case act.Mistaken:
 			proof = append(proof, act.Seq)
 		case latest == nil, latest.WrittenAt == nil, latest.Seq == act.Seq:
-		case !act.IsWrittenDown(), vote.Step(act) != vote.Step(*latest):
+		case !act.IsWrittenDown(), vote.Step(act) != vote.Step(decision.Act(*latest)):
 			proof = append(proof, act.Seq, latest.Seq)
 		}
 	}

@@ -152,7 +152,7 @@ func (r *sessionRecord) newsSinceLastMeeting(
 	answered, answeredErr := ws.LinkedDuring(ctx, tables.AnsweredRequestToGroup, r.group.ID, from, until)
 	calledOff, calledOffErr := ws.LinkedDuring(ctx, tables.CalledOffOutcomeToGroup, r.group.ID, from, until)
 
-	isNews := func(act *decision.Act) bool {
+	isNews := func(act *history.Act) bool {
 		return act != nil && act.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_IMPORT && act.Written().After(from)
 	}
 	return slices.DeleteFunc(store.Union(answered, calledOff, changed), func(outcome *aggregate.Aggregate) bool {
