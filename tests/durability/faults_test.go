@@ -2,7 +2,6 @@ package durability
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -70,7 +69,7 @@ func openLaboratory(t *testing.T) *laboratory {
 type labServer struct {
 	cmd    *exec.Cmd
 	base   string
-	stderr *bytes.Buffer
+	stderr *LogBuffer
 }
 
 const readyTimeout = 2 * time.Minute // for a busy machine
@@ -78,7 +77,7 @@ const readyTimeout = 2 * time.Minute // for a busy machine
 // serve starts a server. With watch, disk records every operation from the start on.
 func (l *laboratory) serve(data string, watch bool, args ...string) (server *labServer, disk *faults.Disk, err error) {
 	args = append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0", "--data-in-memory"}, args...)
-	server = &labServer{cmd: exec.Command(l.program, args...), stderr: &bytes.Buffer{}}
+	server = &labServer{cmd: exec.Command(l.program, args...), stderr: &LogBuffer{}}
 	if watch {
 		server.cmd = exec.Command(l.watched, append([]string{l.program}, args...)...)
 	}
