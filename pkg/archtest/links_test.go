@@ -15,7 +15,7 @@ var (
 	linkTarget = regexp.MustCompile(`\]\(([^)#]*)[^)]*\)`)
 	// earlierVersion matches a version of Tavolo by its number or in words.
 	earlierVersion = regexp.MustCompile(
-		`(?i)(^|[^\d.])(0\.1\.0-dev|1\.[01]\.0)\b|\b(earlier|older|previous)\s+(releases?|versions)\b|versioni\s+precedenti`)
+		`(?i)(^|[^\d.])(0\.1\.0-dev|1\.[01]\.0)\b|\b(earlier|older|previous)\s+(releases?|versions?)\b|version[ei]\s+precedent[ei]`)
 )
 
 // proseOf leaves out the blocks of code and the addresses on the web.
