@@ -38,12 +38,15 @@ after(async () => {
 
 const visibleText = (page, text, exact) => page.getByText(text, { exact }).filter({ visible: true });
 
+// A search for plain text ignores case, and would take the notebook's «È nel verbale: Il sabato…» for the minutes' heading.
+const withSameCase = (text) => new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+
 async function follow(page, { typed, field, pressed, quoted }) {
   if (field) {
     const byPlaceholder = page.locator(`[placeholder="${field}"], [aria-placeholder="${field}"]`);
     return page.getByLabel(field, { exact: true }).or(byPlaceholder).last().fill(typed);
   }
-  if (quoted) return visibleText(page, quoted, false).first().waitFor();
+  if (quoted) return visibleText(page, withSameCase(quoted)).first().waitFor();
 
   // An open sheet covers the page, and an item that the note-taker is not working on has the same buttons as hers.
   const controls = page
