@@ -8,6 +8,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
+import { dayIn } from "./days.mjs";
 import { evaluatorIn, startEvaluated } from "./evaluated.mjs";
 import { decision as closedVote, item, session as running } from "./room.mjs";
 import {
@@ -154,13 +155,13 @@ const visits = {
     ofEvaluator(),
     ofEvaluator({ query: `?from=2026-01-01&to=2026-12-31&who=users:broad&initiative=${initiative}&scope=SCOPE_AREA` }),
     ofEvaluator({ query: "?scope=SCOPE_STRATEGIC_PLANNING&from=2019-01-01&to=2019-12-31" }),
-    layoutOnly({ query: `?knownAt=${new Date().toISOString().slice(0, 10)}` }),
+    layoutOnly({ query: `?knownAt=${dayIn(0)}` }),
     variant(`?initiative=${initiative}`),
   ],
   "/w/{workspace}/audit/decisions": [ofEvaluator({ unfolds: true }), layoutOnly({ query: "?of=requests" })],
   "/w/{workspace}/audit/groups": [ofEvaluator()],
   "/w/{workspace}/audit/data": [ofEvaluator()],
-  "/w/{workspace}/audit/changes": [ofEvaluator({ query: `?knownAt=${new Date().toISOString().slice(0, 10)}` })],
+  "/w/{workspace}/audit/changes": [ofEvaluator({ query: `?knownAt=${dayIn(0)}` })],
   "/table3": [ofEvaluator(), variant("?place=macro5/north_east")],
   "/territory": [ofEvaluator()],
   "/territory/{list}/{code}": [ofEvaluator(), layoutOnly({ code: "20" })],

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { foundCommittee, hasCopy, laptop, phone, withoutOfflineCopy } from "./committee.mjs";
 import { activeItem, notesOf } from "./console.mjs";
+import { dayIn } from "./days.mjs";
 import { inspect, inspectInItalian, photograph, tidy } from "./screens.mjs";
 import { unsentOn } from "./stored.mjs";
 import { becomes, startBrowser, startTavolo, until, workspace } from "./tavolo.mjs";
@@ -44,7 +45,7 @@ async function firstEvening(name, more = async () => {}) {
   await asMarta("DecisionService/RecordFollowUp", { decision, inSession: session, step: "FOLLOW_UP_STEP_SENT" });
   await ask("lockers", lockers);
   const { participant } = (await committee.members()).find((member) => member.name === "Bruno");
-  const due = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10);
+  const due = dayIn(-3);
   await call("InitiativeService/TakeTask", { initiative, session, participant, due, text: { clear: prices } });
 
   await more({ committee, ask, session });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { activeItem, agree, endMeeting, markPresent, notesOf, openVote } from "./console.mjs";
+import { dayIn } from "./days.mjs";
 import { acceptInstallation, askToEnter, handOver, letIn } from "./entering.mjs";
 import { askInPrivate, endGroup, found } from "./founding.mjs";
 import { inspect, photograph } from "./screens.mjs";
@@ -25,7 +26,6 @@ const members = Object.keys(answers).slice(1);
 const laptop = { width: 1280, height: 800 };
 const phone = { width: 360, height: 740 };
 const inDays = (n) => new Date(Date.now() + n * 864e5);
-const dayIn = (n) => inDays(n).toISOString().slice(0, 10);
 
 const flags = [];
 let tavolo, browser, marta, paola, director, ada, ids, invitation;
