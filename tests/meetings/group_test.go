@@ -138,7 +138,7 @@ func TestGroupPagesShowDisputesOrganisationsAndLeaving(t *testing.T) {
 	at = send(ada, &commandv1.ContestMinutes{
 		Workspace: DSM, Decision: Orari + ":2026-03-05:apertura", By: seat, Text: ClearText("Non è andata così"),
 	})
-	ada.ExpectPage(groupAddress+at, nil, http.StatusOK)
+	ada.ExpectPage(groupAddress+"/people"+at, nil, http.StatusOK) // this tab waits until the views have the dispute
 	ada.ExpectPage(groupAddress+"/decisions?lang=it", nil, http.StatusOK, contested)
 
 	for period, want := range map[string]bool{"2025": false, "2026": true, "all": true} {
