@@ -141,9 +141,15 @@ func TestFirstStart_DecidesByPublicAddress(t *testing.T) {
 			s.restore("--replacement=false")
 			s.expectTestCopy()
 
+			original := *s
 			s.record, s.keys = s.t.TempDir(), s.t.TempDir()
 			s.backUp(s.front.data, 0, "")
 			s.front.data += "-again"
+			s.restore()
+			s.expectTestCopy()
+
+			original.backUp(s.original, 0, "") // the restore finds this newer backup too
+			s.front.data += "-later"
 			s.restore()
 			s.expectTestCopy()
 		},

@@ -19,9 +19,9 @@ import (
 
 // Scripts restore the real installation and a test system with the same command, so only the start tells them apart.
 
-// leavesDecisionToStart is false for the backups of a test copy, which carry the original's address too.
-func (r Restore) leavesDecisionToStart(t *terminal.Terminal, backups *sources) bool {
-	return !t.CanAsk() && !r.Replacement && !r.TestCopy && !strings.HasPrefix(backups.newest.Address, testCopyAddressPrefix)
+// leavesDecisionToStart is false if the chosen backup is that of a test copy, which carries the original's address too.
+func (r Restore) leavesDecisionToStart(t *terminal.Terminal, chosen *archive) bool {
+	return !t.CanAsk() && !r.Replacement && !r.TestCopy && !strings.HasPrefix(chosen.info.Address, testCopyAddressPrefix)
 }
 
 func (r Restore) noteUndecided(restored monitor.Restored, former monitor.FormerFolders) (err error) {

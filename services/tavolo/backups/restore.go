@@ -101,7 +101,7 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		return err
 	}
 
-	r.isUndecided = r.leavesDecisionToStart(t, backups)
+	r.isUndecided = r.leavesDecisionToStart(t, data)
 	if r.isUndecided && !monitor.HasPublicHome(staged.dir) {
 		r.isInOriginalDir = r.IsInstalled || r.hasOriginalCheckpoints(staged.dir)
 	}
