@@ -70,9 +70,12 @@ func (c *reportCmd) withSource(ctx context.Context, t *terminal.Terminal, use fu
 }
 
 func (c *reportCmd) printer(client apiclient.Client) printer.SummaryPagePrinter {
+	period := c.reportFilter()
+	period.ForOutsiders = true
+
 	return printer.SummaryPagePrinter{
 		Queries: client.Queries, Server: c.Server, WithoutServer: len(c.Files) > 0,
-		Workspace: c.Workspace, Period: c.reportFilter(),
+		Workspace: c.Workspace, Period: period,
 		From: c.From.urlValue(), To: c.To.urlValue(), AsOf: c.AsOf.urlValue(), KnownAt: c.KnownAt.urlValue(),
 	}
 }

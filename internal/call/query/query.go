@@ -67,6 +67,8 @@ var (
 	UncutNotes = declare[*apiv1.WordsOfRequest, *apiv1.UncutNotes]("uncut_notes")
 	// WordingKeys returns the ids of the encryption keys that ForgetWording destroys.
 	WordingKeys = declare[*apiv1.WordingKeysRequest, *apiv1.WordingKeysResponse]("wording_keys")
+	// ResearchNumbers returns whom evaluators may read about in a group, and who stays out.
+	ResearchNumbers = declare[*apiv1.ResearchNumbersRequest, *apiv1.ResearchNumbers]("research_numbers")
 	// Overdue returns the personal data whose retention period has ended.
 	Overdue = declare[*apiv1.OverdueRequest, *apiv1.OverdueResponse]("overdue")
 )

@@ -109,6 +109,7 @@ func pseudonymize(person *apiv1.ParticipantView) {
 // evaluators read".
 func hideVoters(decision *apiv1.DecisionView) {
 	WithholdCounts(decision)
+	decision.Headcount = countHeads(decision)
 	if ballotBox := decision.Box; ballotBox != nil {
 		ballotBox.Blind = nil
 	}
@@ -132,6 +133,27 @@ func hideVoters(decision *apiv1.DecisionView) {
 			elector.Proxy.Constituency = ""
 		}
 	}
+}
+
+// countHeads keeps the totals of the lists from which LeaveOutPeople drops entries. It returns nil without an electorate.
+func countHeads(decision *apiv1.DecisionView) *apiv1.Headcount {
+	electors := export.Electors(decision)
+	if len(electors) == 0 {
+		return nil
+	}
+
+	count := &apiv1.Headcount{
+		Voters: uint32(len(export.Voters(decision))), Ballots: uint32(len(decision.Ballots)), Advised: uint32(len(decision.Advice)),
+	}
+	for _, elector := range electors {
+		if elector.Present {
+			count.Present++
+		}
+		if elector.Standing == eventv1.Standing_STANDING_CONSULTED {
+			count.Consulted++
+		}
+	}
+	return count
 }
 
 // removeObjections removes the objections and the objectors' ids from a decision, because an objection shows that the

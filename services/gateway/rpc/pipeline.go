@@ -121,6 +121,7 @@ func (api *API) sendCommand(
 func (api *API) sendAndRedact(
 	ctx context.Context, method *Method, reader access.Reader, message proto.Message, beforeRedact func(proto.Message),
 ) (proto.Message, error) {
+	ctx, reader = reader.ForReport(ctx, message)
 	if method.restrictRequest != nil {
 		method.restrictRequest(&reader, message)
 	}
@@ -140,6 +141,11 @@ func (api *API) sendAndRedact(
 		beforeRedact(response)
 	}
 	method.redact(reader, response)
+	if method.isQuery {
+		if err := api.Guard.LeaveOutPeople(ctx, reader, message, response); err != nil {
+			return nil, err
+		}
+	}
 	TranslateGaps(ctx, response)
 
 	return response, nil

@@ -11,6 +11,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 
@@ -159,6 +160,16 @@ func WhileGroupWorks(handle Handler) Handler {
 	return func(r *Request) error {
 		if r.trail().Ended {
 			return decider.Refuse("initiative/ended")
+		}
+		return handle(r)
+	}
+}
+
+// ListOfMembers wraps the handler of a page that lists a group's members. It leads an evaluator to their counts.
+func ListOfMembers(handle Handler) Handler {
+	return func(r *Request) error {
+		if group := r.InitiativeOf(r.PathValue("initiative")); r.Caller().Evaluates(group) {
+			return r.Redirect(doc.InitiativeAddress(group.Workspace, group.Initiative, "/people"))
 		}
 		return handle(r)
 	}

@@ -108,6 +108,9 @@ func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) 
 		r := &Request{Request: httpRequest, Site: s, Writer: w}
 		language := sync.OnceValue(func() string { return string(r.Locale()) }) // a page's queries can run in parallel
 		r.Request = r.WithContext(rpc.ForPage(r.Context(), language))
+		if kind == PageRoute {
+			r.ReadAs(access.WithCountsOnly)
+		}
 
 		var err error
 		if kind == PageRoute || kind == FileRoute {

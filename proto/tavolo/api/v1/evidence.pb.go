@@ -206,6 +206,9 @@ type EvidencePeriod struct {
 	// Table 3 reads the decisions of planning groups, not those on plans. This reproduces figures that were cited under
 	// version 3 of their rules. earlier_roles implies it. Without effect if known_at is unset.
 	BeforeMatters bool `protobuf:"varint,850,opt,name=before_matters,json=beforeMatters,proto3" json:"before_matters,omitempty"`
+	// The response is for a report that leaves the groups. Its texts have no names, and a caller who may read more gets
+	// only what evaluators read.
+	ForOutsiders  bool `protobuf:"varint,960,opt,name=for_outsiders,json=forOutsiders,proto3" json:"for_outsiders,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -355,6 +358,13 @@ func (x *EvidencePeriod) GetOnly() []string {
 func (x *EvidencePeriod) GetBeforeMatters() bool {
 	if x != nil {
 		return x.BeforeMatters
+	}
+	return false
+}
+
+func (x *EvidencePeriod) GetForOutsiders() bool {
+	if x != nil {
+		return x.ForOutsiders
 	}
 	return false
 }
@@ -4883,7 +4893,7 @@ var File_tavolo_api_v1_evidence_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\x99\x05\n" +
+	"\x1ctavolo/api/v1/evidence.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xbf\x05\n" +
 	"\x0eEvidencePeriod\x12 \n" +
 	"\vdepartments\x18\x01 \x03(\tR\vdepartments\x12\x18\n" +
 	"\aregions\x18\x02 \x03(\tR\aregions\x12\x10\n" +
@@ -4901,7 +4911,8 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\x14before_fifth_version\x18\xe6\x06 \x01(\bR\x12beforeFifthVersion\x12#\n" +
 	"\rearlier_roles\x18d \x01(\bR\fearlierRoles\x12\x13\n" +
 	"\x04only\x18\xaf\x01 \x03(\tR\x04only\x12&\n" +
-	"\x0ebefore_matters\x18\xd2\x06 \x01(\bR\rbeforeMatters\"\xc9\x04\n" +
+	"\x0ebefore_matters\x18\xd2\x06 \x01(\bR\rbeforeMatters\x12$\n" +
+	"\rfor_outsiders\x18\xc0\a \x01(\bR\fforOutsiders\"\xc9\x04\n" +
 	"\x15ListRoleLedgerRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +

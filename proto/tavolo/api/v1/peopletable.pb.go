@@ -307,6 +307,116 @@ func (x *PeopleOfGroup) GetRows() []*MatterRow {
 	return nil
 }
 
+// ResearchNumbersRequest asks which members of an initiative evaluators may read about today. Only the gateway sends it.
+type ResearchNumbersRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Id of the workspace.
+	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
+	// Id of the initiative.
+	Initiative string `protobuf:"bytes,2,opt,name=initiative,proto3" json:"initiative,omitempty"`
+	// The server waits up to 10 seconds until the response includes this commit. 0: no wait.
+	AtLeastSequence uint64 `protobuf:"varint,3,opt,name=at_least_sequence,json=atLeastSequence,proto3" json:"at_least_sequence,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *ResearchNumbersRequest) Reset() {
+	*x = ResearchNumbersRequest{}
+	mi := &file_tavolo_api_v1_peopletable_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ResearchNumbersRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ResearchNumbersRequest) ProtoMessage() {}
+
+func (x *ResearchNumbersRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_peopletable_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ResearchNumbersRequest.ProtoReflect.Descriptor instead.
+func (*ResearchNumbersRequest) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_peopletable_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *ResearchNumbersRequest) GetWorkspace() string {
+	if x != nil {
+		return x.Workspace
+	}
+	return ""
+}
+
+func (x *ResearchNumbersRequest) GetInitiative() string {
+	if x != nil {
+		return x.Initiative
+	}
+	return ""
+}
+
+func (x *ResearchNumbersRequest) GetAtLeastSequence() uint64 {
+	if x != nil {
+		return x.AtLeastSequence
+	}
+	return 0
+}
+
+// ResearchNumbers lists everyone who has ever had a pseudonym in an initiative.
+type ResearchNumbers struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The number under which evaluators read each person, by pseudonym. 0: the person stays out of research.
+	Numbers       map[string]uint32 `protobuf:"bytes,1,rep,name=numbers,proto3" json:"numbers,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ResearchNumbers) Reset() {
+	*x = ResearchNumbers{}
+	mi := &file_tavolo_api_v1_peopletable_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ResearchNumbers) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ResearchNumbers) ProtoMessage() {}
+
+func (x *ResearchNumbers) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_peopletable_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ResearchNumbers.ProtoReflect.Descriptor instead.
+func (*ResearchNumbers) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_peopletable_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *ResearchNumbers) GetNumbers() map[string]uint32 {
+	if x != nil {
+		return x.Numbers
+	}
+	return nil
+}
+
 var File_tavolo_api_v1_peopletable_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_peopletable_proto_rawDesc = "" +
@@ -337,7 +447,18 @@ const file_tavolo_api_v1_peopletable_proto_rawDesc = "" +
 	"\bwithheld\x18\t \x01(\bR\bwithheld\"m\n" +
 	"\rPeopleOfGroup\x12.\n" +
 	"\x05table\x18\x01 \x01(\v2\x18.tavolo.api.v1.MarkTableR\x05table\x12,\n" +
-	"\x04rows\x18\x02 \x03(\v2\x18.tavolo.api.v1.MatterRowR\x04rowsB\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
+	"\x04rows\x18\x02 \x03(\v2\x18.tavolo.api.v1.MatterRowR\x04rows\"\x82\x01\n" +
+	"\x16ResearchNumbersRequest\x12\x1c\n" +
+	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
+	"\n" +
+	"initiative\x18\x02 \x01(\tR\n" +
+	"initiative\x12*\n" +
+	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\"\x94\x01\n" +
+	"\x0fResearchNumbers\x12E\n" +
+	"\anumbers\x18\x01 \x03(\v2+.tavolo.api.v1.ResearchNumbers.NumbersEntryR\anumbers\x1a:\n" +
+	"\fNumbersEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01B\"Z tavolo/proto/tavolo/api/v1;apiv1b\x06proto3"
 
 var (
 	file_tavolo_api_v1_peopletable_proto_rawDescOnce sync.Once
@@ -351,39 +472,43 @@ func file_tavolo_api_v1_peopletable_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_peopletable_proto_rawDescData
 }
 
-var file_tavolo_api_v1_peopletable_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_tavolo_api_v1_peopletable_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_tavolo_api_v1_peopletable_proto_goTypes = []any{
-	(*GetPeopleTableRequest)(nil), // 0: tavolo.api.v1.GetPeopleTableRequest
-	(*PeopleTable)(nil),           // 1: tavolo.api.v1.PeopleTable
-	(*PeopleOfGroup)(nil),         // 2: tavolo.api.v1.PeopleOfGroup
-	(*EvidencePeriod)(nil),        // 3: tavolo.api.v1.EvidencePeriod
-	(v1.Scope)(0),                 // 4: tavolo.event.v1.Scope
-	(v1.Area)(0),                  // 5: tavolo.event.v1.Area
-	(v1.Stage)(0),                 // 6: tavolo.event.v1.Stage
-	(v1.SessionKind)(0),           // 7: tavolo.event.v1.SessionKind
-	(v1.Matter)(0),                // 8: tavolo.event.v1.Matter
-	(*timestamppb.Timestamp)(nil), // 9: google.protobuf.Timestamp
-	(*MatterRow)(nil),             // 10: tavolo.api.v1.MatterRow
-	(*MarkTable)(nil),             // 11: tavolo.api.v1.MarkTable
+	(*GetPeopleTableRequest)(nil),  // 0: tavolo.api.v1.GetPeopleTableRequest
+	(*PeopleTable)(nil),            // 1: tavolo.api.v1.PeopleTable
+	(*PeopleOfGroup)(nil),          // 2: tavolo.api.v1.PeopleOfGroup
+	(*ResearchNumbersRequest)(nil), // 3: tavolo.api.v1.ResearchNumbersRequest
+	(*ResearchNumbers)(nil),        // 4: tavolo.api.v1.ResearchNumbers
+	nil,                            // 5: tavolo.api.v1.ResearchNumbers.NumbersEntry
+	(*EvidencePeriod)(nil),         // 6: tavolo.api.v1.EvidencePeriod
+	(v1.Scope)(0),                  // 7: tavolo.event.v1.Scope
+	(v1.Area)(0),                   // 8: tavolo.event.v1.Area
+	(v1.Stage)(0),                  // 9: tavolo.event.v1.Stage
+	(v1.SessionKind)(0),            // 10: tavolo.event.v1.SessionKind
+	(v1.Matter)(0),                 // 11: tavolo.event.v1.Matter
+	(*timestamppb.Timestamp)(nil),  // 12: google.protobuf.Timestamp
+	(*MatterRow)(nil),              // 13: tavolo.api.v1.MatterRow
+	(*MarkTable)(nil),              // 14: tavolo.api.v1.MarkTable
 }
 var file_tavolo_api_v1_peopletable_proto_depIdxs = []int32{
-	3,  // 0: tavolo.api.v1.GetPeopleTableRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	4,  // 1: tavolo.api.v1.GetPeopleTableRequest.scope:type_name -> tavolo.event.v1.Scope
-	5,  // 2: tavolo.api.v1.GetPeopleTableRequest.area:type_name -> tavolo.event.v1.Area
-	6,  // 3: tavolo.api.v1.GetPeopleTableRequest.stage:type_name -> tavolo.event.v1.Stage
-	7,  // 4: tavolo.api.v1.GetPeopleTableRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	8,  // 5: tavolo.api.v1.GetPeopleTableRequest.matter:type_name -> tavolo.event.v1.Matter
-	9,  // 6: tavolo.api.v1.PeopleTable.as_of:type_name -> google.protobuf.Timestamp
-	9,  // 7: tavolo.api.v1.PeopleTable.known_at:type_name -> google.protobuf.Timestamp
+	6,  // 0: tavolo.api.v1.GetPeopleTableRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	7,  // 1: tavolo.api.v1.GetPeopleTableRequest.scope:type_name -> tavolo.event.v1.Scope
+	8,  // 2: tavolo.api.v1.GetPeopleTableRequest.area:type_name -> tavolo.event.v1.Area
+	9,  // 3: tavolo.api.v1.GetPeopleTableRequest.stage:type_name -> tavolo.event.v1.Stage
+	10, // 4: tavolo.api.v1.GetPeopleTableRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	11, // 5: tavolo.api.v1.GetPeopleTableRequest.matter:type_name -> tavolo.event.v1.Matter
+	12, // 6: tavolo.api.v1.PeopleTable.as_of:type_name -> google.protobuf.Timestamp
+	12, // 7: tavolo.api.v1.PeopleTable.known_at:type_name -> google.protobuf.Timestamp
 	2,  // 8: tavolo.api.v1.PeopleTable.groups:type_name -> tavolo.api.v1.PeopleOfGroup
-	10, // 9: tavolo.api.v1.PeopleTable.rows:type_name -> tavolo.api.v1.MatterRow
-	11, // 10: tavolo.api.v1.PeopleOfGroup.table:type_name -> tavolo.api.v1.MarkTable
-	10, // 11: tavolo.api.v1.PeopleOfGroup.rows:type_name -> tavolo.api.v1.MatterRow
-	12, // [12:12] is the sub-list for method output_type
-	12, // [12:12] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	13, // 9: tavolo.api.v1.PeopleTable.rows:type_name -> tavolo.api.v1.MatterRow
+	14, // 10: tavolo.api.v1.PeopleOfGroup.table:type_name -> tavolo.api.v1.MarkTable
+	13, // 11: tavolo.api.v1.PeopleOfGroup.rows:type_name -> tavolo.api.v1.MatterRow
+	5,  // 12: tavolo.api.v1.ResearchNumbers.numbers:type_name -> tavolo.api.v1.ResearchNumbers.NumbersEntry
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_peopletable_proto_init() }
@@ -400,7 +525,7 @@ func file_tavolo_api_v1_peopletable_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_peopletable_proto_rawDesc), len(file_tavolo_api_v1_peopletable_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   3,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

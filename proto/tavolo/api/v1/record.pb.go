@@ -4817,6 +4817,8 @@ type DecisionView struct {
 	QuorumsNow []*QuorumNowView `protobuf:"bytes,182,rep,name=quorums_now,json=quorumsNow,proto3" json:"quorums_now,omitempty"`
 	// Number of people in the lists that are left out. Only with GetSessionRequest.without_lists, until voting closes.
 	Turnout *TurnoutView `protobuf:"bytes,240,opt,name=turnout,proto3" json:"turnout,omitempty"`
+	// Only for evaluators, whose lists lack the people who stay out of research. Absent: there is no electorate.
+	Headcount *Headcount `protobuf:"bytes,960,opt,name=headcount,proto3" json:"headcount,omitempty"`
 	// Counted ballots that were corrected, oldest first.
 	CorrectedBallots []*CorrectedBallotView `protobuf:"bytes,235,rep,name=corrected_ballots,json=correctedBallots,proto3" json:"corrected_ballots,omitempty"`
 	// Why everyone was asked again, from the second consent round on. Absent: there was only one round.
@@ -5244,6 +5246,13 @@ func (x *DecisionView) GetQuorumsNow() []*QuorumNowView {
 func (x *DecisionView) GetTurnout() *TurnoutView {
 	if x != nil {
 		return x.Turnout
+	}
+	return nil
+}
+
+func (x *DecisionView) GetHeadcount() *Headcount {
+	if x != nil {
+		return x.Headcount
 	}
 	return nil
 }
@@ -5932,6 +5941,88 @@ func (x *TurnoutView) GetProxies() uint32 {
 	return 0
 }
 
+// Headcount counts everyone in the lists of a decision.
+type Headcount struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Number of people with a vote, without those who recused themselves.
+	Voters uint32 `protobuf:"varint,1,opt,name=voters,proto3" json:"voters,omitempty"`
+	// Number of people in the electorate who were in the room when voting opened, with or without a vote.
+	Present uint32 `protobuf:"varint,2,opt,name=present,proto3" json:"present,omitempty"`
+	// Number of open ballots. A secret vote has none, and neither has one of which only the totals are recorded.
+	Ballots uint32 `protobuf:"varint,3,opt,name=ballots,proto3" json:"ballots,omitempty"`
+	// Number of people who were asked for advice.
+	Consulted uint32 `protobuf:"varint,4,opt,name=consulted,proto3" json:"consulted,omitempty"`
+	// Number of people who gave advice.
+	Advised       uint32 `protobuf:"varint,5,opt,name=advised,proto3" json:"advised,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Headcount) Reset() {
+	*x = Headcount{}
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Headcount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Headcount) ProtoMessage() {}
+
+func (x *Headcount) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Headcount.ProtoReflect.Descriptor instead.
+func (*Headcount) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *Headcount) GetVoters() uint32 {
+	if x != nil {
+		return x.Voters
+	}
+	return 0
+}
+
+func (x *Headcount) GetPresent() uint32 {
+	if x != nil {
+		return x.Present
+	}
+	return 0
+}
+
+func (x *Headcount) GetBallots() uint32 {
+	if x != nil {
+		return x.Ballots
+	}
+	return 0
+}
+
+func (x *Headcount) GetConsulted() uint32 {
+	if x != nil {
+		return x.Consulted
+	}
+	return 0
+}
+
+func (x *Headcount) GetAdvised() uint32 {
+	if x != nil {
+		return x.Advised
+	}
+	return 0
+}
+
 // PaperCodeView is a code on paper that was given for a secret vote.
 type PaperCodeView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5949,7 +6040,7 @@ type PaperCodeView struct {
 
 func (x *PaperCodeView) Reset() {
 	*x = PaperCodeView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5961,7 +6052,7 @@ func (x *PaperCodeView) String() string {
 func (*PaperCodeView) ProtoMessage() {}
 
 func (x *PaperCodeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[45]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5974,7 +6065,7 @@ func (x *PaperCodeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PaperCodeView.ProtoReflect.Descriptor instead.
 func (*PaperCodeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{45}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *PaperCodeView) GetParticipant() string {
@@ -6022,7 +6113,7 @@ type LotView struct {
 
 func (x *LotView) Reset() {
 	*x = LotView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6034,7 +6125,7 @@ func (x *LotView) String() string {
 func (*LotView) ProtoMessage() {}
 
 func (x *LotView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[46]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6047,7 +6138,7 @@ func (x *LotView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotView.ProtoReflect.Descriptor instead.
 func (*LotView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{46}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *LotView) GetHash() string {
@@ -6100,7 +6191,7 @@ type BoxView struct {
 
 func (x *BoxView) Reset() {
 	*x = BoxView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6112,7 +6203,7 @@ func (x *BoxView) String() string {
 func (*BoxView) ProtoMessage() {}
 
 func (x *BoxView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[47]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6125,7 +6216,7 @@ func (x *BoxView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoxView.ProtoReflect.Descriptor instead.
 func (*BoxView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{47}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *BoxView) GetBallots() uint32 {
@@ -6192,7 +6283,7 @@ type OptionView struct {
 
 func (x *OptionView) Reset() {
 	*x = OptionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6204,7 +6295,7 @@ func (x *OptionView) String() string {
 func (*OptionView) ProtoMessage() {}
 
 func (x *OptionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[48]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6217,7 +6308,7 @@ func (x *OptionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OptionView.ProtoReflect.Descriptor instead.
 func (*OptionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{48}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *OptionView) GetId() string {
@@ -6293,7 +6384,7 @@ type OpenDisputeView struct {
 
 func (x *OpenDisputeView) Reset() {
 	*x = OpenDisputeView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6305,7 +6396,7 @@ func (x *OpenDisputeView) String() string {
 func (*OpenDisputeView) ProtoMessage() {}
 
 func (x *OpenDisputeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[49]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6318,7 +6409,7 @@ func (x *OpenDisputeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenDisputeView.ProtoReflect.Descriptor instead.
 func (*OpenDisputeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{49}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *OpenDisputeView) GetBy() string {
@@ -6420,7 +6511,7 @@ type BallotClaimView struct {
 
 func (x *BallotClaimView) Reset() {
 	*x = BallotClaimView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6432,7 +6523,7 @@ func (x *BallotClaimView) String() string {
 func (*BallotClaimView) ProtoMessage() {}
 
 func (x *BallotClaimView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[50]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6445,7 +6536,7 @@ func (x *BallotClaimView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BallotClaimView.ProtoReflect.Descriptor instead.
 func (*BallotClaimView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{50}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *BallotClaimView) GetCounted() v1.Choice {
@@ -6555,7 +6646,7 @@ type CorrectedBallotView struct {
 
 func (x *CorrectedBallotView) Reset() {
 	*x = CorrectedBallotView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6567,7 +6658,7 @@ func (x *CorrectedBallotView) String() string {
 func (*CorrectedBallotView) ProtoMessage() {}
 
 func (x *CorrectedBallotView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[51]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6580,7 +6671,7 @@ func (x *CorrectedBallotView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrectedBallotView.ProtoReflect.Descriptor instead.
 func (*CorrectedBallotView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{51}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *CorrectedBallotView) GetParticipant() string {
@@ -6702,7 +6793,7 @@ type DisputeView struct {
 
 func (x *DisputeView) Reset() {
 	*x = DisputeView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6714,7 +6805,7 @@ func (x *DisputeView) String() string {
 func (*DisputeView) ProtoMessage() {}
 
 func (x *DisputeView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[52]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6727,7 +6818,7 @@ func (x *DisputeView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisputeView.ProtoReflect.Descriptor instead.
 func (*DisputeView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{52}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *DisputeView) GetBy() string {
@@ -6793,7 +6884,7 @@ type OpenPoint struct {
 
 func (x *OpenPoint) Reset() {
 	*x = OpenPoint{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6805,7 +6896,7 @@ func (x *OpenPoint) String() string {
 func (*OpenPoint) ProtoMessage() {}
 
 func (x *OpenPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[53]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6818,7 +6909,7 @@ func (x *OpenPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenPoint.ProtoReflect.Descriptor instead.
 func (*OpenPoint) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{53}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *OpenPoint) GetKind() OpenPointKind {
@@ -6894,7 +6985,7 @@ type ActView struct {
 
 func (x *ActView) Reset() {
 	*x = ActView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6906,7 +6997,7 @@ func (x *ActView) String() string {
 func (*ActView) ProtoMessage() {}
 
 func (x *ActView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[54]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6919,7 +7010,7 @@ func (x *ActView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActView.ProtoReflect.Descriptor instead.
 func (*ActView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{54}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ActView) GetAct() *v1.ActRecorded {
@@ -7021,7 +7112,7 @@ type ImportMinutesRequest struct {
 
 func (x *ImportMinutesRequest) Reset() {
 	*x = ImportMinutesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7033,7 +7124,7 @@ func (x *ImportMinutesRequest) String() string {
 func (*ImportMinutesRequest) ProtoMessage() {}
 
 func (x *ImportMinutesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[55]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7046,7 +7137,7 @@ func (x *ImportMinutesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportMinutesRequest.ProtoReflect.Descriptor instead.
 func (*ImportMinutesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{55}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ImportMinutesRequest) GetName() string {
@@ -7104,7 +7195,7 @@ type ExportMinutesRequest struct {
 
 func (x *ExportMinutesRequest) Reset() {
 	*x = ExportMinutesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7116,7 +7207,7 @@ func (x *ExportMinutesRequest) String() string {
 func (*ExportMinutesRequest) ProtoMessage() {}
 
 func (x *ExportMinutesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[56]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7129,7 +7220,7 @@ func (x *ExportMinutesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportMinutesRequest.ProtoReflect.Descriptor instead.
 func (*ExportMinutesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{56}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ExportMinutesRequest) GetWorkspace() string {
@@ -7180,7 +7271,7 @@ type ExportMinutesResponse struct {
 
 func (x *ExportMinutesResponse) Reset() {
 	*x = ExportMinutesResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7192,7 +7283,7 @@ func (x *ExportMinutesResponse) String() string {
 func (*ExportMinutesResponse) ProtoMessage() {}
 
 func (x *ExportMinutesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[57]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7205,7 +7296,7 @@ func (x *ExportMinutesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportMinutesResponse.ProtoReflect.Descriptor instead.
 func (*ExportMinutesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{57}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ExportMinutesResponse) GetFile() []byte {
@@ -7237,7 +7328,7 @@ type DocumentRequest struct {
 
 func (x *DocumentRequest) Reset() {
 	*x = DocumentRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7249,7 +7340,7 @@ func (x *DocumentRequest) String() string {
 func (*DocumentRequest) ProtoMessage() {}
 
 func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[58]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7262,7 +7353,7 @@ func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentRequest.ProtoReflect.Descriptor instead.
 func (*DocumentRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{58}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *DocumentRequest) GetWorkspace() string {
@@ -7307,7 +7398,7 @@ type DocumentResponse struct {
 
 func (x *DocumentResponse) Reset() {
 	*x = DocumentResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7319,7 +7410,7 @@ func (x *DocumentResponse) String() string {
 func (*DocumentResponse) ProtoMessage() {}
 
 func (x *DocumentResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[59]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7332,7 +7423,7 @@ func (x *DocumentResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentResponse.ProtoReflect.Descriptor instead.
 func (*DocumentResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{59}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *DocumentResponse) GetKind() v1.DocumentKind {
@@ -7393,7 +7484,7 @@ type DatesRequest struct {
 
 func (x *DatesRequest) Reset() {
 	*x = DatesRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7405,7 +7496,7 @@ func (x *DatesRequest) String() string {
 func (*DatesRequest) ProtoMessage() {}
 
 func (x *DatesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[60]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7418,7 +7509,7 @@ func (x *DatesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesRequest.ProtoReflect.Descriptor instead.
 func (*DatesRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{60}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *DatesRequest) GetWorkspace() string {
@@ -7455,7 +7546,7 @@ type DatesResponse struct {
 
 func (x *DatesResponse) Reset() {
 	*x = DatesResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7467,7 +7558,7 @@ func (x *DatesResponse) String() string {
 func (*DatesResponse) ProtoMessage() {}
 
 func (x *DatesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[61]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7480,7 +7571,7 @@ func (x *DatesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DatesResponse.ProtoReflect.Descriptor instead.
 func (*DatesResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{61}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *DatesResponse) GetSession() *SessionSummary {
@@ -7515,7 +7606,7 @@ type WordsOfRequest struct {
 
 func (x *WordsOfRequest) Reset() {
 	*x = WordsOfRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7527,7 +7618,7 @@ func (x *WordsOfRequest) String() string {
 func (*WordsOfRequest) ProtoMessage() {}
 
 func (x *WordsOfRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[62]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7540,7 +7631,7 @@ func (x *WordsOfRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordsOfRequest.ProtoReflect.Descriptor instead.
 func (*WordsOfRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{62}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *WordsOfRequest) GetWorkspace() string {
@@ -7584,7 +7675,7 @@ type WordsOfResponse struct {
 
 func (x *WordsOfResponse) Reset() {
 	*x = WordsOfResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7596,7 +7687,7 @@ func (x *WordsOfResponse) String() string {
 func (*WordsOfResponse) ProtoMessage() {}
 
 func (x *WordsOfResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[63]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7609,7 +7700,7 @@ func (x *WordsOfResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordsOfResponse.ProtoReflect.Descriptor instead.
 func (*WordsOfResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{63}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *WordsOfResponse) GetKeys() [][]byte {
@@ -7642,7 +7733,7 @@ type OfOneRequest struct {
 
 func (x *OfOneRequest) Reset() {
 	*x = OfOneRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7654,7 +7745,7 @@ func (x *OfOneRequest) String() string {
 func (*OfOneRequest) ProtoMessage() {}
 
 func (x *OfOneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[64]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7667,7 +7758,7 @@ func (x *OfOneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneRequest.ProtoReflect.Descriptor instead.
 func (*OfOneRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{64}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *OfOneRequest) GetWorkspace() string {
@@ -7706,7 +7797,7 @@ type OfOneResponse struct {
 
 func (x *OfOneResponse) Reset() {
 	*x = OfOneResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7718,7 +7809,7 @@ func (x *OfOneResponse) String() string {
 func (*OfOneResponse) ProtoMessage() {}
 
 func (x *OfOneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[65]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7731,7 +7822,7 @@ func (x *OfOneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneResponse.ProtoReflect.Descriptor instead.
 func (*OfOneResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{65}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *OfOneResponse) GetTitle() string {
@@ -7774,7 +7865,7 @@ type OfOneMention struct {
 
 func (x *OfOneMention) Reset() {
 	*x = OfOneMention{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7786,7 +7877,7 @@ func (x *OfOneMention) String() string {
 func (*OfOneMention) ProtoMessage() {}
 
 func (x *OfOneMention) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[66]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7799,7 +7890,7 @@ func (x *OfOneMention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneMention.ProtoReflect.Descriptor instead.
 func (*OfOneMention) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{66}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *OfOneMention) GetKind() string {
@@ -7860,7 +7951,7 @@ type OfOneEntry struct {
 
 func (x *OfOneEntry) Reset() {
 	*x = OfOneEntry{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7872,7 +7963,7 @@ func (x *OfOneEntry) String() string {
 func (*OfOneEntry) ProtoMessage() {}
 
 func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[67]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7885,7 +7976,7 @@ func (x *OfOneEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneEntry.ProtoReflect.Descriptor instead.
 func (*OfOneEntry) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{67}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *OfOneEntry) GetAt() *timestamppb.Timestamp {
@@ -7950,7 +8041,7 @@ type OfOneText struct {
 
 func (x *OfOneText) Reset() {
 	*x = OfOneText{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7962,7 +8053,7 @@ func (x *OfOneText) String() string {
 func (*OfOneText) ProtoMessage() {}
 
 func (x *OfOneText) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[68]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7975,7 +8066,7 @@ func (x *OfOneText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OfOneText.ProtoReflect.Descriptor instead.
 func (*OfOneText) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{68}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *OfOneText) GetField() string {
@@ -8008,7 +8099,7 @@ type LotRequest struct {
 
 func (x *LotRequest) Reset() {
 	*x = LotRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8020,7 +8111,7 @@ func (x *LotRequest) String() string {
 func (*LotRequest) ProtoMessage() {}
 
 func (x *LotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[69]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8033,7 +8124,7 @@ func (x *LotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotRequest.ProtoReflect.Descriptor instead.
 func (*LotRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{69}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *LotRequest) GetWorkspace() string {
@@ -8068,7 +8159,7 @@ type LotResponse struct {
 
 func (x *LotResponse) Reset() {
 	*x = LotResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8080,7 +8171,7 @@ func (x *LotResponse) String() string {
 func (*LotResponse) ProtoMessage() {}
 
 func (x *LotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[70]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8093,7 +8184,7 @@ func (x *LotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LotResponse.ProtoReflect.Descriptor instead.
 func (*LotResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{70}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *LotResponse) GetSeed() string {
@@ -8118,7 +8209,7 @@ type LeadsRequest struct {
 
 func (x *LeadsRequest) Reset() {
 	*x = LeadsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8130,7 +8221,7 @@ func (x *LeadsRequest) String() string {
 func (*LeadsRequest) ProtoMessage() {}
 
 func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[71]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8143,7 +8234,7 @@ func (x *LeadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsRequest.ProtoReflect.Descriptor instead.
 func (*LeadsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{71}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *LeadsRequest) GetWorkspace() string {
@@ -8180,7 +8271,7 @@ type LeadsResponse struct {
 
 func (x *LeadsResponse) Reset() {
 	*x = LeadsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8192,7 +8283,7 @@ func (x *LeadsResponse) String() string {
 func (*LeadsResponse) ProtoMessage() {}
 
 func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[72]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8205,7 +8296,7 @@ func (x *LeadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeadsResponse.ProtoReflect.Descriptor instead.
 func (*LeadsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{72}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *LeadsResponse) GetSessions() []string {
@@ -8246,7 +8337,7 @@ type RecordedRequest struct {
 
 func (x *RecordedRequest) Reset() {
 	*x = RecordedRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8258,7 +8349,7 @@ func (x *RecordedRequest) String() string {
 func (*RecordedRequest) ProtoMessage() {}
 
 func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[73]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8271,7 +8362,7 @@ func (x *RecordedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedRequest.ProtoReflect.Descriptor instead.
 func (*RecordedRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{73}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *RecordedRequest) GetWorkspace() string {
@@ -8336,7 +8427,7 @@ type RecordedResponse struct {
 
 func (x *RecordedResponse) Reset() {
 	*x = RecordedResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8348,7 +8439,7 @@ func (x *RecordedResponse) String() string {
 func (*RecordedResponse) ProtoMessage() {}
 
 func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[74]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8361,7 +8452,7 @@ func (x *RecordedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedResponse.ProtoReflect.Descriptor instead.
 func (*RecordedResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{74}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *RecordedResponse) GetRecorded() []byte {
@@ -8445,7 +8536,7 @@ type DecisionSummary struct {
 
 func (x *DecisionSummary) Reset() {
 	*x = DecisionSummary{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8457,7 +8548,7 @@ func (x *DecisionSummary) String() string {
 func (*DecisionSummary) ProtoMessage() {}
 
 func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[75]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8470,7 +8561,7 @@ func (x *DecisionSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionSummary.ProtoReflect.Descriptor instead.
 func (*DecisionSummary) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{75}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *DecisionSummary) GetId() string {
@@ -8686,7 +8777,7 @@ type LapsedProxy struct {
 
 func (x *LapsedProxy) Reset() {
 	*x = LapsedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8698,7 +8789,7 @@ func (x *LapsedProxy) String() string {
 func (*LapsedProxy) ProtoMessage() {}
 
 func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[76]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8711,7 +8802,7 @@ func (x *LapsedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LapsedProxy.ProtoReflect.Descriptor instead.
 func (*LapsedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{76}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *LapsedProxy) GetParticipant() string {
@@ -8755,7 +8846,7 @@ type RecordedProxy struct {
 
 func (x *RecordedProxy) Reset() {
 	*x = RecordedProxy{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8767,7 +8858,7 @@ func (x *RecordedProxy) String() string {
 func (*RecordedProxy) ProtoMessage() {}
 
 func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[77]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8780,7 +8871,7 @@ func (x *RecordedProxy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordedProxy.ProtoReflect.Descriptor instead.
 func (*RecordedProxy) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{77}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *RecordedProxy) GetParticipant() string {
@@ -8810,7 +8901,7 @@ type WordingView struct {
 
 func (x *WordingView) Reset() {
 	*x = WordingView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8822,7 +8913,7 @@ func (x *WordingView) String() string {
 func (*WordingView) ProtoMessage() {}
 
 func (x *WordingView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[78]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8835,7 +8926,7 @@ func (x *WordingView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WordingView.ProtoReflect.Descriptor instead.
 func (*WordingView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{78}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *WordingView) GetTitle() string {
@@ -8869,7 +8960,7 @@ type AttachmentView struct {
 
 func (x *AttachmentView) Reset() {
 	*x = AttachmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8881,7 +8972,7 @@ func (x *AttachmentView) String() string {
 func (*AttachmentView) ProtoMessage() {}
 
 func (x *AttachmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[79]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8894,7 +8985,7 @@ func (x *AttachmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachmentView.ProtoReflect.Descriptor instead.
 func (*AttachmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{79}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *AttachmentView) GetNumber() uint32 {
@@ -8942,7 +9033,7 @@ type CircleView struct {
 
 func (x *CircleView) Reset() {
 	*x = CircleView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8954,7 +9045,7 @@ func (x *CircleView) String() string {
 func (*CircleView) ProtoMessage() {}
 
 func (x *CircleView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[80]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8967,7 +9058,7 @@ func (x *CircleView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CircleView.ProtoReflect.Descriptor instead.
 func (*CircleView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{80}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *CircleView) GetForm() v1.CircleForm {
@@ -9019,7 +9110,7 @@ type FloorView struct {
 
 func (x *FloorView) Reset() {
 	*x = FloorView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9031,7 +9122,7 @@ func (x *FloorView) String() string {
 func (*FloorView) ProtoMessage() {}
 
 func (x *FloorView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[81]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9044,7 +9135,7 @@ func (x *FloorView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorView.ProtoReflect.Descriptor instead.
 func (*FloorView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{81}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *FloorView) GetSpeaking() string {
@@ -9101,7 +9192,7 @@ type TalkTime struct {
 
 func (x *TalkTime) Reset() {
 	*x = TalkTime{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9113,7 +9204,7 @@ func (x *TalkTime) String() string {
 func (*TalkTime) ProtoMessage() {}
 
 func (x *TalkTime) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[82]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9126,7 +9217,7 @@ func (x *TalkTime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TalkTime.ProtoReflect.Descriptor instead.
 func (*TalkTime) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{82}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *TalkTime) GetWho() string {
@@ -9183,7 +9274,7 @@ type AmendmentView struct {
 
 func (x *AmendmentView) Reset() {
 	*x = AmendmentView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9195,7 +9286,7 @@ func (x *AmendmentView) String() string {
 func (*AmendmentView) ProtoMessage() {}
 
 func (x *AmendmentView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[83]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9208,7 +9299,7 @@ func (x *AmendmentView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AmendmentView.ProtoReflect.Descriptor instead.
 func (*AmendmentView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{83}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *AmendmentView) GetText() string {
@@ -9270,7 +9361,7 @@ type CountView struct {
 
 func (x *CountView) Reset() {
 	*x = CountView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9282,7 +9373,7 @@ func (x *CountView) String() string {
 func (*CountView) ProtoMessage() {}
 
 func (x *CountView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[84]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9295,7 +9386,7 @@ func (x *CountView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountView.ProtoReflect.Descriptor instead.
 func (*CountView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{84}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *CountView) GetQuorumNeeded() uint32 {
@@ -9362,7 +9453,7 @@ type QuorumView struct {
 
 func (x *QuorumView) Reset() {
 	*x = QuorumView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9374,7 +9465,7 @@ func (x *QuorumView) String() string {
 func (*QuorumView) ProtoMessage() {}
 
 func (x *QuorumView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[85]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9387,7 +9478,7 @@ func (x *QuorumView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumView.ProtoReflect.Descriptor instead.
 func (*QuorumView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{85}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *QuorumView) GetConstituency() string {
@@ -9427,7 +9518,7 @@ type QuorumNowView struct {
 
 func (x *QuorumNowView) Reset() {
 	*x = QuorumNowView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9439,7 +9530,7 @@ func (x *QuorumNowView) String() string {
 func (*QuorumNowView) ProtoMessage() {}
 
 func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[86]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9452,7 +9543,7 @@ func (x *QuorumNowView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuorumNowView.ProtoReflect.Descriptor instead.
 func (*QuorumNowView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{86}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *QuorumNowView) GetConstituency() string {
@@ -9500,7 +9591,7 @@ type ConditionView struct {
 
 func (x *ConditionView) Reset() {
 	*x = ConditionView{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9512,7 +9603,7 @@ func (x *ConditionView) String() string {
 func (*ConditionView) ProtoMessage() {}
 
 func (x *ConditionView) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[87]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9525,7 +9616,7 @@ func (x *ConditionView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConditionView.ProtoReflect.Descriptor instead.
 func (*ConditionView) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{87}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ConditionView) GetOf() []string {
@@ -9599,7 +9690,7 @@ type GetTutoringRequest struct {
 
 func (x *GetTutoringRequest) Reset() {
 	*x = GetTutoringRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9611,7 +9702,7 @@ func (x *GetTutoringRequest) String() string {
 func (*GetTutoringRequest) ProtoMessage() {}
 
 func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[88]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9624,7 +9715,7 @@ func (x *GetTutoringRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringRequest.ProtoReflect.Descriptor instead.
 func (*GetTutoringRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{88}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *GetTutoringRequest) GetWorkspace() string {
@@ -9686,7 +9777,7 @@ type GetTutoringResponse struct {
 
 func (x *GetTutoringResponse) Reset() {
 	*x = GetTutoringResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9698,7 +9789,7 @@ func (x *GetTutoringResponse) String() string {
 func (*GetTutoringResponse) ProtoMessage() {}
 
 func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[89]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9711,7 +9802,7 @@ func (x *GetTutoringResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTutoringResponse.ProtoReflect.Descriptor instead.
 func (*GetTutoringResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{89}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *GetTutoringResponse) GetTutor() string {
@@ -9760,7 +9851,7 @@ type GetOwnBallotsRequest struct {
 
 func (x *GetOwnBallotsRequest) Reset() {
 	*x = GetOwnBallotsRequest{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9772,7 +9863,7 @@ func (x *GetOwnBallotsRequest) String() string {
 func (*GetOwnBallotsRequest) ProtoMessage() {}
 
 func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[90]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9785,7 +9876,7 @@ func (x *GetOwnBallotsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsRequest.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{90}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *GetOwnBallotsRequest) GetWorkspace() string {
@@ -9833,7 +9924,7 @@ type GetOwnBallotsResponse struct {
 
 func (x *GetOwnBallotsResponse) Reset() {
 	*x = GetOwnBallotsResponse{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9845,7 +9936,7 @@ func (x *GetOwnBallotsResponse) String() string {
 func (*GetOwnBallotsResponse) ProtoMessage() {}
 
 func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[91]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9858,7 +9949,7 @@ func (x *GetOwnBallotsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnBallotsResponse.ProtoReflect.Descriptor instead.
 func (*GetOwnBallotsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{91}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *GetOwnBallotsResponse) GetBallots() []*OwnBallot {
@@ -9906,7 +9997,7 @@ type OwnLines struct {
 
 func (x *OwnLines) Reset() {
 	*x = OwnLines{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9918,7 +10009,7 @@ func (x *OwnLines) String() string {
 func (*OwnLines) ProtoMessage() {}
 
 func (x *OwnLines) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[92]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9931,7 +10022,7 @@ func (x *OwnLines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnLines.ProtoReflect.Descriptor instead.
 func (*OwnLines) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{92}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *OwnLines) GetDecision() string {
@@ -10004,7 +10095,7 @@ type OwnBallot struct {
 
 func (x *OwnBallot) Reset() {
 	*x = OwnBallot{}
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10016,7 +10107,7 @@ func (x *OwnBallot) String() string {
 func (*OwnBallot) ProtoMessage() {}
 
 func (x *OwnBallot) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_record_proto_msgTypes[93]
+	mi := &file_tavolo_api_v1_record_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10029,7 +10120,7 @@ func (x *OwnBallot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnBallot.ProtoReflect.Descriptor instead.
 func (*OwnBallot) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{93}
+	return file_tavolo_api_v1_record_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *OwnBallot) GetDecision() string {
@@ -10561,7 +10652,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x8d\x1b\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc6\x1b\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -10620,7 +10711,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tundecided\x18\xb5\x01 \x01(\tR\tundecided\x12>\n" +
 	"\vquorums_now\x18\xb6\x01 \x03(\v2\x1c.tavolo.api.v1.QuorumNowViewR\n" +
 	"quorumsNow\x125\n" +
-	"\aturnout\x18\xf0\x01 \x01(\v2\x1a.tavolo.api.v1.TurnoutViewR\aturnout\x12P\n" +
+	"\aturnout\x18\xf0\x01 \x01(\v2\x1a.tavolo.api.v1.TurnoutViewR\aturnout\x127\n" +
+	"\theadcount\x18\xc0\a \x01(\v2\x18.tavolo.api.v1.HeadcountR\theadcount\x12P\n" +
 	"\x11corrected_ballots\x18\xeb\x01 \x03(\v2\".tavolo.api.v1.CorrectedBallotViewR\x10correctedBallots\x12?\n" +
 	"\vasked_again\x18\xec\x01 \x01(\v2\x1d.tavolo.api.v1.AskedAgainViewR\n" +
 	"askedAgain\x12(\n" +
@@ -10699,7 +10791,13 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tconsulted\x18\x04 \x01(\rR\tconsulted\x12\x18\n" +
 	"\aadvised\x18\x05 \x01(\rR\aadvised\x12\x18\n" +
 	"\aentered\x18\x06 \x01(\rR\aentered\x12\x18\n" +
-	"\aproxies\x18\a \x01(\rR\aproxies\"\x8e\x01\n" +
+	"\aproxies\x18\a \x01(\rR\aproxies\"\x8f\x01\n" +
+	"\tHeadcount\x12\x16\n" +
+	"\x06voters\x18\x01 \x01(\rR\x06voters\x12\x18\n" +
+	"\apresent\x18\x02 \x01(\rR\apresent\x12\x18\n" +
+	"\aballots\x18\x03 \x01(\rR\aballots\x12\x1c\n" +
+	"\tconsulted\x18\x04 \x01(\rR\tconsulted\x12\x18\n" +
+	"\aadvised\x18\x05 \x01(\rR\aadvised\"\x8e\x01\n" +
 	"\rPaperCodeView\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12\x19\n" +
 	"\bgiven_by\x18\x02 \x01(\tR\agivenBy\x12*\n" +
@@ -11108,7 +11206,7 @@ func file_tavolo_api_v1_record_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_api_v1_record_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 98)
+var file_tavolo_api_v1_record_proto_msgTypes = make([]protoimpl.MessageInfo, 99)
 var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(SessionPhase)(0),                 // 0: tavolo.api.v1.SessionPhase
 	(WaitingKind)(0),                  // 1: tavolo.api.v1.WaitingKind
@@ -11161,360 +11259,362 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(*AskedAgainView)(nil),            // 48: tavolo.api.v1.AskedAgainView
 	(*ObjectionView)(nil),             // 49: tavolo.api.v1.ObjectionView
 	(*TurnoutView)(nil),               // 50: tavolo.api.v1.TurnoutView
-	(*PaperCodeView)(nil),             // 51: tavolo.api.v1.PaperCodeView
-	(*LotView)(nil),                   // 52: tavolo.api.v1.LotView
-	(*BoxView)(nil),                   // 53: tavolo.api.v1.BoxView
-	(*OptionView)(nil),                // 54: tavolo.api.v1.OptionView
-	(*OpenDisputeView)(nil),           // 55: tavolo.api.v1.OpenDisputeView
-	(*BallotClaimView)(nil),           // 56: tavolo.api.v1.BallotClaimView
-	(*CorrectedBallotView)(nil),       // 57: tavolo.api.v1.CorrectedBallotView
-	(*DisputeView)(nil),               // 58: tavolo.api.v1.DisputeView
-	(*OpenPoint)(nil),                 // 59: tavolo.api.v1.OpenPoint
-	(*ActView)(nil),                   // 60: tavolo.api.v1.ActView
-	(*ImportMinutesRequest)(nil),      // 61: tavolo.api.v1.ImportMinutesRequest
-	(*ExportMinutesRequest)(nil),      // 62: tavolo.api.v1.ExportMinutesRequest
-	(*ExportMinutesResponse)(nil),     // 63: tavolo.api.v1.ExportMinutesResponse
-	(*DocumentRequest)(nil),           // 64: tavolo.api.v1.DocumentRequest
-	(*DocumentResponse)(nil),          // 65: tavolo.api.v1.DocumentResponse
-	(*DatesRequest)(nil),              // 66: tavolo.api.v1.DatesRequest
-	(*DatesResponse)(nil),             // 67: tavolo.api.v1.DatesResponse
-	(*WordsOfRequest)(nil),            // 68: tavolo.api.v1.WordsOfRequest
-	(*WordsOfResponse)(nil),           // 69: tavolo.api.v1.WordsOfResponse
-	(*OfOneRequest)(nil),              // 70: tavolo.api.v1.OfOneRequest
-	(*OfOneResponse)(nil),             // 71: tavolo.api.v1.OfOneResponse
-	(*OfOneMention)(nil),              // 72: tavolo.api.v1.OfOneMention
-	(*OfOneEntry)(nil),                // 73: tavolo.api.v1.OfOneEntry
-	(*OfOneText)(nil),                 // 74: tavolo.api.v1.OfOneText
-	(*LotRequest)(nil),                // 75: tavolo.api.v1.LotRequest
-	(*LotResponse)(nil),               // 76: tavolo.api.v1.LotResponse
-	(*LeadsRequest)(nil),              // 77: tavolo.api.v1.LeadsRequest
-	(*LeadsResponse)(nil),             // 78: tavolo.api.v1.LeadsResponse
-	(*RecordedRequest)(nil),           // 79: tavolo.api.v1.RecordedRequest
-	(*RecordedResponse)(nil),          // 80: tavolo.api.v1.RecordedResponse
-	(*DecisionSummary)(nil),           // 81: tavolo.api.v1.DecisionSummary
-	(*LapsedProxy)(nil),               // 82: tavolo.api.v1.LapsedProxy
-	(*RecordedProxy)(nil),             // 83: tavolo.api.v1.RecordedProxy
-	(*WordingView)(nil),               // 84: tavolo.api.v1.WordingView
-	(*AttachmentView)(nil),            // 85: tavolo.api.v1.AttachmentView
-	(*CircleView)(nil),                // 86: tavolo.api.v1.CircleView
-	(*FloorView)(nil),                 // 87: tavolo.api.v1.FloorView
-	(*TalkTime)(nil),                  // 88: tavolo.api.v1.TalkTime
-	(*AmendmentView)(nil),             // 89: tavolo.api.v1.AmendmentView
-	(*CountView)(nil),                 // 90: tavolo.api.v1.CountView
-	(*QuorumView)(nil),                // 91: tavolo.api.v1.QuorumView
-	(*QuorumNowView)(nil),             // 92: tavolo.api.v1.QuorumNowView
-	(*ConditionView)(nil),             // 93: tavolo.api.v1.ConditionView
-	(*GetTutoringRequest)(nil),        // 94: tavolo.api.v1.GetTutoringRequest
-	(*GetTutoringResponse)(nil),       // 95: tavolo.api.v1.GetTutoringResponse
-	(*GetOwnBallotsRequest)(nil),      // 96: tavolo.api.v1.GetOwnBallotsRequest
-	(*GetOwnBallotsResponse)(nil),     // 97: tavolo.api.v1.GetOwnBallotsResponse
-	(*OwnLines)(nil),                  // 98: tavolo.api.v1.OwnLines
-	(*OwnBallot)(nil),                 // 99: tavolo.api.v1.OwnBallot
-	nil,                               // 100: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	nil,                               // 101: tavolo.api.v1.SessionView.UnnamedEntry
-	nil,                               // 102: tavolo.api.v1.DecisionView.UnnamedEntry
-	nil,                               // 103: tavolo.api.v1.RecordedRequest.KnownAsEntry
-	(*timestamppb.Timestamp)(nil),     // 104: google.protobuf.Timestamp
-	(v1.Scope)(0),                     // 105: tavolo.event.v1.Scope
-	(v1.Area)(0),                      // 106: tavolo.event.v1.Area
-	(v1.Stage)(0),                     // 107: tavolo.event.v1.Stage
-	(v1.TaskEnd)(0),                   // 108: tavolo.event.v1.TaskEnd
-	(*v1.Rule)(nil),                   // 109: tavolo.event.v1.Rule
-	(v1.LastWord)(0),                  // 110: tavolo.event.v1.LastWord
-	(v1.Office)(0),                    // 111: tavolo.event.v1.Office
-	(*v1.ConsentStated)(nil),          // 112: tavolo.event.v1.ConsentStated
-	(*MembershipEndView)(nil),         // 113: tavolo.api.v1.MembershipEndView
-	(*AnswerSource)(nil),              // 114: tavolo.api.v1.AnswerSource
-	(v1.SessionKind)(0),               // 115: tavolo.event.v1.SessionKind
-	(*MinutesView)(nil),               // 116: tavolo.api.v1.MinutesView
-	(*PreviousAgreement)(nil),         // 117: tavolo.api.v1.PreviousAgreement
-	(*ThemesView)(nil),                // 118: tavolo.api.v1.ThemesView
-	(*AttendanceCorrection)(nil),      // 119: tavolo.api.v1.AttendanceCorrection
-	(*ManagementView)(nil),            // 120: tavolo.api.v1.ManagementView
-	(*LateChange)(nil),                // 121: tavolo.api.v1.LateChange
-	(v1.DocumentKind)(0),              // 122: tavolo.event.v1.DocumentKind
-	(v1.ItemPurpose)(0),               // 123: tavolo.event.v1.ItemPurpose
-	(*QuestionnaireView)(nil),         // 124: tavolo.api.v1.QuestionnaireView
-	(v1.ContributionKind)(0),          // 125: tavolo.event.v1.ContributionKind
-	(v1.Reply)(0),                     // 126: tavolo.event.v1.Reply
-	(*v1.Charter)(nil),                // 127: tavolo.event.v1.Charter
-	(*v1.Elector)(nil),                // 128: tavolo.event.v1.Elector
-	(*v1.BallotCast)(nil),             // 129: tavolo.event.v1.BallotCast
-	(*v1.AdviceGiven)(nil),            // 130: tavolo.event.v1.AdviceGiven
-	(v1.Outcome)(0),                   // 131: tavolo.event.v1.Outcome
-	(v1.OutcomeReason)(0),             // 132: tavolo.event.v1.OutcomeReason
-	(*v1.Tally)(nil),                  // 133: tavolo.event.v1.Tally
-	(v1.Round)(0),                     // 134: tavolo.event.v1.Round
-	(*v1.AgreementAnswers)(nil),       // 135: tavolo.event.v1.AgreementAnswers
-	(*ConfirmationView)(nil),          // 136: tavolo.api.v1.ConfirmationView
-	(*v11.Summary)(nil),               // 137: tavolo.feed.v1.Summary
-	(v1.FollowUpStep)(0),              // 138: tavolo.event.v1.FollowUpStep
-	(v1.Capacity)(0),                  // 139: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 140: tavolo.event.v1.Ratification
-	(v1.Matter)(0),                    // 141: tavolo.event.v1.Matter
-	(v1.Telling)(0),                   // 142: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 143: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 144: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 145: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 146: tavolo.event.v1.DisputeEnd
-	(OpenPointKind)(0),                // 147: tavolo.api.v1.OpenPointKind
-	(*ReportedStep)(nil),              // 148: tavolo.api.v1.ReportedStep
-	(*v1.ActRecorded)(nil),            // 149: tavolo.event.v1.ActRecorded
-	(AnswerOrigin)(0),                 // 150: tavolo.api.v1.AnswerOrigin
-	(v1.CircleForm)(0),                // 151: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 152: tavolo.event.v1.BallotOrigin
+	(*Headcount)(nil),                 // 51: tavolo.api.v1.Headcount
+	(*PaperCodeView)(nil),             // 52: tavolo.api.v1.PaperCodeView
+	(*LotView)(nil),                   // 53: tavolo.api.v1.LotView
+	(*BoxView)(nil),                   // 54: tavolo.api.v1.BoxView
+	(*OptionView)(nil),                // 55: tavolo.api.v1.OptionView
+	(*OpenDisputeView)(nil),           // 56: tavolo.api.v1.OpenDisputeView
+	(*BallotClaimView)(nil),           // 57: tavolo.api.v1.BallotClaimView
+	(*CorrectedBallotView)(nil),       // 58: tavolo.api.v1.CorrectedBallotView
+	(*DisputeView)(nil),               // 59: tavolo.api.v1.DisputeView
+	(*OpenPoint)(nil),                 // 60: tavolo.api.v1.OpenPoint
+	(*ActView)(nil),                   // 61: tavolo.api.v1.ActView
+	(*ImportMinutesRequest)(nil),      // 62: tavolo.api.v1.ImportMinutesRequest
+	(*ExportMinutesRequest)(nil),      // 63: tavolo.api.v1.ExportMinutesRequest
+	(*ExportMinutesResponse)(nil),     // 64: tavolo.api.v1.ExportMinutesResponse
+	(*DocumentRequest)(nil),           // 65: tavolo.api.v1.DocumentRequest
+	(*DocumentResponse)(nil),          // 66: tavolo.api.v1.DocumentResponse
+	(*DatesRequest)(nil),              // 67: tavolo.api.v1.DatesRequest
+	(*DatesResponse)(nil),             // 68: tavolo.api.v1.DatesResponse
+	(*WordsOfRequest)(nil),            // 69: tavolo.api.v1.WordsOfRequest
+	(*WordsOfResponse)(nil),           // 70: tavolo.api.v1.WordsOfResponse
+	(*OfOneRequest)(nil),              // 71: tavolo.api.v1.OfOneRequest
+	(*OfOneResponse)(nil),             // 72: tavolo.api.v1.OfOneResponse
+	(*OfOneMention)(nil),              // 73: tavolo.api.v1.OfOneMention
+	(*OfOneEntry)(nil),                // 74: tavolo.api.v1.OfOneEntry
+	(*OfOneText)(nil),                 // 75: tavolo.api.v1.OfOneText
+	(*LotRequest)(nil),                // 76: tavolo.api.v1.LotRequest
+	(*LotResponse)(nil),               // 77: tavolo.api.v1.LotResponse
+	(*LeadsRequest)(nil),              // 78: tavolo.api.v1.LeadsRequest
+	(*LeadsResponse)(nil),             // 79: tavolo.api.v1.LeadsResponse
+	(*RecordedRequest)(nil),           // 80: tavolo.api.v1.RecordedRequest
+	(*RecordedResponse)(nil),          // 81: tavolo.api.v1.RecordedResponse
+	(*DecisionSummary)(nil),           // 82: tavolo.api.v1.DecisionSummary
+	(*LapsedProxy)(nil),               // 83: tavolo.api.v1.LapsedProxy
+	(*RecordedProxy)(nil),             // 84: tavolo.api.v1.RecordedProxy
+	(*WordingView)(nil),               // 85: tavolo.api.v1.WordingView
+	(*AttachmentView)(nil),            // 86: tavolo.api.v1.AttachmentView
+	(*CircleView)(nil),                // 87: tavolo.api.v1.CircleView
+	(*FloorView)(nil),                 // 88: tavolo.api.v1.FloorView
+	(*TalkTime)(nil),                  // 89: tavolo.api.v1.TalkTime
+	(*AmendmentView)(nil),             // 90: tavolo.api.v1.AmendmentView
+	(*CountView)(nil),                 // 91: tavolo.api.v1.CountView
+	(*QuorumView)(nil),                // 92: tavolo.api.v1.QuorumView
+	(*QuorumNowView)(nil),             // 93: tavolo.api.v1.QuorumNowView
+	(*ConditionView)(nil),             // 94: tavolo.api.v1.ConditionView
+	(*GetTutoringRequest)(nil),        // 95: tavolo.api.v1.GetTutoringRequest
+	(*GetTutoringResponse)(nil),       // 96: tavolo.api.v1.GetTutoringResponse
+	(*GetOwnBallotsRequest)(nil),      // 97: tavolo.api.v1.GetOwnBallotsRequest
+	(*GetOwnBallotsResponse)(nil),     // 98: tavolo.api.v1.GetOwnBallotsResponse
+	(*OwnLines)(nil),                  // 99: tavolo.api.v1.OwnLines
+	(*OwnBallot)(nil),                 // 100: tavolo.api.v1.OwnBallot
+	nil,                               // 101: tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	nil,                               // 102: tavolo.api.v1.SessionView.UnnamedEntry
+	nil,                               // 103: tavolo.api.v1.DecisionView.UnnamedEntry
+	nil,                               // 104: tavolo.api.v1.RecordedRequest.KnownAsEntry
+	(*timestamppb.Timestamp)(nil),     // 105: google.protobuf.Timestamp
+	(v1.Scope)(0),                     // 106: tavolo.event.v1.Scope
+	(v1.Area)(0),                      // 107: tavolo.event.v1.Area
+	(v1.Stage)(0),                     // 108: tavolo.event.v1.Stage
+	(v1.TaskEnd)(0),                   // 109: tavolo.event.v1.TaskEnd
+	(*v1.Rule)(nil),                   // 110: tavolo.event.v1.Rule
+	(v1.LastWord)(0),                  // 111: tavolo.event.v1.LastWord
+	(v1.Office)(0),                    // 112: tavolo.event.v1.Office
+	(*v1.ConsentStated)(nil),          // 113: tavolo.event.v1.ConsentStated
+	(*MembershipEndView)(nil),         // 114: tavolo.api.v1.MembershipEndView
+	(*AnswerSource)(nil),              // 115: tavolo.api.v1.AnswerSource
+	(v1.SessionKind)(0),               // 116: tavolo.event.v1.SessionKind
+	(*MinutesView)(nil),               // 117: tavolo.api.v1.MinutesView
+	(*PreviousAgreement)(nil),         // 118: tavolo.api.v1.PreviousAgreement
+	(*ThemesView)(nil),                // 119: tavolo.api.v1.ThemesView
+	(*AttendanceCorrection)(nil),      // 120: tavolo.api.v1.AttendanceCorrection
+	(*ManagementView)(nil),            // 121: tavolo.api.v1.ManagementView
+	(*LateChange)(nil),                // 122: tavolo.api.v1.LateChange
+	(v1.DocumentKind)(0),              // 123: tavolo.event.v1.DocumentKind
+	(v1.ItemPurpose)(0),               // 124: tavolo.event.v1.ItemPurpose
+	(*QuestionnaireView)(nil),         // 125: tavolo.api.v1.QuestionnaireView
+	(v1.ContributionKind)(0),          // 126: tavolo.event.v1.ContributionKind
+	(v1.Reply)(0),                     // 127: tavolo.event.v1.Reply
+	(*v1.Charter)(nil),                // 128: tavolo.event.v1.Charter
+	(*v1.Elector)(nil),                // 129: tavolo.event.v1.Elector
+	(*v1.BallotCast)(nil),             // 130: tavolo.event.v1.BallotCast
+	(*v1.AdviceGiven)(nil),            // 131: tavolo.event.v1.AdviceGiven
+	(v1.Outcome)(0),                   // 132: tavolo.event.v1.Outcome
+	(v1.OutcomeReason)(0),             // 133: tavolo.event.v1.OutcomeReason
+	(*v1.Tally)(nil),                  // 134: tavolo.event.v1.Tally
+	(v1.Round)(0),                     // 135: tavolo.event.v1.Round
+	(*v1.AgreementAnswers)(nil),       // 136: tavolo.event.v1.AgreementAnswers
+	(*ConfirmationView)(nil),          // 137: tavolo.api.v1.ConfirmationView
+	(*v11.Summary)(nil),               // 138: tavolo.feed.v1.Summary
+	(v1.FollowUpStep)(0),              // 139: tavolo.event.v1.FollowUpStep
+	(v1.Capacity)(0),                  // 140: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 141: tavolo.event.v1.Ratification
+	(v1.Matter)(0),                    // 142: tavolo.event.v1.Matter
+	(v1.Telling)(0),                   // 143: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 144: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 145: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 146: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 147: tavolo.event.v1.DisputeEnd
+	(OpenPointKind)(0),                // 148: tavolo.api.v1.OpenPointKind
+	(*ReportedStep)(nil),              // 149: tavolo.api.v1.ReportedStep
+	(*v1.ActRecorded)(nil),            // 150: tavolo.event.v1.ActRecorded
+	(AnswerOrigin)(0),                 // 151: tavolo.api.v1.AnswerOrigin
+	(v1.CircleForm)(0),                // 152: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 153: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
-	104, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
-	104, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
+	105, // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
+	105, // 1: tavolo.api.v1.ListWorkspacesRequest.as_of:type_name -> google.protobuf.Timestamp
 	10,  // 2: tavolo.api.v1.ListWorkspacesResponse.workspaces:type_name -> tavolo.api.v1.WorkspaceView
 	8,   // 3: tavolo.api.v1.ListWorkspacesResponse.partitions:type_name -> tavolo.api.v1.PartitionView
 	9,   // 4: tavolo.api.v1.PartitionView.areas:type_name -> tavolo.api.v1.MacroAreaView
 	14,  // 5: tavolo.api.v1.WorkspaceView.initiatives:type_name -> tavolo.api.v1.InitiativeSummary
-	104, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
-	104, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
-	104, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
+	105, // 6: tavolo.api.v1.WorkspaceView.current_until:type_name -> google.protobuf.Timestamp
+	105, // 7: tavolo.api.v1.WorkspaceView.closed_at:type_name -> google.protobuf.Timestamp
+	105, // 8: tavolo.api.v1.WorkspaceView.signed_at:type_name -> google.protobuf.Timestamp
 	13,  // 9: tavolo.api.v1.StandingResponse.standings:type_name -> tavolo.api.v1.Standing
-	104, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
-	105, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
-	106, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
-	107, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
-	104, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
+	105, // 10: tavolo.api.v1.Standing.current_until:type_name -> google.protobuf.Timestamp
+	106, // 11: tavolo.api.v1.InitiativeSummary.scope:type_name -> tavolo.event.v1.Scope
+	107, // 12: tavolo.api.v1.InitiativeSummary.area:type_name -> tavolo.event.v1.Area
+	108, // 13: tavolo.api.v1.InitiativeSummary.stage:type_name -> tavolo.event.v1.Stage
+	105, // 14: tavolo.api.v1.InitiativeSummary.ended_at:type_name -> google.protobuf.Timestamp
 	14,  // 15: tavolo.api.v1.InitiativeView.initiative:type_name -> tavolo.api.v1.InitiativeSummary
 	22,  // 16: tavolo.api.v1.InitiativeView.participants:type_name -> tavolo.api.v1.ParticipantView
 	24,  // 17: tavolo.api.v1.InitiativeView.sessions:type_name -> tavolo.api.v1.SessionSummary
 	38,  // 18: tavolo.api.v1.InitiativeView.items:type_name -> tavolo.api.v1.ItemView
-	81,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
+	82,  // 19: tavolo.api.v1.InitiativeView.decisions:type_name -> tavolo.api.v1.DecisionSummary
 	21,  // 20: tavolo.api.v1.InitiativeView.unlogged:type_name -> tavolo.api.v1.UnloggedView
 	20,  // 21: tavolo.api.v1.InitiativeView.sides:type_name -> tavolo.api.v1.SideView
 	19,  // 22: tavolo.api.v1.InitiativeView.standing_rules:type_name -> tavolo.api.v1.StandingRuleView
 	18,  // 23: tavolo.api.v1.InitiativeView.tasks:type_name -> tavolo.api.v1.TaskView
 	17,  // 24: tavolo.api.v1.InitiativeView.letterhead:type_name -> tavolo.api.v1.Letterhead
 	22,  // 25: tavolo.api.v1.InitiativeView.guests:type_name -> tavolo.api.v1.ParticipantView
-	108, // 26: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
-	104, // 27: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
-	104, // 28: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
-	104, // 29: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
-	109, // 30: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
-	104, // 31: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
-	110, // 32: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
-	104, // 33: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
-	111, // 34: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
-	112, // 35: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
-	104, // 36: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
-	104, // 37: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
+	109, // 26: tavolo.api.v1.TaskView.end:type_name -> tavolo.event.v1.TaskEnd
+	105, // 27: tavolo.api.v1.TaskView.taken_at:type_name -> google.protobuf.Timestamp
+	105, // 28: tavolo.api.v1.TaskView.ended_at:type_name -> google.protobuf.Timestamp
+	105, // 29: tavolo.api.v1.TaskView.changed_at:type_name -> google.protobuf.Timestamp
+	110, // 30: tavolo.api.v1.StandingRuleView.rule:type_name -> tavolo.event.v1.Rule
+	105, // 31: tavolo.api.v1.StandingRuleView.since:type_name -> google.protobuf.Timestamp
+	111, // 32: tavolo.api.v1.StandingRuleView.last_word:type_name -> tavolo.event.v1.LastWord
+	105, // 33: tavolo.api.v1.UnloggedView.at:type_name -> google.protobuf.Timestamp
+	112, // 34: tavolo.api.v1.ParticipantView.offices:type_name -> tavolo.event.v1.Office
+	113, // 35: tavolo.api.v1.ParticipantView.consents:type_name -> tavolo.event.v1.ConsentStated
+	105, // 36: tavolo.api.v1.ParticipantView.came_at:type_name -> google.protobuf.Timestamp
+	105, // 37: tavolo.api.v1.ParticipantView.left_at:type_name -> google.protobuf.Timestamp
 	23,  // 38: tavolo.api.v1.ParticipantView.delegation:type_name -> tavolo.api.v1.DelegationView
-	104, // 39: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
-	113, // 40: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
-	114, // 41: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
-	100, // 42: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
-	115, // 43: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
+	105, // 39: tavolo.api.v1.ParticipantView.member_since:type_name -> google.protobuf.Timestamp
+	114, // 40: tavolo.api.v1.ParticipantView.membership_end:type_name -> tavolo.api.v1.MembershipEndView
+	115, // 41: tavolo.api.v1.ParticipantView.side_source:type_name -> tavolo.api.v1.AnswerSource
+	101, // 42: tavolo.api.v1.ParticipantView.consent_sources:type_name -> tavolo.api.v1.ParticipantView.ConsentSourcesEntry
+	116, // 43: tavolo.api.v1.SessionSummary.kind:type_name -> tavolo.event.v1.SessionKind
 	0,   // 44: tavolo.api.v1.SessionSummary.phase:type_name -> tavolo.api.v1.SessionPhase
-	104, // 45: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
-	104, // 46: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
-	104, // 47: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	104, // 48: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
-	104, // 49: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
-	116, // 50: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
+	105, // 45: tavolo.api.v1.SessionSummary.starts_at:type_name -> google.protobuf.Timestamp
+	105, // 46: tavolo.api.v1.SessionSummary.opened_at:type_name -> google.protobuf.Timestamp
+	105, // 47: tavolo.api.v1.SessionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	105, // 48: tavolo.api.v1.SessionSummary.moved_from:type_name -> google.protobuf.Timestamp
+	105, // 49: tavolo.api.v1.SessionSummary.called_off_at:type_name -> google.protobuf.Timestamp
+	117, // 50: tavolo.api.v1.SessionSummary.approval:type_name -> tavolo.api.v1.MinutesView
 	24,  // 51: tavolo.api.v1.MinutesFrame.next:type_name -> tavolo.api.v1.SessionSummary
 	18,  // 52: tavolo.api.v1.MinutesFrame.later_tasks:type_name -> tavolo.api.v1.TaskView
-	59,  // 53: tavolo.api.v1.MinutesFrame.outcomes_at_close:type_name -> tavolo.api.v1.OpenPoint
+	60,  // 53: tavolo.api.v1.MinutesFrame.outcomes_at_close:type_name -> tavolo.api.v1.OpenPoint
 	17,  // 54: tavolo.api.v1.MinutesFrame.letterhead:type_name -> tavolo.api.v1.Letterhead
 	24,  // 55: tavolo.api.v1.SessionView.session:type_name -> tavolo.api.v1.SessionSummary
 	22,  // 56: tavolo.api.v1.SessionView.seats:type_name -> tavolo.api.v1.ParticipantView
 	38,  // 57: tavolo.api.v1.SessionView.items:type_name -> tavolo.api.v1.ItemView
-	87,  // 58: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
-	88,  // 59: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
+	88,  // 58: tavolo.api.v1.SessionView.floor:type_name -> tavolo.api.v1.FloorView
+	89,  // 59: tavolo.api.v1.SessionView.talk:type_name -> tavolo.api.v1.TalkTime
 	20,  // 60: tavolo.api.v1.SessionView.sides:type_name -> tavolo.api.v1.SideView
 	34,  // 61: tavolo.api.v1.SessionView.lead:type_name -> tavolo.api.v1.LeadView
 	37,  // 62: tavolo.api.v1.SessionView.waiting:type_name -> tavolo.api.v1.Waiting
-	101, // 63: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
+	102, // 63: tavolo.api.v1.SessionView.unnamed:type_name -> tavolo.api.v1.SessionView.UnnamedEntry
 	18,  // 64: tavolo.api.v1.SessionView.tasks:type_name -> tavolo.api.v1.TaskView
-	86,  // 65: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
-	104, // 66: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
+	87,  // 65: tavolo.api.v1.SessionView.circle:type_name -> tavolo.api.v1.CircleView
+	105, // 66: tavolo.api.v1.SessionView.without_break_since:type_name -> google.protobuf.Timestamp
 	31,  // 67: tavolo.api.v1.SessionView.writing:type_name -> tavolo.api.v1.WritingView
 	32,  // 68: tavolo.api.v1.SessionView.forms:type_name -> tavolo.api.v1.FormView
 	33,  // 69: tavolo.api.v1.SessionView.documents:type_name -> tavolo.api.v1.DocumentView
 	28,  // 70: tavolo.api.v1.SessionView.dates:type_name -> tavolo.api.v1.DatesView
 	24,  // 71: tavolo.api.v1.SessionView.previous_minutes:type_name -> tavolo.api.v1.SessionSummary
-	117, // 72: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
+	118, // 72: tavolo.api.v1.SessionView.previous_agreements:type_name -> tavolo.api.v1.PreviousAgreement
 	19,  // 73: tavolo.api.v1.SessionView.usual_rule:type_name -> tavolo.api.v1.StandingRuleView
 	39,  // 74: tavolo.api.v1.SessionView.questionnaires:type_name -> tavolo.api.v1.ItemSource
-	118, // 75: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
-	119, // 76: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
+	119, // 75: tavolo.api.v1.SessionView.themes:type_name -> tavolo.api.v1.ThemesView
+	120, // 76: tavolo.api.v1.SessionView.attendance_corrections:type_name -> tavolo.api.v1.AttendanceCorrection
 	26,  // 77: tavolo.api.v1.SessionView.minutes_frame:type_name -> tavolo.api.v1.MinutesFrame
-	59,  // 78: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
+	60,  // 78: tavolo.api.v1.SessionView.open_points:type_name -> tavolo.api.v1.OpenPoint
 	24,  // 79: tavolo.api.v1.SessionView.earlier_minutes:type_name -> tavolo.api.v1.SessionSummary
-	120, // 80: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
-	121, // 81: tavolo.api.v1.SessionView.late_changes:type_name -> tavolo.api.v1.LateChange
-	121, // 82: tavolo.api.v1.SessionView.changes_to_approve:type_name -> tavolo.api.v1.LateChange
+	121, // 80: tavolo.api.v1.SessionView.management:type_name -> tavolo.api.v1.ManagementView
+	122, // 81: tavolo.api.v1.SessionView.late_changes:type_name -> tavolo.api.v1.LateChange
+	122, // 82: tavolo.api.v1.SessionView.changes_to_approve:type_name -> tavolo.api.v1.LateChange
 	22,  // 83: tavolo.api.v1.SessionView.guests:type_name -> tavolo.api.v1.ParticipantView
 	29,  // 84: tavolo.api.v1.DatesView.dates:type_name -> tavolo.api.v1.DateView
-	104, // 85: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
+	105, // 85: tavolo.api.v1.DatesView.chosen:type_name -> google.protobuf.Timestamp
 	30,  // 86: tavolo.api.v1.DatesView.answers:type_name -> tavolo.api.v1.DatesAnswerView
-	104, // 87: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
-	104, // 88: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
-	104, // 89: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
-	104, // 90: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
-	122, // 91: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
-	104, // 92: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
+	105, // 87: tavolo.api.v1.DateView.starts_at:type_name -> google.protobuf.Timestamp
+	105, // 88: tavolo.api.v1.DatesAnswerView.can:type_name -> google.protobuf.Timestamp
+	105, // 89: tavolo.api.v1.FormView.at:type_name -> google.protobuf.Timestamp
+	105, // 90: tavolo.api.v1.FormView.until:type_name -> google.protobuf.Timestamp
+	123, // 91: tavolo.api.v1.DocumentView.kind:type_name -> tavolo.event.v1.DocumentKind
+	105, // 92: tavolo.api.v1.DocumentView.at:type_name -> google.protobuf.Timestamp
 	3,   // 93: tavolo.api.v1.DocumentView.gone:type_name -> tavolo.api.v1.WordsGone
 	35,  // 94: tavolo.api.v1.LeadView.asks:type_name -> tavolo.api.v1.LeadAsk
 	36,  // 95: tavolo.api.v1.LeadView.changes:type_name -> tavolo.api.v1.LeadChange
-	104, // 96: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
+	105, // 96: tavolo.api.v1.LeadChange.at:type_name -> google.protobuf.Timestamp
 	1,   // 97: tavolo.api.v1.Waiting.kind:type_name -> tavolo.api.v1.WaitingKind
-	104, // 98: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
+	105, // 98: tavolo.api.v1.Waiting.at:type_name -> google.protobuf.Timestamp
 	2,   // 99: tavolo.api.v1.ItemView.phase:type_name -> tavolo.api.v1.ItemPhase
 	41,  // 100: tavolo.api.v1.ItemView.contributions:type_name -> tavolo.api.v1.ContributionView
 	45,  // 101: tavolo.api.v1.ItemView.decisions:type_name -> tavolo.api.v1.DecisionView
-	84,  // 102: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
-	85,  // 103: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
-	123, // 104: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
-	104, // 105: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
-	104, // 106: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
+	85,  // 102: tavolo.api.v1.ItemView.wordings:type_name -> tavolo.api.v1.WordingView
+	86,  // 103: tavolo.api.v1.ItemView.attachments:type_name -> tavolo.api.v1.AttachmentView
+	124, // 104: tavolo.api.v1.ItemView.purpose:type_name -> tavolo.event.v1.ItemPurpose
+	105, // 105: tavolo.api.v1.ItemView.reached_at:type_name -> google.protobuf.Timestamp
+	105, // 106: tavolo.api.v1.ItemView.answered_at:type_name -> google.protobuf.Timestamp
 	40,  // 107: tavolo.api.v1.ItemView.replies:type_name -> tavolo.api.v1.ReceivedReply
 	39,  // 108: tavolo.api.v1.ItemView.sources:type_name -> tavolo.api.v1.ItemSource
 	24,  // 109: tavolo.api.v1.ItemView.postponed_in:type_name -> tavolo.api.v1.SessionSummary
-	124, // 110: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
-	104, // 111: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
-	125, // 112: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
-	126, // 113: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
-	104, // 114: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
-	104, // 115: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
+	125, // 110: tavolo.api.v1.ItemSource.stated:type_name -> tavolo.api.v1.QuestionnaireView
+	105, // 111: tavolo.api.v1.ReceivedReply.at:type_name -> google.protobuf.Timestamp
+	126, // 112: tavolo.api.v1.ContributionView.kind:type_name -> tavolo.event.v1.ContributionKind
+	127, // 113: tavolo.api.v1.ContributionView.reply:type_name -> tavolo.event.v1.Reply
+	105, // 114: tavolo.api.v1.ContributionView.at:type_name -> google.protobuf.Timestamp
+	105, // 115: tavolo.api.v1.ContributionView.corrected_at:type_name -> google.protobuf.Timestamp
 	3,   // 116: tavolo.api.v1.ContributionView.words_gone:type_name -> tavolo.api.v1.WordsGone
 	41,  // 117: tavolo.api.v1.ListContributionsResponse.contributions:type_name -> tavolo.api.v1.ContributionView
-	104, // 118: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
+	105, // 118: tavolo.api.v1.GetDecisionRequest.known_at:type_name -> google.protobuf.Timestamp
 	4,   // 119: tavolo.api.v1.DecisionView.phase:type_name -> tavolo.api.v1.DecisionPhase
-	127, // 120: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
-	128, // 121: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
-	129, // 122: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
-	130, // 123: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
-	131, // 124: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
-	132, // 125: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
-	133, // 126: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
-	104, // 127: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
-	104, // 128: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
-	104, // 129: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
-	60,  // 130: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
-	128, // 131: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
-	134, // 132: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
-	89,  // 133: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
-	90,  // 134: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
-	58,  // 135: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
-	55,  // 136: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
-	104, // 137: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
+	128, // 120: tavolo.api.v1.DecisionView.charter:type_name -> tavolo.event.v1.Charter
+	129, // 121: tavolo.api.v1.DecisionView.electors:type_name -> tavolo.event.v1.Elector
+	130, // 122: tavolo.api.v1.DecisionView.ballots:type_name -> tavolo.event.v1.BallotCast
+	131, // 123: tavolo.api.v1.DecisionView.advice:type_name -> tavolo.event.v1.AdviceGiven
+	132, // 124: tavolo.api.v1.DecisionView.outcome:type_name -> tavolo.event.v1.Outcome
+	133, // 125: tavolo.api.v1.DecisionView.outcome_reason:type_name -> tavolo.event.v1.OutcomeReason
+	134, // 126: tavolo.api.v1.DecisionView.tally:type_name -> tavolo.event.v1.Tally
+	105, // 127: tavolo.api.v1.DecisionView.opened_at:type_name -> google.protobuf.Timestamp
+	105, // 128: tavolo.api.v1.DecisionView.closes_at:type_name -> google.protobuf.Timestamp
+	105, // 129: tavolo.api.v1.DecisionView.closed_at:type_name -> google.protobuf.Timestamp
+	61,  // 130: tavolo.api.v1.DecisionView.acts:type_name -> tavolo.api.v1.ActView
+	129, // 131: tavolo.api.v1.DecisionView.planned_electors:type_name -> tavolo.event.v1.Elector
+	135, // 132: tavolo.api.v1.DecisionView.round:type_name -> tavolo.event.v1.Round
+	90,  // 133: tavolo.api.v1.DecisionView.amendments:type_name -> tavolo.api.v1.AmendmentView
+	91,  // 134: tavolo.api.v1.DecisionView.count:type_name -> tavolo.api.v1.CountView
+	59,  // 135: tavolo.api.v1.DecisionView.disputes:type_name -> tavolo.api.v1.DisputeView
+	56,  // 136: tavolo.api.v1.DecisionView.open_disputes:type_name -> tavolo.api.v1.OpenDisputeView
+	105, // 137: tavolo.api.v1.DecisionView.cancelled_at:type_name -> google.protobuf.Timestamp
 	20,  // 138: tavolo.api.v1.DecisionView.sides:type_name -> tavolo.api.v1.SideView
 	19,  // 139: tavolo.api.v1.DecisionView.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	135, // 140: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
-	131, // 141: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
-	102, // 142: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
-	54,  // 143: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
-	52,  // 144: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
-	53,  // 145: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
-	51,  // 146: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
-	92,  // 147: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
+	136, // 140: tavolo.api.v1.DecisionView.answers:type_name -> tavolo.event.v1.AgreementAnswers
+	132, // 141: tavolo.api.v1.DecisionView.stated_outcome:type_name -> tavolo.event.v1.Outcome
+	103, // 142: tavolo.api.v1.DecisionView.unnamed:type_name -> tavolo.api.v1.DecisionView.UnnamedEntry
+	55,  // 143: tavolo.api.v1.DecisionView.options:type_name -> tavolo.api.v1.OptionView
+	53,  // 144: tavolo.api.v1.DecisionView.lot:type_name -> tavolo.api.v1.LotView
+	54,  // 145: tavolo.api.v1.DecisionView.box:type_name -> tavolo.api.v1.BoxView
+	52,  // 146: tavolo.api.v1.DecisionView.paper_codes:type_name -> tavolo.api.v1.PaperCodeView
+	93,  // 147: tavolo.api.v1.DecisionView.quorums_now:type_name -> tavolo.api.v1.QuorumNowView
 	50,  // 148: tavolo.api.v1.DecisionView.turnout:type_name -> tavolo.api.v1.TurnoutView
-	57,  // 149: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
-	48,  // 150: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
-	46,  // 151: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
-	47,  // 152: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
-	136, // 153: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	82,  // 154: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
-	39,  // 155: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
-	137, // 156: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
-	136, // 157: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
-	18,  // 158: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
-	60,  // 159: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
-	138, // 160: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
-	104, // 161: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	104, // 162: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	104, // 163: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	139, // 164: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	131, // 165: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	131, // 166: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	133, // 167: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	133, // 168: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	109, // 169: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	109, // 170: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	140, // 171: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	140, // 172: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	141, // 173: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
-	141, // 174: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
-	49,  // 175: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	104, // 176: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	142, // 177: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	143, // 178: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	104, // 179: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	104, // 180: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	104, // 181: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	56,  // 182: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	144, // 183: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	145, // 184: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	144, // 185: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	145, // 186: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	131, // 187: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	144, // 188: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	145, // 189: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	144, // 190: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	145, // 191: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	131, // 192: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	131, // 193: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	133, // 194: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	133, // 195: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	104, // 196: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	104, // 197: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	146, // 198: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	147, // 199: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
-	137, // 200: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
-	18,  // 201: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
-	148, // 202: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
-	149, // 203: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	104, // 204: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	138, // 205: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
-	150, // 206: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
-	122, // 207: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	24,  // 208: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	28,  // 209: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	73,  // 210: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	72,  // 211: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
-	104, // 212: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
-	104, // 213: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	74,  // 214: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	103, // 215: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 216: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	131, // 217: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	104, // 218: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	104, // 219: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 220: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	104, // 221: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	104, // 222: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	83,  // 223: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	136, // 224: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
-	137, // 225: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
-	104, // 226: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
-	104, // 227: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	104, // 228: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	151, // 229: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	104, // 230: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	104, // 231: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	91,  // 232: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	93,  // 233: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	99,  // 234: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	98,  // 235: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	128, // 236: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	129, // 237: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	130, // 238: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	144, // 239: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	152, // 240: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	145, // 241: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	144, // 242: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	145, // 243: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	114, // 244: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
-	245, // [245:245] is the sub-list for method output_type
-	245, // [245:245] is the sub-list for method input_type
-	245, // [245:245] is the sub-list for extension type_name
-	245, // [245:245] is the sub-list for extension extendee
-	0,   // [0:245] is the sub-list for field type_name
+	51,  // 149: tavolo.api.v1.DecisionView.headcount:type_name -> tavolo.api.v1.Headcount
+	58,  // 150: tavolo.api.v1.DecisionView.corrected_ballots:type_name -> tavolo.api.v1.CorrectedBallotView
+	48,  // 151: tavolo.api.v1.DecisionView.asked_again:type_name -> tavolo.api.v1.AskedAgainView
+	46,  // 152: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
+	47,  // 153: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
+	137, // 154: tavolo.api.v1.DecisionView.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	83,  // 155: tavolo.api.v1.DecisionView.lapsed_proxies:type_name -> tavolo.api.v1.LapsedProxy
+	39,  // 156: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
+	138, // 157: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
+	137, // 158: tavolo.api.v1.DecisionView.request:type_name -> tavolo.api.v1.ConfirmationView
+	18,  // 159: tavolo.api.v1.DecisionView.tasks:type_name -> tavolo.api.v1.TaskView
+	61,  // 160: tavolo.api.v1.DecisionView.corrected_acts:type_name -> tavolo.api.v1.ActView
+	139, // 161: tavolo.api.v1.DecisionView.next_steps:type_name -> tavolo.event.v1.FollowUpStep
+	105, // 162: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	105, // 163: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	105, // 164: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	140, // 165: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	132, // 166: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	132, // 167: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	134, // 168: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	134, // 169: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	110, // 170: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	110, // 171: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	141, // 172: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	141, // 173: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	142, // 174: tavolo.api.v1.CorrectionView.matter_before:type_name -> tavolo.event.v1.Matter
+	142, // 175: tavolo.api.v1.CorrectionView.matter_after:type_name -> tavolo.event.v1.Matter
+	49,  // 176: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	105, // 177: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	143, // 178: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	144, // 179: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	105, // 180: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	105, // 181: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	105, // 182: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	57,  // 183: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	145, // 184: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	146, // 185: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	145, // 186: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	146, // 187: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	132, // 188: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	145, // 189: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	146, // 190: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	145, // 191: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	146, // 192: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	132, // 193: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	132, // 194: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	134, // 195: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	134, // 196: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	105, // 197: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	105, // 198: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	147, // 199: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	148, // 200: tavolo.api.v1.OpenPoint.kind:type_name -> tavolo.api.v1.OpenPointKind
+	138, // 201: tavolo.api.v1.OpenPoint.summary:type_name -> tavolo.feed.v1.Summary
+	18,  // 202: tavolo.api.v1.OpenPoint.task:type_name -> tavolo.api.v1.TaskView
+	149, // 203: tavolo.api.v1.OpenPoint.steps:type_name -> tavolo.api.v1.ReportedStep
+	150, // 204: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	105, // 205: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	139, // 206: tavolo.api.v1.ActView.step:type_name -> tavolo.event.v1.FollowUpStep
+	151, // 207: tavolo.api.v1.ActView.origin:type_name -> tavolo.api.v1.AnswerOrigin
+	123, // 208: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	24,  // 209: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	28,  // 210: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	74,  // 211: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	73,  // 212: tavolo.api.v1.OfOneResponse.mentions:type_name -> tavolo.api.v1.OfOneMention
+	105, // 213: tavolo.api.v1.OfOneMention.at:type_name -> google.protobuf.Timestamp
+	105, // 214: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	75,  // 215: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	104, // 216: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 217: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	132, // 218: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	105, // 219: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	105, // 220: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 221: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	105, // 222: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	105, // 223: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	84,  // 224: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	137, // 225: tavolo.api.v1.DecisionSummary.confirmation:type_name -> tavolo.api.v1.ConfirmationView
+	138, // 226: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	105, // 227: tavolo.api.v1.LapsedProxy.at:type_name -> google.protobuf.Timestamp
+	105, // 228: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	105, // 229: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	152, // 230: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	105, // 231: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	105, // 232: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	92,  // 233: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	94,  // 234: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	100, // 235: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	99,  // 236: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	129, // 237: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	130, // 238: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	131, // 239: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	145, // 240: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	153, // 241: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	146, // 242: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	145, // 243: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	146, // 244: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	115, // 245: tavolo.api.v1.ParticipantView.ConsentSourcesEntry.value:type_name -> tavolo.api.v1.AnswerSource
+	246, // [246:246] is the sub-list for method output_type
+	246, // [246:246] is the sub-list for method input_type
+	246, // [246:246] is the sub-list for extension type_name
+	246, // [246:246] is the sub-list for extension extendee
+	0,   // [0:246] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }
@@ -11532,14 +11632,14 @@ func file_tavolo_api_v1_record_proto_init() {
 	file_tavolo_api_v1_themes_proto_init()
 	file_tavolo_api_v1_record_proto_msgTypes[4].OneofWrappers = []any{}
 	file_tavolo_api_v1_record_proto_msgTypes[18].OneofWrappers = []any{}
-	file_tavolo_api_v1_record_proto_msgTypes[86].OneofWrappers = []any{}
+	file_tavolo_api_v1_record_proto_msgTypes[87].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_record_proto_rawDesc), len(file_tavolo_api_v1_record_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   98,
+			NumMessages:   99,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -162,7 +162,7 @@ func decisionPage(
 	prefilled ManualJudgement, problem string,
 ) JudgingPage {
 	decision := input.Decision
-	builder := decisions.Builder{People: doc.NewGroupPeople(loc, input.Initiative.GetParticipants()), Decision: decision}
+	builder := decisions.Builder{People: doc.NewGroupPeople(loc, nil), Decision: decision}
 	page := JudgingPage{
 		Document: doc.Document{
 			Kind:  loc.Say("page/coding-at", "n", index+1, "all", len(sample.Decisions)),
@@ -176,9 +176,8 @@ func decisionPage(
 	}
 
 	anonymousBuilder := builder
-	anonymousBuilder.Anonymous = true // omit the texts of disputes, which are about individuals
-	// Skip the list of voters. It is useless to evaluators, who cannot see the voters' stakeholder groups.
-	electorateSummary := builder.Electorate()[0]
+	anonymousBuilder.Anonymous = true            // omit the texts of disputes, which are about individuals
+	electorateSummary := builder.Electorate()[0] // the further counts are in the section "did"
 	page.Blocks = append(anonymousBuilder.DisputeWarnings(),
 		builder.Overview(input),
 		loc.Section("outcome", "page/outcome", builder.Outcome()...),

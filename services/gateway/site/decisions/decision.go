@@ -29,7 +29,7 @@ type Input struct {
 	// Roles lists the role that each person and stakeholder group had in the decision.
 	Roles            []*apiv1.Judgement
 	RoleRulesVersion string
-	// ServiceUsers has their marks, for a reader outside the group.
+	// ServiceUsers has their marks, for an administrator who is not in the group.
 	ServiceUsers []doc.Block
 	// Matter is the one under which figures count the decision, whether stated or assumed.
 	Matter eventv1.Matter
@@ -419,6 +419,9 @@ func (b Builder) detailsWithoutVote() []doc.Block {
 	}
 
 	var present []doc.Line
+	if people := b.Decision.Headcount.GetPresent(); people > 0 {
+		present = append(present, b.Plain("page/group-people-n", "n", people))
+	}
 	for _, elector := range export.Electors(b.Decision) {
 		if elector.Present {
 			present = append(present, doc.Plain(b.Name(elector.Participant)+": "+b.votingRightText(elector)))

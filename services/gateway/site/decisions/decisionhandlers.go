@@ -92,9 +92,6 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	}
 
 	groupRef := r.InitiativeOf(queries.getGroup.Initiative)
-	if r.Caller().Evaluates(groupRef) { // the group knows who proposed what, so a proposal would give a number its name
-		origin.ProposedBy = ""
-	}
 	input.Workspace, input.Initiative, input.Origin = r.Workspace(), group.Group, origin
 	input.Roles, input.RoleRulesVersion = firstDecision(roles).GetRoles(), roles.Rules
 	input.Matter = firstDecision(roles).GetMatter()

@@ -12,30 +12,62 @@ import (
 )
 
 // Electorate renders a table with the number of voters in each stakeholder group, such as service users or families. A
-// second table lists the voters by name. Public pages omit that list, and hide counts that are too small to publish.
+// second table lists the voters by name. Evaluators get counts in its place. Public pages omit it, and hide counts that
+// are too small to publish.
 func (b Builder) Electorate() []doc.Block {
 	if b.Decision.VotersWithheld {
 		return []doc.Block{b.Note("page/voters-withheld")}
+	}
+	if count := b.Decision.Headcount; count != nil {
+		return b.electorateInCounts(count)
 	}
 	if len(export.Electors(b.Decision)) == 0 {
 		return []doc.Block{b.Empty("page/no-electorate")}
 	}
 
 	voters := export.Voters(b.Decision)
-	table := b.Table("page/electorate-caption", "page/constituency", "page/with-vote")
 	if b.Anonymous {
-		return b.fillPublicElectorate(table, voters)
+		return b.fillPublicElectorate(b.emptySidesTable(), voters)
 	}
 
 	if len(b.Decision.Sides) == 0 { // members get them only for a closed vote whose rule counts sides
 		return []doc.Block{{Table: b.electorTable()}}
 	}
 
+	return []doc.Block{{Table: b.sidesTable(len(voters))}, {Table: b.electorTable()}}
+}
+
+func (b Builder) emptySidesTable() *doc.Table {
+	return b.Table("page/electorate-caption", "page/constituency", "page/with-vote")
+}
+
+func (b Builder) sidesTable(voters int) *doc.Table {
+	table := b.emptySidesTable()
 	for _, row := range mergeSmall(b.Decision.Sides) {
 		table.AddRow(doc.Plain(b.Constituencies(row.Codes)), doc.Number(row.People))
 	}
-	table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(len(voters))))
-	return []doc.Block{{Table: table}, {Table: b.electorTable()}}
+	table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(voters)))
+	return table
+}
+
+// electorateInCounts omits a count of zero, which can also mean that the record does not say.
+func (b Builder) electorateInCounts(count *apiv1.Headcount) []doc.Block {
+	fact := func(nameKey string, people uint32) doc.Fact {
+		if people == 0 {
+			return b.Fact(nameKey, "")
+		}
+		return b.Fact(nameKey, b.Say("page/group-people-n", "n", people))
+	}
+
+	blocks := []doc.Block{{Table: b.sidesTable(int(count.Voters))}}
+	facts := doc.Facts(
+		fact("page/count-present", count.Present), fact("page/count-voted", count.Ballots),
+		fact("page/count-consulted", count.Consulted), fact("page/count-advised", count.Advised),
+	)
+	if len(facts.Facts) > 0 {
+		blocks = append(blocks, facts)
+	}
+	return blocks
 }
 
 func (b Builder) fillPublicElectorate(table *doc.Table, voters []*eventv1.Elector) []doc.Block {

@@ -17,6 +17,7 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
 	"tavolo/services/gateway/site/people"
 )
 
@@ -39,6 +40,9 @@ func showRoleExplanations(r *site.Request) error {
 
 	var roleHolderIDs []string
 	if requested := r.URL.Query().Get("who"); requested != "" {
+		if !role.IsGroup(requested) && r.Caller().Evaluates(r.InitiativeOf(input.Decision.Id)) {
+			return r.Redirect(tabs.Links{Workspace: r.Workspace()}.Page(tabs.People))
+		}
 		roleHolderIDs = []string{requested}
 	} else {
 		for _, assignedRole := range rolesInDisplayOrder(input.Roles) {
@@ -95,13 +99,17 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 	page.Add(input.ServiceUsers...)
 
 	var roleLinks []doc.Line
+	headingKey := "page/why-sides"
 	for _, judgement := range slices.DeleteFunc(rolesInDisplayOrder(b.Roles), b.isFormerMemberWithoutRole) {
+		if judgement.Participant != "" {
+			headingKey = "page/why-everyone"
+		}
 		query := url.Values{"who": {roleHolderID(judgement)}}
 		address := decisionPath(input.Workspace, b.Decision.Id) + "/why?" + query.Encode()
 		link := doc.Line{{Text: b.Subject(judgement), Href: address}}
 		roleLinks = append(roleLinks, link.Add(": ", b.RoleName(judgement.Role)...))
 	}
-	page.Add(loc.Section("everyone", "page/why-everyone", loc.BulletsOr(roleLinks, "page/no-roles-yet")))
+	page.Add(loc.Section("everyone", headingKey, loc.BulletsOr(roleLinks, "page/no-roles-yet")))
 
 	if len(evidenceTables) > 0 {
 		page.Add(doc.Block{Fold: &doc.Collapsible{Title: loc.Say("page/details-codes"), Blocks: evidenceTables}})

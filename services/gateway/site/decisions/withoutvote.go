@@ -23,7 +23,8 @@ func (b Builder) hasOnlyOutcome() bool {
 	isStated := view.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED ||
 		view.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
 	votes := view.Tally.GetFor() + view.Tally.GetAgainst() + view.Tally.GetAbstain()
-	return isStated && votes == 0 && len(view.Ballots) == 0 && !view.Charter.GetSecret()
+	hasBallots := len(view.Ballots) > 0 || view.Headcount.GetBallots() > 0
+	return isStated && votes == 0 && !hasBallots && !view.Charter.GetSecret()
 }
 
 func (b Builder) isOutside() bool {

@@ -58,7 +58,7 @@ func buildAgendaItemList(req groupRequest) (doc.Page, error) {
 func (s pageState) itemRow(people doc.People, entry *apiv1.GroupItem) doc.Row {
 	item := entry.Item
 	row := doc.Row{Title: s.displayTitle(item.Title), Note: s.Date(entry.ProposedAt)}
-	if item.ProposedBy != "" && !s.isEvaluator {
+	if item.ProposedBy != "" {
 		row.Note = s.Say("page/step-by", "day", row.Note, "who", people.Name(item.ProposedBy))
 	}
 

@@ -13,6 +13,7 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
 )
 
 const peoplePerPage = 50
@@ -21,6 +22,10 @@ func buildPeopleTab(req groupRequest) (doc.Page, error) {
 	view, err := req.loadGroup()
 	if err != nil {
 		return nil, err
+	}
+
+	if req.isEvaluator {
+		return req.peopleInCounts(view.Group), nil
 	}
 
 	var access *apiv1.ListGrantsResponse
@@ -33,6 +38,19 @@ func buildPeopleTab(req groupRequest) (doc.Page, error) {
 	}
 
 	return req.peoplePage(view.Group, access, req.http.URL, req.requestedPage().Number), nil
+}
+
+func (s pageState) peopleInCounts(group *apiv1.InitiativeView) listPage {
+	total := 0
+	for _, side := range group.GetSides() {
+		total += int(side.People)
+	}
+
+	evaluation := tabs.Links{Workspace: s.Workspace}.With("initiative", s.groupID)
+	return listPage{
+		Title: s.Say("page/tab-people"), Introduction: s.headCountText(total, group.GetSides()),
+		Sections: []section{{Links: []link{{Text: s.Say("page/group-people-roles"), Href: evaluation.Page(tabs.People)}}}},
+	}
 }
 
 func splitMembers(group *apiv1.InitiativeView) (people, organisations []*apiv1.ParticipantView) {
@@ -57,9 +75,7 @@ func (s pageState) peoplePage(
 		}
 		return strings.ToLower(names.Name(member.Participant))
 	}
-	if !s.isEvaluator { // evaluators see numbers instead of names, and the numbers are already sorted
-		slices.SortStableFunc(people, func(a, b *apiv1.ParticipantView) int { return cmp.Compare(sortKey(a), sortKey(b)) })
-	}
+	slices.SortStableFunc(people, func(a, b *apiv1.ParticipantView) int { return cmp.Compare(sortKey(a), sortKey(b)) })
 
 	pageCount := uint32(max(1, (len(people)+peoplePerPage-1)/peoplePerPage))
 	pageNumber = min(max(1, pageNumber), pageCount)

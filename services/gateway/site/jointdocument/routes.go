@@ -18,6 +18,12 @@ var Routes = []site.Route{
 	{Path: downloadURLPattern + "docx", Kind: site.FileRoute, Get: downloadAs("docx")},
 	{Path: downloadURLPattern + "odt", Kind: site.FileRoute, Get: downloadAs("odt")},
 	site.FormPageRoute("/w/{workspace}/t/{jointdocument}/{version}", loadVersionFormPage),
-	site.FormPageRoute("/w/{workspace}/i/{initiative}/organisations", loadOrganisationFormPage),
+	organisationsRoute(),
 	site.FormPageRoute("/w/{workspace}/s/{session}/groups", loadWorkingGroupsFormPage),
+}
+
+func organisationsRoute() site.Route {
+	route := site.FormPageRoute("/w/{workspace}/i/{initiative}/organisations", loadOrganisationFormPage)
+	route.Get = site.ListOfMembers(route.Get)
+	return route
 }

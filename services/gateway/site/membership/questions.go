@@ -42,7 +42,7 @@ const (
 	// employedSuffix follows the side of a member whom the department employs.
 	employedSuffix = "+employed"
 	// researchVersion is the wording of the consent that names evaluators. The client has a copy in entering/answer.ts.
-	researchVersion = 4
+	researchVersion = 5
 )
 
 var sideQuestion = question{

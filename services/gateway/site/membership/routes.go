@@ -19,7 +19,7 @@ const peoplePattern = "/w/{workspace}/i/{initiative}/people"
 
 // Routes lists the pages of this package. The tab of people itself is in package group.
 var Routes = []site.Route{
-	{Path: "/w/{workspace}/i/{initiative}/membership", Get: showMemberships},
+	{Path: "/w/{workspace}/i/{initiative}/membership", Get: site.ListOfMembers(showMemberships)},
 	site.FormPageRoute("/w/{workspace}/i/{initiative}/membership/{participant}", loadMemberFormPage),
 
 	{Path: peoplePattern + "/new", Get: site.WhileGroupWorks(withRoster(showNewPerson)), Post: withRoster(addPerson)},

@@ -73,9 +73,9 @@ func (w writer) parts(table *apiv1.MarkTable, decisionID string) (parts []Part) 
 }
 
 // InDecision returns LoadParts as a table that leads to each proof, or nil if no one is shown. The group's own
-// facilitator gets none, because members look at a decision on her screen.
+// facilitator gets none, because members look at a decision on her screen. An evaluator has the tab People.
 func InDecision(r *site.Request, decisionID string, period *apiv1.EvidencePeriod) ([]doc.Block, error) {
-	if r.Caller().ParticipantIn(r.InitiativeOf(decisionID)) != "" {
+	if group := r.InitiativeOf(decisionID); r.Caller().ParticipantIn(group) != "" || r.Caller().Evaluates(group) {
 		return nil, nil
 	}
 

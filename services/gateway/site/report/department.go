@@ -3,6 +3,7 @@ package report
 import (
 	"net/http"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/files"
@@ -12,7 +13,8 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// A department's report is its first page (firstpage.go), the lists and the method.
+// A department's report is its first page (firstpage.go), the lists and the method. Every report is for outsiders,
+// whoever prints it.
 
 // annexesParameter, with the value "all", makes a report list every decision, and every case of a caution.
 const annexesParameter = "annexes"
@@ -42,6 +44,7 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	if err != nil {
 		return in, err
 	}
+	filter.Period.ForOutsiders = true
 	in = newInput(tabs.Links{Workspace: r.Workspace(), Query: r.URL.Query()}.Without("lang", annexesParameter), filter)
 	in.hasWholeLists = r.URL.Query().Get(annexesParameter) == "all"
 
@@ -60,7 +63,7 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 		return in, err
 	}
 
-	departments, err := rpc.ListWorkspaces.Call(r.Context(), r.API, &apiv1.ListWorkspacesRequest{
+	departments, err := rpc.ListWorkspaces.Call(audience.ForOutsiders(r.Context()), r.API, &apiv1.ListWorkspacesRequest{
 		AsOf: export.PlacedAt(filter.Period, in.AsOf.AsTime()), KnownAt: filter.Period.KnownAt,
 	})
 	in.Workspace = site.FindDepartment(departments, r.Workspace())

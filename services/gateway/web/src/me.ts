@@ -56,6 +56,10 @@ export const may = (grant: Grant, workspace: string, initiative: string): boolea
 // runs tells whether they facilitate the initiative itself, and not only one meeting.
 export const runs = (workspace: string, initiative: string): boolean => has("GRANT_FACILITATE", workspace, initiative);
 
+// evaluates tells whether they read an initiative only as an evaluator of its department.
+export const evaluates = (workspace: string, initiative: string): boolean =>
+  !me.value?.administers && membership(workspace, initiative)?.grant === "GRANT_READ" && !membership(workspace, initiative)?.initiative;
+
 function has(grant: Grant, workspace: string, initiative: string): boolean {
   if (grant !== "GRANT_READ" && readOnly.value === `${workspace} ${initiative}`) return false;
   if (me.value?.administers) return true;

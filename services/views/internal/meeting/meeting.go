@@ -30,6 +30,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 		bus.Handle(query.GetNotes, store.AtSequence(s, getNotes)),
 		bus.Handle(query.NamedPeople, store.CaughtUp(s, listNamedPeople)),
 		bus.Handle(query.KnownMembers, store.WithWorkspace(s, nil, listKnownMembers)),
+		bus.Handle(query.ResearchNumbers, store.AtSequence(s, getResearchNumbers)),
 		bus.Handle(query.ListContributions, store.AtSequence(s, listContributions)),
 		bus.Handle(query.ListWorkingGroups, store.AtSequence(s, listWorkingGroups)),
 		bus.Handle(query.ListProposals, store.AtSequence(s, listProposals)),

@@ -10,7 +10,7 @@ export const askedLater = [nameInMinutes, wordsInMinutes, research, besideName];
 export const consentsVersion = 3;
 
 // researchVersion is the wording of the consent that names evaluators. The server has a copy in site/membership.
-const researchVersion = 4;
+const researchVersion = 5;
 
 // answer records the given responses, and returns the sequence of their commit.
 export async function answer(

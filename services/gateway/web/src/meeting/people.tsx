@@ -1,5 +1,5 @@
 // The participants of a session. Neighbours see the screen, so no one stands under a side.
-import type { ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { ParticipantViewJson, SideViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Many } from "../parts/many";
 import { called } from "../parts/people";
 import { constituency, label, t } from "../words";
@@ -23,16 +23,22 @@ export function PeopleList({ here }: { here: Here }) {
       {here.closed && sides.length > 0 && (
         <div>
           <h3 class="h6">{t("web/sides")}</h3>
-          <ul class="persons">
-            {sides.map((s) => (
-              <li key={s.constituency}>
-                {constituency(s.constituency)} <span class="n">{t("web/people-n", { n: s.people ?? 0 })}</span>
-              </li>
-            ))}
-          </ul>
+          <PeopleBySide sides={sides} />
         </div>
       )}
     </div>
+  );
+}
+
+export function PeopleBySide({ sides }: { sides: SideViewJson[] }) {
+  return (
+    <ul class="persons">
+      {sides.map((s) => (
+        <li key={s.constituency}>
+          {constituency(s.constituency)} <span class="n">{t("web/people-n", { n: s.people ?? 0 })}</span>
+        </li>
+      ))}
+    </ul>
   );
 }
 

@@ -20,13 +20,17 @@ export function talkOf(view: SessionViewJson): { persons: Talked[]; perspectives
   };
 }
 
+export const TalkBySide = ({ perspectives, total }: { perspectives: Talked[]; total: number }) => (
+  <Bar share caption={t("web/speaking-caption", { time: duration(total) })} of={[t("web/constituency"), t("web/time")]}
+    parts={perspectives.map((l) => ({ name: constituency(l.who), value: l.seconds, said: duration(l.seconds), look: l.who, fill: tone(l.who) }))} />
+);
+
 export function Talk({ here }: { here: Here }) {
   const { persons, perspectives } = talkOf(here.view), total = persons.reduce((sum, l) => sum + l.seconds, 0);
   if (total === 0) return <Empty>{t("web/speaking-none")}</Empty>;
   return (
     <>
-      {perspectives.length > 0 && <Bar share caption={t("web/speaking-caption", { time: duration(total) })} of={[t("web/constituency"), t("web/time")]}
-        parts={perspectives.map((l) => ({ name: constituency(l.who), value: l.seconds, said: duration(l.seconds), look: l.who, fill: tone(l.who) }))} />}
+      {perspectives.length > 0 && <TalkBySide perspectives={perspectives} total={total} />}
       <details class="fold" open={perspectives.length === 0}>
         <summary>{t("web/room-talk-persons")}</summary>
         <Table narrow caption={t("web/room-talk-persons-caption")} columns={[t("web/who"), t("web/time"), t("web/room-talk-times")]}>

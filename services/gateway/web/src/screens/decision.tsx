@@ -6,6 +6,7 @@ import { After } from "../deciding/later";
 import { Standing } from "../deciding/stands";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { useLive } from "../live";
+import { evaluates } from "../me";
 import { Phase } from "../parts/badges";
 import { closes } from "../parts/closes";
 import { Above } from "../parts/heading";
@@ -45,7 +46,7 @@ function Content({ workspace, id, d }: { workspace: string; id: string; d: Decis
       <p class="under">{!d.summary?.way && <Phase phase={d.phase} />} {d.closedAt ? t("web/closed-at", { when: dayAndTime(d.closedAt) }) : closes(d)}</p>
       <LiveNote />
       {sourceLinks(workspace, d.sources)}
-      <Section id="result" title={t(d.phase === "DECISION_PHASE_OPEN" ? "web/voting-now" : "web/what-came-out")}><Above.Provider value={2}><Standing desk={desk} page /></Above.Provider></Section>
+      {!evaluates(workspace, initiative) && <Section id="result" title={t(d.phase === "DECISION_PHASE_OPEN" ? "web/voting-now" : "web/what-came-out")}><Above.Provider value={2}><Standing desk={desk} page /></Above.Provider></Section>}
       {isOutcome(d) && (desk.takesPart || desk.facilitates) && <Section id="acts" title={t("web/what-became")}><After desk={desk} /></Section>}
       {closed && ((d.inquiries ?? []).length > 0 || !desk.takesPart) && <Loaded file={inquiries}>{(m) => <m.Inquiries desk={desk} />}</Loaded>}
       <p><A class="link" href={address.decision(workspace, id)}>{t("web/decision-page")}</A></p>

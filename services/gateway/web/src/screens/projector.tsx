@@ -8,6 +8,7 @@ import { votes } from "../deciding/desk";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { state, useRoom } from "../live";
 import { Chosen, several } from "../choosing/later";
+import { evaluates } from "../me";
 import { Clock } from "../meeting/clock";
 import { type Here, current, hereOf } from "../meeting/here";
 import { Loaded } from "../parts/loaded";
@@ -16,6 +17,7 @@ import { useOpened } from "../parts/opened";
 import { named, onWall } from "../parts/people";
 import { Loading, Problem } from "../parts/screen";
 import { Shown } from "../parts/shown";
+import { address, go, initiativeOf } from "../route";
 import { own } from "../typed";
 import { t, withWords } from "../words";
 import "./projector.css";
@@ -25,9 +27,11 @@ const notes = () => withWords(import("../meeting/wallnotes"), "notebook"), quest
 export function Projector({ workspace, id }: { workspace: string; id: string }) {
   const asked = useRoom(workspace, id);
   useEffect(() => { document.title = `${own(meetingTitle(asked.data?.session))} – ${t("web/name")}`; });
+  const isEvaluator = evaluates(workspace, initiativeOf(id)); // the wall shows single people
+  useEffect(() => { if (isEvaluator) go(address.session(workspace, id), true); }, [isEvaluator]);
   return (
     <main id="main" class="wall">
-      {asked.problem ? <><h1>{t("web/session")}</h1><Problem asked={asked} /></> : asked.data ? <Wall here={hereOf(workspace, { ...asked.data, seats: onWall(asked.data.seats) })} /> : <Loading />}
+      {asked.problem ? <><h1>{t("web/session")}</h1><Problem asked={asked} /></> : asked.data && !isEvaluator ? <Wall here={hereOf(workspace, { ...asked.data, seats: onWall(asked.data.seats) })} /> : <Loading />}
     </main>
   );
 }

@@ -6,7 +6,7 @@ import { device } from "../notetaker/device";
 import { useRoom } from "../live";
 import { closingMeeting } from "../meeting/closing";
 import { Room, useNews } from "../meeting/room";
-import { runs, seat } from "../me";
+import { evaluates, runs, seat } from "../me";
 import "../meeting/pressed";
 import { meetingTitle } from "../notetexts";
 import { Loaded } from "../parts/loaded";
@@ -15,6 +15,7 @@ import { initiativeOf } from "../route";
 import { t, withWords } from "../words";
 
 const around = () => withWords(import("../meeting/around"), "behind");
+const counts = () => withWords(import("../meeting/counts"), "behind");
 
 const retryAfter = 3_000; // milliseconds
 
@@ -39,6 +40,9 @@ export function Session({ workspace, id }: { workspace: string; id: string }) {
     if (was.current && !open) scrollTo(0, 0);
     was.current = open;
   }, [open]);
+  if (evaluates(workspace, initiativeOf(id))) {
+    return <Screen kind={t("web/session")} title={view && meetingTitle(view.session)} asked={asked}>{view && <Loaded file={counts}>{(m) => <m.Counts workspace={workspace} view={view} />}</Loaded>}</Screen>;
+  }
   const isDraft = view?.session?.phase === "SESSION_PHASE_CLOSED" && !view.session.approval?.approvedAt;
   if (view && (open || isDraft && runs(workspace, initiativeOf(id))) && !asked.problem) return <Room workspace={workspace} view={view} news={news} />;
   return (

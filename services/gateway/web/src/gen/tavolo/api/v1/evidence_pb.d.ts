@@ -149,6 +149,14 @@ export declare type EvidencePeriodJson = {
    * @generated from field: bool before_matters = 850;
    */
   beforeMatters?: boolean;
+
+  /**
+   * The response is for a report that leaves the groups. Its texts have no names, and a caller who may read more gets
+   * only what evaluators read.
+   *
+   * @generated from field: bool for_outsiders = 960;
+   */
+  forOutsiders?: boolean;
 };
 
 /**

@@ -2880,6 +2880,13 @@ export declare type DecisionViewJson = {
   turnout?: TurnoutViewJson;
 
   /**
+   * Only for evaluators, whose lists lack the people who stay out of research. Absent: there is no electorate.
+   *
+   * @generated from field: tavolo.api.v1.Headcount headcount = 960;
+   */
+  headcount?: HeadcountJson;
+
+  /**
    * Counted ballots that were corrected, oldest first.
    *
    * @generated from field: repeated tavolo.api.v1.CorrectedBallotView corrected_ballots = 235;
@@ -3339,6 +3346,48 @@ export declare type TurnoutViewJson = {
    * @generated from field: uint32 proxies = 7;
    */
   proxies?: number;
+};
+
+/**
+ * Headcount counts everyone in the lists of a decision.
+ *
+ * @generated from message tavolo.api.v1.Headcount
+ */
+export declare type HeadcountJson = {
+  /**
+   * Number of people with a vote, without those who recused themselves.
+   *
+   * @generated from field: uint32 voters = 1;
+   */
+  voters?: number;
+
+  /**
+   * Number of people in the electorate who were in the room when voting opened, with or without a vote.
+   *
+   * @generated from field: uint32 present = 2;
+   */
+  present?: number;
+
+  /**
+   * Number of open ballots. A secret vote has none, and neither has one of which only the totals are recorded.
+   *
+   * @generated from field: uint32 ballots = 3;
+   */
+  ballots?: number;
+
+  /**
+   * Number of people who were asked for advice.
+   *
+   * @generated from field: uint32 consulted = 4;
+   */
+  consulted?: number;
+
+  /**
+   * Number of people who gave advice.
+   *
+   * @generated from field: uint32 advised = 5;
+   */
+  advised?: number;
 };
 
 /**

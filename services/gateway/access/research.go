@@ -1,0 +1,128 @@
+package access
+
+import (
+	"context"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// This file takes single people out of an evaluator's responses (docs/rules/readers.md, "Single people's roles"). It
+// looks for their pseudonyms, which are UUIDs, in every field, so a new field of the contract needs no entry here.
+
+type countsOnlyKey struct{}
+
+// WithCountsOnly returns a context in which an evaluator reads of single people only in the table of people, whatever
+// their consent. Pages use it.
+func WithCountsOnly(ctx context.Context) context.Context {
+	return context.WithValue(ctx, countsOnlyKey{}, true)
+}
+
+// LeaveOutPeople removes from an evaluator's response the people who stay out of research. It must run after the
+// method's own redaction, which needs all voters to decide which totals are safe. Responses about a whole department
+// have single people only in lists of roles, which the views filter.
+func (g *Guard) LeaveOutPeople(ctx context.Context, reader Reader, request, response proto.Message) error {
+	if !reader.IsEvaluator {
+		return nil
+	}
+
+	_, isTableOfPeople := response.(*apiv1.PeopleTable)
+	leavesOutAll := ctx.Value(countsOnlyKey{}) != nil && !isTableOfPeople
+
+	// Another instance of the views may answer, which must know everyone who is in the response.
+	var sequence uint64
+	if view, ok := response.(interface{ GetSequence() uint64 }); ok {
+		sequence = view.GetSequence()
+	}
+
+	leftOut, asked := map[string]bool{}, map[InitiativeRef]bool{}
+	for _, group := range Targets(request) {
+		if group.Initiative == "" || asked[group] {
+			continue
+		}
+		asked[group] = true
+
+		people, err := bus.Call(ctx, g.Conn, query.ResearchNumbers, &apiv1.ResearchNumbersRequest{
+			Workspace: group.Workspace, Initiative: group.Initiative, AtLeastSequence: sequence,
+		})
+		if err != nil {
+			return fmt.Errorf("read who takes part in research: %w", err)
+		}
+		for participant, number := range people.Numbers {
+			if number == 0 || leavesOutAll {
+				leftOut[participant] = true
+			}
+		}
+	}
+
+	if len(leftOut) > 0 {
+		removePeople(response.ProtoReflect(), leftOut)
+	}
+	return nil
+}
+
+// In these fields, an empty value would state something untrue, such as that no one has a veto.
+var fieldsWithPlaceholder = map[protoreflect.FullName]bool{
+	"tavolo.event.v1.Rule.veto": true, "tavolo.event.v1.Rule.requires_for": true,
+	"tavolo.event.v1.Rule.chair": true, "tavolo.event.v1.Rule.holder": true,
+	"tavolo.event.v1.Charter.precommitted_by": true, "tavolo.api.v1.LeadView.participant": true,
+}
+
+// removePeople drops the entries about these people from all lists. Facts of the group, such as an item or a dispute,
+// stay without their author.
+func removePeople(message protoreflect.Message, people map[string]bool) {
+	for field, value := range message.Range {
+		switch {
+		case field.IsMap(): // maps are keyed by codes, and hold no pseudonyms
+		case field.IsList():
+			removePeopleFromList(field, value.List(), people)
+		case field.Message() != nil:
+			removePeople(value.Message(), people)
+		case field.Kind() != protoreflect.StringKind || !people[value.String()]:
+		case fieldsWithPlaceholder[field.FullName()]:
+			message.Set(field, protoreflect.ValueOfString(pseudonym(0)))
+		default:
+			message.Clear(field)
+		}
+	}
+}
+
+func removePeopleFromList(field protoreflect.FieldDescriptor, list protoreflect.List, people map[string]bool) {
+	length := 0
+	for i := range list.Len() {
+		element := list.Get(i)
+		switch {
+		case field.Message() != nil && people[subject(element.Message())]:
+			continue
+		case field.Message() != nil:
+			removePeople(element.Message(), people)
+		case field.Kind() != protoreflect.StringKind || !people[element.String()]:
+		case fieldsWithPlaceholder[field.FullName()]:
+			element = protoreflect.ValueOfString(pseudonym(0))
+		default:
+			continue
+		}
+
+		list.Set(length, element)
+		length++
+	}
+	list.Truncate(length)
+}
+
+// subject returns the pseudonym of the person whom an entry of a list is about, or "".
+func subject(entry protoreflect.Message) string {
+	switch entry := entry.Interface().(type) {
+	case interface{ GetParticipant() string }:
+		return entry.GetParticipant()
+	case *apiv1.TalkTime:
+		return entry.Who
+	case *apiv1.ContributionView:
+		return entry.By
+	}
+	return ""
+}
