@@ -43,7 +43,7 @@ func PersonalEvent(
 ) (fact proto.Message, texts []decider.Words, involved bool) {
 	event := e.ProtoReflect()
 	payloadField := event.WhichOneof(event.Descriptor().Oneofs().ByName("fact"))
-	if payloadField == nil || (commit.Actor.GetParticipant() != participant && !mentions(event, participant)) {
+	if payloadField == nil || (commit.Actor.GetParticipant() != participant && !concerns(e, participant)) {
 		return nil, nil, false
 	}
 
@@ -51,6 +51,16 @@ func PersonalEvent(
 	fact = own.copy(event.Get(payloadField).Message(), false).Interface()
 
 	return fact, own.texts, true
+}
+
+// concerns reports whether an event names a participant. The list of those who were removed before a vote does not count,
+// because they would read the wording of decisions that the group took without them.
+func concerns(e *eventv1.Event, participant string) bool {
+	if len(e.GetVotingOpened().GetRemoved()) > 0 {
+		e = proto.CloneOf(e)
+		e.GetVotingOpened().Removed = nil
+	}
+	return mentions(e.ProtoReflect(), participant)
 }
 
 // subjectFields are the names of the fields that say whom a message is about. A message without one is about the same

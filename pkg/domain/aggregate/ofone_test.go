@@ -51,3 +51,16 @@ func TestOfOne_CopiesOnlyWhatIsThePersons(t *testing.T) {
 		}
 	}
 }
+
+func TestOfOne_OmitsVotesAfterARemoval(t *testing.T) {
+	t.Parallel()
+
+	opened := eventv1.NewEvent(nil, &eventv1.VotingOpened{
+		Electors: []*eventv1.Elector{{Participant: "voter"}}, Removed: []string{"removed"},
+	})
+	for participant, want := range map[string]bool{"voter": true, "removed": false} {
+		if _, _, got := PersonalEvent(participant, &eventv1.Commit{}, opened, nil, nil); got != want {
+			t.Errorf("the vote is in the download of %q: %v, want %v", participant, got, want)
+		}
+	}
+}
