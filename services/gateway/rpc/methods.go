@@ -22,7 +22,7 @@ var (
 	// GetTutoring returns the caller's tutor (a member chosen for support), and whom the caller tutors.
 	GetTutoring = apiQuery(query.GetTutoring, ownDataOnly, onBehalfOf("participant"), selfOnly)
 	// GetOwnYear returns a member's roles and proposals. A facilitator can print them for a member without a phone.
-	GetOwnYear = apiQuery(query.GetOwnYear, ownDataOnly, onBehalfOf("participant"))
+	GetOwnYear = apiQuery(query.GetOwnYear, ownDataOnly, onBehalfOf("participant"), logAdministrator(access.ReadOfGroup))
 	// GetSignals returns signs that a participant has trouble taking part. Only they and their tutor may read them.
 	GetSignals = apiQuery(query.GetSignals, ownDataOnly, onBehalfOf("participant"), selfOnly, allowTutor)
 
@@ -87,13 +87,14 @@ var (
 	// CompareRoles compares the levels of influence (roles) in two sets of decisions.
 	CompareRoles = apiQuery(query.CompareRoles, noRedaction, allowStatisticsToken)
 
-	ListQuestionnaires = apiQuery(query.ListQuestionnaires, access.Reader.RedactQuestionnaires).
-				preparedBy((*API).restrictToCaller)
+	ListQuestionnaires = apiQuery(query.ListQuestionnaires, access.Reader.RedactQuestionnaires,
+		logAdministrator(access.ReadOfGroup)).preparedBy((*API).restrictToCaller)
 	// GetMeetingInfluence reports whether a meeting's participants are surveyed about their influence.
 	GetMeetingInfluence = apiQuery(query.GetMeetingInfluence, noRedaction, allowParticipants)
 	// ListInfluence returns a department's results of the survey on perceived influence, per period.
 	ListInfluence      = apiQuery(query.ListInfluence, noRedaction)
-	ListJointDocuments = apiQuery(query.ListJointDocuments, noRedaction, allowParticipants)
+	ListJointDocuments = apiQuery(query.ListJointDocuments, noRedaction, allowParticipants,
+		logAdministrator(access.ReadOfGroup))
 )
 
 // A group's paginated lists, and search.

@@ -1,0 +1,28 @@
+package gateway_test
+
+import (
+	"testing"
+
+	"tavolo/internal/call/apipath"
+	"tavolo/internal/call/peoplecall"
+	. "tavolo/services/gateway/internal/gatewaytest"
+)
+
+func TestAccessLog_ListsAnAdministratorWhoUsesTheAPI(t *testing.T) {
+	t.Parallel()
+
+	for procedure, request := range map[string]string{
+		apipath.QuestionnaireServiceListQuestionnaires: `{"workspace":"dsm","initiative":"orari"}`,
+		apipath.JointDocumentServiceListJointDocuments: `{"workspace":"dsm","initiative":"orari"}`,
+		apipath.InitiativeServiceGetOwnYear:            `{"workspace":"dsm","initiative":"orari","participant":"p-ada"}`,
+	} {
+		server := Start(t)
+		administrator := server.SignIn("luca", Member(Administer, "", ""))
+		server.Post(procedure, request, append(administrator, "Origin", server.URL(""))...).WantOK()
+
+		opened := LastRequest(server, peoplecall.RecordAccess).GetOpened()
+		if len(opened) != 1 || !opened[0].Administers || opened[0].Initiative != "orari" {
+			t.Errorf("%s logged %v, want an administrator in the group orari", procedure, opened)
+		}
+	}
+}
