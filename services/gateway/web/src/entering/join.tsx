@@ -105,7 +105,7 @@ export function Join({ invitation: i, brought, back, thisLink }: Props) {
           max={80}
           autoComplete="nickname"
         />
-        {current && !me.value?.shared && <p class="hint">{t("web/as-new-what")}</p>}
+        {current && <p class="hint">{t("web/as-new-what")}</p>}
         {!isFirst && !current && (
           <Check
             id="shared"
