@@ -1,5 +1,9 @@
 // A page that is older than the program that answers it: after an upgrade its files are gone, and a request may be one that nobody knows any more. It is loaded
 // anew when nobody notices: in the background, on the way to another screen, on the wall. What is being typed is waited for, and each new version is tried once.
+import { signal } from "@preact/signals";
+
+// A reload would lose something that only this page has.
+export const mustStay = signal(false);
 
 // The client that the program has, when it is another than this one.
 let newer = "";
@@ -39,7 +43,7 @@ let under = false;
 // renew loads the page anew if it is old. needed: something could not be done without. asked: somebody wants it, so it is done even if nothing is newer, for a
 // file that did not come once is not asked for again by the browser; what was typed is kept (parts/kept.ts). It tells whether the page is old and still here.
 export async function renew(needed = false, asked = false): Promise<boolean> {
-  const may = (): boolean => newer !== "" && untried() && !typing();
+  const may = (): boolean => newer !== "" && untried() && !typing() && !mustStay.peek();
   if (under || !needed && !may()) return newer !== "";
   under = true;
   const page = await whole(location.href); // there must be one before this is given up

@@ -164,6 +164,47 @@ test("Only entries reach the disk before they wait", async () => {
   assert.deepEqual(await written("entry:g:s1"), ["first", "second"]);
 });
 
+const secretBallot = (id: string, more: Partial<Unsent> = {}): Unsent => ({
+  id,
+  name: "DecisionService/CastSecretBallot",
+  request: { n: id, choice: "CHOICE_AGAINST" },
+  about: "ballot:d:p",
+  text: "",
+  state: "sending",
+  ...more,
+});
+
+test("A secret ballot waits without being written", async () => {
+  const disk = new Disk();
+  const { log, on, tell } = ledger();
+  const box = boxOn("k", disk, tell);
+  on.line = false;
+  assert.equal(await box.submit(secretBallot("a")), false);
+  assert.deepEqual([states(box), disk.writes, box.shelf.store.unwritten.size], [["a waiting"], [], 0]);
+
+  on.line = true;
+  await box.flush();
+  assert.deepEqual([log, states(box)], [["a"], []]);
+  assert.doesNotMatch(`${disk.writes}`, /CHOICE/);
+});
+
+test("Stored secret ballots are sent, and never rewritten", async () => {
+  const disk = new Disk();
+  const refused = secretBallot("earlier", { state: "refused", refused: { key: "web/error-network" } });
+  for (const unsent of [secretBallot("good"), secretBallot("late"), refused]) {
+    disk.texts.set(`tavolo-outbox:k:${unsent.id}`, JSON.stringify([disk.texts.size + 1, unsent]));
+  }
+  const { log, on, tell } = ledger();
+  on.line = false;
+  await boxOn("k", disk, tell).flush();
+
+  Object.assign(on, { line: true, refuses: "late" });
+  const reloaded = boxOn("k", disk, tell);
+  await reloaded.flush();
+  assert.deepEqual([log, states(reloaded)], [["good"], ["late refused", "earlier refused"]]);
+  assert.doesNotMatch(`${disk.writes} ${[...disk.texts]}`, /CHOICE/);
+});
+
 test("What was refused because nobody is signed in stays, in order, until whoever sent it has come in again", async () => {
   const kept = new Disk(),
     { log, tell } = ledger();

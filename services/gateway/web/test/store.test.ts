@@ -109,6 +109,39 @@ test("An item that comes back replaces nothing newer", async () => {
   assert.deepEqual([(await openOn(disk)).get(pastKey), Object.keys(left)], ["newer", []]);
 });
 
+const ballot = { id: "a", name: "DecisionService/CastSecretBallot", request: { choice: "CHOICE_FOR" } };
+const note = { id: "b", name: "SessionService/TakeNotes" };
+const shelved = (command: { id: string }, n: number) => [
+  `${outboxKey}:${command.id}`,
+  JSON.stringify([n + 1, { ...command, state: "sending" }]),
+];
+
+for (const [kind, item] of Object.entries({
+  list: { [outboxKey]: [ballot, note] },
+  handover: { "tavolo-handover:1": [ballot, note].map(shelved) },
+})) {
+  test(`A ${kind} keeps its secret ballot until sent`, async () => {
+    const left = leave(item);
+    const disk = new Disk();
+    const first = await openOn(disk);
+    first.set(`${outboxKey}:b`, undefined);
+    await first.save();
+
+    const next = await openOn(disk);
+    assert.deepEqual([states(next), Object.keys(left).length], [["a sending"], 1]);
+
+    next.set(`${outboxKey}:a`, undefined);
+    await next.save();
+    await next.save(); // its receipt follows the ballot
+    await new Promise(setImmediate);
+    assert.deepEqual(Object.keys(left), []);
+    assert.doesNotMatch(`${disk.writes}`, /CHOICE/);
+
+    leave(item); // a killed browser brings it back
+    assert.deepEqual(states(await openOn(disk)), []);
+  });
+}
+
 test("A receipt does not tell a ballot's length", async () => {
   const { length } = leave({ [outboxKey]: [{ id: "a", request: { choice: "CHOICE_FOR" } }] })[outboxKey] ?? "";
   const receipts = (await openOn(new Disk())).keys("tavolo-transferred:");

@@ -1,16 +1,17 @@
 // The ballot of a secret vote, for the person here and for those who gave them a proxy. After it is cast no screen
 // shows its content, not even this one. It can be replaced until the close.
+import { effect, untracked } from "@preact/signals";
 import { Fragment } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { aboutBallot } from "../deciding/ballots";
-import { ballotsOf, noteInBox } from "../deciding/box";
+import { ballotsOf, isChanging, noteChanging, noteInBox } from "../deciding/box";
 import { type Desk, castBy, of } from "../deciding/desk";
 import { forgetChoice } from "../deciding/unconfirmed";
 import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, OwnBallotJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
-import { Act, Trouble, useDoing } from "../meeting/doing";
-import { outbox, send, whyWaiting } from "../offline/outbox";
+import { Act, byName } from "../meeting/doing";
+import { castSecret, isSecret, outbox, whyWaiting } from "../offline/outbox";
 import { Heading } from "../parts/heading";
 import { named } from "../parts/people";
 import { Loaded } from "../parts/loaded";
@@ -21,6 +22,23 @@ import { Choose } from "./secretchoice";
 
 const blindBallot = () => withWords(import("../blind/ballot"), "blind"),
   blindCheck = () => withWords(import("../blind/check"), "blind");
+
+// A ballot can arrive long after its form has closed. One that was replaced meanwhile has left the outbox.
+effect(() => {
+  const { unsent } = outbox().delivered.value ?? {};
+  if (!unsent || !isSecret(unsent)) return;
+
+  const { decision, participant } = unsent.request as { decision: string; participant: string };
+  const isLatest = outbox()
+    .unsent.peek()
+    .some(({ id }) => id === unsent.id);
+  if (!isLatest) return;
+
+  untracked(() => {
+    noteChanging(decision, participant, false);
+    noteInBox(decision, participant, 1);
+  });
+});
 
 // at is the person whose ballot opens at once, because the button for it was pressed elsewhere.
 export function Secret({ desk, at }: { desk: Desk; at?: string | undefined }) {
@@ -105,23 +123,24 @@ function Slip({ desk, e, now, own }: SlipProps) {
   const [changing, setChanging] = useState(now),
     [done, setDone] = useState(0),
     status = useRef<HTMLParagraphElement>(null),
-    heading = useId(),
-    doing = useDoing();
+    heading = useId();
   const waiting = outbox()
       .unsent.value.filter((u) => u.about === about)
       .at(-1),
     why = waiting && whyWaiting(waiting),
-    there = ballotsOf(desk.d).some((b) => b.participant === who);
+    there = ballotsOf(desk.d).some((b) => b.participant === who),
+    isUnsure = isChanging(desk.id, who),
+    voted = there || isUnsure || waiting !== undefined;
   useEffect(() => {
     if (done > 0) status.current?.focus();
   }, [done]);
-  const cast = async (said: object) => {
-    const ok = await doing.work(async () => {
-      outbox().dropAbout(about);
-      if (await send("DecisionService/CastSecretBallot", { ...of(desk), participant: who, ...said }, about))
-        noteInBox(desk.id, who, 1);
-    });
-    if (!ok) return;
+  const dismiss = () => {
+    outbox().dropAbout(about);
+    noteChanging(desk.id, who, false);
+  };
+  const cast = (said: object) => {
+    if (voted) noteChanging(desk.id, who, true);
+    castSecret({ ...of(desk), participant: who, ...said }, about);
     setChanging(false);
     setDone(done + 1);
   };
@@ -141,26 +160,26 @@ function Slip({ desk, e, now, own }: SlipProps) {
         ) : there ? (
           t(proxy ? "web/secret-in-other" : "web/secret-in", name)
         ) : (
-          t("web/vote-none-yet")
+          !isUnsure && t("web/vote-none-yet")
         )}
       </p>
       {waiting?.refused && (
         <div role="alert" class="trouble">
           <p>
-            <strong>{t("web/vote-refused")}</strong> {say(waiting.refused)}
+            <strong>{t("web/vote-refused")}</strong> {say(byName(waiting.refused, desk.all))}
           </p>
-          <Act look="small" onClick={() => outbox().drop(waiting.id)}>
+          <Act look="small" onClick={dismiss}>
             {t("web/vote-understood")}
           </Act>
         </div>
       )}
+      {isUnsure && !waiting && <p class="notice">{t("web/secret-unsure")}</p>}
       {own?.wasMerged && there && !changing && <p class="notice">{t("web/secret-twice")}</p>}
       {changing ? (
         <Choose
           desk={desk}
           who={who}
-          voted={there || waiting !== undefined}
-          busy={doing.busy}
+          voted={voted}
           limit={t("web/secret-limit")}
           cast={cast}
           leave={() => {
@@ -173,8 +192,7 @@ function Slip({ desk, e, now, own }: SlipProps) {
           {t(there || waiting ? "web/vote-change" : "web/vote-now")}
         </Act>
       )}
-      <Trouble of={doing} all={desk.all} />
-      {own?.receipt && !changing && <OwnReceipt receipt={own.receipt} />}
+      {own?.receipt && there && !changing && <OwnReceipt receipt={own.receipt} />}
     </article>
   );
 }

@@ -18,16 +18,16 @@ interface ChooseProps {
   desk: Desk;
   who: string;
   voted: boolean;
-  busy: boolean;
+  busy?: boolean;
   // Who could still learn the choice.
   limit: string;
   // Why the ballot could not be sent, shown above the button that sends it again.
   trouble?: ComponentChildren;
-  cast: (said: object) => Promise<void>;
+  cast: (said: object) => unknown;
   leave: () => void;
 }
 
-export function Choose({ desk, who, voted, busy, limit, trouble, cast, leave }: ChooseProps) {
+export function Choose({ desk, who, voted, busy = false, limit, trouble, cast, leave }: ChooseProps) {
   const { d } = desk,
     among = (d.options ?? []).length > 0,
     [choice, choose] = useState<Given | undefined>(undefined),
@@ -49,6 +49,7 @@ export function Choose({ desk, who, voted, busy, limit, trouble, cast, leave }: 
   return (
     <form
       noValidate
+      autocomplete="off" // or the browser writes the choice into its files, to restore the tab
       class="choose"
       onSubmit={(event) => {
         event.preventDefault();

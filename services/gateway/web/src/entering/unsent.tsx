@@ -22,12 +22,14 @@ const kindNames: Record<WorkKind, Key> = {
   notes: "web/leave-notes",
   entries: "web/leave-entries",
   votes: "web/leave-votes",
+  secrets: "web/leave-secrets",
   texts: "web/leave-texts",
   drafts: "web/leave-drafts",
   past: "web/leave-past",
 };
 
 const ownWork = (): Work[] => unsentWork(me.value?.account ?? "");
+const isSecret = ({ kind }: Work): boolean => kind === "secrets";
 const isDraft = ({ kind }: Work): boolean => kind === "drafts" || kind === "past";
 
 // mayLeave resolves to false if the person chooses to stay. With nothing unsent, it asks only if told to.
@@ -74,7 +76,8 @@ function Question({ way, answer }: { way: Way; answer: (leaves: boolean) => void
     >
       <div class="unsent-work">
         <WorkList work={work} />
-        {waiting.length > 0 && <p>{t("web/leave-waits")}</p>}
+        {!waiting.every(isSecret) && <p>{t("web/leave-waits")}</p>}
+        {waiting.some(isSecret) && <p>{t("web/leave-secrets-go")}</p>}
         {work.some(isDraft) && <p>{t(way === "pass" ? "web/leave-drafts-wait" : "web/leave-drafts-go")}</p>}
         <div role="alert">
           {(hasFailed || needsMeeting) && (

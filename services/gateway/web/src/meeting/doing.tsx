@@ -31,7 +31,7 @@ export function Trouble({ of, all }: { of: { problem: Message | undefined }; all
 }
 
 // byName has a message call people as the group does.
-function byName(message: Message, all: People): Message {
+export function byName(message: Message, all: People): Message {
   const who = message.with?.participant;
   return typeof who === "string" ? { ...message, with: { ...message.with, participant: named(all, who) } } : message;
 }

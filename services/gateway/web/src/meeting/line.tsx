@@ -51,7 +51,8 @@ function speaksNow(here: Here, vote: Vote | undefined): string {
   const { speaking, hands = [] } = here.view.floor ?? {},
     mine = here.mine ?? "",
     next = hands.slice(0, 2).map((who) => named(here.all, who));
-  if (vote?.unsent) return `${t("web/vote-unsent")}. ${t("web/room-unsent-what")}`;
+  if (vote?.unsent)
+    return `${t("web/vote-unsent")}. ${t(vote.needsPage ? "web/secret-waits" : "web/room-unsent-what")}`;
   const called = here.view.circle?.next?.[0];
   if (called && !vote?.owes)
     return called === mine ? t("web/circle-you") : t("web/circle-called", { who: named(here.all, called) });

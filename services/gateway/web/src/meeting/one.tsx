@@ -9,7 +9,7 @@ import { useOwn } from "../deciding/voting";
 import type { DecisionViewJson, ItemViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { ElectorJson } from "../gen/tavolo/event/v1/decision_pb";
 import { me } from "../me";
-import { outbox } from "../offline/outbox";
+import { isSecret, outbox } from "../offline/outbox";
 import { Button } from "../parts/form";
 import { named } from "../parts/people";
 import { type Key, t } from "../words";
@@ -26,6 +26,8 @@ export interface Vote {
   // The ballot has not been cast yet.
   owes: boolean;
   unsent: boolean;
+  // An unsent ballot is secret, and so lost if the page closes.
+  needsPage: boolean;
 }
 
 // Ballots cast from this page that the live document may not contain yet.
@@ -63,6 +65,7 @@ export function useVote(here: Here, item: ItemViewJson | undefined): Vote | unde
       e,
       owes: next !== undefined || (e === advises && !advised && !waits(e)),
       unsent: unsent.some((u) => !u.refused && u.about.startsWith("ballot:")),
+      needsPage: unsent.some(isSecret),
     };
   }
   return undefined;

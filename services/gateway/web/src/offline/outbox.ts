@@ -1,20 +1,23 @@
 // Words and ballots that must not get lost on a bad connection. Gestures that are only right now (a hand, the floor, a
 // pause) do not belong here, and are sent with `tell`. Each account has its own outbox, because people take turns on a
 // shared device.
-import { effect } from "@preact/signals";
+import { computed, effect } from "@preact/signals";
 import { type Command, type Commands, tell } from "../api";
 import { state } from "../live";
 import { me, recognise } from "../me";
+import { mustStay } from "../renew";
+import { uuid } from "../uuid";
 import { type Deliver, type Lock, Outbox } from "./outbox/box";
 import { followErasures } from "./outbox/erasure";
 import { Shelf } from "./outbox/shelf";
 import { type Unsent, datingHeaders, isWaiting } from "./outbox/unsent";
 import { keysIn, outboxPrefix } from "./store/keys";
 import { openStore, store } from "./store/page";
+import { isSecret } from "./store/secrets";
 import { unlessSlow } from "./store/store";
 import { transfer } from "./store/transfer";
 
-export { type Outbox, type Unsent, isWaiting };
+export { type Outbox, type Unsent, isSecret, isWaiting };
 
 const retryEvery = 2_000; // milliseconds, on average
 const boxes = new Map<string, Outbox>();
@@ -47,6 +50,48 @@ export const outbox = (): Outbox => outboxOf(me.value?.account ?? "");
 export const send = <C extends Command>(name: C, request: Commands[C], about = "", text = ""): Promise<boolean> =>
   outbox().send(name, request as object, about, text);
 
+// The ids of the secret ballots that were cast in this page. Those of earlier versions are on the disk, and outlast it.
+const castHere = new Set<string>();
+let otherTabs: BroadcastChannel | undefined;
+
+// castSecret replaces a ballot that still waits, also in another tab, which would otherwise send it after this one.
+export function castSecret(request: Commands["DecisionService/CastSecretBallot"], about: string): void {
+  const id = uuid();
+  castHere.add(id);
+  otherTabs?.postMessage([me.value?.account, about]);
+  outbox().dropAbout(about);
+  outbox().add({ id, name: "DecisionService/CastSecretBallot", request, about, text: "", state: "sending" });
+}
+
+function dropSecrets(box: Outbox, matches: (unsent: Unsent) => boolean): void {
+  for (const unsent of box.unsent.peek()) if (isSecret(unsent) && matches(unsent)) box.drop(unsent.id);
+}
+
+// A secret ballot waits only while its page is open, and its voter is signed in there.
+function watchSecrets(): void {
+  const isFromHere = ({ id }: Unsent) => castHere.has(id);
+  const current = computed(outbox);
+  effect(() => {
+    const box = current.value;
+    return () => dropSecrets(box, isFromHere);
+  });
+  addEventListener("pagehide", () => dropSecrets(outbox(), isFromHere));
+
+  const warn = (event: Event) => event.preventDefault();
+  effect(() => {
+    mustStay.value = outbox().unsent.value.some((unsent) => isSecret(unsent) && isFromHere(unsent));
+    if (mustStay.peek()) addEventListener("beforeunload", warn);
+    else removeEventListener("beforeunload", warn);
+  });
+
+  try {
+    otherTabs = new BroadcastChannel("tavolo-ballots");
+    otherTabs.onmessage = ({ data: [account, about] }) => dropSecrets(outboxOf(account), (u) => u.about === about);
+  } catch {
+    // A browser that forbids storage lets no tabs talk.
+  }
+}
+
 // unsent returns the waiting and refused commands. A first try needs no word on the screen.
 export const unsent = (about = ""): Unsent[] =>
   outbox().unsent.value.filter((u) => u.state !== "sending" && (about === "" || u.about === about));
@@ -70,6 +115,7 @@ export function startOutbox(): void {
     if (me.value && state.value !== "broken") void flush();
   });
   addEventListener("online", flush);
+  watchSecrets();
 
   // An open tab of a released client shows its entries only while they are in localStorage. So they move here only when
   // this tab is in front and can send them.

@@ -4,10 +4,11 @@ import type { Unsent } from "./outbox";
 import { Shelf } from "./outbox/shelf";
 import { draftPrefix, keysIn, notesPrefix, outboxPrefix, pastPrefix } from "./store/keys";
 import { store } from "./store/page";
+import { isSecret } from "./store/secrets";
 
 export { catchUp } from "./store/page";
 
-export type WorkKind = "notes" | "entries" | "votes" | "texts" | "drafts" | "past";
+export type WorkKind = "notes" | "entries" | "votes" | "secrets" | "texts" | "drafts" | "past";
 
 export interface Work {
   kind: WorkKind;
@@ -20,7 +21,8 @@ export const hasEntries = (): boolean => [outboxPrefix, notesPrefix].some((prefi
 const keysAfter = (prefix: string): string[] =>
   [...new Set([...store.keys(prefix), ...keysIn("sessionStorage", prefix)])].map((key) => key.slice(prefix.length));
 
-function ofEntry({ name, about, text }: Unsent): Work {
+function ofEntry({ name, request, about, text }: Unsent): Work {
+  if (isSecret({ name, request })) return { kind: "secrets", words: "" };
   if (name === "SessionService/TakeNotes") return { kind: "notes", words: text };
   if (about.startsWith("entry:")) return { kind: "entries", words: text };
   return name.startsWith("DecisionService/") ? { kind: "votes", words: "" } : { kind: "texts", words: text };

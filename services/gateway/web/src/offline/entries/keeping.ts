@@ -1,6 +1,6 @@
 // How safe the things that wait are on this device, and the warning before a tab closes on them.
 import { effect, signal } from "@preact/signals";
-import { outbox } from "../outbox";
+import { isSecret, outbox } from "../outbox";
 import type { Key } from "../../words";
 import { store } from "../store/page";
 
@@ -21,7 +21,7 @@ export async function askToPersist(): Promise<void> {
 }
 
 export function keepingWords(): Key {
-  if (outbox().isFull.value) return "web/waiting-in-tab";
+  if (outbox().isFull.value || outbox().unsent.value.some(isSecret)) return "web/waiting-in-tab";
   return isPersistent.value ? "web/waiting-kept" : "web/waiting-in-browser";
 }
 

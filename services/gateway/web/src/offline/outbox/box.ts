@@ -3,6 +3,7 @@ import { signal } from "@preact/signals";
 import { type Command, Refusal } from "../../api";
 import type { ReceiptJson } from "../../gen/tavolo/command/v1/command_pb";
 import { uuid } from "../../uuid";
+import { isSecret } from "../store/secrets";
 import { unlessSlow } from "../store/store";
 import type { Shelf } from "./shelf";
 import { type Unsent, queueOf, toRefused, toRetried, toWaiting } from "./unsent";
@@ -113,6 +114,10 @@ export class Outbox {
 
   async #round(): Promise<void> {
     await unlessSlow(this.shelf.store.refresh());
+    for (const unsent of this.unsent.peek()) {
+      // An earlier version stored a refused ballot with its choice.
+      if (unsent.refused && isSecret(unsent)) this.#refuse(unsent.id, new Refusal(unsent.refused));
+    }
 
     const blockedQueues = new Set<string>();
     for (;;) {

@@ -6,8 +6,8 @@ import type { Unsent } from "./unsent";
 
 type Shelved = [position: number, unsent: Unsent];
 
-// What a browser deletes can stay in its files, so a ballot or a member's words reach the disk only if their first try
-// fails or is slow. An entry of the notebook cannot wait, because it replaces its draft at once.
+// What a browser deletes can stay in its files, so an open ballot or a member's words reach the disk only if their first
+// try fails or is slow. An entry of the notebook cannot wait, because it replaces its draft at once.
 const withholdFor = 2_000; // milliseconds
 const mayWithhold = ({ state, about }: Unsent): boolean => state === "sending" && !about.startsWith("entry:");
 

@@ -7,6 +7,7 @@
 // A sending command can become waiting or refused, and a waiting one refused.
 import type { Command } from "../../api";
 import type { Message } from "../../words";
+import { isSecret } from "../store/secrets";
 
 export interface Unsent {
   // The command id. It never changes, so a command that is sent twice counts once.
@@ -34,7 +35,13 @@ export const isWaiting = ({ state }: Unsent): boolean => state === "waiting";
 export const toWaiting = (unsent: Unsent, why?: string): Unsent =>
   unsent.state === "refused" ? unsent : { ...unsent, state: "waiting", why };
 
-export const toRefused = (unsent: Unsent, refused: Message): Unsent => ({ ...unsent, state: "refused", refused });
+// A secret ballot is never retried by hand, so only the refusal stays of it.
+export const toRefused = (unsent: Unsent, refused: Message): Unsent => ({
+  ...unsent,
+  request: isSecret(unsent) ? {} : unsent.request,
+  state: "refused",
+  refused,
+});
 
 export const toRetried = (unsent: Unsent): Unsent => ({ ...unsent, state: "waiting", refused: undefined });
 

@@ -1,6 +1,7 @@
 // A tab's view of the database. Screens read and change it at once, and the changes follow to the disk in order. What a
 // full or forbidden storage does not take stays in this tab, and is tried again with the next change.
 import type { Change, Database } from "./database";
+import { holdsSecret } from "./secrets";
 
 // The longest that a screen or a command waits for the disk.
 const patience = 5_000; // milliseconds
@@ -29,6 +30,8 @@ export class Store {
   readonly withheld = new Set<string>();
 
   #written = new Map<string, string>();
+  // These are never written or handed over. Each hides what an earlier version may have written under its key.
+  #secrets = new Map<string, Change>();
   #isRead = false;
   #watchers: ((keys: string[]) => void)[] = [];
   #queue: Promise<void> = Promise.resolve();
@@ -44,7 +47,7 @@ export class Store {
   }
 
   keys(prefix: string): string[] {
-    const all = new Set([...this.#written.keys(), ...this.unwritten.keys()]);
+    const all = new Set([...this.#written.keys(), ...this.unwritten.keys(), ...this.#secrets.keys()]);
     return [...all].filter((key) => key.startsWith(prefix) && this.#text(key));
   }
 
@@ -58,7 +61,10 @@ export class Store {
     const news = changes.filter(([key, text]) => !this.#isRead || text !== this.#text(key));
     if (news.length === 0) return;
 
-    for (const change of news) this.unwritten.set(change[0], change);
+    for (const change of news) {
+      this.#secrets.delete(change[0]);
+      (holdsSecret(change) ? this.#secrets : this.unwritten).set(change[0], change);
+    }
     void this.save();
     this.#notify(news.map(([key]) => key));
   }
@@ -90,7 +96,7 @@ export class Store {
   }
 
   #text(key: string): string | null {
-    const change = this.unwritten.get(key);
+    const change = this.#secrets.get(key) ?? this.unwritten.get(key);
     return change ? change[1] : (this.#written.get(key) ?? null);
   }
 

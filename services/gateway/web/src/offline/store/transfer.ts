@@ -1,6 +1,7 @@
 // Moves into the store what waits in localStorage: the work of released clients, and the last changes of a closed page.
 import type { Change } from "./database";
 import { handoverPrefix, keysIn, outboxPrefix, receiptPrefix } from "./keys";
+import { holdsSecret } from "./secrets";
 import { type Store, parsed } from "./store";
 
 // A released client has one list of commands, with `failed` instead of `state`.
@@ -18,8 +19,8 @@ function commandsOf(store: Store, key: string, list: Released[]): Change[] {
     // An entry that was refused for its age waits like any other.
     const isRefused = refused && refused.key !== "gateway/written-too-long-ago";
     const state = isRefused ? { state: "refused", refused } : { state: failed ? "waiting" : "sending" };
-    const own = `${key}:${command.id}`;
-    return store.get(own) ? [] : [[own, JSON.stringify([first + n, { ...command, ...state }])]];
+    const change: Change = [`${key}:${command.id}`, JSON.stringify([first + n, { ...command, ...state }])];
+    return store.get(change[0]) && !holdsSecret(change) ? [] : [change];
   });
 }
 
@@ -39,7 +40,14 @@ function receiptFor(key: string, text: string): string {
   return `${receiptPrefix}${hash}`;
 }
 
-// transfer also refreshes the store. It resolves when the store shows the items, and removes them after the write.
+// untilSettled resolves when these secret ballots have been sent, refused or replaced.
+function untilSettled(store: Store, secrets: Change[]): Promise<void> {
+  const waits = ([key]: Change) => holdsSecret([key, JSON.stringify(store.get(key))]);
+  return new Promise((resolve) => store.watch(() => secrets.some(waits) || resolve()));
+}
+
+// transfer also refreshes the store. It resolves when the store shows the items, and removes them after the write. The
+// store does not write a secret ballot of an earlier version, so its item stays for the next page until it is settled.
 export async function transfer(store: Store, ...prefixes: string[]): Promise<void> {
   const items = prefixes
     .flatMap((prefix) => keysIn("localStorage", prefix).sort())
@@ -48,11 +56,20 @@ export async function transfer(store: Store, ...prefixes: string[]): Promise<voi
 
   for (const [key, text] of items) {
     const receipt = receiptFor(key, text);
-    const changes = store.get(receipt) ? [] : changesIn(store, key, text);
+    const unsettled = `${receipt}:unsettled`;
+    const changes = changesIn(store, key, text);
     if (!changes) continue;
 
-    store.change([...changes, [receipt, `[${Date.now()}]`]]);
-    void store.save().then((isSaved) => {
+    const isNew = !store.get(receipt);
+    const secrets = isNew || store.get(unsettled) ? changes.filter(holdsSecret) : [];
+    const now = [Date.now()];
+    store.change(isNew ? changes : secrets.filter(([own]) => !store.get(own)));
+    store.set(receipt, now);
+    if (secrets.length > 0) store.set(unsettled, now);
+
+    const settled = secrets.length > 0 && untilSettled(store, secrets).then(() => store.set(unsettled, undefined));
+    void Promise.resolve(settled).then(async () => {
+      const isSaved = await store.save();
       // This page hands over again what it could not write. A released tab may have written more meanwhile.
       const isTaken = isSaved || key.startsWith(handoverPrefix);
       if (isTaken && localStorage.getItem(key) === text) localStorage.removeItem(key);
