@@ -11,7 +11,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/italy"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
@@ -70,7 +72,11 @@ func recordHappened(r *site.Request) error {
 	receipt, err := r.API.Command(r.Context(), command, commandID)
 	switch back := decisionPath(form.viewer.Workspace, form.Decision.Id); {
 	case err == nil && sent.Get("seen") == "no":
-		return r.Show(http.StatusOK, doubtReceipt{Wording: form.title(), Back: back + "?at=" + doc.Itoa(receipt.Sequence), FormID: formID})
+		awaitDecision(r, receipt)
+		return r.Show(http.StatusOK, doubtReceipt{Wording: form.title(), Back: back, FormID: formID})
+	case err == nil && sent.Get("seen") == "undo":
+		awaitDecision(r, receipt)
+		return r.Redirect(back)
 	case err == nil:
 		return r.RedirectAfter(receipt, back)
 	case !sent.Has("step"):
@@ -79,6 +85,14 @@ func recordHappened(r *site.Request) error {
 		return r.OfferRetry(r.Refusal(err), form.page(formID, r.Say("page/unsent-what")))
 	}
 	return r.ShowFormError(err, 0, func(status int, problem string) error { return r.Show(status, form.page(formID, problem)) })
+}
+
+// awaitDecision waits until the next page shows a doubt. In that page's address, the doubt's sequence would stay in the
+// browser's history. An error only means that the page may be late.
+func awaitDecision(r *site.Request, receipt *commandv1.Receipt) {
+	_, _ = rpc.GetDecision.Call(r.Context(), r.API, &apiv1.GetDecisionRequest{
+		Workspace: r.Workspace(), Decision: r.PathValue("decision"), AtLeastSequence: receipt.Sequence,
+	})
 }
 
 // tappedCommand returns the command of a button on the decision's page, or nil.

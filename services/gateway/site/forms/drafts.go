@@ -11,7 +11,6 @@ import (
 // The browser keeps a draft of every <textarea> (see web/src/pagedrafts.ts). A template may set these attributes:
 //
 //   - data-draft="ID" names the field, where its form's hidden values change between two visits;
-//   - data-tab-only keeps the draft off the disk;
 //   - data-no-draft keeps none, where nothing tells one writer from the next.
 
 // Drafts describes for whom the browser keeps drafts, and with which script.
@@ -31,6 +30,10 @@ func (m *markup) markDraftFields(opts RewriteOptions) {
 
 	seen := map[string]int{}
 	for _, form := range m.forms {
+		if form.isSecret() {
+			continue
+		}
+
 		for _, field := range form.textFields() {
 			if field.tag() != "textarea" || field.hasAttr("readonly") || field.hasAttr("data-no-draft") {
 				continue

@@ -19,7 +19,8 @@ import (
 //     action can be undone.
 //   - Switching the language keeps what was typed.
 //   - A rejected form keeps what was typed. If the page no longer has the field, the text is shown for copying.
-//   - The browser keeps a draft of each text of more than a line (see drafts.go).
+//   - The browser keeps a draft of each text of more than a line (see drafts.go), and nothing of a secret form
+//     (see secrets.go).
 //
 // A form that cannot be rebuilt by a GET request has the id "unsent" (see doc.UnsentForm). Its own handler provides the
 // first two guarantees.
@@ -93,6 +94,7 @@ func RewriteForms(page []byte, opts RewriteOptions) []byte {
 		}
 	}
 	parsed.markDraftFields(opts)
+	parsed.protectSecretForms(opts)
 
 	return parsed.bytes()
 }

@@ -426,7 +426,8 @@ test("Eleven people choose in secret among four options", async () => {
   await free.getByRole("button", { name: "Vota", exact: true }).click();
   await free.getByText("Il voto è nell'urna").waitFor();
   await look(free, "paper-done");
-  await assert.rejects(free.goBack(), /ERR_CACHE_MISS/); // the next person at this device must not read his choice
+  await free.goBack();
+  assert.doesNotMatch(await free.locator("main").innerText(), /Ugo|Il gruppo B/, "the next person reads his ballot");
   await tablet.close();
 
   // Lia arrives late, votes while she is offline, and then replaces her ballot.
@@ -436,7 +437,7 @@ test("Eleven people choose in secret among four options", async () => {
   await look(late, "secret-ballot");
   await lia.context.setOffline(true);
   await put(late, "Il gruppo A");
-  await becomes(() => stands(late), /appena torna la linea/);
+  await becomes(() => stands(late), /Lascia aperta questa pagina/);
   await lia.context.setOffline(false);
   await becomes(() => stands(late), /è nell'urna/);
   await Promise.all([late.waitForResponse(/CastSecretBallot/), vote(late, "Il gruppo C")]);

@@ -1,4 +1,6 @@
 // What a browser keeps for Tavolo. No other file of the tests knows where unsent words are stored.
+import { readFileSync, readdirSync } from "node:fs";
+import { join, relative } from "node:path";
 import { holds, until } from "./tavolo.mjs";
 
 // readStore runs in a page, and creates no database.
@@ -48,6 +50,39 @@ export async function everythingStored(page, { lasting = false } = {}) {
   }, lasting);
   return [...others, ...(await page.evaluate(readStore)).flat()].join("\n");
 }
+
+// filesWith lists the files of a browser's profile that match, also with deleted data. It keeps only printable ASCII
+// without backslashes, so that a pattern also finds UTF-16, and JSON within JSON.
+export function filesWith(profile, pattern) {
+  const matches = (path) => {
+    try {
+      return pattern.test(readFileSync(path, "latin1").replace(/[^ -~]|\\/g, ""));
+    } catch (error) {
+      if (error.code !== "ENOENT") throw error; // the browser has just deleted it
+      return false;
+    }
+  };
+  return readdirSync(profile, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name))
+    .filter(matches)
+    .map((path) => relative(profile, path));
+}
+
+// leaveInStore stores a command as version 1.2.0 does.
+export const leaveInStore = (page, key, value) =>
+  page.evaluate(
+    async ([key, text]) => {
+      const opening = indexedDB.open("tavolo", 1);
+      opening.onupgradeneeded = () => opening.result.createObjectStore("unsent");
+      await new Promise((resolve) => opening.addEventListener("success", resolve));
+      const transaction = opening.result.transaction("unsent", "readwrite");
+      transaction.objectStore("unsent").put(text, key);
+      await new Promise((resolve) => transaction.addEventListener("complete", resolve));
+      opening.result.close();
+    },
+    [key, JSON.stringify(value)],
+  );
 
 // leaveAsReleased stores a value where a released client does, and leftByReleased reads it there.
 export const leaveAsReleased = (page, key, value) =>

@@ -163,8 +163,9 @@ export const startWholeBrowser = () => launch(findBrowser({ whole: true }));
 
 // startLaptop starts a browser with its profile in a folder. Other contexts keep everything in memory, as a private window does.
 // kill ends all its processes at once, as a flat battery does.
-export async function startLaptop(profile) {
-  const context = await chromium.launchPersistentContext(profile, { executablePath: findBrowser(), args: flags, reducedMotion: "reduce", locale: "it-IT" });
+// Only a whole browser also writes its history and its tabs there.
+export async function startLaptop(profile, { whole = false, ...options } = {}) {
+  const context = await chromium.launchPersistentContext(profile, { executablePath: findBrowser({ whole }), args: flags, reducedMotion: "reduce", locale: "it-IT", ...options });
   const devtools = await context.browser().newBrowserCDPSession();
   const kill = async () => {
     const closed = new Promise((resolve) => context.once("close", resolve));

@@ -22,7 +22,7 @@ function save(field: HTMLTextAreaElement): void {
   if (isSaved || !field.value) discard(field);
   else {
     const draft: Draft = { text: field.value, subject: subjectOf(field)?.value };
-    writeDraft(author, key(field), draft, "tabOnly" in field.dataset);
+    writeDraft(author, key(field), draft);
   }
 }
 
