@@ -75,8 +75,11 @@ async function openVote(boxed) {
   return { decision, path };
 }
 
+// The main button offers to raise the hand until the vote has loaded.
+const voteButton = (page) => page.locator(".dock .one", { hasText: /vot[ao]|inviato/i });
+
 async function choose(page, choice) {
-  if (!(await page.locator(".sheet").isVisible())) await page.locator(".dock .one").click();
+  if (!(await page.locator(".sheet").isVisible())) await voteButton(page).click();
   else await page.locator(".sheet .ballot .btn.wide").click();
   await page.locator(".sheet").getByLabel(choice, { exact: true }).check();
 }
@@ -105,10 +108,10 @@ test("A slow secret ballot leaves nothing in the files", async (t) => {
   await (await nextTry()).abort();
   await nextTry();
   await page.reload();
-  await becomes(() => page.locator(".dock .one").innerText(), "Vota");
+  const offered = await voteButton(page).innerText();
   await choose(page, "Contro");
   assert.deepEqual(await nives.search(page, /"choice":"CHOICE_|secret-comitato[^ ]{0,80}radio/), []);
-  assert.deepEqual([nives.warnings, await ballotsIn(decision)], [["beforeunload"], 0]);
+  assert.deepEqual([nives.warnings, offered, await ballotsIn(decision)], [["beforeunload"], "Vota", 0]);
 
   await page.goto(tavolo.base + (await openVote(false)).path);
   await page.route(/CastBallots/, (route) => route.abort());
@@ -139,8 +142,8 @@ test("The last choice counts, or she is asked again", async (t) => {
   await photograph(page, "secret-waits-room");
 
   await page.reload();
-  await becomes(() => page.locator(".dock .one").innerText(), "Vota");
-  await page.locator(".dock .one").click();
+  await becomes(() => voteButton(page).innerText(), "Vota");
+  await voteButton(page).click();
   await shows(page, /Forse il tuo ultimo voto non è arrivato/);
   await photograph(page, "secret-unsure");
   await page.getByLabel("Contro", { exact: true }).check();
@@ -177,7 +180,7 @@ test("A tablet that passes on drops the ballot", async (t) => {
 
   await passTo("Rita");
   await page.getByLabel("Rita: la tua pagina").waitFor();
-  await becomes(() => page.locator(".dock .one").innerText(), "Vota");
+  await becomes(() => voteButton(page).innerText(), "Vota");
 });
 
 test("An upgrade does not reload a waiting ballot", async (t) => {
