@@ -55,7 +55,7 @@ func TestPlaceDecidesNamesAndQuotations(t *testing.T) {
 		audience.Program:     {"Ada, Ivo, Mino, Paola", "Ada Ivo Mino Paola "},
 	} {
 		reader := readerIn(place)
-		got := reading{Title: reader.ShowInside(group)(title)}
+		got := reading{Title: reader.ShowInside(group)(title, audience.AsTitle)}
 		for _, person := range people {
 			if !reader.Withholds(decider.Words{Of: person.ID}, group) {
 				got.Quoted += person.Name + " "

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/gaptext"
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 )
@@ -30,6 +30,18 @@ func (a Audience) Withholds(text decider.Words, group *initiative.State) bool {
 	default: // the group has heard a person who was not asked yet
 		return group.SaysNo(author, initiative.WordsInMinutes)
 	}
+}
+
+// MarksErasures reports whether the reader gets gaptext.Erased for any text whose key or author is gone. A MinutesFile
+// does not, because importing it again would record the note. Outsiders' pages leave out an empty text.
+func (a Audience) MarksErasures() bool { return a.place == Room || a.place == Minutes }
+
+// InPlaceOfWithheld returns what the reader gets of a text for which Withholds holds.
+func (a Audience) InPlaceOfWithheld(text decider.Words, group *initiative.State) string {
+	if a.MarksErasures() && !text.Hidden && group != nil && group.IsErased(text.Author()) {
+		return gaptext.Erased
+	}
+	return ""
 }
 
 // Privacy returns how much of each member is shown in a place inside the group. In the room, which has heard the name,
@@ -59,11 +71,15 @@ func (p Place) Privacy(group *initiative.State) func(participant string) markedt
 	}
 }
 
-// ShowInside returns a function that gives a title, a wording or a task without the names that their owners do not
-// allow.
-func (a Audience) ShowInside(group *initiative.State) func(markedtext.Text) string {
+// ShowInside returns a function that gives a text without the marked names that their owners do not allow.
+func (a Audience) ShowInside(group *initiative.State) func(markedtext.Text, Rule) string {
 	privacy := a.place.Privacy(group)
-	return func(text markedtext.Text) string { return hideNames(text, privacy) }
+	return func(text markedtext.Text, rule Rule) string {
+		if rule == AsPassage {
+			return maskNames(text, hiddenBy(privacy))
+		}
+		return hideNames(text, privacy)
+	}
 }
 
 // WithVisibleNames is ShowInside for a writer, who needs the marks. A hidden name has neither words nor people.
@@ -90,29 +106,21 @@ func (p Place) WithVisibleNames(group *initiative.State, text markedtext.Text) (
 }
 
 func hideNames(text markedtext.Text, privacy func(participant string) markedtext.Privacy) string {
-	isHidden := func(name markedtext.Run) bool { return markedtext.Strictest(name.People, privacy) != markedtext.Named }
-	return text.Hide(isHidden).String()
+	return text.Hide(hiddenBy(privacy)).String()
 }
 
-// searchedFields hold what the group as a whole wrote, apart from the options of a vote, where names are candidates.
-var searchedFields = map[aggregate.Kind][]string{
-	aggregate.Initiative: {"text"},
-	aggregate.Session:    {"title"},
-	aggregate.Item:       {"title"},
-	aggregate.Decision:   {"question", "text", "ratifier", "reason"},
+func hiddenBy(privacy func(participant string) markedtext.Privacy) func(name markedtext.Run) bool {
+	return func(name markedtext.Run) bool { return markedtext.Strictest(name.People, privacy) != markedtext.Named }
 }
 
 // SearchesNames reports whether the reader's texts are searched for names without a mark. A MinutesFile is not, because
 // importing it again would write the gaps into the record.
 func (a Audience) SearchesNames() bool { return a.place == Minutes }
 
-// ReadsNewNames reports whether a member who has taken another name appears under it in titles, wording and tasks. A
+// ReadsNewNames reports whether a member who has taken another name appears under it where her name has a mark. A
 // MinutesFile keeps the recorded words, because importing it again would count as a correction.
-func (a Audience) ReadsNewNames() bool { return a.place == Room || a.place == Minutes }
-
-// IsSearched reports whether SearchesNames applies to the texts of a field.
-func IsSearched(kind aggregate.Kind, field string) bool {
-	return slices.Contains(searchedFields[kind], field)
+func (a Audience) ReadsNewNames(rule Rule) bool {
+	return rule != AsPassage && (a.place == Room || a.place == Minutes)
 }
 
 // MarkAll also finds the owners of the names that were marked only for outsiders.

@@ -54,11 +54,12 @@ func (a Audience) ShowOutside(text markedtext.Text, source Source, members *mark
 
 	// The marks know names that their owners no longer have. The search finds names that got no mark.
 	marked := members.Mark(members.KeepFullNames(text))
-	if source.Kind == aggregate.JointDocument && source.Field == "text" {
-		return maskNames(marked)
+	everyName := func(markedtext.Run) bool { return true }
+	if RuleOf(source.Kind, source.Field) == AsPassage {
+		return maskNames(marked, everyName)
 	}
 
-	parts := marked.Hide(func(markedtext.Run) bool { return true })
+	parts := marked.Hide(everyName)
 	first := slices.IndexFunc(parts, func(part markedtext.Part) bool { return part.Gap == markedtext.Anonymous })
 	if source.Option > 0 && first >= 0 {
 		parts[first] = markedtext.Part{Text: gaptext.Candidate(source.Option)}
@@ -76,10 +77,10 @@ func InPlaceOfWithdrawn(field string) string {
 }
 
 // maskNames keeps the length of each name, because later revisions of a passage refer to its words by their offsets.
-func maskNames(text markedtext.Text) string {
+func maskNames(text markedtext.Text, isHidden func(name markedtext.Run) bool) string {
 	var masked strings.Builder
 	for _, run := range text {
-		if run.IsName {
+		if run.IsName && isHidden(run) {
 			masked.WriteString(strings.Repeat(mask, len(run.String())))
 		} else {
 			masked.WriteString(run.Typed)
@@ -88,7 +89,7 @@ func maskNames(text markedtext.Text) string {
 	return masked.String()
 }
 
-// FinishPassage returns a passage that was put together from the results of ShowOutside, with a gap for each name.
+// FinishPassage returns a passage that was put together from masked texts, with a gap for each hidden name.
 func FinishPassage(text string) string { return strings.ToValidUTF8(text, markedtext.Ellipsis) }
 
 // HasGap reports whether a name may have been taken out of a text.

@@ -112,7 +112,11 @@ func (n *Names) AreIn(t Text) bool {
 }
 
 // WithPositions returns a text, as it was sealed, with a mark at each position. An erased name loses its words.
-func (t Text) WithPositions(positions []*peoplev1.NamePosition) (marked Text) {
+func (t Text) WithPositions(positions []*peoplev1.NamePosition) Text {
+	return t.withPositions(positions, "")
+}
+
+func (t Text) withPositions(positions []*peoplev1.NamePosition, fill string) (marked Text) {
 	if len(positions) == 0 {
 		return t
 	}
@@ -140,7 +144,9 @@ func (t Text) WithPositions(positions []*peoplev1.NamePosition) (marked Text) {
 			}
 			name := &marked[len(marked)-1]
 			name.Style.KeptOut = name.Style.KeptOut || run.Style.KeptOut
-			if !position.Erased {
+			if position.Erased {
+				name.Typed += strings.Repeat(fill, word.end-copied)
+			} else {
 				name.Typed += typed[copied:word.end]
 			}
 			copied = word.end

@@ -46,6 +46,8 @@ type namingRecord struct {
 	names  []string
 	idOf   map[string]string
 	filled map[protoreflect.FullName]bool
+	// nameless lists the fields that get a text without names.
+	nameless []string
 }
 
 func (r *namingRecord) device(reader string) *Browser {
@@ -78,8 +80,11 @@ func (r *namingRecord) fillTexts(command protoreflect.Message, text string) {
 		}
 
 		value := ClearText(text)
-		if field.Name() == "url" {
-			value = ClearText("https://example.org/" + strings.ReplaceAll(consenting, " ", "-"))
+		switch {
+		case field.Name() == "url":
+			value = ClearText("https://example.org/" + strings.ReplaceAll(strings.Join(r.names, "/"), " ", "-"))
+		case slices.Contains(r.nameless, FieldName(field)):
+			value = ClearText(inOtherTexts)
 		}
 		message.Set(field, protoreflect.ValueOfMessage(value.ProtoReflect()))
 		r.filled[field.FullName()] = true

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/apipath"
+	"tavolo/internal/gaptext"
 	"tavolo/pkg/domain/workspace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -90,7 +91,7 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 		server.CallJSON(apipath.InitiativeServiceGetInitiative,
 			fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &group)
 
-		if len(group.Unlogged) == 0 || group.Unlogged[0].Text != "" {
+		if len(group.Unlogged) == 0 || group.Unlogged[0].Text != gaptext.Erased {
 			words++
 		}
 

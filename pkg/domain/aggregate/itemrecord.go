@@ -27,6 +27,9 @@ func RecordOfItem(agendaItem, meeting *Aggregate, decisions []*Aggregate, group 
 		isPutOff:     slices.Contains(meeting.Session.Postponed, agendaItem.ID),
 		wasDiscussed: slices.ContainsFunc(said, func(c item.Contribution) bool { return !c.Beforehand && !c.Withdrawn }),
 		hasTask: slices.ContainsFunc(group.Tasks, func(task initiative.Task) bool {
+			if group.IsErased(task.Participant) { // the erasure has dropped it, but does not reopen the item
+				task = task.AsAgreed()
+			}
 			return task.Session == meeting.ID && task.Item == agendaItem.ID && task.End != eventv1.TaskEnd_TASK_END_DROPPED
 		}),
 	}

@@ -74,7 +74,10 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 		switch {
 		case !task.Open():
 		case task.Participant == e.Participant && len(task.Others()) == 0:
+			const isAfterMeeting = true // the minutes keep the task's line
+			before := *task
 			task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_DROPPED, f.Event.OccurredAt.AsTime()
+			task.noteChange(before, isAfterMeeting)
 		case slices.Contains(task.People(), e.Participant):
 			s.evolveTaskEnded(s.givenBack(task, e.Participant), f)
 		}

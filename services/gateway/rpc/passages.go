@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/jointdocument"
@@ -24,7 +25,8 @@ func (api *API) splitPassage(ctx context.Context, _ *access.Request, cmd *comman
 		return nil
 	}
 
-	list, err := bus.Call(ctx, api.Conn, query.ListJointDocuments, &apiv1.ListJointDocumentsRequest{
+	// The offsets refer to the recorded words, also where the author reads a gap.
+	list, err := bus.Call(audience.ForProgram(ctx), api.Conn, query.ListJointDocuments, &apiv1.ListJointDocumentsRequest{
 		Workspace: cmd.Workspace, Jointdocument: cmd.Jointdocument, HistoryOf: cmd.Passage,
 	})
 	if err != nil || len(list.Documents) == 0 {

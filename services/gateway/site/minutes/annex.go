@@ -226,7 +226,10 @@ func (b builder) documents() []doc.Block {
 	for _, document := range b.input.Session.GetDocuments() {
 		uploader := b.Name(document.By)
 		switch document.Gone {
-		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN, apiv1.WordsGone_WORDS_GONE_FORGOTTEN: // a withdrawal needs no explanation
+		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN: // a withdrawal needs no explanation
+			continue
+		case apiv1.WordsGone_WORDS_GONE_FORGOTTEN:
+			blocks = append(blocks, b.Note("page/document-erased"))
 			continue
 		case apiv1.WordsGone_WORDS_GONE_HIDDEN:
 			blocks = append(blocks, b.Note("page/document-hidden", "who", uploader))

@@ -37,6 +37,11 @@ func newBuilder(loc doc.Locale, input Input) builder {
 	people.Unnamed, people.WithoutAliases = input.Initiative.GetMinutesWithoutNames(), true
 
 	input.Session, input.Current = withSomebody(loc, input.Session), withSomebody(loc, input.Current)
+	input.Sources = slices.Clone(input.Sources)
+	for i, source := range input.Sources {
+		input.Sources[i] = withSomebody(loc, source)
+	}
+
 	b := builder{People: people, input: input}
 	if b.saysOnlyAgreed() {
 		b.keepOnlyAgreed()

@@ -15,7 +15,10 @@ import (
 func (b builder) itemBlocks(item *apiv1.ItemView) (blocks []doc.Block) {
 	blocks = b.sources(item)
 	for _, attachment := range item.Attachments {
-		link := doc.Line{{Text: attachment.Title, Verbatim: true}, {Text: " – "}, {Text: attachment.Url, Verbatim: true}}
+		link := doc.UserText(attachment.Title)
+		if attachment.Url != "" { // an erased link has none
+			link = link.Add(" – ", doc.UserText(attachment.Url)...)
+		}
 		blocks = append(blocks, doc.Paragraph(b.Plain("page/attachment").Add(" ", link...)))
 	}
 

@@ -20,7 +20,7 @@ func (b builder) heading(letterhead *apiv1.Letterhead) []doc.Line {
 
 func (b builder) closing(letterhead *apiv1.Letterhead) (blocks []doc.Block) {
 	if text := strings.TrimSpace(letterhead.GetClosing()); text != "" {
-		blocks = doc.Prose([]doc.TypedLine{{Line: doc.UserText(fillGaps(b.Locale, text)), BlankLines: 1}})
+		blocks = doc.Prose([]doc.TypedLine{{Line: doc.UserText(text), BlankLines: 1}})
 	}
 	if labels := b.letterheadLines(letterhead.GetSignatures()); labels != nil {
 		blocks = append(blocks, doc.Block{Signatures: labels})
@@ -31,7 +31,7 @@ func (b builder) closing(letterhead *apiv1.Letterhead) (blocks []doc.Block) {
 func (b builder) letterheadLines(text string) (lines []doc.Line) {
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); line != "" {
-			lines = append(lines, doc.UserText(fillGaps(b.Locale, line)))
+			lines = append(lines, doc.UserText(line))
 		}
 	}
 	return lines

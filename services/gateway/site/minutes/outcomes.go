@@ -145,8 +145,6 @@ func (b builder) tasks(wordingAbove string, matches func(*apiv1.TaskView) bool) 
 
 		line := b.taskLine(task)
 		switch {
-		case task.Text == "" && b.ByID[task.Participant].GetForgotten(): // approved minutes lose no line without a trace
-			line = b.Plain("page/gap-erased")
 		case task.Text == "":
 			continue
 		case task.Text == wordingAbove:

@@ -1,7 +1,6 @@
 package minutes
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -57,20 +56,6 @@ func TestMinutes_NameTheTaskOwner(t *testing.T) {
 	doctest.WantTexts(t, "page", text,
 		"Telefonare. Ada.", "Scrivere. Someone.", "Aprire. Needs a volunteer.", "Pulire. Ada and one other person.",
 	)
-}
-
-func TestMinutes_KeepThePlaceOfAnErasedTask(t *testing.T) {
-	t.Parallel()
-
-	input := demoInput(t)
-	input.Initiative.Participants = append(input.Initiative.Participants,
-		&apiv1.ParticipantView{Participant: "erased", Forgotten: true})
-	input.Session.Tasks = []*apiv1.TaskView{{Participant: "erased"}, {Participant: "pseudonym-of-u1"}}
-
-	text := doctest.Markdown(t, buildMinutesAlone("it", input))
-	if n := strings.Count(text, "(testo cancellato)"); n != 1 {
-		t.Errorf("%d tasks are shown as erased, want the one of the erased member:\n%s", n, text)
-	}
 }
 
 func TestMinutes_SayHowTheyDecidedWithoutAVote(t *testing.T) {

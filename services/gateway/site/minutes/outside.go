@@ -19,7 +19,7 @@ func outsideCopy(loc doc.Locale, input Input) Sheet {
 	session := b.input.Session.GetSession()
 
 	// Outsiders get no text that was replaced, so even the copy of approved minutes has today's letterhead.
-	letterhead := b.input.Initiative.GetLetterhead()
+	letterhead := withSomebody(b.Locale, b.input.Initiative.GetLetterhead())
 	sheet := Sheet{
 		Heading: b.heading(letterhead), Title: b.title("page/outside-title"), Crumb: b.Say("page/outside-crumb"),
 		Panel: Panel{Links: doc.Line{b.Link("page/to-minutes", b.path("/minutes"))}},

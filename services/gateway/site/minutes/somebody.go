@@ -1,14 +1,13 @@
 package minutes
 
 import (
-	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/internal/markedtext"
-	apiv1 "tavolo/proto/tavolo/api/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -29,55 +28,21 @@ func fillGaps(loc doc.Locale, text string) string {
 	return text
 }
 
-// withSomebody returns a copy of view whose titles, outcomes, reasons and tasks say "a person" in place of each gap.
-func withSomebody(loc doc.Locale, view *apiv1.SessionView) *apiv1.SessionView {
-	if view == nil {
-		return nil
-	}
-
-	fill := func(text *string) { *text = fillGaps(loc, *text) }
-	fillSummary := func(summary *feedv1.Summary) {
-		if summary != nil {
-			fill(&summary.Wording)
-		}
-		if request := summary.GetRequest(); request != nil {
-			fill(&request.Body)
-			fill(&request.Reason)
-		}
-	}
-
+// withSomebody returns a copy of a response whose texts say "a person" in place of each gap.
+func withSomebody[View proto.Message](loc doc.Locale, view View) View {
 	view = proto.CloneOf(view)
-	if view.Session != nil {
-		fill(&view.Session.Title)
-	}
-	for _, task := range view.Tasks {
-		fill(&task.Text)
-	}
-	for _, item := range view.Items {
-		fill(&item.Title)
-		for _, decision := range item.Decisions {
-			fill(&decision.Question)
-			fill(&decision.Proposal)
-			fillSummary(decision.Summary)
-			for _, act := range decision.Acts {
-				fill(&act.Reason)
-			}
-			for _, request := range []*apiv1.ConfirmationView{decision.Request, decision.Confirmation} {
-				if request != nil {
-					fill(&request.Reason)
-				}
-			}
-		}
-	}
-	for _, point := range slices.Concat(view.OpenPoints, view.MinutesFrame.GetOutcomesAtClose()) {
-		fillSummary(point.Summary)
-		if point.Task != nil {
-			fill(&point.Task.Text)
-		}
-		for _, step := range point.Steps {
-			fill(&step.Reason)
-		}
-	}
-
+	fillTexts(loc, view.ProtoReflect())
 	return view
+}
+
+func fillTexts(loc doc.Locale, message protoreflect.Message) {
+	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+		if field.Kind() == protoreflect.StringKind && !field.IsList() && strings.Contains(value.String(), markedtext.Ellipsis) {
+			message.Set(field, protoreflect.ValueOfString(fillGaps(loc, value.String())))
+		}
+		return true
+	})
+	for nested := range access.NestedMessages(message) {
+		fillTexts(loc, nested)
+	}
 }

@@ -9,6 +9,8 @@ const keys = {
   "text lost": "web/wording-lost",
 } as const;
 
+export const isErased = (text: string | undefined): boolean => has(keys.erased) && text === t(keys.erased);
+
 const titleOfDay = (at: string | undefined): string =>
   at ? t("web/session-of", { day: day(at).replace(/ \d+$/, "") }) : t("web/session");
 

@@ -18,12 +18,12 @@ func documentViews(
 			Number: doc.Number, By: doc.By, Kind: doc.Kind, Bytes: doc.Bytes, At: present.Time(doc.At),
 		}
 		switch {
-		case group.IsErased(doc.By):
-			view.Gone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
 		case doc.Forgotten:
 			view.Gone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_FORGOTTEN, decrypt(doc.Reason)
 		case doc.Withdrawn:
 			view.Gone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
+		case group.IsErased(doc.By):
+			view.Gone = apiv1.WordsGone_WORDS_GONE_FORGOTTEN
 		case doc.Hidden:
 			view.Gone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_HIDDEN, decrypt(doc.Reason)
 		default:

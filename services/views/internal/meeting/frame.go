@@ -96,7 +96,9 @@ func (f *minutesFrame) saysOnlyAgreed() bool { return f != nil && !f.tellsSendin
 func (r *sessionRecord) tasks() []initiative.Task {
 	tasks := meetingTasks(r.meeting, r.group.Initiative)
 	for i := range tasks {
-		if r.frame.saysOnlyAgreed() && tasks[i].Session == r.meeting.ID {
+		// An erased person's task keeps its line in the minutes of an earlier version too.
+		keepsItsLine := r.frame != nil && r.group.Initiative.IsErased(tasks[i].Participant)
+		if (r.frame.saysOnlyAgreed() || keepsItsLine) && tasks[i].Session == r.meeting.ID {
 			tasks[i] = tasks[i].AsAgreed()
 		}
 	}

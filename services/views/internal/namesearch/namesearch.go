@@ -83,11 +83,10 @@ func (s *Search) addTexts(kind aggregate.Kind, commit *eventv1.Commit) {
 		}
 		s.sealed = append(s.sealed, &peoplev1.SealedWords{Commit: commit.Id, Field: text.Field, Sealed: text.Sealed})
 
-		_, isParagraph := text.Parent.Interface().(*eventv1.ParagraphWritten)
-		if !isParagraph && !audience.IsPersonsName(kind, text.Field) {
+		if rule := audience.RuleOf(kind, text.Field); rule != audience.AsNotes && !audience.IsPersonsName(kind, text.Field) {
 			s.wordings = append(s.wordings, wording{
 				keyID: text.Sealed.KeyId, writtenAt: commit.Events[0].OccurredAt.AsTime(),
-				hasOwners: audience.IsSearched(kind, text.Field),
+				hasOwners: rule.HidesNames(),
 			})
 		}
 	}
@@ -156,11 +155,21 @@ func (s *Search) searchWordings(change Change) {
 			continue
 		}
 
-		opened := s.openedByKey[string(wording.keyID)]
-		for _, position := range allNames.Positions(markedtext.FromOffsets(opened), opened.FoundNames) {
-			position.Participants = slices.DeleteFunc(slices.Clone(position.Participants), func(id string) bool {
+		owners := func(position *peoplev1.NamePosition) []string {
+			return slices.DeleteFunc(slices.Clone(position.Participants), func(id string) bool {
 				return !wording.hasOwners || position.Words == 1 && !wording.writtenAt.After(settled[id])
 			})
+		}
+
+		opened := s.openedByKey[string(wording.keyID)]
+		sealed := markedtext.FromOffsets(opened)
+		for _, position := range allNames.Owners(sealed, opened.FoundNames) {
+			if position.Participants = owners(position); len(position.Participants) > 0 {
+				s.keep(wording.keyID, position)
+			}
+		}
+		for _, position := range allNames.Positions(sealed, opened.FoundNames) {
+			position.Participants = owners(position)
 			s.keep(wording.keyID, position)
 		}
 	}

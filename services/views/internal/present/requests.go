@@ -117,6 +117,19 @@ func Acts(vote *decision.State, acts []decision.Act, decrypt Decrypt) (views []*
 	return views
 }
 
+// TasksOfDecision leaves out dropped tasks, except those of an erased person, which leave their mark.
+func TasksOfDecision(group *initiative.State, decisionID string, decrypt Decrypt) []*apiv1.TaskView {
+	var tasks []initiative.Task
+	for i := range group.Tasks {
+		task := &group.Tasks[i]
+		if task.Decision == decisionID && (task.End != eventv1.TaskEnd_TASK_END_DROPPED ||
+			group.IsErased(task.Participant) && task.AsAgreed().End != eventv1.TaskEnd_TASK_END_DROPPED) {
+			tasks = append(tasks, *task)
+		}
+	}
+	return Tasks(group, tasks, decrypt)
+}
+
 // Tasks returns the views of some of a group's tasks.
 func Tasks(group *initiative.State, tasks []initiative.Task, decrypt Decrypt) (views []*apiv1.TaskView) {
 	for _, task := range tasks {

@@ -27,7 +27,10 @@ func (d *Decrypter) findOrigins(ctx context.Context, texts []*peoplev1.SealedWor
 	if d.reader.IsInside(audience.Group{Workspace: d.ws.ID}) && !d.reader.SearchesNames() {
 		return nil, nil
 	}
+	return d.queryOrigins(ctx, texts...)
+}
 
+func (d *Decrypter) queryOrigins(ctx context.Context, texts ...*peoplev1.SealedWords) (origins, error) {
 	query := sqlq.On(ctx, d.ws.Current().DB).Query(`SELECT commit_id, kind, key FROM origin
 		JOIN aggregate ON aggregate.id = origin.aggregate WHERE commit_id IN (SELECT value FROM json_each(?))`,
 		commitList(texts))
@@ -39,6 +42,22 @@ func (d *Decrypter) findOrigins(ctx context.Context, texts []*peoplev1.SealedWor
 		found[commitID] = append(found[commitID], key)
 		return nil
 	})
+}
+
+// ruleOf looks up the origin of a text if findOrigins has not.
+func (d *Decrypter) ruleOf(ctx context.Context, text *peoplev1.SealedWords, known origins) (_ audience.Rule, err error) {
+	if known == nil {
+		known, err = d.queryOrigins(ctx, text)
+	}
+	return known.rule(text), err
+}
+
+// rule returns the strictest, so that a reused id hides no less.
+func (o origins) rule(text *peoplev1.SealedWords) (rule audience.Rule) {
+	for _, key := range o[text.Commit] {
+		rule = max(rule, audience.RuleOf(key.Kind, text.Field))
+	}
+	return rule
 }
 
 func commitList(texts []*peoplev1.SealedWords) string {
@@ -73,13 +92,12 @@ func (d *Decrypter) show(
 	for _, key := range keys {
 		group := audience.Group{Workspace: d.ws.ID, Initiative: tables.InitiativeID(key.ID)}
 		isInside := d.reader.IsInside(group)
-		isSearched := d.reader.SearchesNames() && audience.IsSearched(key.Kind, sealed.Field)
+		isSearched := d.reader.SearchesNames() && audience.RuleOf(key.Kind, sealed.Field).HidesNames()
 		if key.Kind == aggregate.Workspace || isInside && !isSearched {
 			continue
 		}
 
-		ctx, today := bus.WithAllSides(ctx), d.ws.Current() // no side is read, and removing them would copy each aggregate
-		members, err := today.membersNames(ctx, group.Initiative)
+		members, err := d.currentNames(ctx, group.Initiative)
 		if err != nil {
 			return "", err
 		}
@@ -95,7 +113,7 @@ func (d *Decrypter) show(
 		text = markedtext.Plain(d.reader.ShowOutside(text, facts.source, members))
 	}
 
-	return d.showInside(ctx, text, groupID)
+	return d.showInside(ctx, text, origins.rule(sealed), groupID)
 }
 
 // withConcernedGroups adds every group to the origins of a text that can name the members of any.

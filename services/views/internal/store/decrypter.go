@@ -38,7 +38,7 @@ type Decrypter struct {
 	facts    textFacts
 	maxBytes int // the total size beyond which further texts are truncated; 0 means no limit
 
-	showByGroup  map[string]func(markedtext.Text) string
+	showByGroup  map[string]func(markedtext.Text, audience.Rule) string
 	namesByGroup map[string]*markedtext.Names
 
 	queued         []decider.Words
@@ -165,13 +165,16 @@ func (d *Decrypter) fetchAdmitted(ctx context.Context) error {
 			return err
 		}
 
-		erased := &d.ws.Current().database.erased
 		for i, words := range opened {
 			if isWithdrawn[i] {
 				d.decrypted = append(d.decrypted, audience.InPlaceOfWithdrawn(standing[i].Field))
 				continue
 			}
-			if erased.covers(standing[i], words) {
+			isErased, err := d.readsAsErased(ctx, standing[i], words, origins)
+			if err != nil {
+				return err
+			}
+			if isErased {
 				d.decrypted = append(d.decrypted, gaptext.Erased)
 				continue
 			}
@@ -179,7 +182,7 @@ func (d *Decrypter) fetchAdmitted(ctx context.Context) error {
 				words.Text = gaptext.Lost
 			}
 
-			inNotes, err := d.markFoundNames(ctx, words)
+			inNotes, err := d.markFoundNames(ctx, standing[i], words, origins)
 			if err != nil {
 				return err
 			}
@@ -248,11 +251,14 @@ func (d *Decrypter) truncate(text string) string {
 }
 
 // Text returns the plain text of an encrypted text, once Fetch has decrypted it. It returns "" if the text is empty,
-// was not fetched, must not be shown, or its key was destroyed. An erased wording or title is gaptext.Erased, and prose
-// whose key is lost is gaptext.Lost.
+// was not fetched, must not be shown, or its key was destroyed. Erased prose is gaptext.Erased (see readsAsErased), and
+// prose whose key is lost is gaptext.Lost.
 func (d *Decrypter) Text(text decider.Words) string {
-	if text.Sealed == nil || d.reader.Withholds(text, d.group) {
+	if text.Sealed == nil {
 		return ""
+	}
+	if d.reader.Withholds(text, d.group) {
+		return d.reader.InPlaceOfWithheld(text, d.group)
 	}
 	if i, isQueued := d.positions[newTextKey(text)]; isQueued && i < len(d.decrypted) {
 		return d.decrypted[i]

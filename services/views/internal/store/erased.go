@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"sync"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/sqlq"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -32,9 +33,20 @@ func (e *erasedKeys) add(ids [][]byte) {
 	}
 }
 
-// covers also holds for any question without its key. That was taken back, or erased after the backup from which the
-// record was restored.
-func (e *erasedKeys) covers(sealed *peoplev1.SealedWords, opened *peoplev1.OpenedWords) bool {
-	_, isErased := e.ids.Load(string(sealed.Sealed.KeyId))
-	return isErased || opened.Gone && sealed.Field == "question"
+// readsAsErased holds for every reader if an administrator has erased a text, and for any question without its key. That
+// was taken back, or erased after the backup from which the record was restored. For the group it holds for all prose
+// without its key, except notes and passages, which are put together later and have gaps of their own.
+func (d *Decrypter) readsAsErased(
+	ctx context.Context, sealed *peoplev1.SealedWords, opened *peoplev1.OpenedWords, origins origins,
+) (bool, error) {
+	_, isListed := d.ws.Current().database.erased.ids.Load(string(sealed.Sealed.KeyId))
+	switch {
+	case isListed, opened.Gone && sealed.Field == "question":
+		return true, nil
+	case !opened.Gone || !isProse(sealed.Field) || !d.reader.MarksErasures():
+		return false, nil
+	}
+
+	rule, err := d.ruleOf(ctx, sealed, origins)
+	return rule != audience.AsNotes && rule != audience.AsPassage, err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"tavolo/internal/audience"
 	"tavolo/internal/markedtext"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
@@ -35,20 +36,45 @@ func (d *Decrypter) noteMarkedNames(names []markedtext.Run) {
 // markFoundNames gives a text a mark at each of its positions. Those of a paragraph are returned instead, because only
 // markedtext.OpenNotes has the rest of its marks.
 func (d *Decrypter) markFoundNames(
-	ctx context.Context, opened *peoplev1.OpenedWords,
+	ctx context.Context, sealed *peoplev1.SealedWords, opened *peoplev1.OpenedWords, origins origins,
 ) (inNotes []*peoplev1.NamePosition, err error) {
 	positions := opened.FoundNames
-	if len(positions) == 0 {
+	if len(positions)+len(opened.Names) == 0 {
 		return nil, nil
 	}
 
-	groupID := positions[0].Initiative
-	group, err := d.ws.Current().Loader(bus.WithAllSides(ctx))(aggregate.Key{Kind: aggregate.Initiative, ID: groupID})
+	text, groupID := markedtext.FromOffsets(opened), ""
+	switch {
+	case len(positions) > 0:
+		groupID = positions[0].Initiative
+		if err := d.updatePositions(ctx, groupID, positions); err != nil || positions[0].InNotes {
+			return positions, err
+		}
+	case text.LacksOwners():
+		groupID = opened.Names[0].Initiative
+	default:
+		return nil, nil
+	}
+
+	rule, err := d.ruleOf(ctx, sealed, origins)
 	if err != nil {
 		return nil, err
 	}
+	members := func() (*markedtext.Names, error) { return d.currentNames(ctx, groupID) }
+	text, err = d.reader.WithPositions(audience.Group{Workspace: d.ws.ID, Initiative: groupID}, rule, text, positions, members)
 
-	// The record knows of an erasure a moment before the people service does. After a restore it may lack the member.
+	opened.Text, opened.Names = text.Typed(), text.Offsets(groupID)
+	return nil, err
+}
+
+// updatePositions adds what the record knows of the people at the positions. It knows of an erasure a moment before the
+// people service does, and after a restore it may lack a member.
+func (d *Decrypter) updatePositions(ctx context.Context, groupID string, positions []*peoplev1.NamePosition) error {
+	group, err := d.ws.Current().Loader(bus.WithAllSides(ctx))(aggregate.Key{Kind: aggregate.Initiative, ID: groupID})
+	if err != nil {
+		return err
+	}
+
 	isStranger := func(id string) bool {
 		return !slices.ContainsFunc(group.Initiative.Members, func(m initiative.Member) bool { return m.Participant == id })
 	}
@@ -56,16 +82,12 @@ func (d *Decrypter) markFoundNames(
 		position.Erased = position.Erased || slices.ContainsFunc(position.Participants, group.Initiative.IsErased)
 		position.Participants = slices.DeleteFunc(position.Participants, isStranger)
 	}
-	if positions[0].InNotes {
-		return positions, nil
-	}
-
-	marked := markedtext.FromOffsets(opened).WithPositions(positions)
-	opened.Text, opened.Names = marked.Typed(), marked.Offsets(groupID)
-	return nil, nil
+	return nil
 }
 
-func (d *Decrypter) showInside(ctx context.Context, text markedtext.Text, groupID string) (string, error) {
+func (d *Decrypter) showInside(
+	ctx context.Context, text markedtext.Text, rule audience.Rule, groupID string,
+) (string, error) {
 	names := text.Names()
 	if d.reader.IsProgram() && text.HasMarks() {
 		d.noteMarkedNames(names)
@@ -87,19 +109,19 @@ func (d *Decrypter) showInside(ctx context.Context, text markedtext.Text, groupI
 		}
 
 		if d.showByGroup == nil {
-			d.showByGroup = map[string]func(markedtext.Text) string{}
+			d.showByGroup = map[string]func(markedtext.Text, audience.Rule) string{}
 		}
 		d.showByGroup[groupID] = d.reader.ShowInside(group)
 	}
 
-	if d.reader.ReadsNewNames() {
+	if d.reader.ReadsNewNames(rule) {
 		members, err := d.currentNames(ctx, groupID)
 		if err != nil {
 			return "", err
 		}
 		text = members.WithNewNames(text)
 	}
-	return d.showByGroup[groupID](text), nil
+	return d.showByGroup[groupID](text, rule), nil
 }
 
 func (d *Decrypter) currentNames(ctx context.Context, groupID string) (*markedtext.Names, error) {

@@ -72,7 +72,7 @@ func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *api
 		Removed: vote.RemovedMembers, WordingFixed: vote.IsAdopted() && vote.IsWordingFixed(),
 		ShowOfHands: vote.ShowOfHands, AwaitsSides: vote.AwaitsSides,
 		Request: present.Request(vote, d.group, decrypt), AskedBy: d.group.CanonicalID(vote.AskedBy),
-		Tasks: present.Tasks(d.group, d.group.TasksOf(d.ID), decrypt),
+		Tasks: present.TasksOfDecision(d.group, d.ID, decrypt),
 
 		// The terms of the vote (Charter), the privacy thresholds (SmallCells), and the group's default voting rule.
 		Charter: vote.Charter, Ratifier: decrypt(vote.Ratifier), SmallCells: vote.SmallCells.Numbers(),
