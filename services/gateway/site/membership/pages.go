@@ -129,6 +129,10 @@ func memberPage(
 		if reader.AdministersData || (reader.Facilitates && !endedByAdministrator) {
 			addForm(actionResumeMembership)
 		}
+		if reader.AdministersData && !person.Forgotten {
+			erasure := erasureAddress(reader.Workspace, group.Initiative.GetId(), person.Participant)
+			page.Links = append(page.Links, doc.Piece{Text: loc.Say("page/person-erase", "name", page.Title), Href: erasure})
+		}
 	case person.Participant == reader.Me && leaving.isLastFacilitator:
 		settings := doc.InitiativeAddress(reader.Workspace, group.Initiative.GetId(), "/settings")
 		page.Blocks = []doc.Block{loc.Notice("page/leave-as-facilitator"), doc.Bullets([]doc.Line{

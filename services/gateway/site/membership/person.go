@@ -75,7 +75,7 @@ func (p roster) personPage(member *apiv1.ParticipantView) personPage {
 
 	if member.Guest {
 		page.Note = p.Say("page/guest-is")
-		page.Rows = []doc.Row{row("page/guest-admit", "page/guest-admit-hint", p.membershipAddress(member))}
+		page.Rows = []doc.Row{row("page/guest-admit", "page/guest-admit-hint", p.membershipAddress(member)), p.erasureRow(member)}
 		return page
 	}
 	page.Facts = append(page.Facts, p.rightsFact(member))
@@ -100,7 +100,27 @@ func (p roster) personPage(member *apiv1.ParticipantView) personPage {
 			Lines: []string{p.Say("page/split-hint")}, Href: address + "/merge?undo=" + other.Participant,
 		})
 	}
-	page.Rows = append(page.Rows, row("page/merge", "page/merge-hint", address+"/merge"), removal)
+	page.Rows = append(page.Rows, row("page/merge", "page/merge-hint", address+"/merge"), removal, p.erasureRow(member))
 
 	return page
+}
+
+// erasureRow has no link for a facilitator who may not erase the member, and says who may.
+func (p roster) erasureRow(member *apiv1.ParticipantView) doc.Row {
+	if member.Participant == p.me {
+		return doc.Row{Title: p.Say("page/privacy-erase"), Href: "/me?show=data#forgetting"}
+	}
+
+	row := doc.Row{Title: p.Say("page/person-erase", "name", p.name(member.Participant))}
+	if p.caller.AdministersWorkspace(p.workspace) {
+		row.Lines = []string{p.Say("page/person-erase-hint")}
+		row.Href = erasureAddress(p.workspace, p.initiative(), member.Participant)
+	} else {
+		row.Lines = []string{p.Say("page/person-erase-who")}
+	}
+	return row
+}
+
+func erasureAddress(workspace, initiative, participant string) string {
+	return doc.InitiativeAddress(workspace, initiative, "/settings/erasure") + "?who=" + participant
 }

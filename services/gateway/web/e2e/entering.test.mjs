@@ -321,6 +321,7 @@ test("Whoever asks to be forgotten reads what it means first, and stops it on an
   await opens.click();
   await yes.click();
   await page.getByText("Segna la casella, se lo vuoi davvero.").first().waitFor(); // one tap does nothing
+  await photograph(page, "forgetting");
   await page.getByLabel("Ho capito").check();
   await yes.click();
   await page.getByText(/Tavolo ti dimentica (il |l')/).waitFor();
@@ -357,9 +358,14 @@ test("Whoever runs it ends an invitation and opens the decisions; at home the ne
   await page.getByRole("radio", { name: "Sì", exact: true }).check();
   await page.getByRole("button", { name: "Salva" }).click();
   await page.locator(".summary-list").getByText("Le decisioni le può leggere chiunque.", { exact: true }).waitFor();
-  await settings("erasure");
-  await page.getByRole("button", { name: "Fai dimenticare una persona" }).click();
-  await page.getByRole("combobox", { name: "Chi", exact: true }).selectOption({ label: "Bruno" });
+  await turn(page, at.replace(/\/s\/([^:]+):.*/, "/i/$1/people"));
+  await page.getByRole("link", { name: /Bruno/ }).first().click();
+  const erases = page.getByRole("link", { name: /^Fai dimenticare .?Bruno/ });
+  await erases.waitFor();
+  await photograph(page, "person");
+  await erases.click();
+  const chosen = page.getByRole("combobox", { name: "Chi", exact: true }).locator("option:checked");
+  assert.match(await chosen.textContent(), /Bruno/);
   await page.getByLabel("Perché", { exact: true }).fill("Lo ha chiesto con una lettera");
   await look(t, page, "erasure");
   await page.getByRole("button", { name: "Fai dimenticare", exact: true }).click();

@@ -63,6 +63,7 @@ function Ask({ close }: { close: () => void }) {
     >
       <ul>
         <li>{t("web/forget-goes")}</li>
+        <li>{t("web/forget-mentions")}</li>
         <li>{t("web/forget-stays")}</li>
         <li>{t("web/forget-small")}</li>
         <li>{t("web/forget-week")}</li>

@@ -2,7 +2,7 @@
 // page. The reason is recorded, and the person can object for a week.
 import { useState } from "preact/hooks";
 import { ask } from "../api";
-import type { InitiativeViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { InitiativeViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { seat } from "../me";
 import { announce } from "../parts/announce";
 import { Field, Form, Select } from "../parts/form";
@@ -12,20 +12,25 @@ import { Fold } from "./fold";
 
 type Of = { workspace: string; initiative: string; view: InitiativeViewJson };
 
+// A person's page links here with her pseudonym.
 export function ForgetOther(of: Of) {
+  const { workspace, initiative, view } = of;
+  const others = [...(view.participants ?? []), ...(view.guests ?? [])].filter(
+    (p) => !p.forgotten && p.participant !== seat(workspace, initiative),
+  );
+  const linked = others.find((p) => p.participant === new URLSearchParams(location.search).get("who"))?.participant;
   return (
-    <Fold id="forget-other" label={t("web/forget-other-open")}>
-      {(close) => <Ask {...of} close={close} />}
+    <Fold id="forget-other" label={t("web/forget-other-open")} opened={!!linked}>
+      {(close) => <Ask {...of} others={others} linked={linked ?? ""} close={close} />}
     </Fold>
   );
 }
 
-function Ask({ workspace, initiative, view, close }: Of & { close: () => void }) {
-  const [who, choose] = useState(""),
+type Asking = Of & { others: ParticipantViewJson[]; linked: string; close: () => void };
+
+function Ask({ workspace, initiative, others, linked, close }: Asking) {
+  const [who, choose] = useState(linked),
     [why, write] = useState("");
-  const others = [...(view.participants ?? []), ...(view.guests ?? [])].filter(
-    (p) => !p.forgotten && p.participant !== seat(workspace, initiative),
-  );
   return (
     <Form
       action={t("web/forget-other-send")}
@@ -47,6 +52,7 @@ function Ask({ workspace, initiative, view, close }: Of & { close: () => void })
       }}
     >
       <p>{t("web/forget-other-week")}</p>
+      <p>{t("web/forget-other-mentions")}</p>
       <Select
         id="forget-who"
         label={t("web/forget-other-who")}
