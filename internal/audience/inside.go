@@ -75,8 +75,11 @@ func (p Place) Privacy(group *initiative.State) func(participant string) markedt
 func (a Audience) ShowInside(group *initiative.State) func(markedtext.Text, Rule) string {
 	privacy := a.place.Privacy(group)
 	return func(text markedtext.Text, rule Rule) string {
-		if rule == AsPassage {
+		switch {
+		case rule == AsPassage:
 			return maskNames(text, hiddenBy(privacy))
+		case rule == AsPlace && a.place == Minutes:
+			return hideNames(text, Room.Privacy(group))
 		}
 		return hideNames(text, privacy)
 	}

@@ -18,6 +18,9 @@ const (
 	AsNotes
 	// AsPassage is AsProse for a passage of a joint document, which must keep its length.
 	AsPassage
+	// AsPlace is AsProse for the place of a meeting, but hides no name that is merely unanswered. Streets and halls are
+	// named after people, and an invitation must lead there.
+	AsPlace
 	// AsProse is for every other text. The minutes read it like a title, and the room loses only erased names. A
 	// MinutesFile has it as typed.
 	AsProse
@@ -42,6 +45,8 @@ func RuleOf(kind aggregate.Kind, field string) Rule {
 		return AsTyped
 	case kind == aggregate.Session && field == "text":
 		return AsNotes
+	case kind == aggregate.Session && field == "place":
+		return AsPlace
 	case kind == aggregate.JointDocument && field == "text":
 		return AsPassage
 	}

@@ -5,6 +5,7 @@ import (
 
 	"tavolo/internal/audience"
 	"tavolo/internal/markedtext"
+	"tavolo/pkg/domain/aggregate"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
@@ -43,6 +44,17 @@ func TestErasedNamesLeaveProseButNotFiles(t *testing.T) {
 			if got := reader.ShowInside(newGroup())(text, audience.AsProse); got != want || err != nil {
 				t.Errorf("%s, %s: got %q, %v; want %q", name, place, got, err, want)
 			}
+		}
+	}
+}
+
+func TestPlaceKeepsANameThatNoOneRefused(t *testing.T) {
+	text := audience.MarkAll(markedtext.Plain("Sala Ivo, accanto a Mino"), markedtext.NewNames(people))
+	show := readerIn(audience.Minutes).ShowInside(newGroup())
+
+	for field, want := range map[string]string{"place": "Sala Ivo, accanto a […]", "title": "Sala […], accanto a […]"} {
+		if got := show(text, audience.RuleOf(aggregate.Session, field)); got != want {
+			t.Errorf("a meeting's %s = %q, want %q", field, got, want)
 		}
 	}
 }
