@@ -239,7 +239,7 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	ada.ExpectPage(data, nil, http.StatusOK, "Register &lt;7&gt;")
 
 	threshold := data + "/small-cells/7"
-	ada.ExpectPage(data, nil, http.StatusOK, "hides counts of fewer than 5 people", "!small-cells/7")
+	ada.ExpectPage(data, nil, http.StatusOK, "hide counts of fewer than 5 people", "!small-cells/7")
 	ada.ExpectPage(threshold, nil, http.StatusForbidden)
 	giulia.ExpectPage(data+"/small-cells/11", nil, http.StatusNotFound)
 	giulia.Submit(threshold, "small-cells", "7", "", http.StatusOK, "hides counts of fewer than 7 people")
