@@ -47,27 +47,46 @@ func (p Place) isOutside() bool { return p == Outside || p == Addressee }
 
 // Audience is the place of a reader, and the groups that she is inside. The zero value is an outsider.
 type Audience struct {
-	place  Place
-	groups []string
+	place      Place
+	groups     []string
+	wantsMarks bool
 }
 
-// From returns the audience of a context. On the bus it is the place and the groups, separated by spaces.
+const marksSuffix = "+marks"
+
+// From returns the audience of a context. On the bus it is the place and the groups, separated by spaces. The place has
+// marksSuffix after WithErasureMarks.
 func From(ctx context.Context) Audience {
 	words := strings.Fields(bus.Audience(ctx))
 	if len(words) == 0 {
 		return Audience{}
 	}
-	return Audience{place: Place(words[0]), groups: words[1:]}
+
+	place, wantsMarks := strings.CutSuffix(words[0], marksSuffix)
+	return Audience{place: Place(place), groups: words[1:], wantsMarks: wantsMarks}
 }
 
 func (a Audience) into(ctx context.Context) context.Context {
-	return bus.WithAudience(ctx, string(a.place)+" "+strings.Join(a.groups, " "))
+	place := string(a.place)
+	if a.wantsMarks {
+		place += marksSuffix
+	}
+	return bus.WithAudience(ctx, place+" "+strings.Join(a.groups, " "))
+}
+
+// WithErasureMarks returns a context for what people read: pages and minutes. In the API, a text that went with its
+// author or its period is empty, and programs rely on that.
+func WithErasureMarks(ctx context.Context) context.Context {
+	reader := From(ctx)
+	reader.wantsMarks = true
+	return reader.into(ctx)
 }
 
 // ForMembers returns a context whose reader is inside these groups, and outside all others. She is in the Room, unless
 // ctx has a place that shows less.
 func ForMembers(ctx context.Context, groups ...Group) context.Context {
-	reader := Audience{place: From(ctx).place}
+	reader := From(ctx)
+	reader.groups = nil
 	switch {
 	case reader.place.isOutside():
 		return ctx

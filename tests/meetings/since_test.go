@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"tavolo/internal/gaptext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -163,5 +162,5 @@ func TestSharedTaskKeepsItsWordsAfterAnErasure(t *testing.T) {
 		t.Errorf("task = %v, want Piero's, with its text", task)
 	}
 	erase("Piero")
-	Until(t, "the text is destroyed", func() bool { return e.room(e.devices["Marta"]).Tasks[0].Text == gaptext.Erased })
+	Until(t, "the text is destroyed", func() bool { return e.room(e.devices["Marta"]).Tasks[0].Text == "" })
 }

@@ -238,7 +238,7 @@ func TestErasedTextsLeaveTheirMark(t *testing.T) {
 		t.Fatal("the first minutes are not approved")
 	}
 	r.erase(annetta)
-	Until(t, "her texts are gone", func() bool { return r.room(wordingSession).Tasks[0].Text != "zzold" })
+	Until(t, "the API has no text", func() bool { return r.room(wordingSession).Tasks[0].Text == "" })
 
 	// The task that the meeting itself dropped never stood in the minutes.
 	for session, want := range map[string]int{wordingSession: 3, next: 1} {

@@ -15,7 +15,7 @@ import (
 
 var (
 	reportRoute = regexp.MustCompile(`/report(\.docx)?($|\?)`)
-	reportBody  = regexp.MustCompile(`(?s)<main.*</main>|<w:body>.*</w:body>`)
+	reportBody  = regexp.MustCompile(`(?s)<h1.*</main>|<w:body>.*</w:body>`)
 )
 
 func TestReportIsForOutsidersWhoeverPrintsIt(t *testing.T) {

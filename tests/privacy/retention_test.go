@@ -13,7 +13,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/apipath"
-	"tavolo/internal/gaptext"
 	"tavolo/pkg/domain/workspace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -91,7 +90,7 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 		server.CallJSON(apipath.InitiativeServiceGetInitiative,
 			fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &group)
 
-		if len(group.Unlogged) == 0 || group.Unlogged[0].Text != gaptext.Erased {
+		if len(group.Unlogged) == 0 || group.Unlogged[0].Text != "" {
 			words++
 		}
 
@@ -242,7 +241,7 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	ada.ExpectPage(data, nil, http.StatusOK, "hide counts of fewer than 5 people", "!small-cells/7")
 	ada.ExpectPage(threshold, nil, http.StatusForbidden)
 	giulia.ExpectPage(data+"/small-cells/11", nil, http.StatusNotFound)
-	giulia.Submit(threshold, "small-cells", "7", "", http.StatusOK, "hides counts of fewer than 7 people")
+	giulia.Submit(threshold, "small-cells", "7", "", http.StatusOK, "hide counts of fewer than 7 people")
 	giulia.ExpectPage(data+"/small-cells/4", nil, http.StatusOK, "only to groups created from now on")
 
 	receipt := MustCallAs[commandv1.Receipt](ada,

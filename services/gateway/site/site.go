@@ -12,6 +12,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/upkeep"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/edge"
@@ -110,6 +111,7 @@ func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) 
 		r.Request = r.WithContext(rpc.ForPage(r.Context(), language))
 		if kind == PageRoute {
 			r.ReadAs(access.WithCountsOnly)
+			r.ReadAs(audience.WithErasureMarks)
 		}
 
 		var err error

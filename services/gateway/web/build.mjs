@@ -13,7 +13,7 @@ import { languages, partsApart, shortKeys, wordsModule, wordsOf } from "./words.
 // The most KB that a screen may load, compressed, without fonts. Phones on poor lines must not wait noticeably longer after an update.
 const most = {
   frame: 13,
-  decision: 63.4, enter: 58, following: 54.7, home: 66.2, settings: 62.1, me: 66.9, nowhere: 49, past: 87.9, projector: 62.4, session: 63.6,
+  decision: 63.2, enter: 58, following: 54.7, home: 66.2, settings: 62.1, me: 66.9, nowhere: 49, past: 87.9, projector: 62.2, session: 63.6,
   "session with preparing": 81.6, "session with charter": 83.1,
 };
 

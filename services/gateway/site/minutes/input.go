@@ -39,6 +39,7 @@ func loadMeeting(r *site.Request) (input Input, err error) {
 func loadInput(r *site.Request) (Input, error) {
 	r.ReadAs(access.AsCaller)
 	r.ReadAs(audience.ForMinutes)
+	r.ReadAs(audience.WithErasureMarks)
 	input, err := loadMeeting(r)
 	if err != nil {
 		return input, err

@@ -9,8 +9,6 @@ const keys = {
   "text lost": "web/wording-lost",
 } as const;
 
-export const isErased = (text: string | undefined): boolean => has(keys.erased) && text === t(keys.erased);
-
 const titleOfDay = (at: string | undefined): string =>
   at ? t("web/session-of", { day: day(at).replace(/ \d+$/, "") }) : t("web/session");
 

@@ -1,7 +1,6 @@
 // What is happening on an agenda item, from its decisions.
 import type { DecisionViewJson, ItemViewJson, SessionViewJson, TaskViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { agendaOf } from "../meeting/here";
-import { isErased } from "../notetexts";
 import { isOutcome } from "../parts/summary";
 
 export const isUnderWay = (d: DecisionViewJson): boolean =>
@@ -27,10 +26,12 @@ export const votesInFull = (item: ItemViewJson | undefined): DecisionViewJson[] 
     .filter((d, i) => isUnderWay(d) || (i === 0 && isVote(d) && !openVoteOf(item)));
 
 // Erasing a person drops her task, which leaves its mark.
-export const tasksOn = (view: SessionViewJson): TaskViewJson[] =>
-  (view.tasks ?? []).filter(
-    ({ session, end, text }) => session === view.session?.id && (end !== "TASK_END_DROPPED" || isErased(text)),
+export function tasksOn(view: SessionViewJson): TaskViewJson[] {
+  const isErased = (id: string | undefined) => view.seats?.some((seat) => seat.participant === id && seat.forgotten);
+  return (view.tasks ?? []).filter(
+    (task) => task.session === view.session?.id && (task.end !== "TASK_END_DROPPED" || isErased(task.participant)),
   );
+}
 
 export function hasOutcome(view: SessionViewJson, item: ItemViewJson): boolean {
   const hasTask = tasksOn(view).some((task) => task.item === item.id);
