@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"tavolo/pkg/bus"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 // Group identifies a group. Without an Initiative it stands for all groups of the workspace.
@@ -116,6 +117,14 @@ func ForMinutes(ctx context.Context) context.Context { return In(ctx, Minutes) }
 
 // ForOutsiders returns a context whose texts are fit to leave the group, whoever the caller is.
 func ForOutsiders(ctx context.Context) context.Context { return Audience{place: Outside}.into(ctx) }
+
+// ForReport is ForOutsiders if the period of a request asks for that.
+func ForReport(ctx context.Context, request any) context.Context {
+	if query, ok := request.(interface{ GetPeriod() *apiv1.EvidencePeriod }); ok && query.GetPeriod().GetForOutsiders() {
+		return ForOutsiders(ctx)
+	}
+	return ctx
+}
 
 // ForAddressee is ForOutsiders, but the wording does not wait for the close of the meeting, because the group has
 // chosen to send it.

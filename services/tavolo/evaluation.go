@@ -71,7 +71,7 @@ func (c *reportCmd) withSource(ctx context.Context, t *terminal.Terminal, use fu
 
 func (c *reportCmd) printer(client apiclient.Client) printer.SummaryPagePrinter {
 	period := c.reportFilter()
-	period.ForOutsiders = true
+	period.ForOutsiders, period.ForEvaluators = true, true
 
 	return printer.SummaryPagePrinter{
 		Queries: client.Queries, Server: c.Server, WithoutServer: len(c.Files) > 0,
@@ -98,7 +98,10 @@ func (c *reportCmd) writeDocument(ctx context.Context, t *terminal.Terminal) err
 }
 
 func (c *reportCmd) gather(ctx context.Context, client apiclient.Client) (report printer.Report, err error) {
-	report.Evaluation, err = c.queryReportData(ctx, client)
+	period := c.reportFilter()
+	period.ForOutsiders = true // programs keep the figures that the caller may read
+
+	report.Evaluation, err = export.Gather(ctx, client.Queries, &apiv1.ListRoleLedgerRequest{Workspace: c.Workspace, Period: period})
 	if err != nil || len(report.Departments.Rows) != 1 || len(report.Departments.Received) > 0 {
 		return report, err
 	}

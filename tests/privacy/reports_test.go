@@ -57,8 +57,15 @@ func TestReportIsForOutsidersWhoeverPrintsIt(t *testing.T) {
 		}
 	}
 
-	printed := RunProgram(t, "report", "--server", srv.URL, "--data", srv.Options.Dir, "--workspace", exchangeWorkspace)
-	ExpectHidden(t, "the terminal", map[string]string{"tavolo report": printed}, name, "presiede il comitato")
+	expectNoNameInTerminal := func(server string, args ...string) {
+		for _, format := range []string{"table", "json", "document"} {
+			printed := RunProgram(t, append([]string{"report", "--data", srv.Options.Dir, "--format", format}, args...)...)
+			ExpectHidden(t, "the terminal with a "+server, map[string]string{format: printed}, name, "presiede il comitato")
+		}
+	}
+	expectNoNameInTerminal("running server", "--server", srv.URL)
+	srv.Stop()
+	expectNoNameInTerminal("stopped server")
 }
 
 // stateName lets the minutes show a member's name.

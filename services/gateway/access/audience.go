@@ -41,18 +41,14 @@ func (a Audience) WithAudience(ctx context.Context) context.Context {
 	return audience.ForMembers(ctx, audience.Everywhere)
 }
 
-// ForReport returns the context and the reader of a request whose period has ForOutsiders. A facilitator then reads as
-// an evaluator. A member stays one, because she may know less about sides than an evaluator.
-func (r Reader) ForReport(ctx context.Context, request proto.Message) (context.Context, Reader) {
+// ForReport returns the reader of a request for the evaluators' report, which a facilitator then reads as an evaluator.
+// A member stays one, because she may know less about sides than an evaluator.
+func (r Reader) ForReport(request proto.Message) Reader {
 	query, ok := request.(interface{ GetPeriod() *apiv1.EvidencePeriod })
-	if !ok || !query.GetPeriod().GetForOutsiders() {
-		return ctx, r
-	}
-
-	if r.Facilitates {
+	if ok && query.GetPeriod().GetForOutsiders() && query.GetPeriod().GetForEvaluators() && r.Facilitates {
 		r.Audience = Audience{IsEvaluator: true, IsReadOnly: true}
 	}
-	return audience.ForOutsiders(ctx), r
+	return r
 }
 
 // groups returns the groups that the caller is inside. A right to read makes an insider only of a person whom the group

@@ -121,7 +121,7 @@ func (api *API) sendCommand(
 func (api *API) sendAndRedact(
 	ctx context.Context, method *Method, reader access.Reader, message proto.Message, beforeRedact func(proto.Message),
 ) (proto.Message, error) {
-	ctx, reader = reader.ForReport(ctx, message)
+	ctx, reader = audience.ForReport(ctx, message), reader.ForReport(message)
 	if method.restrictRequest != nil {
 		method.restrictRequest(&reader, message)
 	}

@@ -59,7 +59,7 @@ func sendQuery[Req, Resp any, ReqPtr message[Req], RespPtr message[Resp]](
 	if q.overHTTP != nil {
 		return callHTTP[Resp](ctx, q.overHTTP, path, req)
 	}
-	return bus.Call(asOperator(ctx), q.overNATS, method, ReqPtr(req))
+	return bus.Call(audience.ForReport(asOperator(ctx), req), q.overNATS, method, ReqPtr(req))
 }
 
 // asOperator gives the same texts as the operator's token gets over HTTP.

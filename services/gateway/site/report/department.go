@@ -44,7 +44,7 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	if err != nil {
 		return in, err
 	}
-	filter.Period.ForOutsiders = true
+	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
 	in = newInput(tabs.Links{Workspace: r.Workspace(), Query: r.URL.Query()}.Without("lang", annexesParameter), filter)
 	in.hasWholeLists = r.URL.Query().Get(annexesParameter) == "all"
 

@@ -76,7 +76,7 @@ func loadTerritoryReport(r *site.Request) (doc.Document, *files.Territory, error
 	if err != nil {
 		return doc.Document{}, nil, err
 	}
-	filter.Period.ForOutsiders = true
+	filter.Period.ForOutsiders, filter.Period.ForEvaluators = true, true
 
 	query := r.URL.Query()
 	links := tabs.Links{Place: place.Code, Query: query}.With("ws", query.Get("departments")).Without("departments", "place", "lang")
