@@ -176,6 +176,27 @@ func TestErasedNameStaysInBallotsAndMinutesFile(t *testing.T) {
 	ExpectTexts(t, "the minutes file", r.minutesFile(), said)
 }
 
+func TestRefusedNameLeavesAMergedSeatToo(t *testing.T) {
+	t.Parallel()
+	r := openWordingRecord(t, "Riunione", "Notizie")
+	first, second := r.operator.AddByName("Mafalda Corvi", "user"), r.operator.AddByName("Mafi Corvi", "user")
+	r.operator.SendAll(
+		&commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: second, Consents: []*eventv1.ConsentStated{
+			{Participant: second, Consent: "name_in_minutes", Given: true},
+		}},
+		&commandv1.SeatParticipants{Workspace: DSM, Session: wordingSession, Seats: []*eventv1.ParticipantSeated{{Participant: second}}},
+		agreeOn(firstOutcome, "Si apre il sabato"),
+		closeWordingSession,
+	)
+	ExpectTexts(t, "the minutes", r.page("/w/"+DSM+"/s/"+wordingSession+"/minutes"), "Mafi Corvi")
+
+	MustCallAs[apiv1.MergeSeatsResponse](r.operator,
+		&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: second, With: first})
+	r.operator.SendAll(refuseName(DSM, Orari, first))
+	sources := readMinutes(r.NodeServer, r.operator.Client, DSM, wordingSession)
+	ExpectHidden(t, "the minutes", sources, AnyWordOf("Mafi Corvi"), "Si apre il sabato")
+}
+
 func TestPassageWithErasedNameCanBeRevised(t *testing.T) {
 	t.Parallel()
 	const document = Orari + ":testo"
@@ -223,6 +244,10 @@ func TestErasedTextsLeaveTheirMark(t *testing.T) {
 		&commandv1.ProposeItem{Workspace: DSM, Item: ownItem, Title: ClearText("Chiavi")},
 		&commandv1.SetAgenda{Workspace: DSM, Session: wordingSession, Items: []string{ownItem}, Append: true},
 		agreeOn(firstOutcome, "Si apre il sabato"),
+		&commandv1.SeatParticipants{Workspace: DSM, Session: wordingSession, Seats: []*eventv1.ParticipantSeated{{Participant: annetta}}},
+		&commandv1.RecordContributions{Workspace: DSM, Item: wordingItem, Session: wordingSession, Contributions: []*commandv1.Contribution{
+			{By: annetta, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Text: ClearText("zzold")},
+		}},
 		task(wordingItem, ""), task(wordingItem, firstOutcome), task(ownItem, ""), task(ownItem, ""),
 		&commandv1.EndTask{Workspace: DSM, Initiative: Orari, Number: 4, End: eventv1.TaskEnd_TASK_END_DROPPED},
 		closeWordingSession,
@@ -251,6 +276,7 @@ func TestErasedTextsLeaveTheirMark(t *testing.T) {
 		}
 	}
 
+	ExpectTexts(t, "her contribution", r.page("/w/"+DSM+"/s/"+wordingSession+"/minutes"), "Words erased.")
 	for _, path := range []string{"/i/" + Orari + "/tasks?ended", "/i/" + Orari + "/tasks/2", "/d/" + firstOutcome} {
 		ExpectTexts(t, path, r.page("/w/"+DSM+path), mark)
 	}

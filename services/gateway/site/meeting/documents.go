@@ -56,7 +56,10 @@ func documentsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView)
 
 	for _, document := range view.GetDocuments() {
 		switch document.Gone {
-		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN, apiv1.WordsGone_WORDS_GONE_FORGOTTEN:
+		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN:
+			continue
+		case apiv1.WordsGone_WORDS_GONE_FORGOTTEN:
+			page.Notes = append(page.Notes, loc.Say("page/document-erased"))
 			continue
 		case apiv1.WordsGone_WORDS_GONE_UNSPECIFIED:
 			href := doc.DocumentAddress(reader.Workspace, sessionID, document.Number)

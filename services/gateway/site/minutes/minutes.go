@@ -122,11 +122,16 @@ func (b builder) items() (blocks []doc.Block) {
 	return blocks
 }
 
-// wordsSaid returns the contributions that have a text which the minutes may show. The annex lists them all.
+// wordsSaid returns the contributions that have a text which the minutes may show, and the mark of an erased one. The
+// annex lists them all.
 func (b builder) wordsSaid(item *apiv1.ItemView) (blocks []doc.Block) {
 	for _, contribution := range item.Contributions {
 		words := b.Quote(contribution.By, contribution.Text)
-		if len(words) > 0 && words[0].Verbatim {
+		isErased := contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_FORGOTTEN
+		if isErased {
+			words = doc.Plain(b.MissingWords(contribution.WordsGone))
+		}
+		if isErased || len(words) > 0 && words[0].Verbatim {
 			blocks = append(blocks, doc.Paragraph(doc.Strong(b.nameAtStart(contribution.By)).Add(": ", words...)))
 		}
 	}
