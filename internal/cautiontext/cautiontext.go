@@ -1,4 +1,5 @@
-// Package cautiontext says which cautions pages show.
+// Package cautiontext says which cautions and findings pages show: those that tell what the counts cannot
+// (docs/rules/figures.md, "Cautions").
 package cautiontext
 
 import (
@@ -12,8 +13,29 @@ import (
 // aboutOverallRole are the cautions about the role in all decisions together, which no page shows.
 var aboutOverallRole = []evidence.CautionCode{evidence.NoRole, evidence.NotInvited, evidence.Fragile}
 
-// Shown is like headlinetext.Shown, without the cautions that add matters together.
-func Shown(headline *apiv1.Headline) [][]*apiv1.Caution {
+// toldByCounts has an ordinary absence, and the single cases of two cautions along the path.
+var toldByCounts = []evidence.Code{evidence.EntitledAbsent, evidence.AdviceUnanswered, evidence.NotCarriedOut}
+
+// Shown returns the cautions for a page.
+func Shown(headline *apiv1.Headline) []*apiv1.Caution {
+	return slices.DeleteFunc(slices.Clone(headline.GetCautions()), func(caution *apiv1.Caution) bool {
+		code := evidence.CautionCode(caution.Code)
+		isOfPath := caution.Step != "" && code != evidence.UsersAbsent
+		return isOfPath || caution.Inconclusive || code == evidence.FrequentFinding || slices.Contains(aboutOverallRole, code)
+	})
+}
+
+// ShowsFinding reports whether a department's page lists the findings with a code.
+func ShowsFinding(code evidence.Code) bool { return !slices.Contains(toldByCounts, code) }
+
+// ShowsCountOf is ShowsFinding for a territory. A signed file does not say whether people were added before a vote, or
+// only before an agreement.
+func ShowsCountOf(code string) bool {
+	return ShowsFinding(evidence.Code(code)) && evidence.Code(code) != evidence.PeopleAdded
+}
+
+// InCommand is like headlinetext.Shown, without the cautions that add matters together.
+func InCommand(headline *apiv1.Headline) [][]*apiv1.Caution {
 	return slices.DeleteFunc(headlinetext.Shown(headline.GetCautions()), func(entry []*apiv1.Caution) bool {
 		return slices.Contains(aboutOverallRole, evidence.CautionCode(entry[0].Code))
 	})

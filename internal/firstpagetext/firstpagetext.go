@@ -1,5 +1,6 @@
-// Package firstpagetext words the first page about a department or a territory (docs/rules/figures.md) for screens,
-// reports, public pages and the terminal. It says nothing that the reader's response withholds.
+// Package firstpagetext words the figures about a department or a territory. Pages get the lines of facts, quotations and
+// visits (docs/rules/figures.md). The headline, the things to do and the rows' words are for `tavolo report`, and the
+// words also for the public page (docs/rules/earlier-figures.md). It says nothing that the reader's response withholds.
 package firstpagetext
 
 import (
@@ -32,6 +33,8 @@ type Writer struct {
 	Now time.Time
 	// MaxQuote is the number of characters after which a wording ends in "…". 0: no limit.
 	MaxQuote int
+	// HasGuillemets quotes with « and » in every language, as the commands do.
+	HasGuillemets bool
 }
 
 // Text is plain text of which some spans are emphasized.
@@ -54,8 +57,6 @@ func (t Text) String() string {
 
 // Quote is a decision in its own words.
 type Quote struct {
-	// Decision is the decision's full id, or "" if the reader does not get it.
-	Decision string
 	// Text is the wording between quotation marks.
 	Text string
 	// Day is short, such as "3 Dec". It has a year unless that is the year of Writer.Now.
@@ -69,7 +70,7 @@ func (q Quote) WithOutcome() string { return q.Text + " (" + q.Outcome + ")" }
 
 // Quote words a decision.
 func (w Writer) Quote(quote *apiv1.Quote) Quote {
-	worded := Quote{Decision: quote.GetDecision(), Text: w.quoted(quote.GetWording()), Outcome: w.outcome(quote)}
+	worded := Quote{Text: w.quoted(quote.GetWording()), Outcome: w.outcome(quote)}
 	if quote.GetAt() == nil {
 		return worded
 	}
@@ -99,7 +100,10 @@ func (w Writer) quoted(wording string) string {
 	if wording == "" {
 		return w.say("page/group-text-gone")
 	}
-	return "«" + w.shortened(wording) + "»"
+	if w.HasGuillemets {
+		return "«" + w.shortened(wording) + "»"
+	}
+	return w.say("page/quoted", "text", w.shortened(wording))
 }
 
 func (w Writer) shortened(typedText string) string {
@@ -110,7 +114,8 @@ func (w Writer) shortened(typedText string) string {
 	return typed.Isolate(string(line))
 }
 
-func (w Writer) groupTitle(id string) string { return w.shortened(cmp.Or(w.Groups[id], id)) }
+// GroupTitle returns the title of a group, or else its id.
+func (w Writer) GroupTitle(id string) string { return w.shortened(cmp.Or(w.Groups[id], id)) }
 
 func (w Writer) say(key string, pairs ...any) string {
 	texts := make([]string, len(pairs))

@@ -84,21 +84,18 @@ func TestRowTellsWhoVouchesOnlyIfTheReaderMayKnow(t *testing.T) {
 	row := &apiv1.MatterRow{Matter: eventv1.Matter_MATTER_PLANS, Word: "consultative", Decisions: 12, Parts: []*apiv1.RowPart{
 		{Kind: "consultative", Decisions: 9, Confirmed: proto.Uint32(7)}, {Kind: "none", Decisions: 3},
 	}}
-	got := english.Row(row)
-	want := []Run{{Sign{"consultative", false}, 7}, {Sign{"consultative", true}, 2}, {Sign{"none", false}, 3}}
-	if d := cmp.Diff(want, got.Runs); d != "" || got.Confirmed != "7 confirmed by them" || len(english.Key(row)) != 3 {
-		t.Errorf("Row for an evaluator says %q with the key %v; runs (-want +got):\n%s", got.Confirmed, english.Key(row), d)
+	if got := english.Row(row).Confirmed; got != "7 confirmed by them" {
+		t.Errorf("Row for an evaluator says %q, want the 7 confirmed ones", got)
 	}
 
 	row.Parts[0].Confirmed = nil
-	got, want = english.Row(row), []Run{{Sign{"consultative", false}, 9}, {Sign{"none", false}, 3}}
-	if d := cmp.Diff(want, got.Runs); d != "" || got.Confirmed != "" || len(english.Key(row)) != 1 {
-		t.Errorf("Row for a member says %q with the key %v; runs (-want +got):\n%s", got.Confirmed, english.Key(row), d)
+	if got := english.Row(row).Confirmed + english.Confirmed(&apiv1.FirstPage{Rows: []*apiv1.MatterRow{row}}); got != "" {
+		t.Errorf("a member reads %q, want nothing about confirmations", got)
 	}
 
 	row.Word = "withheld"
-	if got := english.Row(row); len(got.Runs)+len(got.Counts)+len(english.Key(row)) > 0 {
-		t.Errorf("withheld Row = %+v, want no bar, counts or key", got)
+	if got := english.Row(row); len(got.Counts) > 0 {
+		t.Errorf("withheld Row = %+v, want no counts", got)
 	}
 }
 
@@ -106,24 +103,23 @@ func TestQuotesAreShortenedAndDated(t *testing.T) {
 	w := english
 	w.MaxQuote = 10
 	got := w.Quote(&apiv1.Quote{Wording: "Open *the*\nkitchen", At: timestamppb.New(now.AddDate(-1, 0, 0))})
-	if want := (Quote{Text: "«Open *the…»", Day: "27 Dec 2025", Outcome: "outcome not known"}); got != want {
+	if want := (Quote{Text: "“Open *the…”", Day: "27 Dec 2025", Outcome: "outcome not known"}); got != want {
 		t.Errorf("Quote = %+v, want %+v", got, want)
 	}
 }
 
 func TestAnswersSayNothingAboutZero(t *testing.T) {
 	page := &apiv1.FirstPage{Requests: &apiv1.RequestCounts{}, Proposals: &apiv1.UsersProposals{}}
-	if a := english.Answers(page); !a.IsEmpty() || a.Sentence+english.Proposals(page).Counts+english.Notes(page) != "" {
+	if a := english.Answers(page); !a.IsEmpty() || english.Proposals(page)+english.Notes(page) != "" {
 		t.Errorf("an empty page has the answers %+v, or proposals or notes; want nothing", a)
 	}
 
 	page.Requests = &apiv1.RequestCounts{Sent: 4, Yes: 2, No: 1, Waiting: 1, Done: 1}
 	page.LongestWaits = []*apiv1.Quote{{Wording: "A night line", At: timestamppb.New(now.AddDate(0, -9, 0))}}
 	want := Answers{
-		Sentence: "The management answered 3 of 4 opinions and requests.",
-		Stages:   []Stage{{4, "opinions and requests", ""}, {3, "answers", "2 yes, 1 no"}, {1, "thing done", "1 still to do"}},
-		Waiting:  "1 is still waiting for an answer",
-		Waits:    []Wait{{Quote{Text: "«A night line»", Day: "27 Mar", Outcome: "outcome not known"}, "For 9 months"}},
+		Stages:  []Stage{{4, "opinions and requests", ""}, {3, "answers", "2 yes, 1 no"}, {1, "thing done", "1 still to do"}},
+		Waiting: "1 is still waiting for an answer",
+		Waits:   []Wait{{Quote{Text: "“A night line”", Day: "27 Mar", Outcome: "outcome not known"}, "For 9 months"}},
 	}
 	if d := cmp.Diff(want, english.Answers(page)); d != "" {
 		t.Errorf("Answers (-want +got):\n%s", d)
@@ -155,7 +151,7 @@ func TestVisitNamesTheEvaluatorAndStressesContradictions(t *testing.T) {
 		RightGivenBy: "Rita", Confirmed: []eventv1.Matter{eventv1.Matter_MATTER_GROUP},
 		Denied: []eventv1.Matter{eventv1.Matter_MATTER_PLANS},
 	}))
-	want := "*Visit of 5 November 2026.* Paola (Region) asked 4 service users of «Council». They confirm the record on " +
+	want := "*Visit of 5 November 2026.* Paola (Region) asked 4 service users of “Council”. They confirm the record on " +
 		"the group's activities. *They do not confirm the record on the department's plans.* Rita gave the right to evaluate."
 	if got != want {
 		t.Errorf("Visit = %q, want %q", got, want)

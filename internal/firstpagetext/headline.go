@@ -21,6 +21,9 @@ type Headline struct {
 // String returns the headline as plain text.
 func (h Headline) String() string { return join(" ", h.Warning, h.Text.String()) }
 
+// WithAnswersDue returns String, followed by AnswersDue.
+func (h Headline) WithAnswersDue() string { return join(" ", h.String(), h.AnswersDue) }
+
 // predicateKeys has the words that say what service users did. Their clauses share one sentence.
 var predicateKeys = map[string]string{
 	"decisive": "page/first-did-decide", "consultative": "page/first-did-advise", "none": "page/first-did-nothing",
@@ -108,7 +111,7 @@ func (w Writer) Headline(page *apiv1.FirstPage) (headline Headline) {
 		sentences = append(sentences, capitalized(sentence))
 	}
 
-	headline.Text = emphasized(join(" ", append(sentences, w.peersSentence(page.Rows))...))
+	headline.Text = emphasized(join(" ", append(sentences, w.PeersSentence(page.Rows))...))
 	return headline
 }
 
@@ -132,10 +135,13 @@ func (w Writer) predicates(clauses []clause) string {
 	return strings.Join(parts, ", ")
 }
 
+// On continues a sentence with a matter, such as "on the services".
+func (w Writer) On(matter eventv1.Matter) string { return w.say(onMatterKeys[matter]) }
+
 func (w Writer) onMatters(matters []eventv1.Matter) string {
 	var parts []string
 	for _, matter := range matters {
-		parts = append(parts, w.say(onMatterKeys[matter]))
+		parts = append(parts, w.On(matter))
 	}
 	return w.list(parts)
 }

@@ -34,7 +34,8 @@ func onlyPeersDecided(row *apiv1.MatterRow) bool {
 	return (row.Word == "none" || row.Word == "consultative") && row.PeersDecided > 0 && 2*row.PeersDecided >= row.Decisions
 }
 
-func (w Writer) peersSentence(rows []*apiv1.MatterRow) string {
+// PeersSentence names the matters in which mostly peer support workers decided, and service users did not.
+func (w Writer) PeersSentence(rows []*apiv1.MatterRow) string {
 	var matters []eventv1.Matter
 	for _, row := range rows {
 		if onlyPeersDecided(row) {

@@ -3,15 +3,14 @@ package firstpagetext
 import (
 	"cmp"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/internal/outcometext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // Answers says what the management did with requests and opinions. A part that would count nothing is empty.
 type Answers struct {
-	// Sentence says how many were answered.
-	Sentence string
 	// Stages count those that were sent, answered and done.
 	Stages []Stage
 	// Rest counts those that ended without an answer or were not sent.
@@ -41,13 +40,13 @@ type Wait struct {
 func (w Writer) Answers(page *apiv1.FirstPage) Answers {
 	counts := cmp.Or(page.GetRequests(), &apiv1.RequestCounts{})
 	answers := Answers{
-		Sentence: w.AnswersSentence(counts), Stages: w.stages(counts),
+		Stages: w.stages(counts),
 		Rest: join(" ", w.count("page/first-passed-on", counts.PassedOn), w.count("page/first-unanswered", counts.Unanswered),
 			w.count("page/first-unsent", counts.Unsent)),
 	}
 
 	for _, quote := range page.GetLongestWaits() {
-		answers.Waits = append(answers.Waits, Wait{w.Quote(quote), capitalized(w.waited(quote))})
+		answers.Waits = append(answers.Waits, Wait{w.Quote(quote), capitalized(w.Waited(quote.At))})
 	}
 	answers.Waiting = w.count("page/first-waiting", counts.Waiting)
 	if w.hasEarlierWaits(page) {
@@ -101,8 +100,9 @@ func (w Writer) stages(counts *apiv1.RequestCounts) (stages []Stage) {
 	return stages
 }
 
-func (w Writer) waited(request *apiv1.Quote) string {
-	switch n, inMonths := outcometext.WaitLength(request.GetAt().AsTime(), w.Now); {
+// Waited says how long a request has waited, such as "for 7 months".
+func (w Writer) Waited(sentAt *timestamppb.Timestamp) string {
+	switch n, inMonths := outcometext.WaitLength(sentAt.AsTime(), w.Now); {
 	case inMonths:
 		return w.say("page/first-for-months", "n", n)
 	case n > 0:
@@ -112,37 +112,9 @@ func (w Writer) waited(request *apiv1.Quote) string {
 }
 
 // Proposals says what came of the service users' own proposals. It is empty without items, or if it is withheld.
-type Proposals struct {
-	// Counts names no proposal, so it can be printed.
-	Counts string
-	Listed []Proposal
-}
-
-// Proposal is an item that a service user proposed.
-type Proposal struct {
-	// Item and Decision are full ids. Decision is "" if there is none.
-	Item, Decision string
-	// Text is the title between quotation marks.
-	Text string
-	// State is a word or two.
-	State string
-	// Outcome is the summary that State words, or nil if the item has no outcome.
-	Outcome *feedv1.Summary
-}
-
-var itemStateKeys = map[string]string{
-	"proposed": "page/proposal-proposed", "not_admitted": "page/proposal-not-admitted",
-	"withdrawn": "page/proposal-withdrawn",
-}
-
-// Proposals words the proposals of a page.
-func (w Writer) Proposals(page *apiv1.FirstPage) (proposals Proposals) {
+func (w Writer) Proposals(page *apiv1.FirstPage) string {
 	all := page.GetProposals()
-	proposals.Counts = join(" ", w.proposalCounts(all), w.count("page/first-proposals-unattributed", all.GetUnattributed()))
-	for _, proposal := range all.GetListed() {
-		proposals.Listed = append(proposals.Listed, w.Proposal(proposal))
-	}
-	return proposals
+	return join(" ", w.proposalCounts(all), w.count("page/first-proposals-unattributed", all.GetUnattributed()))
 }
 
 func (w Writer) proposalCounts(all *apiv1.UsersProposals) string {
@@ -157,18 +129,4 @@ func (w Writer) proposalCounts(all *apiv1.UsersProposals) string {
 	rest := all.Raised - min(all.Raised, all.Passed+all.Failed)
 	return raised + ": " + join(", ", w.count("page/first-proposals-passed", all.Passed),
 		w.count("page/first-proposals-failed", all.Failed), w.count("page/first-proposals-open", rest)) + "."
-}
-
-// Proposal words one proposal.
-func (w Writer) Proposal(proposal *apiv1.OwnProposal) Proposal {
-	worded := Proposal{Item: proposal.Item, Decision: proposal.Decision, Text: w.quoted(proposal.Title)}
-	switch label := outcometext.Of(w.Language, proposal.Summary, outcometext.Names{}).Label; {
-	case label != "":
-		worded.State, worded.Outcome = label, proposal.Summary
-	case proposal.Postponements > 0 && proposal.State != "withdrawn":
-		worded.State = w.say("page/first-postponed", "n", proposal.Postponements)
-	default:
-		worded.State = w.say(cmp.Or(itemStateKeys[proposal.State], "page/proposal-admitted"))
-	}
-	return worded
 }

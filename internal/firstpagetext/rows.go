@@ -20,20 +20,16 @@ type Row struct {
 	// Confirmed says how many of them service users confirmed. It is "" if that is withheld or does not apply.
 	Confirmed string
 	Counts    []Count
-	// Runs are the row's bar.
-	Runs []Run
 	// Done says how many decisions were carried out. It is "" if none is in force.
 	Done string
 	// Peers counts the decisions that peer support workers took and service users did not. It is "" for none.
 	Peers string
-	// AnswersDue is for a page without a headline. It may be empty.
-	AnswersDue string
 }
 
 // Remarks returns Peers and Done as one paragraph.
 func (r Row) Remarks() string { return join(" ", r.Peers, r.Done) }
 
-// Sign says how a cell is drawn. The zero value has no picture.
+// Sign says how a word is marked. The zero value has no picture.
 type Sign struct {
 	// Kind is a code of RowPart.kind.
 	Kind string
@@ -41,15 +37,8 @@ type Sign struct {
 	Hollow bool
 }
 
-// Run is the adjacent cells of a bar that have the same sign.
-type Run struct {
-	Sign
-	Decisions uint32
-}
-
 // Count is the decisions of a row that are of one kind, with the latest of them.
 type Count struct {
-	Sign   Sign
 	Text   Text
 	Quotes []Quote
 }
@@ -103,17 +92,13 @@ func (w Writer) Row(row *apiv1.MatterRow) Row {
 	if row.Word == "withheld" {
 		return worded
 	}
-	worded.Peers, worded.AnswersDue = w.count("page/first-peers", row.PeersDecided), w.AnswersDue(row)
+	worded.Peers = w.count("page/first-peers", row.PeersDecided)
 
 	var confirmed, unconfirmed uint32
 	for _, part := range row.Parts {
-		hollow := unconfirmedIn(part)
-		confirmed, unconfirmed = confirmed+part.GetConfirmed(), unconfirmed+hollow
-		worded.Runs = append(worded.Runs,
-			Run{Sign{Kind: part.Kind}, part.Decisions - hollow}, Run{Sign{Kind: part.Kind, Hollow: true}, hollow})
+		confirmed, unconfirmed = confirmed+part.GetConfirmed(), unconfirmed+unconfirmedIn(part)
 		worded.Counts = append(worded.Counts, w.partCount(row, part))
 	}
-	worded.Runs = slices.DeleteFunc(worded.Runs, func(run Run) bool { return run.Decisions == 0 })
 
 	worded.Confirmed = w.count("page/first-confirmed", confirmed)
 	if confirmed == 0 && unconfirmed > 0 {
@@ -142,13 +127,13 @@ func unconfirmedIn(part *apiv1.RowPart) uint32 {
 }
 
 func (w Writer) partCount(row *apiv1.MatterRow, part *apiv1.RowPart) Count {
-	key, sign := countKeys[part.Kind], Sign{Kind: part.Kind, Hollow: unconfirmedIn(part) == part.Decisions}
+	key, isUnconfirmed := countKeys[part.Kind], unconfirmedIn(part) == part.Decisions
 	isDoubted := row.Word == "not_confirmed" || row.Word == "questioned"
-	if part.Kind == "decisive" && (sign.Hollow || isDoubted) {
+	if part.Kind == "decisive" && (isUnconfirmed || isDoubted) {
 		key = "page/first-count-claimed"
 	}
 
-	count := Count{Sign: sign, Text: emphasized(w.say(key, "n", part.Decisions))}
+	count := Count{Text: emphasized(w.say(key, "n", part.Decisions))}
 	for _, quote := range part.Latest[:min(len(part.Latest), quotesFor(row, part))] {
 		count.Quotes = append(count.Quotes, w.Quote(quote))
 	}
@@ -162,34 +147,6 @@ func quotesFor(row *apiv1.MatterRow, part *apiv1.RowPart) int {
 		return 2
 	}
 	return 1
-}
-
-// KeyEntry explains the cells that have one of its signs.
-type KeyEntry struct {
-	Signs []Sign
-	Text  Text
-}
-
-// Key explains the bars of the rows. It mentions full and empty cells only as far as the rows tell them apart.
-func (w Writer) Key(rows ...*apiv1.MatterRow) (key []KeyEntry) {
-	var hasCells, hasFull, hasHollow bool
-	for _, row := range rows {
-		for _, part := range row.GetParts() {
-			hasCells = hasCells || row.Word != "withheld"
-			hasFull, hasHollow = hasFull || part.GetConfirmed() > 0, hasHollow || unconfirmedIn(part) > 0
-		}
-	}
-
-	if hasCells {
-		key = append(key, KeyEntry{Text: emphasized(w.say("page/first-key"))})
-	}
-	if hasFull {
-		key = append(key, KeyEntry{[]Sign{{"decisive", false}, {"consultative", false}}, emphasized(w.say("page/first-key-full"))})
-	}
-	if hasHollow {
-		key = append(key, KeyEntry{[]Sign{{"decisive", true}, {"consultative", true}}, emphasized(w.say("page/first-key-empty"))})
-	}
-	return key
 }
 
 // Meanings explains the two words of the national survey.

@@ -4,8 +4,6 @@ import apiv1 "tavolo/proto/tavolo/api/v1"
 
 // Step is one thing to do.
 type Step struct {
-	// Code and Initiative are those of NextStep. Decision is a full id, or "" if the step is about the whole group.
-	Code, Initiative, Decision string
 	// Action says who should do what, without a full stop.
 	Action string
 	// Reason is a sentence that quotes the decision, if it may be quoted.
@@ -28,15 +26,12 @@ func (w Writer) Steps(page *apiv1.FirstPage) (steps []Step) {
 			continue
 		}
 
-		group := w.groupTitle(step.Initiative)
+		group := w.GroupTitle(step.Initiative)
 		reason := w.say(keys.withoutQuote, "group", group)
 		if quote := step.Decision; quote.GetWording() != "" {
-			reason = w.say(keys.withQuote, "quote", w.quoted(quote.Wording), "wait", w.waited(quote), "outcome", w.outcome(quote))
+			reason = w.say(keys.withQuote, "quote", w.quoted(quote.Wording), "wait", w.Waited(quote.At), "outcome", w.outcome(quote))
 		}
-		steps = append(steps, Step{
-			Code: step.Code, Initiative: step.Initiative, Decision: step.Decision.GetDecision(),
-			Action: w.say(keys.action, "group", group), Reason: reason,
-		})
+		steps = append(steps, Step{Action: w.say(keys.action, "group", group), Reason: reason})
 	}
 	return steps
 }

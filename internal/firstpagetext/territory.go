@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/survey2025"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -94,7 +93,6 @@ type Territory struct {
 // RoleCount is the number of departments with one role on plans, beside the answers of the national survey.
 type RoleCount struct {
 	Word string
-	Sign Sign
 	Here uint32
 	// Survey is a count with its share, such as "4 (7%)", or a dash.
 	Survey string
@@ -110,7 +108,7 @@ func (w Writer) Territory(departments []Department) Territory {
 	var rest []string
 	for _, role := range statedRoles {
 		count := RoleCount{Here: countByWord(departments, role.word)}
-		count.Word, count.Sign = w.Word(role.word)
+		count.Word, _ = w.Word(role.word)
 		published, _ := survey2025.Published("role", role.word)
 		count.Survey = fmt.Sprintf("%d (%.0f%%)", published.N, math.Round(100*float64(published.N)/float64(published.Base)))
 		territory.Counts, territory.Survey = append(territory.Counts, count), w.say("page/region-survey", "n", published.Base)
@@ -170,33 +168,4 @@ func (w Writer) TerritoryNotes(departments []Department) string {
 		}
 	}
 	return join(" ", partialFiles, w.count("page/region-assumed", assumed), w.count("page/region-unknown", unknown), withheld)
-}
-
-// RoleKey names the signs that the bars of the departments use.
-func (w Writer) RoleKey(departments []Department) (key []KeyEntry) {
-	keys := map[string]string{
-		"decisive": "page/region-key-decisive", "consultative": "page/region-key-consultative",
-		"none": "page/region-key-none", "other": "page/region-key-other", "questioned": "page/region-key-questioned",
-	}
-	isUsed := map[string]bool{}
-	for _, row := range RowsOf(departments) {
-		for _, part := range row.Parts {
-			isUsed[part.Kind] = true
-		}
-	}
-
-	for _, kind := range evidence.PartKinds() {
-		if kind := string(kind); isUsed[kind] {
-			key = append(key, KeyEntry{Signs: []Sign{{Kind: kind}}, Text: Text{{Text: w.say(keys[kind])}}})
-		}
-	}
-	return key
-}
-
-// RowsOf returns the rows of all departments.
-func RowsOf(departments []Department) (rows []*apiv1.MatterRow) {
-	for _, d := range departments {
-		rows = append(rows, d.Page.GetRows()...)
-	}
-	return rows
 }

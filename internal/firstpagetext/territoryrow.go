@@ -12,7 +12,7 @@ import (
 
 // DepartmentRow is one department among those of a territory. A text that would say nothing is empty.
 type DepartmentRow struct {
-	ID, Name string
+	Name string
 	// Signed gives the day of the department's file.
 	Signed string
 	// Gap stands in place of all that follows, if the file gives no first page.
@@ -34,7 +34,7 @@ var gapKeys = map[Gap]string{
 
 // Department words a department's row in a territory.
 func (w Writer) Department(d Department) DepartmentRow {
-	row := DepartmentRow{ID: d.ID, Name: typed.Line(d.Name), Rows: w.Rows(d.Page)}
+	row := DepartmentRow{Name: typed.Line(d.Name), Rows: w.Rows(d.Page)}
 	if !d.SignedAt.IsZero() {
 		row.Signed = w.say("page/region-signed", "day", daywords.Deadline(w.Language, italy.Day(d.SignedAt)))
 	}
@@ -43,15 +43,15 @@ func (w Writer) Department(d Department) DepartmentRow {
 		return row
 	}
 
-	row.Answers, row.Waits, row.Evidence = w.answerCounts(d.Page.Requests), w.asOf(d).waits(d.Page), w.evidence(d.Page)
+	row.Answers, row.Waits, row.Evidence = w.answerCounts(d.Page.Requests), w.AsOf(d).waits(d.Page), w.evidence(d.Page)
 	if len(d.PublicPlans) > 0 {
 		row.Plan = new(w.Quote(d.PublicPlans[0]))
 	}
 	return row
 }
 
-// asOf ends a wait when the department's file was signed, because the answer may have come since.
-func (w Writer) asOf(d Department) Writer {
+// AsOf ends a wait when the department's file was signed, because the answer may have come since.
+func (w Writer) AsOf(d Department) Writer {
 	if !d.SignedAt.IsZero() && d.SignedAt.Before(w.Now) {
 		w.Now = d.SignedAt
 	}
@@ -75,7 +75,7 @@ func (w Writer) waits(page *apiv1.FirstPage) string {
 		return ""
 	}
 
-	longest := w.waited(page.LongestWaits[0])
+	longest := w.Waited(page.LongestWaits[0].At)
 	waiting := page.Requests.GetWaiting()
 	switch {
 	case waiting > 0 && page.LongestWaits[0].At.AsTime().Before(w.From):

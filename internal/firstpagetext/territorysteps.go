@@ -6,14 +6,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// DepartmentStep is one thing to do in a territory.
-type DepartmentStep struct {
-	// Department is the id of the department that Action names.
-	Department string
-	// Action has no full stop. Reason is a sentence.
-	Action, Reason string
-}
-
 const maxTerritorySteps = 3
 
 // territorySteps has the kinds of things to do, the most urgent first. need returns how much a department needs the
@@ -31,13 +23,13 @@ var territorySteps = []struct {
 
 // TerritorySteps returns at most one step of each kind, for the department that needs it most. In a tie that is the
 // first.
-func (w Writer) TerritorySteps(departments []Department) (steps []DepartmentStep) {
+func (w Writer) TerritorySteps(departments []Department) (steps []Step) {
 	for _, kind := range territorySteps {
-		var step DepartmentStep
+		var step Step
 		var highest int64
 		for _, d := range departments {
 			if urgency, reason := kind.need(w, d); urgency > highest {
-				highest, step = urgency, DepartmentStep{d.ID, w.say(kind.actionKey, "name", w.shortened(d.Name)), reason}
+				highest, step = urgency, Step{w.say(kind.actionKey, "name", w.shortened(d.Name)), reason}
 			}
 		}
 		if highest > 0 && len(steps) < maxTerritorySteps {
@@ -78,9 +70,9 @@ func (w Writer) needsAnswers(d Department) (int64, string) {
 		return 0, ""
 	}
 
-	then := w.asOf(d)
+	then := w.AsOf(d)
 	days := then.Now.Sub(waits[0].At.AsTime()).Hours() / 24
-	return int64(days), w.say("page/region-why-answer", "wait", then.waited(waits[0]))
+	return int64(days), w.say("page/region-why-answer", "wait", then.Waited(waits[0].At))
 }
 
 func (w Writer) needsVisit(d Department) (int64, string) {

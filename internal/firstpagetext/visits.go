@@ -23,7 +23,8 @@ func (w Writer) Visit(visit *apiv1.VisitView) Text {
 	}
 	asked := cmp.Or(w.count("page/first-visit-people", visit.GetAsked()), w.say("page/first-visit-some"))
 	if visit.Initiative != "" {
-		asked = w.say("page/first-visit-of-group", "people", asked, "group", w.groupTitle(visit.Initiative))
+		group := w.quoted(cmp.Or(w.Groups[visit.Initiative], visit.Initiative))
+		asked = w.say("page/first-visit-of-group", "people", asked, "group", group)
 	}
 	add(w.say("page/first-visit-asked", "name", evaluator, "people", asked), false)
 
@@ -51,6 +52,16 @@ func (w Writer) Visit(visit *apiv1.VisitView) Text {
 		add(w.say("page/first-visit-right-unknown"), false)
 	}
 	return text
+}
+
+// Contradiction names the latest visit that contradicts the record, or is "".
+func (w Writer) Contradiction(page *apiv1.FirstPage) string {
+	for _, visit := range page.GetVisits() {
+		if Contradicts(visit) {
+			return w.say("page/region-visit-contradicts", "day", w.visitDay(visit)) + "."
+		}
+	}
+	return ""
 }
 
 // Missing says what service users miss in the list of their group's decisions.

@@ -42,11 +42,14 @@ type Words struct {
 	Result string
 }
 
-// Sentences returns everything but the label.
-func (w Words) Sentences() string {
+// Sentences returns everything but the label, as feeds and commands have it.
+func (w Words) Sentences() string { return w.SentencesIn(catalogue.Italian) }
+
+// SentencesIn is Sentences with the quotation marks of a page's language.
+func (w Words) SentencesIn(lang string) string {
 	reason := w.Reason
 	if reason != "" {
-		reason = "«" + reason + "»"
+		reason = catalogue.Pages.Say(lang, "page/quoted", "text", reason)
 	}
 	return join(w.Whose, w.Course, reason, w.Result)
 }

@@ -13,15 +13,16 @@ import (
 // Progress tells a reader outside the group what has come of an outcome by now: the wait or the answer, its reason, and
 // the result. It names no one. Feeds and calendars use it, so other words would change entries that are published.
 func Progress(lang string, summary *feedv1.Summary, now time.Time) string {
-	return progress(Of(lang, summary, Names{}), lang, summary, now)
+	return progress(Of(lang, summary, Names{}), Words.Sentences, lang, summary, now)
 }
 
 // ProgressOnPage is Progress in the words of OnPage.
 func ProgressOnPage(lang string, summary *feedv1.Summary, now time.Time) string {
-	return progress(OnPage(lang, summary, Names{}), lang, summary, now)
+	sentences := func(words Words) string { return words.SentencesIn(lang) }
+	return progress(OnPage(lang, summary, Names{}), sentences, lang, summary, now)
 }
 
-func progress(words Words, lang string, summary *feedv1.Summary, now time.Time) string {
+func progress(words Words, sentences func(Words) string, lang string, summary *feedv1.Summary, now time.Time) string {
 	words.Whose, words.Reason = "", typed.Isolate(words.Reason)
 	if gaptext.IsWaiting(words.Reason) { // it waits for the close of the meeting that wrote it down
 		words.Reason = ""
@@ -35,7 +36,7 @@ func progress(words Words, lang string, summary *feedv1.Summary, now time.Time) 
 		answer = Answer(lang, summary.GetRequest().GetAnswer())
 	}
 
-	return join(Waited(lang, summary, now), answer, words.Sentences())
+	return join(Waited(lang, summary, now), answer, sentences(words))
 }
 
 // Waited says how long a request has waited, in months from the third on. It is empty on the first day, and if the

@@ -1,4 +1,4 @@
-// Package paths adds up and redacts the paths of agenda items as the API carries them (docs/rules/figures.md, "The
+// Package paths adds up and redacts the paths of agenda items as the API carries them (docs/rules/earlier-figures.md, "The
 // path"), so that a department counts the same whether it is on this server or in a signed file.
 package paths
 

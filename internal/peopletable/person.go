@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/internal/personroles"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
@@ -147,6 +149,9 @@ func (p *person) row(meetings []*session.State, columns [][]*Decision, mark func
 	row := &apiv1.MarkRow{Participant: p.Participant}
 	for _, meeting := range meetings {
 		if p.attended(meeting) {
+			if row.Attended == 0 || meeting.OpenedAt.After(row.LastAttended.AsTime()) {
+				row.LastAttended = timestamppb.New(meeting.OpenedAt)
+			}
 			row.Attended++
 			row.Meetings++
 		} else if p.wasMemberAt(meeting.OpenedAt) && !p.isAttendanceUnknown(meeting) {

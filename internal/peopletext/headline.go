@@ -24,7 +24,7 @@ var lowerWordKeys = map[evidence.RowWord]string{
 	evidence.WordNone: "page/marks-overall-none", evidence.WordConsultative: "page/marks-overall-consultative",
 }
 
-// Headline has a sentence for each known matter on which someone has a mark, plans first.
+// Headline has a sentence for each known matter on which someone has a mark, plans first. Only the terminal prints it.
 func (w Writer) Headline(table *apiv1.PeopleTable) (headline []Sentence) {
 	for _, matter := range decision.Matters() {
 		var cells []*apiv1.MarkCell
@@ -42,27 +42,6 @@ func (w Writer) Headline(table *apiv1.PeopleTable) (headline []Sentence) {
 			sentence.Caveat = w.say(lowerWordKeys[evidence.RowWord(row.Word)])
 		}
 		headline = append(headline, sentence)
-	}
-	return headline
-}
-
-// PersonHeadline is Headline for one row. rows are those of the group's first page, or nil.
-func (w Writer) PersonHeadline(table *apiv1.MarkTable, person *apiv1.MarkRow, rows []*apiv1.MatterRow) (headline []Sentence) {
-	for _, matter := range decision.Matters() {
-		for _, cell := range cellsOn(matter, table, person) {
-			row := rowOn(rows, matter)
-			usual, decided := usualPart(cell, row)
-			claim := w.about("usually-"+usual, "on", w.say(onMatterKeys[matter]))
-			if usual != peopletable.Decisive && decided > 0 {
-				claim += ", " + w.about("also-decided", "n", decided)
-			}
-
-			sentence := Sentence{Claim: claim + "."}
-			if decided > 0 || evidence.RowWord(row.GetWord()) != evidence.WordNotConfirmed { // only deciding needs confirming
-				sentence.Caveat = w.caveat(row)
-			}
-			headline = append(headline, sentence)
-		}
 	}
 	return headline
 }

@@ -47,7 +47,7 @@ var wordKeys = map[string]string{
 	peopletable.Absent: "page/mark-absent", peopletable.Questioned: "page/first-word-questioned",
 }
 
-// Word names a kind of mark.
+// Word names a kind of mark in the terminal.
 func (w Writer) Word(kind string) string { return w.say(wordKeys[kind]) }
 
 // Name returns "Person" and the number.
@@ -76,8 +76,8 @@ func (w Writer) Title(matter eventv1.Matter) string {
 	return cmp.Or(outcometext.MatterHeading(w.Language, matter), w.say("page/marks-no-matter"))
 }
 
-// LargestFirst returns the counts of a cell in the order in which texts state them.
-func LargestFirst(cell *apiv1.MarkCell) []*apiv1.MarkCount {
+// largestFirst returns the counts of a cell in the order in which texts state them.
+func largestFirst(cell *apiv1.MarkCell) []*apiv1.MarkCount {
 	return slices.SortedStableFunc(slices.Values(cell.GetCounts()), func(a, b *apiv1.MarkCount) int {
 		return cmp.Compare(b.Decisions, a.Decisions)
 	})
@@ -85,7 +85,7 @@ func LargestFirst(cell *apiv1.MarkCell) []*apiv1.MarkCount {
 
 // Counts returns texts such as "Decisive in 4", the largest first.
 func (w Writer) Counts(cell *apiv1.MarkCell) (counts []string) {
-	for _, count := range LargestFirst(cell) {
+	for _, count := range largestFirst(cell) {
 		counts = append(counts, w.say("page/marks-count", "word", w.Word(count.Kind), "n", count.Decisions))
 	}
 	return counts
@@ -94,8 +94,8 @@ func (w Writer) Counts(cell *apiv1.MarkCell) (counts []string) {
 // Basis is what the marks on one matter rest on. Only Decisions is always set.
 type Basis struct {
 	Decisions string
-	// Confirmed is the first page's total, and ShortConfirmed the same for a phone.
-	Confirmed, ShortConfirmed string
+	// Confirmed is the first page's total.
+	Confirmed string
 	// Doubt is the first page's word if that is "Not confirmed" or "Questioned".
 	Doubt string
 }
@@ -116,13 +116,11 @@ func (w Writer) Basis(table *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, matt
 	switch {
 	case !slices.ContainsFunc(row.GetParts(), func(part *apiv1.RowPart) bool { return part.Confirmed != nil }):
 	case confirmed == 0:
-		basis.Confirmed, basis.ShortConfirmed = w.say("page/first-unconfirmed"), w.say("page/first-unconfirmed")
+		basis.Confirmed = w.say("page/first-unconfirmed")
 	case int(row.Decisions) != marked: // a total of fewer decisions would tell which were confirmed
 		basis.Confirmed = w.say("page/marks-confirmed-of", "n", confirmed, "all", row.Decisions)
-		basis.ShortConfirmed = basis.Confirmed
 	default:
 		basis.Confirmed = w.say("page/marks-confirmed", "n", confirmed)
-		basis.ShortConfirmed = w.say("page/marks-confirmed-short", "n", confirmed)
 	}
 
 	if evidence.RowWord(row.GetWord()) == evidence.WordTooFew {

@@ -107,14 +107,3 @@ func TestHeadline_NeverContradictsTheFirstPage(t *testing.T) {
 		}
 	}
 }
-
-func TestPersonHeadline_DoubtsOnlyDeciding(t *testing.T) {
-	t.Parallel()
-
-	table, rows := tableOf("DLL LLL").Groups[0].Table, []*apiv1.MatterRow{{Matter: plans, Word: "not_confirmed"}}
-	for i, want := range []string{"Not confirmed.", ""} {
-		if got := (Writer{Language: "en"}).PersonHeadline(table, table.People[i], rows)[0]; got.Caveat != want {
-			t.Errorf("got %q, want the caveat %q", got, want)
-		}
-	}
-}

@@ -121,6 +121,9 @@ func TestFilesSayWhatCameOfARequest(t *testing.T) {
 		}
 
 		for i, line := range strings.Fields(codes.String()) {
+			if table.Name == "decisions" && table.Columns[len(table.Columns)-1].Name == "name" {
+				line = line[:strings.LastIndex(line, ",")]
+			}
 			if !strings.HasSuffix(line, endings[i]) {
 				t.Errorf("%s, line %d = %q, want it to end in %q", table.Name, i, line, endings[i])
 			}
@@ -128,5 +131,15 @@ func TestFilesSayWhatCameOfARequest(t *testing.T) {
 		if strings.Contains(labels.String(), "Approved") {
 			t.Errorf("%s calls something approved that the group did not decide:\n%s", table.Name, &labels)
 		}
+	}
+}
+
+func TestDecisionsEndWithTheNameUnlessCited(t *testing.T) {
+	t.Parallel()
+
+	for want, knownAt := range map[string]*timestamppb.Timestamp{"name": nil, "matter_assumed": timestamppb.Now()} {
+		e := &export.Evaluation{Roles: &apiv1.ListRolesResponse{}, KnownAt: knownAt}
+		columns := e.DocumentOf("decisions").Tables[0].Columns
+		assertEqual(t, "last column", columns[len(columns)-1].Name, want)
 	}
 }

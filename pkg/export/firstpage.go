@@ -12,7 +12,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file builds the tables of each department's first page (docs/rules/figures.md, "The first page"). They have no
+// This file builds the tables of each department's first page (docs/rules/figures.md, "The overview"). They have no
 // wording and no name, and confirmations only as totals. A signed file without matters gives no rows.
 
 func matterValues() (values []Value) {

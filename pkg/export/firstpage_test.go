@@ -35,10 +35,12 @@ func TestFirstPageTablesHaveCountsAndNoTexts(t *testing.T) {
 		}},
 	}}}
 
+	e.Workspaces = &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{Id: "dsm", Name: "Lago"}}}
+
 	for name, want := range map[string][]string{
-		"matters":  {"dsm,plans,not_confirmed,decisive,6,5,0,0,0,1,2,0,no,4,3,1", "dsm,service,too_few,,1,0,1,0,0,0,0,*,no,,,"},
+		"matters":  {"dsm,plans,not_confirmed,decisive,6,5,0,0,0,1,2,0,no,4,3,1,Lago", "dsm,service,too_few,,1,0,1,0,0,0,0,*,no,,,,Lago"},
 		"requests": {"dsm,21,6,5,4,3,2,1,7,8,0"},
-		"visits":   {"dsm,csm,2026-04-01,*,yes,no,,no,,,,yes", "dsm,csm,2026-05-01,*,,,,,no,yes,no,yes"},
+		"visits":   {"dsm,csm,2026-04-01,*,yes,no,,no,,,,yes,Lago", "dsm,csm,2026-05-01,*,,,,,no,yes,no,yes,Lago"},
 	} {
 		var file strings.Builder
 		if err := (export.CSV{}).Write(&file, &e.DocumentOf(name).Tables[0]); err != nil {

@@ -115,7 +115,28 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 		document.Tables[0] = e.citedDecisions(document.Tables[0])
 	}
 
+	for i := range document.Tables {
+		e.addDepartmentNames(&document.Tables[i])
+	}
 	return document
+}
+
+// addDepartmentNames ends the four main tables with the department's name, unless a citation may cover the table.
+func (e *Evaluation) addDepartmentNames(table *Table) {
+	mayBeCited := table.Name == "decisions" && e.KnownAt != nil
+	if mayBeCited || !slices.Contains([]string{"decisions", marksName, "matters", "visits"}, table.Name) {
+		return
+	}
+
+	idColumn := table.columnIndex("workspace")
+	table.Columns = append(slices.Clip(table.Columns), NewTable(table.Name, columns(Text, "name")).Columns...)
+	for i, row := range table.Rows {
+		var name any
+		if id, isText := row[idColumn].(string); isText && e.workspace(id) != nil {
+			name = DepartmentName(e.workspace(id))
+		}
+		table.Rows[i] = append(slices.Clip(row), name)
+	}
 }
 
 func (e *Evaluation) newDocument(name, titleKey string, tables ...Table) *Document {

@@ -92,7 +92,6 @@ func BenchmarkPagesOf61Files(b *testing.B) {
 	for name, requests := range map[string][]request{
 		"floor: the list": {list},
 		"overview":        {{http.MethodGet, "/territory", ""}},
-		"departments":     {{http.MethodGet, "/territory/departments", ""}},
 		"table3":          {{http.MethodGet, "/table3", ""}},
 		"report":          {{http.MethodGet, "/report", ""}},
 	} {

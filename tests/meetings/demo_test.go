@@ -78,6 +78,6 @@ func TestDemoYear_FillsTheTabPeopleOnAnyDay(t *testing.T) {
 		}
 
 		server.Operator().ExpectPage("/w/"+demo.Workspace+"/audit/people", nil, http.StatusOK,
-			"11 of 11 meetings", "Decisive in 6", "Questioned in 1", "Everyone is shown")
+			">11 of 11<", "Decisive in 6", "questioned in 1", "Everyone is shown")
 	}
 }

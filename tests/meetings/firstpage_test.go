@@ -57,11 +57,39 @@ func TestQuotationsHaveOutcomesAndReadableTotals(t *testing.T) {
 	operator, stranger := publicPlans(t, "user", 3, 10, 2)
 	eva := operator.Evaluator("Eva")
 
-	operator.ExpectPage(departmentPage, nil, http.StatusOK, rejected, "(Decided; 10 for, 0 against)")
-	eva.ExpectPage(departmentPage, nil, http.StatusOK, rejected, "(Decided)", "!10 for", "Done: 0 of 1",
-		"Service users were 3 of 10 people.", "No item of 2 is recorded as theirs.")
-	eva.ExpectPage("/territory", nil, http.StatusOK, rejected, "Done: 0 of 1")
-	stranger.ExpectPage(publicPage, nil, http.StatusOK, rejected, "Done: 0 of 1", "!of 10 people", "!as theirs")
+	operator.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b>; 10 for, 0 against")
+	eva.ExpectPage(departmentPage, nil, http.StatusOK, "Rejected</b>; 2 for, 8 against", "Decided</b></span>", "!10 for",
+		"Decisive in 2 of 2", "<strong>3 of 10</strong> people who came", "<strong>0 of 2 items")
+	eva.ExpectPage("/territory", nil, http.StatusOK, rejected, "Decisive in 2 of 2")
+	stranger.ExpectPage(publicPage, nil, http.StatusOK, rejected, "Too few to say", "!Done:", "!of 10", "!Decisive in", "!of 2 items")
+}
+
+func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
+	t.Parallel()
+
+	operator, stranger := publicPlans(t, "user", 10, 4)
+	eva, member := operator.Evaluator("Eva"), stranger
+	invitation := MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{
+		Workspace: DSM, Initiative: Orari, Grant: apiv1.Grant_GRANT_TAKE_PART,
+	})
+	member.Enter(invitation.Secret, "Anna")
+
+	for _, reader := range []*Browser{operator, eva} {
+		reader.ExpectPage(departmentPage, nil, http.StatusOK, "Proposed by a service user", "decisive lost", "Who was there")
+		reader.ExpectPage("/w/"+DSM+"/report", nil, http.StatusOK, "Plan 0", "Who was there", "!Proposed by", "! lost")
+	}
+
+	asMember := []string{"Plan 0", "Decisive in 1 of 1", "!Proposed by", "! lost", "!Who was there", "!Who proposed", "!confirm"}
+	member.ExpectPage(departmentPage+"?initiative="+Orari, nil, http.StatusOK, asMember...)
+	for _, reader := range []*Browser{operator, eva, member} {
+		reader.ExpectPage(groupAddress+"/roles?year=2026", nil, http.StatusOK, asMember...)
+	}
+	member.ExpectPage(groupAddress+"/answers?year=2026", nil, http.StatusOK, "We met once, with 10 people.")
+
+	request := &apiv1.ListHeadlinesRequest{Workspace: DSM, Initiative: Orari, WithAttendance: true}
+	if got := MustCallAs[apiv1.ListHeadlinesResponse](member, request).Headlines[0].Attendance; got.GetPeople() != 10 || got.Users != nil {
+		t.Errorf("a member's attendance = %v, want 10 people, and nothing about service users", got)
+	}
 }
 
 func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {
@@ -72,10 +100,10 @@ func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {
 		operator, stranger := publicPlans(t, "psw", peers, 10, 10, 10)
 		eva := operator.Evaluator("Eva")
 
-		eva.ExpectPage(departmentPage, nil, http.StatusOK, "had no say", peersDecided+" with the others", "In 3 decisions")
-		eva.ExpectPage("/territory", nil, http.StatusOK, "had no say", peersDecided+" on plans")
+		eva.ExpectPage(departmentPage, nil, http.StatusOK, "No say in 3 of 3", peersDecided, "In 3 decisions")
+		eva.ExpectPage("/territory", nil, http.StatusOK, "No say in 3 of 3", peersDecided)
 		for _, reader := range []*Browser{stranger, operator} {
-			reader.ExpectPage(publicPage, nil, http.StatusOK, "had no say", inPublic, "!10 for, 0")
+			reader.ExpectPage(publicPage, nil, http.StatusOK, ">No say<", inPublic, "!10 for, 0")
 		}
 	}
 }

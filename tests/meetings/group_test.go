@@ -143,11 +143,11 @@ func TestGroupPagesShowDisputesOrganisationsAndLeaving(t *testing.T) {
 
 	for period, want := range map[string]bool{"2025": false, "2026": true, "all": true} {
 		page := ada.ExpectPage(groupAddress+"/roles?lang=it&year="+period, nil, http.StatusOK)
-		if got := strings.Contains(page, " 1 volta"); got != want {
+		if got := strings.Contains(page, `class="what"`); got != want {
 			t.Errorf("roles of %s: got roles: %t, want %t", period, got, want)
 		}
 		if want {
-			ExpectTexts(t, "roles of "+period, page, "Non confermato»: lo dice solo")
+			ExpectTexts(t, "roles of "+period, page, "Questi numeri vengono dai verbali", "!Chi ha proposto")
 		}
 	}
 

@@ -20,7 +20,7 @@ func (e *notedMeeting) askAndMeetAgain() {
 	e.send(e.devices["Marta"],
 		&commandv1.RecordAgreement{
 			Workspace: DSM, Decision: shuttleRequest, Item: tripItem, Wording: ClearText("Una navetta"),
-			LastWord: eventv1.LastWord_LAST_WORD_ADVICE,
+			LastWord: eventv1.LastWord_LAST_WORD_ADVICE, Matter: eventv1.Matter_MATTER_SERVICE,
 		},
 		&commandv1.RecordMemberRequest{
 			Workspace: DSM, Decision: lockerRequest, Item: tripItem, Wording: ClearText("Un armadietto"), By: e.ids["Ada"],
@@ -76,6 +76,10 @@ func TestStandInsReportsAreLinesOfTheMinutes(t *testing.T) {
 			"Scrivere la lettera.", "Ada and Piero. Written down by Piero.",
 			"The answer is no.", "Un armadietto.", "Request of one member")
 	}
+
+	e.devices["Ada"].ExpectPage(groupAddress+"/roles", nil, http.StatusOK, "“Una navetta”", "as written down: “Una al mese")
+	e.operator.Evaluator("Eva").ExpectPage(departmentPage, nil, http.StatusOK, "“Una navetta”", "!Una al mese")
+	marta.ExpectPage("/w/"+DSM+"/report?initiative="+Orari, nil, http.StatusOK, "“Una navetta”", "!Una al mese")
 
 	// The first minutes were approved after the answer had been written down.
 	ExpectTexts(t, "the first minutes", e.minutes()["page"], "Request or opinion of the group", "Request of Ada",

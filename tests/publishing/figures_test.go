@@ -32,7 +32,7 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 	ExpectCommand(t, 0, "dsm-esempio: figures of", read...)
 	receiver.ExpectPage("/report", "Here, 3 departments", "Includes 1 department on another machine", "!/w/dsm-esempio")
 	receiver.ExpectPage("/report?from=2025-01-01", "Here, 3 departments", "!is not counted here")
-	receiver.ExpectPage("/report?origin=ORIGIN_WRITTEN_LATER", "1 without figures", "1 department on another machine is not counted here")
+	receiver.ExpectPage("/report?origin=ORIGIN_WRITTEN_LATER", "Its file has no figures", "1 department on another machine is not counted here")
 	receiver.ExpectPage("/report?departments=dsm-001", "!another machine")
 	receiver.ExpectPage("/report?place=region/01", "Here, 1 department", "!another machine")
 	receiver.ExpectPage("/report?place=region/08", "Includes 1 department on another machine") // and none of this one

@@ -190,11 +190,11 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	compareResponses(t, one, capital, quarters, requestsOfCounts(0))
 	compareResponses(t, one, capital, quarters, requestsOfCounts(eventv1.Scope_SCOPE_STRATEGIC_PLANNING)[:6])
 	capital.evaluator.ExpectPage("/report?from=2025-01-01&to=2025-03-31", nil, http.StatusOK,
-		"4 without figures for this period", "are not known here", "!no cautions")
+		"Its file has no figures for this choice", "are not known here", "!no cautions")
 	capital.evaluator.ExpectPage("/report?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
 		"4 departments on other machines are not counted here", "!no cautions")
 	capital.evaluator.ExpectPage("/territory?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
-		"Here, 5 departments", "4 without figures for this period")
+		"Here, 5 departments", "Its file has no figures for this choice")
 	capital.evaluator.ExpectPage("/report?departments="+ids[4], nil, http.StatusOK, "Includes 1 department", "File of")
 
 	t.Run("the report without a server", func(t *testing.T) {
@@ -227,7 +227,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	uploadFigures(t, capital.evaluator, version1, figurefiles.Words(strings.Split(version1, "\n")[1], "it"), http.StatusOK)
 	capital.evaluator.ExpectPage("/report", nil, http.StatusOK,
 		"Includes 5 departments", "Dipartimento Nord", "are not known here")
-	capital.evaluator.ExpectPage("/territory", nil, http.StatusOK, "Dipartimento Nord", "2 with a file without matters")
+	capital.evaluator.ExpectPage("/territory", nil, http.StatusOK, "Dipartimento Nord", "File without matters")
 	RecomputeArchive(t, []byte(capital.evaluator.ExpectPage("/v1/export/tavolo-data.zip?place=nation", nil, http.StatusOK)))
 }
 
@@ -312,7 +312,7 @@ func compareResponses(t *testing.T, one, three regionServer, period *apiv1.Evide
 var (
 	tagPattern = regexp.MustCompile(`<[^>]*>`)
 	// unreleasedText matches, in a report, what notReleased leaves out of the responses.
-	unreleasedText = regexp.MustCompile(`(?s) <span class="small signed">[^<]*|<section[^>]*"received".*?</section>`)
+	unreleasedText = regexp.MustCompile(`(?s)\n<span class="small">File of [^<]*|<section[^>]*"received".*?</section>`)
 )
 
 func compareReports(t *testing.T, one, three regionServer, address string) {

@@ -11,6 +11,8 @@ import (
 
 	"tavolo/pkg/sample"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/tests/systemtest"
 )
 
@@ -51,7 +53,7 @@ func (e evaluation) everyLinkOpens(t *testing.T) {
 	opened := map[string]bool{}
 	for _, tab := range []string{
 		e.audit, e.audit + "/decisions", e.audit + "/groups", e.audit + "/data",
-		"/territory", "/territory/departments", "/territory/decisions", "/territory/data", "/table3",
+		"/territory", "/territory/decisions", "/territory/data", "/table3",
 	} {
 		_, content, _ := strings.Cut(e.read(tab+"?period=2025&matter=plans", "!>page/", "!…,"), "<main")
 		for _, match := range linkPattern.FindAllStringSubmatch(content, -1) {
@@ -73,12 +75,12 @@ func (e evaluation) everyLinkOpens(t *testing.T) {
 }
 
 func (e evaluation) countsLeadToTheirLists(t *testing.T) {
-	rows := regexp.MustCompile(`href="([^"]+)" aria-label="(\d+ decisions?):`).FindAllStringSubmatch(e.read(e.audit), -1)
+	rows := regexp.MustCompile(`href="([^"]+)">All (\d+) on`).FindAllStringSubmatch(e.read(e.audit), -1)
 	if len(rows) == 0 {
 		t.Fatal("the overview has no row with decisions")
 	}
 	for _, row := range rows {
-		e.read(html.UnescapeString(row[1]), "<strong>"+row[2]+"</strong>")
+		e.read(html.UnescapeString(row[1]), "<strong>"+row[2]+" decisions</strong>")
 	}
 
 	if got := strings.Count(e.read("/territory/decisions?page=2"), `class="what"`); got != 50 {
@@ -88,6 +90,7 @@ func (e evaluation) countsLeadToTheirLists(t *testing.T) {
 
 	table := e.read("/table3", "133 departments of 135 are missing", "2 to 135 of 135", "Of these, not confirmed", "!chance", "!0 of 0")
 	e.read(find(t, `href="([^"]*answer=engages[^"]*)">2 of 2`, table), "/w/"+e.departments[0], "/w/"+e.departments[1])
+	find(t, `>2 of 2[^<]*</a> <span class="small">(Dipartimento di [^<]+ · Dipartimento di)`, table)
 	e.read("/territory/departments?answer=engages/no", "!/w/"+e.departments[0])
 	e.read("/table3?place="+find(t, `/territory/(region/\d\d)`, e.read(e.audit)), "is not known", "!of 135")
 }
@@ -99,7 +102,7 @@ func (e evaluation) filtersHold(*testing.T) {
 			`value="2025" selected`, `value="plans" selected`, "Families and peer", "!The group and its activities")
 	}
 
-	e.read(e.audit+"/people", `value="2025" selected`, `href="`+e.audit+`"`, "!from=2025")
+	e.read(e.audit+"/people", `value="all" selected`, "Who was there", `href="`+e.audit+`"`, "!from=2025")
 	e.read(e.audit+"/decisions?from=2099-12-31&to=2099-01-01", "before the start date", "No decision matches")
 	e.read("/territory/region/unknown/decisions", "do not have access")
 	for _, query := range []string{"matter=coffee", "period=soon", "from=2025-02-30"} {
@@ -109,12 +112,16 @@ func (e evaluation) filtersHold(*testing.T) {
 
 func (e evaluation) wordsFindDecisions(t *testing.T) {
 	list := e.audit + "/decisions"
-	word := find(t, `class="what"><a[^>]*>«[^»]*? (\pL{6,})`, e.read(list))
+	word := find(t, `class="what"><a[^>]*>“[^”]*? (\pL{6,})`, e.read(list))
 	e.evaluator.ExpectPage(list, url.Values{"words": {strings.ToUpper(word)}}, http.StatusOK, `class="what"`, "!words=")
 	e.evaluator.ExpectPage(list, url.Values{"words": {"zattera"}}, http.StatusOK, "No decision matches")
 }
 
 func (e evaluation) departmentAnswers(t *testing.T) {
+	MustCallAs[commandv1.Receipt](e.Operator(), &commandv1.DescribeInitiative{
+		Workspace: e.departments[0], Initiative: e.group, Title: ClearText("Il piano"),
+		Scope: eventv1.Scope_SCOPE_AREA, Area: eventv1.Area_AREA_REHABILITATION,
+	})
 	list, answer := e.audit+"/decisions?period=2025", "Ne parliamo a marzo."
 	form := find(t, `href="([^"]*/answer\?[^"]*)"`, e.administrator.ExpectPage(list, nil, http.StatusOK))
 	send := func(text string) {
@@ -167,7 +174,7 @@ func (e evaluation) memberReadsHerGroup(*testing.T) {
 
 	for _, tab := range []string{"", "/decisions", "/groups", "/data", "/proposals"} {
 		member.ExpectPage(e.audit+tab, nil, http.StatusForbidden)
-		member.ExpectPage(e.audit+tab+"?initiative="+e.group, nil, http.StatusOK, "!All groups", "!/export/", "!confirmed by them")
+		member.ExpectPage(e.audit+tab+"?initiative="+e.group, nil, http.StatusOK, "!All groups", "!/export/", "!so far")
 	}
 
 	onPlans := e.audit + "/decisions?matter=plans&initiative=" + e.group

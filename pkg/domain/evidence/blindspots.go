@@ -2,7 +2,7 @@ package evidence
 
 import "slices"
 
-// BlindSpotCode names something that a record cannot tell (docs/rules/figures.md, "What the record cannot tell").
+// BlindSpotCode names something that a record cannot tell (docs/rules/earlier-figures.md, "What the record cannot tell").
 type BlindSpotCode string
 
 // The codes must not change, because clients translate them.

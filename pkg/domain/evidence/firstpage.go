@@ -10,7 +10,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// FirstPage is what is said first about a department (docs/rules/figures.md, "The first page").
+// FirstPage is what is said first about a department (docs/rules/figures.md, "The overview").
 type FirstPage struct {
 	// Rows has one row for each of decision.Matters.
 	Rows []MatterRow

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// This file follows agenda items from proposal to effect (docs/rules/figures.md, "The path").
+// This file follows agenda items from proposal to effect (docs/rules/earlier-figures.md, "The path").
 
 // Step is a stage on an item's path.
 type Step string

@@ -10,11 +10,14 @@ import (
 
 // RestrictHeadlines rewrites a request for the key figures of a report, so that it asks only for what the reader may
 // see. Only facilitators get figures that could reveal a vote. Ordinary members and API tokens do not get the
-// underlying rows.
+// underlying rows, and tokens do not get the attendance.
 func RestrictHeadlines(reader *Reader, req *apiv1.ListHeadlinesRequest) {
 	req.Period = reader.restrictStatisticsFilter(req.Period)
 	if reader.isPlainMember() || reader.caller.APITokenID != "" {
 		req.WithRows = false
+	}
+	if reader.caller.APITokenID != "" {
+		req.WithAttendance = false
 	}
 }
 
@@ -37,10 +40,13 @@ func (r Reader) RedactHeadlines(list *apiv1.ListHeadlinesResponse) {
 	if usesAPIToken := r.caller.APITokenID != ""; usesAPIToken {
 		withholdWarningDetails(list)
 	}
-	if !r.isPlainMember() {
-		return
+	if r.isPlainMember() {
+		RedactHeadlinesForMembers(list)
 	}
+}
 
+// RedactHeadlinesForMembers leaves what an ordinary member may read, for a page that the whole group looks at.
+func RedactHeadlinesForMembers(list *apiv1.ListHeadlinesResponse) {
 	withholdUserCount(list.Basis)
 	for _, headline := range list.Headlines {
 		redactHeadlineForMember(headline)
@@ -84,6 +90,9 @@ func redactHeadlineForMember(keyFigure *apiv1.Headline) {
 
 	withholdWhoVouches(keyFigure.FirstPage)
 	withholdUserCount(keyFigure.Basis)
+	if keyFigure.Attendance != nil {
+		keyFigure.Attendance.Users = nil
+	}
 	for _, groupBasis := range keyFigure.Groups {
 		withholdUserCount(groupBasis)
 	}

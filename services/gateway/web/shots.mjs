@@ -336,11 +336,7 @@ async function showPower(notebook) {
 async function evaluate(tavolo) {
   const evaluator = await newDevice(laptop);
   await enterAs(evaluator, tavolo.base, tavolo.link.split("#")[1], "Lia");
-  await shootScreens(evaluator, tavolo, {
-    territory: "/territory",
-    departments: "/territory/departments",
-    table3: "/table3",
-  });
+  await shootScreens(evaluator, tavolo, { territory: "/territory/macro5/centre", table3: "/table3" });
 }
 
 async function shootScreens(evaluator, tavolo, screens) {
@@ -371,12 +367,15 @@ async function paper(tavolo, language) {
   const people = "/w/dsm-valle/audit/people";
   if (!suffix) await shootScreens(reader, tavolo, { people, decisions: "/w/dsm-valle/audit/decisions" });
 
-  const page = await open(reader, tavolo.base, people);
-  const from = page.locator(".mark-key");
+  const page = await open(reader, tavolo.base, "/w/dsm-valle/audit");
+  const from = page.locator(".overview-facts");
   await page.setViewportSize({ ...laptop, width: 1200 });
   await page.evaluate(() => document.fonts.ready);
-  const [key, fourthRow] = await Promise.all([from.boundingBox(), page.locator("tbody tr").nth(3).boundingBox()]);
-  await page.setViewportSize({ width: 1200, height: Math.round(fourthRow.y - key.y) + 16 });
+  const [facts, lastRow] = await Promise.all([
+    from.boundingBox(),
+    page.locator(".subject").nth(1).locator("li").nth(1).boundingBox(),
+  ]);
+  await page.setViewportSize({ width: 1200, height: Math.round(lastRow.y + lastRow.height - facts.y) + 16 });
   await shoot(page, `roles${suffix}`, { from });
 }
 

@@ -125,7 +125,7 @@ func (p SummaryPagePrinter) WriteTerritory(ctx context.Context, w io.Writer, for
 	}
 
 	locale := doc.Locale(terminal.Language())
-	return format.Write(w, locale, report.Territory(locale, input).WithoutLinks())
+	return format.Write(w, locale, report.TerritoryFile(locale, input).WithoutLinks())
 }
 
 func territoryName(regions []string) string {

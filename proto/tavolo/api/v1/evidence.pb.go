@@ -1914,8 +1914,11 @@ type ListFindingsRequest struct {
 	Code string `protobuf:"bytes,621,opt,name=code,proto3" json:"code,omitempty"`
 	// Fills FindingView.questions.
 	WithQuestions bool `protobuf:"varint,622,opt,name=with_questions,json=withQuestions,proto3" json:"with_questions,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// Reports people_added only for votes, and not for agreements or outside decisions. The counts of a signed file
+	// cannot tell these apart, and stay as they are.
+	PeopleAddedOnlyInVotes bool `protobuf:"varint,623,opt,name=people_added_only_in_votes,json=peopleAddedOnlyInVotes,proto3" json:"people_added_only_in_votes,omitempty"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *ListFindingsRequest) Reset() {
@@ -2021,6 +2024,13 @@ func (x *ListFindingsRequest) GetCode() string {
 func (x *ListFindingsRequest) GetWithQuestions() bool {
 	if x != nil {
 		return x.WithQuestions
+	}
+	return false
+}
+
+func (x *ListFindingsRequest) GetPeopleAddedOnlyInVotes() bool {
+	if x != nil {
+		return x.PeopleAddedOnlyInVotes
 	}
 	return false
 }
@@ -5072,7 +5082,7 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\apercent\x18\x03 \x01(\tR\apercent\"5\n" +
 	"\rTableInterval\x12\x10\n" +
 	"\x03low\x18\x01 \x01(\tR\x03low\x12\x12\n" +
-	"\x04high\x18\x02 \x01(\tR\x04high\"\xb3\x03\n" +
+	"\x04high\x18\x02 \x01(\tR\x04high\"\xf0\x03\n" +
 	"\x13ListFindingsRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -5086,7 +5096,8 @@ const file_tavolo_api_v1_evidence_proto_rawDesc = "" +
 	"\acounted\x18\b \x01(\bR\acounted\x12\x17\n" +
 	"\x06latest\x18\xec\x04 \x01(\rR\x06latest\x12\x13\n" +
 	"\x04code\x18\xed\x04 \x01(\tR\x04code\x12&\n" +
-	"\x0ewith_questions\x18\xee\x04 \x01(\bR\rwithQuestions\"\xda\x02\n" +
+	"\x0ewith_questions\x18\xee\x04 \x01(\bR\rwithQuestions\x12;\n" +
+	"\x1apeople_added_only_in_votes\x18\xef\x04 \x01(\bR\x16peopleAddedOnlyInVotes\"\xda\x02\n" +
 	"\x14ListFindingsResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x126\n" +

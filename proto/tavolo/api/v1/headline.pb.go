@@ -54,9 +54,11 @@ type ListHeadlinesRequest struct {
 	// headline still covers all matters. Unset: all.
 	Matter v1.Matter `protobuf:"varint,9,opt,name=matter,proto3,enum=tavolo.event.v1.Matter" json:"matter,omitempty"`
 	// Only with a workspace: fills Caution.wordings for this many decisions, and as many items, of each caution.
-	NamedCases    uint32 `protobuf:"varint,10,opt,name=named_cases,json=namedCases,proto3" json:"named_cases,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	NamedCases uint32 `protobuf:"varint,10,opt,name=named_cases,json=namedCases,proto3" json:"named_cases,omitempty"`
+	// Fills Headline.attendance. It has no effect without a workspace.
+	WithAttendance bool `protobuf:"varint,11,opt,name=with_attendance,json=withAttendance,proto3" json:"with_attendance,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ListHeadlinesRequest) Reset() {
@@ -171,6 +173,13 @@ func (x *ListHeadlinesRequest) GetNamedCases() uint32 {
 		return x.NamedCases
 	}
 	return 0
+}
+
+func (x *ListHeadlinesRequest) GetWithAttendance() bool {
+	if x != nil {
+		return x.WithAttendance
+	}
+	return false
 }
 
 // ListHeadlinesResponse lists headlines by workspace.
@@ -307,7 +316,7 @@ type Headline struct {
 	// Id of the workspace.
 	Workspace string `protobuf:"bytes,1,opt,name=workspace,proto3" json:"workspace,omitempty"`
 	// The median role and the number of decisions by role. It adds all matters together, so no page shows it:
-	// `first_page.rows[].word` replaces it.
+	// `first_page.rows` replaces it.
 	Roles *RoleCount `protobuf:"bytes,2,opt,name=roles,proto3" json:"roles,omitempty"`
 	// What it rests on.
 	Basis *Basis `protobuf:"bytes,3,opt,name=basis,proto3" json:"basis,omitempty"`
@@ -342,7 +351,9 @@ type Headline struct {
 	// Only without a workspace: the department's name.
 	Name string `protobuf:"bytes,852,opt,name=name,proto3" json:"name,omitempty"`
 	// Only for a department of another machine: how decisive roles are spread among its service users.
-	Spread        *Spread `protobuf:"bytes,853,opt,name=spread,proto3" json:"spread,omitempty"`
+	Spread *Spread `protobuf:"bytes,853,opt,name=spread,proto3" json:"spread,omitempty"`
+	// Only with with_attendance: who came to the period's meetings. Absent: no meeting has an attendance list.
+	Attendance    *MeetingAttendance `protobuf:"bytes,854,opt,name=attendance,proto3" json:"attendance,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -510,6 +521,187 @@ func (x *Headline) GetSpread() *Spread {
 	return nil
 }
 
+func (x *Headline) GetAttendance() *MeetingAttendance {
+	if x != nil {
+		return x.Attendance
+	}
+	return nil
+}
+
+// MeetingAttendance counts the people at the meetings that have an attendance list, whether or not these decided
+// anything. A working group is part of its meeting.
+type MeetingAttendance struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Number of meetings.
+	Meetings uint32 `protobuf:"varint,1,opt,name=meetings,proto3" json:"meetings,omitempty"`
+	// Number of different people, counted in each group.
+	People uint32 `protobuf:"varint,2,opt,name=people,proto3" json:"people,omitempty"`
+	// Number of people at the smallest meeting.
+	FewestPeople uint32 `protobuf:"varint,3,opt,name=fewest_people,json=fewestPeople,proto3" json:"fewest_people,omitempty"`
+	// Number of people at the largest meeting.
+	MostPeople uint32 `protobuf:"varint,4,opt,name=most_people,json=mostPeople,proto3" json:"most_people,omitempty"`
+	// Number of the initiatives that met.
+	Groups uint32 `protobuf:"varint,5,opt,name=groups,proto3" json:"groups,omitempty"`
+	// The service users among them. Absent: withheld.
+	Users         *UsersAttendance `protobuf:"bytes,6,opt,name=users,proto3" json:"users,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MeetingAttendance) Reset() {
+	*x = MeetingAttendance{}
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MeetingAttendance) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MeetingAttendance) ProtoMessage() {}
+
+func (x *MeetingAttendance) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MeetingAttendance.ProtoReflect.Descriptor instead.
+func (*MeetingAttendance) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *MeetingAttendance) GetMeetings() uint32 {
+	if x != nil {
+		return x.Meetings
+	}
+	return 0
+}
+
+func (x *MeetingAttendance) GetPeople() uint32 {
+	if x != nil {
+		return x.People
+	}
+	return 0
+}
+
+func (x *MeetingAttendance) GetFewestPeople() uint32 {
+	if x != nil {
+		return x.FewestPeople
+	}
+	return 0
+}
+
+func (x *MeetingAttendance) GetMostPeople() uint32 {
+	if x != nil {
+		return x.MostPeople
+	}
+	return 0
+}
+
+func (x *MeetingAttendance) GetGroups() uint32 {
+	if x != nil {
+		return x.Groups
+	}
+	return 0
+}
+
+func (x *MeetingAttendance) GetUsers() *UsersAttendance {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+// UsersAttendance counts the service users at meetings. Its last three fields leave out the uncertain meetings.
+type UsersAttendance struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Number of different service users, counted in each group. With uncertain meetings it is a minimum.
+	People uint32 `protobuf:"varint,1,opt,name=people,proto3" json:"people,omitempty"`
+	// Number of meetings with people who are not named or whose side is unknown.
+	UncertainMeetings uint32 `protobuf:"varint,2,opt,name=uncertain_meetings,json=uncertainMeetings,proto3" json:"uncertain_meetings,omitempty"`
+	// Number of meetings without a service user.
+	MeetingsWithout uint32 `protobuf:"varint,3,opt,name=meetings_without,json=meetingsWithout,proto3" json:"meetings_without,omitempty"`
+	// The lowest number at a meeting that had any.
+	Fewest uint32 `protobuf:"varint,4,opt,name=fewest,proto3" json:"fewest,omitempty"`
+	// The highest number at a meeting.
+	Most          uint32 `protobuf:"varint,5,opt,name=most,proto3" json:"most,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UsersAttendance) Reset() {
+	*x = UsersAttendance{}
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UsersAttendance) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UsersAttendance) ProtoMessage() {}
+
+func (x *UsersAttendance) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UsersAttendance.ProtoReflect.Descriptor instead.
+func (*UsersAttendance) Descriptor() ([]byte, []int) {
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *UsersAttendance) GetPeople() uint32 {
+	if x != nil {
+		return x.People
+	}
+	return 0
+}
+
+func (x *UsersAttendance) GetUncertainMeetings() uint32 {
+	if x != nil {
+		return x.UncertainMeetings
+	}
+	return 0
+}
+
+func (x *UsersAttendance) GetMeetingsWithout() uint32 {
+	if x != nil {
+		return x.MeetingsWithout
+	}
+	return 0
+}
+
+func (x *UsersAttendance) GetFewest() uint32 {
+	if x != nil {
+		return x.Fewest
+	}
+	return 0
+}
+
+func (x *UsersAttendance) GetMost() uint32 {
+	if x != nil {
+		return x.Most
+	}
+	return 0
+}
+
 // RoleCount is a median role with its cases.
 type RoleCount struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -525,7 +717,7 @@ type RoleCount struct {
 
 func (x *RoleCount) Reset() {
 	*x = RoleCount{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -537,7 +729,7 @@ func (x *RoleCount) String() string {
 func (*RoleCount) ProtoMessage() {}
 
 func (x *RoleCount) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[3]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -550,7 +742,7 @@ func (x *RoleCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoleCount.ProtoReflect.Descriptor instead.
 func (*RoleCount) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{3}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *RoleCount) GetRole() string {
@@ -603,7 +795,7 @@ type Basis struct {
 
 func (x *Basis) Reset() {
 	*x = Basis{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -615,7 +807,7 @@ func (x *Basis) String() string {
 func (*Basis) ProtoMessage() {}
 
 func (x *Basis) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[4]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -628,7 +820,7 @@ func (x *Basis) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Basis.ProtoReflect.Descriptor instead.
 func (*Basis) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{4}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Basis) GetDecisions() uint32 {
@@ -718,7 +910,7 @@ type Vouching struct {
 
 func (x *Vouching) Reset() {
 	*x = Vouching{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -730,7 +922,7 @@ func (x *Vouching) String() string {
 func (*Vouching) ProtoMessage() {}
 
 func (x *Vouching) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[5]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -743,7 +935,7 @@ func (x *Vouching) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vouching.ProtoReflect.Descriptor instead.
 func (*Vouching) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{5}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Vouching) GetConfirmedByUsers() uint32 {
@@ -790,7 +982,7 @@ type RoleCheck struct {
 
 func (x *RoleCheck) Reset() {
 	*x = RoleCheck{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[6]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -802,7 +994,7 @@ func (x *RoleCheck) String() string {
 func (*RoleCheck) ProtoMessage() {}
 
 func (x *RoleCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[6]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -815,7 +1007,7 @@ func (x *RoleCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoleCheck.ProtoReflect.Descriptor instead.
 func (*RoleCheck) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{6}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RoleCheck) GetCode() string {
@@ -877,7 +1069,7 @@ type Caution struct {
 
 func (x *Caution) Reset() {
 	*x = Caution{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[7]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -889,7 +1081,7 @@ func (x *Caution) String() string {
 func (*Caution) ProtoMessage() {}
 
 func (x *Caution) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[7]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -902,7 +1094,7 @@ func (x *Caution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Caution.ProtoReflect.Descriptor instead.
 func (*Caution) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{7}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Caution) GetCode() string {
@@ -1013,7 +1205,7 @@ type Direction struct {
 
 func (x *Direction) Reset() {
 	*x = Direction{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[8]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1025,7 +1217,7 @@ func (x *Direction) String() string {
 func (*Direction) ProtoMessage() {}
 
 func (x *Direction) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[8]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1038,7 +1230,7 @@ func (x *Direction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Direction.ProtoReflect.Descriptor instead.
 func (*Direction) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{8}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Direction) GetCode() string {
@@ -1108,7 +1300,7 @@ type VoteRow struct {
 
 func (x *VoteRow) Reset() {
 	*x = VoteRow{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[9]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1120,7 +1312,7 @@ func (x *VoteRow) String() string {
 func (*VoteRow) ProtoMessage() {}
 
 func (x *VoteRow) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[9]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1133,7 +1325,7 @@ func (x *VoteRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoteRow.ProtoReflect.Descriptor instead.
 func (*VoteRow) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{9}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *VoteRow) GetDecision() string {
@@ -1249,7 +1441,7 @@ type ProposalRow struct {
 
 func (x *ProposalRow) Reset() {
 	*x = ProposalRow{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1261,7 +1453,7 @@ func (x *ProposalRow) String() string {
 func (*ProposalRow) ProtoMessage() {}
 
 func (x *ProposalRow) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[10]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1274,7 +1466,7 @@ func (x *ProposalRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposalRow.ProtoReflect.Descriptor instead.
 func (*ProposalRow) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{10}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ProposalRow) GetItem() string {
@@ -1316,7 +1508,7 @@ type GetOwnMarkRequest struct {
 
 func (x *GetOwnMarkRequest) Reset() {
 	*x = GetOwnMarkRequest{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1328,7 +1520,7 @@ func (x *GetOwnMarkRequest) String() string {
 func (*GetOwnMarkRequest) ProtoMessage() {}
 
 func (x *GetOwnMarkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[11]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1341,7 +1533,7 @@ func (x *GetOwnMarkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnMarkRequest.ProtoReflect.Descriptor instead.
 func (*GetOwnMarkRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{11}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *GetOwnMarkRequest) GetWorkspace() string {
@@ -1383,7 +1575,7 @@ type GetOwnMarkResponse struct {
 
 func (x *GetOwnMarkResponse) Reset() {
 	*x = GetOwnMarkResponse{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1395,7 +1587,7 @@ func (x *GetOwnMarkResponse) String() string {
 func (*GetOwnMarkResponse) ProtoMessage() {}
 
 func (x *GetOwnMarkResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[12]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1408,7 +1600,7 @@ func (x *GetOwnMarkResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOwnMarkResponse.ProtoReflect.Descriptor instead.
 func (*GetOwnMarkResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{12}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *GetOwnMarkResponse) GetImportant() bool {
@@ -1431,7 +1623,7 @@ type PublicMeetingsRequest struct {
 
 func (x *PublicMeetingsRequest) Reset() {
 	*x = PublicMeetingsRequest{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1443,7 +1635,7 @@ func (x *PublicMeetingsRequest) String() string {
 func (*PublicMeetingsRequest) ProtoMessage() {}
 
 func (x *PublicMeetingsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[13]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1456,7 +1648,7 @@ func (x *PublicMeetingsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicMeetingsRequest.ProtoReflect.Descriptor instead.
 func (*PublicMeetingsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{13}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *PublicMeetingsRequest) GetWorkspace() string {
@@ -1484,7 +1676,7 @@ type PublicMeetingsResponse struct {
 
 func (x *PublicMeetingsResponse) Reset() {
 	*x = PublicMeetingsResponse{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[14]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1496,7 +1688,7 @@ func (x *PublicMeetingsResponse) String() string {
 func (*PublicMeetingsResponse) ProtoMessage() {}
 
 func (x *PublicMeetingsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[14]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1509,7 +1701,7 @@ func (x *PublicMeetingsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicMeetingsResponse.ProtoReflect.Descriptor instead.
 func (*PublicMeetingsResponse) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *PublicMeetingsResponse) GetMeetings() []*PublicMeeting {
@@ -1542,7 +1734,7 @@ type PublicMeeting struct {
 
 func (x *PublicMeeting) Reset() {
 	*x = PublicMeeting{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[15]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1554,7 +1746,7 @@ func (x *PublicMeeting) String() string {
 func (*PublicMeeting) ProtoMessage() {}
 
 func (x *PublicMeeting) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[15]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1567,7 +1759,7 @@ func (x *PublicMeeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicMeeting.ProtoReflect.Descriptor instead.
 func (*PublicMeeting) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *PublicMeeting) GetSession() string {
@@ -1646,7 +1838,7 @@ type PublicDecisionsRequest struct {
 
 func (x *PublicDecisionsRequest) Reset() {
 	*x = PublicDecisionsRequest{}
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[16]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1658,7 +1850,7 @@ func (x *PublicDecisionsRequest) String() string {
 func (*PublicDecisionsRequest) ProtoMessage() {}
 
 func (x *PublicDecisionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_api_v1_headline_proto_msgTypes[16]
+	mi := &file_tavolo_api_v1_headline_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1671,7 +1863,7 @@ func (x *PublicDecisionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicDecisionsRequest.ProtoReflect.Descriptor instead.
 func (*PublicDecisionsRequest) Descriptor() ([]byte, []int) {
-	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_api_v1_headline_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PublicDecisionsRequest) GetWorkspace() string {
@@ -1734,7 +1926,7 @@ var File_tavolo_api_v1_headline_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\n" +
-	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a tavolo/api/v1/decisionlist.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xfe\x03\n" +
+	"\x1ctavolo/api/v1/headline.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/access.proto\x1a tavolo/api/v1/decisionlist.proto\x1a\x1ctavolo/api/v1/evidence.proto\x1a\x1dtavolo/api/v1/firstpage.proto\x1a\x19tavolo/api/v1/group.proto\x1a\x18tavolo/api/v1/path.proto\x1a\x1ftavolo/api/v1/personroles.proto\x1a\x19tavolo/api/v1/roles.proto\x1a\x1ftavolo/command/v1/command.proto\x1a tavolo/command/v1/headline.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa7\x04\n" +
 	"\x14ListHeadlinesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x125\n" +
 	"\x06period\x18\x02 \x01(\v2\x1d.tavolo.api.v1.EvidencePeriodR\x06period\x12\x1e\n" +
@@ -1752,7 +1944,8 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\x06matter\x18\t \x01(\x0e2\x17.tavolo.event.v1.MatterR\x06matter\x12\x1f\n" +
 	"\vnamed_cases\x18\n" +
 	" \x01(\rR\n" +
-	"namedCases\"\xd8\x03\n" +
+	"namedCases\x12'\n" +
+	"\x0fwith_attendance\x18\v \x01(\bR\x0ewithAttendance\"\xd8\x03\n" +
 	"\x15ListHeadlinesResponse\x12\x14\n" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x125\n" +
@@ -1763,7 +1956,7 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"\tdirection\x18\a \x01(\v2\x18.tavolo.api.v1.DirectionR\tdirection\x12(\n" +
 	"\x04path\x18\xa5\x01 \x01(\v2\x13.tavolo.api.v1.PathR\x04path\x12+\n" +
 	"\x11received_left_out\x18\xaf\x01 \x01(\rR\x0freceivedLeftOut\x12=\n" +
-	"\bleft_out\x18\xd2\x06 \x03(\v2!.tavolo.api.v1.ReceivedDepartmentR\aleftOut\"\xf6\a\n" +
+	"\bleft_out\x18\xd2\x06 \x03(\v2!.tavolo.api.v1.ReceivedDepartmentR\aleftOut\"\xb9\b\n" +
 	"\bHeadline\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12.\n" +
 	"\x05roles\x18\x02 \x01(\v2\x18.tavolo.api.v1.RoleCountR\x05roles\x12*\n" +
@@ -1786,10 +1979,27 @@ const file_tavolo_api_v1_headline_proto_rawDesc = "" +
 	"first_page\x18\xd2\x06 \x01(\v2\x18.tavolo.api.v1.FirstPageR\tfirstPage\x128\n" +
 	"\fpublic_plans\x18\xd3\x06 \x03(\v2\x14.tavolo.api.v1.QuoteR\vpublicPlans\x12\x13\n" +
 	"\x04name\x18\xd4\x06 \x01(\tR\x04name\x12.\n" +
-	"\x06spread\x18\xd5\x06 \x01(\v2\x15.tavolo.api.v1.SpreadR\x06spread\x1aO\n" +
+	"\x06spread\x18\xd5\x06 \x01(\v2\x15.tavolo.api.v1.SpreadR\x06spread\x12A\n" +
+	"\n" +
+	"attendance\x18\xd6\x06 \x01(\v2 .tavolo.api.v1.MeetingAttendanceR\n" +
+	"attendance\x1aO\n" +
 	"\vGroupsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12*\n" +
-	"\x05value\x18\x02 \x01(\v2\x14.tavolo.api.v1.BasisR\x05value:\x028\x01\"\xc6\x01\n" +
+	"\x05value\x18\x02 \x01(\v2\x14.tavolo.api.v1.BasisR\x05value:\x028\x01\"\xdb\x01\n" +
+	"\x11MeetingAttendance\x12\x1a\n" +
+	"\bmeetings\x18\x01 \x01(\rR\bmeetings\x12\x16\n" +
+	"\x06people\x18\x02 \x01(\rR\x06people\x12#\n" +
+	"\rfewest_people\x18\x03 \x01(\rR\ffewestPeople\x12\x1f\n" +
+	"\vmost_people\x18\x04 \x01(\rR\n" +
+	"mostPeople\x12\x16\n" +
+	"\x06groups\x18\x05 \x01(\rR\x06groups\x124\n" +
+	"\x05users\x18\x06 \x01(\v2\x1e.tavolo.api.v1.UsersAttendanceR\x05users\"\xaf\x01\n" +
+	"\x0fUsersAttendance\x12\x16\n" +
+	"\x06people\x18\x01 \x01(\rR\x06people\x12-\n" +
+	"\x12uncertain_meetings\x18\x02 \x01(\rR\x11uncertainMeetings\x12)\n" +
+	"\x10meetings_without\x18\x03 \x01(\rR\x0fmeetingsWithout\x12\x16\n" +
+	"\x06fewest\x18\x04 \x01(\rR\x06fewest\x12\x12\n" +
+	"\x04most\x18\x05 \x01(\rR\x04most\"\xc6\x01\n" +
 	"\tRoleCount\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\tR\x04role\x12\x14\n" +
 	"\x05cases\x18\x02 \x01(\rR\x05cases\x12N\n" +
@@ -1925,119 +2135,123 @@ func file_tavolo_api_v1_headline_proto_rawDescGZIP() []byte {
 	return file_tavolo_api_v1_headline_proto_rawDescData
 }
 
-var file_tavolo_api_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_tavolo_api_v1_headline_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
 var file_tavolo_api_v1_headline_proto_goTypes = []any{
 	(*ListHeadlinesRequest)(nil),           // 0: tavolo.api.v1.ListHeadlinesRequest
 	(*ListHeadlinesResponse)(nil),          // 1: tavolo.api.v1.ListHeadlinesResponse
 	(*Headline)(nil),                       // 2: tavolo.api.v1.Headline
-	(*RoleCount)(nil),                      // 3: tavolo.api.v1.RoleCount
-	(*Basis)(nil),                          // 4: tavolo.api.v1.Basis
-	(*Vouching)(nil),                       // 5: tavolo.api.v1.Vouching
-	(*RoleCheck)(nil),                      // 6: tavolo.api.v1.RoleCheck
-	(*Caution)(nil),                        // 7: tavolo.api.v1.Caution
-	(*Direction)(nil),                      // 8: tavolo.api.v1.Direction
-	(*VoteRow)(nil),                        // 9: tavolo.api.v1.VoteRow
-	(*ProposalRow)(nil),                    // 10: tavolo.api.v1.ProposalRow
-	(*GetOwnMarkRequest)(nil),              // 11: tavolo.api.v1.GetOwnMarkRequest
-	(*GetOwnMarkResponse)(nil),             // 12: tavolo.api.v1.GetOwnMarkResponse
-	(*PublicMeetingsRequest)(nil),          // 13: tavolo.api.v1.PublicMeetingsRequest
-	(*PublicMeetingsResponse)(nil),         // 14: tavolo.api.v1.PublicMeetingsResponse
-	(*PublicMeeting)(nil),                  // 15: tavolo.api.v1.PublicMeeting
-	(*PublicDecisionsRequest)(nil),         // 16: tavolo.api.v1.PublicDecisionsRequest
-	nil,                                    // 17: tavolo.api.v1.Headline.GroupsEntry
-	nil,                                    // 18: tavolo.api.v1.RoleCount.DistributionEntry
-	nil,                                    // 19: tavolo.api.v1.Caution.WordingsEntry
-	(*EvidencePeriod)(nil),                 // 20: tavolo.api.v1.EvidencePeriod
-	(v1.Scope)(0),                          // 21: tavolo.event.v1.Scope
-	(v1.Area)(0),                           // 22: tavolo.event.v1.Area
-	(v1.Stage)(0),                          // 23: tavolo.event.v1.Stage
-	(v1.SessionKind)(0),                    // 24: tavolo.event.v1.SessionKind
-	(v1.Matter)(0),                         // 25: tavolo.event.v1.Matter
-	(*timestamppb.Timestamp)(nil),          // 26: google.protobuf.Timestamp
-	(*Path)(nil),                           // 27: tavolo.api.v1.Path
-	(*ReceivedDepartment)(nil),             // 28: tavolo.api.v1.ReceivedDepartment
-	(*BallotSpan)(nil),                     // 29: tavolo.api.v1.BallotSpan
-	(*TableShare)(nil),                     // 30: tavolo.api.v1.TableShare
-	(*BlindSpot)(nil),                      // 31: tavolo.api.v1.BlindSpot
-	(*FirstPage)(nil),                      // 32: tavolo.api.v1.FirstPage
-	(*Quote)(nil),                          // 33: tavolo.api.v1.Quote
-	(*Spread)(nil),                         // 34: tavolo.api.v1.Spread
-	(*ShareDifference)(nil),                // 35: tavolo.api.v1.ShareDifference
-	(Origin)(0),                            // 36: tavolo.api.v1.Origin
-	(*ListPage)(nil),                       // 37: tavolo.api.v1.ListPage
-	(*ListEvaluatedDecisionsRequest)(nil),  // 38: tavolo.api.v1.ListEvaluatedDecisionsRequest
-	(*ListYearsRequest)(nil),               // 39: tavolo.api.v1.ListYearsRequest
-	(*v11.AnswerCaution)(nil),              // 40: tavolo.command.v1.AnswerCaution
-	(*v11.MarkItem)(nil),                   // 41: tavolo.command.v1.MarkItem
-	(*ListEvaluatedDecisionsResponse)(nil), // 42: tavolo.api.v1.ListEvaluatedDecisionsResponse
-	(*ListYearsResponse)(nil),              // 43: tavolo.api.v1.ListYearsResponse
-	(*v11.Receipt)(nil),                    // 44: tavolo.command.v1.Receipt
+	(*MeetingAttendance)(nil),              // 3: tavolo.api.v1.MeetingAttendance
+	(*UsersAttendance)(nil),                // 4: tavolo.api.v1.UsersAttendance
+	(*RoleCount)(nil),                      // 5: tavolo.api.v1.RoleCount
+	(*Basis)(nil),                          // 6: tavolo.api.v1.Basis
+	(*Vouching)(nil),                       // 7: tavolo.api.v1.Vouching
+	(*RoleCheck)(nil),                      // 8: tavolo.api.v1.RoleCheck
+	(*Caution)(nil),                        // 9: tavolo.api.v1.Caution
+	(*Direction)(nil),                      // 10: tavolo.api.v1.Direction
+	(*VoteRow)(nil),                        // 11: tavolo.api.v1.VoteRow
+	(*ProposalRow)(nil),                    // 12: tavolo.api.v1.ProposalRow
+	(*GetOwnMarkRequest)(nil),              // 13: tavolo.api.v1.GetOwnMarkRequest
+	(*GetOwnMarkResponse)(nil),             // 14: tavolo.api.v1.GetOwnMarkResponse
+	(*PublicMeetingsRequest)(nil),          // 15: tavolo.api.v1.PublicMeetingsRequest
+	(*PublicMeetingsResponse)(nil),         // 16: tavolo.api.v1.PublicMeetingsResponse
+	(*PublicMeeting)(nil),                  // 17: tavolo.api.v1.PublicMeeting
+	(*PublicDecisionsRequest)(nil),         // 18: tavolo.api.v1.PublicDecisionsRequest
+	nil,                                    // 19: tavolo.api.v1.Headline.GroupsEntry
+	nil,                                    // 20: tavolo.api.v1.RoleCount.DistributionEntry
+	nil,                                    // 21: tavolo.api.v1.Caution.WordingsEntry
+	(*EvidencePeriod)(nil),                 // 22: tavolo.api.v1.EvidencePeriod
+	(v1.Scope)(0),                          // 23: tavolo.event.v1.Scope
+	(v1.Area)(0),                           // 24: tavolo.event.v1.Area
+	(v1.Stage)(0),                          // 25: tavolo.event.v1.Stage
+	(v1.SessionKind)(0),                    // 26: tavolo.event.v1.SessionKind
+	(v1.Matter)(0),                         // 27: tavolo.event.v1.Matter
+	(*timestamppb.Timestamp)(nil),          // 28: google.protobuf.Timestamp
+	(*Path)(nil),                           // 29: tavolo.api.v1.Path
+	(*ReceivedDepartment)(nil),             // 30: tavolo.api.v1.ReceivedDepartment
+	(*BallotSpan)(nil),                     // 31: tavolo.api.v1.BallotSpan
+	(*TableShare)(nil),                     // 32: tavolo.api.v1.TableShare
+	(*BlindSpot)(nil),                      // 33: tavolo.api.v1.BlindSpot
+	(*FirstPage)(nil),                      // 34: tavolo.api.v1.FirstPage
+	(*Quote)(nil),                          // 35: tavolo.api.v1.Quote
+	(*Spread)(nil),                         // 36: tavolo.api.v1.Spread
+	(*ShareDifference)(nil),                // 37: tavolo.api.v1.ShareDifference
+	(Origin)(0),                            // 38: tavolo.api.v1.Origin
+	(*ListPage)(nil),                       // 39: tavolo.api.v1.ListPage
+	(*ListEvaluatedDecisionsRequest)(nil),  // 40: tavolo.api.v1.ListEvaluatedDecisionsRequest
+	(*ListYearsRequest)(nil),               // 41: tavolo.api.v1.ListYearsRequest
+	(*v11.AnswerCaution)(nil),              // 42: tavolo.command.v1.AnswerCaution
+	(*v11.MarkItem)(nil),                   // 43: tavolo.command.v1.MarkItem
+	(*ListEvaluatedDecisionsResponse)(nil), // 44: tavolo.api.v1.ListEvaluatedDecisionsResponse
+	(*ListYearsResponse)(nil),              // 45: tavolo.api.v1.ListYearsResponse
+	(*v11.Receipt)(nil),                    // 46: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_headline_proto_depIdxs = []int32{
-	20, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
-	21, // 1: tavolo.api.v1.ListHeadlinesRequest.scope:type_name -> tavolo.event.v1.Scope
-	22, // 2: tavolo.api.v1.ListHeadlinesRequest.area:type_name -> tavolo.event.v1.Area
-	23, // 3: tavolo.api.v1.ListHeadlinesRequest.stage:type_name -> tavolo.event.v1.Stage
-	24, // 4: tavolo.api.v1.ListHeadlinesRequest.kind:type_name -> tavolo.event.v1.SessionKind
-	25, // 5: tavolo.api.v1.ListHeadlinesRequest.matter:type_name -> tavolo.event.v1.Matter
-	26, // 6: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
-	26, // 7: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
+	22, // 0: tavolo.api.v1.ListHeadlinesRequest.period:type_name -> tavolo.api.v1.EvidencePeriod
+	23, // 1: tavolo.api.v1.ListHeadlinesRequest.scope:type_name -> tavolo.event.v1.Scope
+	24, // 2: tavolo.api.v1.ListHeadlinesRequest.area:type_name -> tavolo.event.v1.Area
+	25, // 3: tavolo.api.v1.ListHeadlinesRequest.stage:type_name -> tavolo.event.v1.Stage
+	26, // 4: tavolo.api.v1.ListHeadlinesRequest.kind:type_name -> tavolo.event.v1.SessionKind
+	27, // 5: tavolo.api.v1.ListHeadlinesRequest.matter:type_name -> tavolo.event.v1.Matter
+	28, // 6: tavolo.api.v1.ListHeadlinesResponse.as_of:type_name -> google.protobuf.Timestamp
+	28, // 7: tavolo.api.v1.ListHeadlinesResponse.known_at:type_name -> google.protobuf.Timestamp
 	2,  // 8: tavolo.api.v1.ListHeadlinesResponse.headlines:type_name -> tavolo.api.v1.Headline
-	4,  // 9: tavolo.api.v1.ListHeadlinesResponse.basis:type_name -> tavolo.api.v1.Basis
-	8,  // 10: tavolo.api.v1.ListHeadlinesResponse.direction:type_name -> tavolo.api.v1.Direction
-	27, // 11: tavolo.api.v1.ListHeadlinesResponse.path:type_name -> tavolo.api.v1.Path
-	28, // 12: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
-	3,  // 13: tavolo.api.v1.Headline.roles:type_name -> tavolo.api.v1.RoleCount
-	4,  // 14: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
-	6,  // 15: tavolo.api.v1.Headline.checks:type_name -> tavolo.api.v1.RoleCheck
-	7,  // 16: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
-	8,  // 17: tavolo.api.v1.Headline.direction:type_name -> tavolo.api.v1.Direction
-	29, // 18: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
-	17, // 19: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
-	9,  // 20: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
-	10, // 21: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
-	30, // 22: tavolo.api.v1.Headline.new_users:type_name -> tavolo.api.v1.TableShare
-	27, // 23: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
-	31, // 24: tavolo.api.v1.Headline.blind_spots:type_name -> tavolo.api.v1.BlindSpot
-	32, // 25: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
-	33, // 26: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
-	34, // 27: tavolo.api.v1.Headline.spread:type_name -> tavolo.api.v1.Spread
-	18, // 28: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
-	5,  // 29: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
-	3,  // 30: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
-	30, // 31: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
-	30, // 32: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
-	26, // 33: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
-	19, // 34: tavolo.api.v1.Caution.wordings:type_name -> tavolo.api.v1.Caution.WordingsEntry
-	35, // 35: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
-	26, // 36: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
-	26, // 37: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
-	36, // 38: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
-	26, // 39: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
-	25, // 40: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
-	26, // 41: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
-	15, // 42: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
-	26, // 43: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
-	37, // 44: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
-	22, // 45: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
-	4,  // 46: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
-	0,  // 47: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
-	38, // 48: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:input_type -> tavolo.api.v1.ListEvaluatedDecisionsRequest
-	39, // 49: tavolo.api.v1.HeadlineService.ListYears:input_type -> tavolo.api.v1.ListYearsRequest
-	40, // 50: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
-	41, // 51: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
-	11, // 52: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
-	1,  // 53: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
-	42, // 54: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:output_type -> tavolo.api.v1.ListEvaluatedDecisionsResponse
-	43, // 55: tavolo.api.v1.HeadlineService.ListYears:output_type -> tavolo.api.v1.ListYearsResponse
-	44, // 56: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
-	44, // 57: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
-	12, // 58: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
-	53, // [53:59] is the sub-list for method output_type
-	47, // [47:53] is the sub-list for method input_type
-	47, // [47:47] is the sub-list for extension type_name
-	47, // [47:47] is the sub-list for extension extendee
-	0,  // [0:47] is the sub-list for field type_name
+	6,  // 9: tavolo.api.v1.ListHeadlinesResponse.basis:type_name -> tavolo.api.v1.Basis
+	10, // 10: tavolo.api.v1.ListHeadlinesResponse.direction:type_name -> tavolo.api.v1.Direction
+	29, // 11: tavolo.api.v1.ListHeadlinesResponse.path:type_name -> tavolo.api.v1.Path
+	30, // 12: tavolo.api.v1.ListHeadlinesResponse.left_out:type_name -> tavolo.api.v1.ReceivedDepartment
+	5,  // 13: tavolo.api.v1.Headline.roles:type_name -> tavolo.api.v1.RoleCount
+	6,  // 14: tavolo.api.v1.Headline.basis:type_name -> tavolo.api.v1.Basis
+	8,  // 15: tavolo.api.v1.Headline.checks:type_name -> tavolo.api.v1.RoleCheck
+	9,  // 16: tavolo.api.v1.Headline.cautions:type_name -> tavolo.api.v1.Caution
+	10, // 17: tavolo.api.v1.Headline.direction:type_name -> tavolo.api.v1.Direction
+	31, // 18: tavolo.api.v1.Headline.ballots:type_name -> tavolo.api.v1.BallotSpan
+	19, // 19: tavolo.api.v1.Headline.groups:type_name -> tavolo.api.v1.Headline.GroupsEntry
+	11, // 20: tavolo.api.v1.Headline.votes:type_name -> tavolo.api.v1.VoteRow
+	12, // 21: tavolo.api.v1.Headline.proposals:type_name -> tavolo.api.v1.ProposalRow
+	32, // 22: tavolo.api.v1.Headline.new_users:type_name -> tavolo.api.v1.TableShare
+	29, // 23: tavolo.api.v1.Headline.path:type_name -> tavolo.api.v1.Path
+	33, // 24: tavolo.api.v1.Headline.blind_spots:type_name -> tavolo.api.v1.BlindSpot
+	34, // 25: tavolo.api.v1.Headline.first_page:type_name -> tavolo.api.v1.FirstPage
+	35, // 26: tavolo.api.v1.Headline.public_plans:type_name -> tavolo.api.v1.Quote
+	36, // 27: tavolo.api.v1.Headline.spread:type_name -> tavolo.api.v1.Spread
+	3,  // 28: tavolo.api.v1.Headline.attendance:type_name -> tavolo.api.v1.MeetingAttendance
+	4,  // 29: tavolo.api.v1.MeetingAttendance.users:type_name -> tavolo.api.v1.UsersAttendance
+	20, // 30: tavolo.api.v1.RoleCount.distribution:type_name -> tavolo.api.v1.RoleCount.DistributionEntry
+	7,  // 31: tavolo.api.v1.Basis.vouching:type_name -> tavolo.api.v1.Vouching
+	5,  // 32: tavolo.api.v1.RoleCheck.roles:type_name -> tavolo.api.v1.RoleCount
+	32, // 33: tavolo.api.v1.Caution.share:type_name -> tavolo.api.v1.TableShare
+	32, // 34: tavolo.api.v1.Caution.others:type_name -> tavolo.api.v1.TableShare
+	28, // 35: tavolo.api.v1.Caution.answered_at:type_name -> google.protobuf.Timestamp
+	21, // 36: tavolo.api.v1.Caution.wordings:type_name -> tavolo.api.v1.Caution.WordingsEntry
+	37, // 37: tavolo.api.v1.Direction.difference:type_name -> tavolo.api.v1.ShareDifference
+	28, // 38: tavolo.api.v1.Direction.split:type_name -> google.protobuf.Timestamp
+	28, // 39: tavolo.api.v1.VoteRow.closed_at:type_name -> google.protobuf.Timestamp
+	38, // 40: tavolo.api.v1.VoteRow.origin:type_name -> tavolo.api.v1.Origin
+	28, // 41: tavolo.api.v1.VoteRow.done_on:type_name -> google.protobuf.Timestamp
+	27, // 42: tavolo.api.v1.VoteRow.matter:type_name -> tavolo.event.v1.Matter
+	28, // 43: tavolo.api.v1.PublicMeetingsRequest.from:type_name -> google.protobuf.Timestamp
+	17, // 44: tavolo.api.v1.PublicMeetingsResponse.meetings:type_name -> tavolo.api.v1.PublicMeeting
+	28, // 45: tavolo.api.v1.PublicMeeting.starts_at:type_name -> google.protobuf.Timestamp
+	39, // 46: tavolo.api.v1.PublicDecisionsRequest.page:type_name -> tavolo.api.v1.ListPage
+	24, // 47: tavolo.api.v1.PublicDecisionsRequest.area:type_name -> tavolo.event.v1.Area
+	6,  // 48: tavolo.api.v1.Headline.GroupsEntry.value:type_name -> tavolo.api.v1.Basis
+	0,  // 49: tavolo.api.v1.HeadlineService.ListHeadlines:input_type -> tavolo.api.v1.ListHeadlinesRequest
+	40, // 50: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:input_type -> tavolo.api.v1.ListEvaluatedDecisionsRequest
+	41, // 51: tavolo.api.v1.HeadlineService.ListYears:input_type -> tavolo.api.v1.ListYearsRequest
+	42, // 52: tavolo.api.v1.HeadlineService.AnswerCaution:input_type -> tavolo.command.v1.AnswerCaution
+	43, // 53: tavolo.api.v1.HeadlineService.MarkItem:input_type -> tavolo.command.v1.MarkItem
+	13, // 54: tavolo.api.v1.HeadlineService.GetOwnMark:input_type -> tavolo.api.v1.GetOwnMarkRequest
+	1,  // 55: tavolo.api.v1.HeadlineService.ListHeadlines:output_type -> tavolo.api.v1.ListHeadlinesResponse
+	44, // 56: tavolo.api.v1.HeadlineService.ListEvaluatedDecisions:output_type -> tavolo.api.v1.ListEvaluatedDecisionsResponse
+	45, // 57: tavolo.api.v1.HeadlineService.ListYears:output_type -> tavolo.api.v1.ListYearsResponse
+	46, // 58: tavolo.api.v1.HeadlineService.AnswerCaution:output_type -> tavolo.command.v1.Receipt
+	46, // 59: tavolo.api.v1.HeadlineService.MarkItem:output_type -> tavolo.command.v1.Receipt
+	14, // 60: tavolo.api.v1.HeadlineService.GetOwnMark:output_type -> tavolo.api.v1.GetOwnMarkResponse
+	55, // [55:61] is the sub-list for method output_type
+	49, // [49:55] is the sub-list for method input_type
+	49, // [49:49] is the sub-list for extension type_name
+	49, // [49:49] is the sub-list for extension extendee
+	0,  // [0:49] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_headline_proto_init() }
@@ -2053,15 +2267,15 @@ func file_tavolo_api_v1_headline_proto_init() {
 	file_tavolo_api_v1_path_proto_init()
 	file_tavolo_api_v1_personroles_proto_init()
 	file_tavolo_api_v1_roles_proto_init()
-	file_tavolo_api_v1_headline_proto_msgTypes[4].OneofWrappers = []any{}
-	file_tavolo_api_v1_headline_proto_msgTypes[9].OneofWrappers = []any{}
+	file_tavolo_api_v1_headline_proto_msgTypes[6].OneofWrappers = []any{}
+	file_tavolo_api_v1_headline_proto_msgTypes[11].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_api_v1_headline_proto_rawDesc), len(file_tavolo_api_v1_headline_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   22,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

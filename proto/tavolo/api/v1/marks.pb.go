@@ -11,6 +11,7 @@ package apiv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	v1 "tavolo/proto/tavolo/event/v1"
@@ -231,7 +232,9 @@ type MarkRow struct {
 	// The person was never asked about research, as is usual for people from minutes files.
 	NotAsked bool `protobuf:"varint,5,opt,name=not_asked,json=notAsked,proto3" json:"not_asked,omitempty"`
 	// One cell for each column, in the same order.
-	Cells         []*MarkCell `protobuf:"bytes,6,rep,name=cells,proto3" json:"cells,omitempty"`
+	Cells []*MarkCell `protobuf:"bytes,6,rep,name=cells,proto3" json:"cells,omitempty"`
+	// When the latest of the attended meetings began. Unset: the person attended none.
+	LastAttended  *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=last_attended,json=lastAttended,proto3" json:"last_attended,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -304,6 +307,13 @@ func (x *MarkRow) GetNotAsked() bool {
 func (x *MarkRow) GetCells() []*MarkCell {
 	if x != nil {
 		return x.Cells
+	}
+	return nil
+}
+
+func (x *MarkRow) GetLastAttended() *timestamppb.Timestamp {
+	if x != nil {
+		return x.LastAttended
 	}
 	return nil
 }
@@ -504,7 +514,7 @@ var File_tavolo_api_v1_marks_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_marks_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/api/v1/marks.proto\x12\rtavolo.api.v1\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xc2\x01\n" +
+	"\x19tavolo/api/v1/marks.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xc2\x01\n" +
 	"\tMarkTable\x12\x1e\n" +
 	"\n" +
 	"initiative\x18\x01 \x01(\tR\n" +
@@ -519,14 +529,15 @@ const file_tavolo_api_v1_marks_proto_rawDesc = "" +
 	"\tdecisions\x18\x02 \x03(\v2\x1d.tavolo.api.v1.MarkedDecisionR\tdecisions\"S\n" +
 	"\x0eMarkedDecision\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x121\n" +
-	"\asummary\x18\x02 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"\xc7\x01\n" +
+	"\asummary\x18\x02 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"\x88\x02\n" +
 	"\aMarkRow\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x12\x1a\n" +
 	"\bmeetings\x18\x03 \x01(\rR\bmeetings\x12\x1a\n" +
 	"\battended\x18\x04 \x01(\rR\battended\x12\x1b\n" +
 	"\tnot_asked\x18\x05 \x01(\bR\bnotAsked\x12-\n" +
-	"\x05cells\x18\x06 \x03(\v2\x17.tavolo.api.v1.MarkCellR\x05cells\"k\n" +
+	"\x05cells\x18\x06 \x03(\v2\x17.tavolo.api.v1.MarkCellR\x05cells\x12?\n" +
+	"\rlast_attended\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\flastAttended\"k\n" +
 	"\bMarkCell\x12-\n" +
 	"\x05marks\x18\x01 \x03(\v2\x17.tavolo.api.v1.RoleMarkR\x05marks\x120\n" +
 	"\x06counts\x18\x02 \x03(\v2\x18.tavolo.api.v1.MarkCountR\x06counts\"\x80\x01\n" +
@@ -554,15 +565,16 @@ func file_tavolo_api_v1_marks_proto_rawDescGZIP() []byte {
 
 var file_tavolo_api_v1_marks_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_tavolo_api_v1_marks_proto_goTypes = []any{
-	(*MarkTable)(nil),      // 0: tavolo.api.v1.MarkTable
-	(*MarkColumn)(nil),     // 1: tavolo.api.v1.MarkColumn
-	(*MarkedDecision)(nil), // 2: tavolo.api.v1.MarkedDecision
-	(*MarkRow)(nil),        // 3: tavolo.api.v1.MarkRow
-	(*MarkCell)(nil),       // 4: tavolo.api.v1.MarkCell
-	(*RoleMark)(nil),       // 5: tavolo.api.v1.RoleMark
-	(*MarkCount)(nil),      // 6: tavolo.api.v1.MarkCount
-	(v1.Matter)(0),         // 7: tavolo.event.v1.Matter
-	(*v11.Summary)(nil),    // 8: tavolo.feed.v1.Summary
+	(*MarkTable)(nil),             // 0: tavolo.api.v1.MarkTable
+	(*MarkColumn)(nil),            // 1: tavolo.api.v1.MarkColumn
+	(*MarkedDecision)(nil),        // 2: tavolo.api.v1.MarkedDecision
+	(*MarkRow)(nil),               // 3: tavolo.api.v1.MarkRow
+	(*MarkCell)(nil),              // 4: tavolo.api.v1.MarkCell
+	(*RoleMark)(nil),              // 5: tavolo.api.v1.RoleMark
+	(*MarkCount)(nil),             // 6: tavolo.api.v1.MarkCount
+	(v1.Matter)(0),                // 7: tavolo.event.v1.Matter
+	(*v11.Summary)(nil),           // 8: tavolo.feed.v1.Summary
+	(*timestamppb.Timestamp)(nil), // 9: google.protobuf.Timestamp
 }
 var file_tavolo_api_v1_marks_proto_depIdxs = []int32{
 	1, // 0: tavolo.api.v1.MarkTable.columns:type_name -> tavolo.api.v1.MarkColumn
@@ -571,13 +583,14 @@ var file_tavolo_api_v1_marks_proto_depIdxs = []int32{
 	2, // 3: tavolo.api.v1.MarkColumn.decisions:type_name -> tavolo.api.v1.MarkedDecision
 	8, // 4: tavolo.api.v1.MarkedDecision.summary:type_name -> tavolo.feed.v1.Summary
 	4, // 5: tavolo.api.v1.MarkRow.cells:type_name -> tavolo.api.v1.MarkCell
-	5, // 6: tavolo.api.v1.MarkCell.marks:type_name -> tavolo.api.v1.RoleMark
-	6, // 7: tavolo.api.v1.MarkCell.counts:type_name -> tavolo.api.v1.MarkCount
-	8, // [8:8] is the sub-list for method output_type
-	8, // [8:8] is the sub-list for method input_type
-	8, // [8:8] is the sub-list for extension type_name
-	8, // [8:8] is the sub-list for extension extendee
-	0, // [0:8] is the sub-list for field type_name
+	9, // 6: tavolo.api.v1.MarkRow.last_attended:type_name -> google.protobuf.Timestamp
+	5, // 7: tavolo.api.v1.MarkCell.marks:type_name -> tavolo.api.v1.RoleMark
+	6, // 8: tavolo.api.v1.MarkCell.counts:type_name -> tavolo.api.v1.MarkCount
+	9, // [9:9] is the sub-list for method output_type
+	9, // [9:9] is the sub-list for method input_type
+	9, // [9:9] is the sub-list for extension type_name
+	9, // [9:9] is the sub-list for extension extendee
+	0, // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_marks_proto_init() }

@@ -127,7 +127,7 @@ func (p *answerPage) addFields(loc doc.Locale, box inbox, request *apiv1.ListedO
 		words.Whose = "" // the usual case needs no word
 	}
 	if box.decision == nil {
-		fields.About, fields.Href = words.Sentences(), box.address(request.Id)
+		fields.About, fields.Href = words.SentencesIn(string(loc)), box.address(request.Id)
 	} else {
 		fields.Wording = loc.Say("page/confirm-question")
 	}
@@ -224,7 +224,7 @@ func buildReceiptPage(loc doc.Locale, box inbox, sentIDs []string, path string) 
 			words.Whose = ""
 			page.Recorded = append(page.Recorded, doc.Row{
 				Title: wording(loc, summary), Href: box.address(request.Id), Status: loc.Outcome(summary),
-				Lines: []string{words.Sentences()},
+				Lines: []string{words.SentencesIn(string(loc))},
 			})
 		}
 		if requeststage.IsWaiting(summary) {

@@ -203,6 +203,6 @@ func (b inbox) words(loc doc.Locale, outcome *apiv1.ListedOutcome) outcometext.W
 // status says how the page's one request stands.
 func (b inbox) status(loc doc.Locale) doc.Block {
 	words := b.words(loc, b.requests[0])
-	line := append(doc.Strong(words.Label+". "), doc.UserText(words.Sentences())...)
+	line := append(doc.Strong(words.Label+". "), doc.UserText(words.SentencesIn(string(loc)))...)
 	return doc.Block{Para: &doc.Para{Line: line, Class: "notice"}}
 }

@@ -151,7 +151,7 @@ func (b Builder) stateSummary() string {
 		words.Result = ""
 	}
 
-	text := words.Sentences()
+	text := words.SentencesIn(string(b.Locale))
 	if key := labelExplanationKeys[b.label()]; key != "" {
 		text += " " + b.Say(key)
 	}
@@ -198,7 +198,7 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 			judgement := b.Roles[i]
 			role := sidePanelRole{Label: b.Say(labelKey), Reason: doc.Plain(b.roleReason(judgement))}
 			if judgement.Role != "other" { // the word explains nothing, and its reason says what happened
-				role.Role = b.RoleName(judgement.Role)
+				role.Role = b.RoleOnPage(judgement.Role)
 			}
 			roles = append(roles, role)
 		}

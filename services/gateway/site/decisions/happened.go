@@ -225,7 +225,7 @@ func (f happenedForm) page(formID, problem string) happenedPage {
 	}
 	if words := f.Words(); page.AnswerSequence != 0 {
 		words.Whose = outcometext.Answer(string(f.Locale), view.Summary.Request.GetAnswer())
-		page.Answer = words.Sentences()
+		page.Answer = words.SentencesIn(string(f.Locale))
 	}
 
 	for _, member := range doc.Members(f.group.GetParticipants()) {

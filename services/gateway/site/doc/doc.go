@@ -31,8 +31,6 @@ type Piece struct {
 	Href string
 	// TypedLink is true if a user gave the Href. Markdown keeps only such links.
 	TypedLink bool
-	// Cells is the compact bar of a matter in place of text. Only web pages show it.
-	Cells *Cells
 }
 
 // Line is a line of text.
@@ -54,10 +52,9 @@ type Block struct {
 	Prose []ProsePart
 	// Signatures has the label below each line on which a person signs.
 	Signatures []Line
-	// Matters is the top of a first page about a department.
-	Matters *Matters
-	// Territory is the first page about several departments.
-	Territory *Territory
+	Overview   *Overview
+	// Key explains the marks of roles. Only web pages, which draw the marks, show it.
+	Key []KeyEntry
 	// Picture is an image, and Link is a link on a line of its own. Both appear only on web pages.
 	Picture *Picture
 	Link    *Piece
@@ -121,6 +118,8 @@ type Table struct {
 	Caption string
 	Columns []string
 	Rows    [][]Line
+	// Class has further CSS classes.
+	Class string
 }
 
 // AddRow appends a row.
@@ -142,7 +141,7 @@ type Document struct {
 	Renews bool
 	// Feed is the address of a feed on the same subject, which feed readers detect; "" if there is none.
 	Feed string
-	// OpeningPoints is the size of the type in which the blocks before the first Fold fill one printed page. 0: any.
+	// OpeningPoints is the size of the type of the blocks before the first Fold, in a Word file. 0: the usual one.
 	OpeningPoints int
 	// Paper applies only to files. It can be nil.
 	Paper *Paper
@@ -171,6 +170,12 @@ func Note(text string) Block { return Block{Para: &Para{Line: Plain(text), Class
 
 // Notice returns a paragraph that stands out.
 func Notice(text string) Block { return Block{Para: &Para{Line: Plain(text), Class: "notice"}} }
+
+// classLines marks a paragraph whose line breaks are its layout.
+const classLines = "lines"
+
+// BrokenLines returns a paragraph whose line breaks the terminal keeps.
+func BrokenLines(text string) Block { return Block{Para: &Para{Line: Plain(text), Class: classLines}} }
 
 // Bullets returns a list without numbers.
 func Bullets(items []Line) Block { return Block{List: &List{Items: items}} }

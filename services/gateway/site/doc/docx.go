@@ -69,10 +69,8 @@ func (f *docx) blocks(blocks []Block) {
 		case block.Section != nil: // Level starts at 2, as in HTML, but Word's heading styles start at 1
 			f.paragraph("Heading"+strconv.Itoa(block.Section.Level-1), block.Section.Title, "")
 			f.blocks(block.Section.Blocks)
-		case block.Matters != nil:
-			f.blocks(block.Matters.asText())
-		case block.Territory != nil:
-			f.blocks(block.Territory.asFile())
+		case block.Overview != nil:
+			f.blocks(block.Overview.asFile())
 		case block.Fold != nil:
 			f.fontSizeXML = ""
 			f.paragraph("Subtitle", Plain(block.Fold.Title), `<w:pageBreakBefore/>`)

@@ -17,7 +17,7 @@ import (
 // Documents as HTML. html/template escapes every text, so that input stays text.
 // The page loads only Tavolo's own style sheets and script.
 
-//go:embed frame.html doc.html prose.html components.html matters.html territory.html
+//go:embed frame.html doc.html prose.html components.html overview.html
 var baseTemplates embed.FS
 
 // Page is a web page that can render itself. Implementations of Render call Frame.Write with their template.
@@ -99,14 +99,13 @@ func Titled(kind, title string) Head {
 type Template map[string]func() *template.Template
 
 // NewTemplate returns a page's Template from the named files, which must define the template "main". The files get the
-// page's data in .Page, and may use the templates of frame.html, doc.html, components.html and matters.html.
+// page's data in .Page, and may use the templates of frame.html, doc.html, components.html and overview.html.
 func NewTemplate(files fs.FS, names ...string) Template {
 	byLanguage := Template{}
 	for _, lang := range catalogue.Languages() {
 		functions := template.FuncMap{
 			"say":  Locale(lang).Say,
 			"easy": Locale(lang).Easy().Say,
-			"sign": signClass,
 			"next": func(i int) int { return i + 1 },
 		}
 

@@ -87,14 +87,14 @@ func RoleValues() (values []export.Value) {
 	return values
 }
 
-// RoleName returns the translated name of a role in bold. Web pages show the role's icon before it.
+// RoleName is RoleOnPage with the words of the minutes, which must not change once they are approved.
 func (l Locale) RoleName(code string) Line {
 	return Line{{Text: l.Say("role/" + code), Strong: true, Role: code}}
 }
 
 // RoleMeanings returns the help text that explains the four roles that a person or group can have in a decision.
 func (l Locale) RoleMeanings() []Block {
-	meaning := func(role, helpKey string) Line { return l.RoleName(role).Add(": " + l.Say(helpKey)) }
+	meaning := func(role, helpKey string) Line { return l.RoleOnPage(role).Add(": " + l.Say(helpKey)) }
 	meanings := []Line{
 		meaning("decisive", "page/help-decisive"), meaning("consultative", "page/help-consultative"),
 		meaning("none", "page/help-none"), meaning("other", "page/help-other"),

@@ -36,10 +36,8 @@ func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 		case block.Section != nil:
 			fmt.Fprintf(buffer, "\n%s %s\n", strings.Repeat("#", block.Section.Level), markdownHeading(block.Section.Title))
 			markdownBlocks(buffer, block.Section.Blocks)
-		case block.Matters != nil:
-			markdownBlocks(buffer, block.Matters.asText())
-		case block.Territory != nil:
-			markdownBlocks(buffer, block.Territory.asFile())
+		case block.Overview != nil:
+			markdownBlocks(buffer, block.Overview.asFile())
 		case block.Fold != nil:
 			fmt.Fprintf(buffer, "\n---\n\n*%s*\n", escapeMarkdown(block.Fold.Title))
 			markdownBlocks(buffer, block.Fold.Blocks)

@@ -3,6 +3,7 @@ package doc
 import (
 	"tavolo/internal/outcometext"
 	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -100,4 +101,25 @@ func (l Locale) ListedOutcome(d listedDecision) Line {
 	}
 
 	return Plain(l.DecisionState(d))
+}
+
+// Result returns the totals of a vote that the reader may know, or the chosen options, or "".
+func (l Locale) Result(d *apiv1.DecisionRoles) string {
+	tally := d.Summary.GetTally()
+	switch {
+	case tally != nil:
+		return l.Totals(tally)
+	case len(d.Winners) > 0:
+		return typed.Isolate(l.List(apiv1.Titles(d.Winners, d.WinnerTitles)))
+	}
+	return ""
+}
+
+// Totals returns a text such as "4 for, 7 against".
+func (l Locale) Totals(tally *eventv1.Tally) string {
+	text := l.Say("page/first-tally", "for", tally.For, "against", tally.Against)
+	if tally.Abstain > 0 {
+		text += ", " + l.Say("page/first-tally-abstained", "n", tally.Abstain)
+	}
+	return text
 }

@@ -24,13 +24,15 @@ import (
 
 // The room on one A4 page, as pages.css prints it: the lines of outcomes, and the characters in a line of each column.
 const (
-	linesPerSheet                                       = 32
+	linesPerSheet                                       = 30
 	askedWidth, answerWidth, waitingWidth, decidedWidth = 37, 36, 62, 72
 )
 
 type answersPage struct {
 	Group, Year, Summary, NextMeeting, Updated string
 	Answered, Waiting, Unsent, Decided         []answersRow
+	// Meetings and Outcomes count the year, and may be empty.
+	Meetings, Outcomes string
 	// DecidedCount stands in for Decided in a long year.
 	DecidedCount string
 	// HasHandedOver is set if a request has the mark of the footnote.
@@ -72,12 +74,13 @@ func buildAnswersPage(req groupRequest) (doc.Page, error) {
 	titles, titlesErr := rpc.GetTitles.Unredacted(ctx, req.http.API,
 		&apiv1.GetTitlesRequest{Workspace: req.Workspace, Initiative: req.groupID})
 	upcoming, upcomingErr := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_AHEAD, &apiv1.ListPage{Size: 2})
-	if err := cmp.Or(listErr, titlesErr, upcomingErr); err != nil {
+	meetings, meetingsErr := req.loadMeetingsLine(year)
+	if err := cmp.Or(listErr, titlesErr, upcomingErr, meetingsErr); err != nil {
 		return nil, err
 	}
 
 	page := req.newAnswersPage(year, list.Outcomes)
-	page.Group = req.displayTitle(titles.Group)
+	page.Group, page.Meetings = req.displayTitle(titles.Group), meetings
 	for _, meeting := range upcoming.Meetings {
 		if session := meeting.Session; session.StartsAt.AsTime().After(req.now) && page.NextMeeting == "" &&
 			session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED {
@@ -97,10 +100,11 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 		}
 	}
 
-	answerCounts, done := map[string]int{}, 0
+	answerCounts, done, asked := map[string]int{}, 0, 0
 	for _, outcome := range outcomes {
 		summary := outcome.Summary
 		row, label, request := s.answersRow(summary), outcometext.LabelOf(summary), summary.Request
+		listed := len(page.Answered) + len(page.Waiting)
 		switch kind := decision.Kind(summary.Kind); {
 		case kind == decision.KindOutside, label == decision.LabelQuestioned, label == decision.LabelReplaced:
 		case kind == decision.KindDecision:
@@ -119,10 +123,16 @@ func (s pageState) newAnswersPage(year uint32, outcomes []*apiv1.ListedOutcome) 
 			page.Answered = append(page.Answered, row)
 			answerCounts[request.GetAnswer()]++
 		}
+
+		// The sheet also has earlier requests that still waited.
+		if len(page.Answered)+len(page.Waiting) > listed && summary.DecidedAt.AsTime().In(doc.Rome).Year() == int(year) {
+			asked++
+		}
 	}
 
 	page.HasHandedOver = slices.ContainsFunc(slices.Concat(page.Answered, page.Waiting),
 		func(row answersRow) bool { return row.IsHandedOver })
+	page.Outcomes = outcomesLine(s.Locale, len(page.Decided), asked)
 	page.Summary = s.answersSummary(len(page.Answered)+len(page.Waiting), answerCounts)
 	if len(page.Decided) > 1 && page.printedLines() > linesPerSheet {
 		page.DecidedCount, page.Decided = s.Say("page/board-decided-n", "n", len(page.Decided), "done", done), nil

@@ -37,6 +37,7 @@ func TestAnswersPage_TellsAnswersFromWaitsAndOwnDecisions(t *testing.T) {
 		listed("The bus ends", "outside", "decided_by_others", nil),
 	})
 
+	doctest.Want(t, "outcomes", page.Outcomes, "We decided 1 thing ourselves and asked for 4.")
 	doctest.Want(t, "summary", page.Summary, "Of 4 requests: 1 yes, 1 in part and 2 without an answer.")
 	doctest.Want(t, "answered, waiting, unsent and decided",
 		[]int{len(page.Answered), len(page.Waiting), len(page.Unsent), len(page.Decided)}, []int{3, 1, 1, 1})

@@ -7,21 +7,26 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/firstpagetext"
+	"tavolo/internal/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/overview"
+	"tavolo/services/gateway/site/internal/tabs"
 )
 
 // The values of the query parameter "year" that select a period other than one calendar year.
 const allYears, recentYears = "all", ""
 
-// buildRolesPage gives the role of service users in each matter, with its decisions by role. The page covers
+// buildRolesPage gives the overview of a group as its members may read it, whoever opens it. The page covers
 // the year in the query parameter "year", or by default the recent years.
 func buildRolesPage(req groupRequest) (doc.Page, error) {
 	filter := &apiv1.EvidencePeriod{}
 	period := req.http.URL.Query().Get("year")
 	if year := int(parseNumber(period)); year > 0 && year < 9999 {
-		start := time.Date(year, time.January, 1, 0, 0, 0, 0, doc.Rome)
-		filter.From, filter.To = timestamppb.New(start), timestamppb.New(start.AddDate(1, 0, 0))
+		filter = calendarYear(year)
 	} else if period != allYears {
 		period = recentYears
 		filter.From = timestamppb.New(firstpagetext.RecentSince(req.now))
@@ -32,7 +37,7 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 	if err != nil {
 		return nil, err
 	}
-	matters, err := req.loadMatterRows(filter)
+	figures, err := req.loadFigures(filter)
 	if err != nil {
 		return nil, err
 	}
@@ -42,12 +47,49 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 	}
 
 	categoryLabel := req.areaAndStage(view.GetGroup().GetInitiative())
-	page := doc.Document{Kind: categoryLabel, Title: req.Plain("page/group-users-role"), Blocks: req.RoleMeanings()}
+	page := doc.Document{Kind: categoryLabel, Title: req.Plain("page/group-users-role")}
 	page.Add(doc.Paragraph(req.periodLinks(period, yearRangeResponse.Extent)))
-	page.Add(req.mattersInWords(matters)...)
-	doc.SetLevels(page.Blocks, 2)
-
+	page.Add(doc.Block{Overview: figures.Overview()})
 	return page, nil
+}
+
+func calendarYear(year int) *apiv1.EvidencePeriod {
+	start := time.Date(year, time.January, 1, 0, 0, 0, 0, doc.Rome)
+	return &apiv1.EvidencePeriod{From: timestamppb.New(start), To: timestamppb.New(start.AddDate(1, 0, 0))}
+}
+
+func (req groupRequest) loadFigures(period *apiv1.EvidencePeriod) (overview.Figures, error) {
+	list, err := rpc.ListHeadlines.Call(req.http.Context(), req.http.API, &apiv1.ListHeadlinesRequest{
+		Workspace: req.Workspace, Initiative: req.groupID, Period: period, FirstPageOnly: true,
+	})
+	if err != nil {
+		return overview.Figures{}, err
+	}
+	access.RedactHeadlinesForMembers(list)
+
+	links := tabs.Links{Workspace: req.Workspace}.With("initiative", req.groupID)
+	if period.From != nil {
+		links = links.With("from", italy.Day(period.From.AsTime()))
+	}
+	if period.To != nil {
+		links = links.With("to", italy.Day(period.To.AsTime().Add(-time.Second)))
+	}
+
+	figures := overview.Figures{Words: overview.NewWriter(req.Locale, list, links.Query.Get("from")), Links: overview.Links{
+		Decision: func(d *apiv1.DecisionRoles) string { return doc.DecisionAddress(req.Workspace, doc.FullID(d)) },
+		Matter:   func(m eventv1.Matter) string { return links.With("matter", tabs.MatterCode(m)).Page(tabs.Decisions) },
+	}}
+	if len(list.Headlines) == 0 {
+		return figures, nil
+	}
+
+	figures.Headline = list.Headlines[0]
+	for _, visit := range figures.Headline.FirstPage.GetVisits() {
+		visit.Initiative = "" // the page is about one group
+	}
+	filter := &apiv1.ListEvaluatedDecisionsRequest{Workspace: req.Workspace, Initiative: req.groupID, Period: period}
+	figures.Decisions, err = overview.LoadDecisions(req.http, filter, figures.Headline.FirstPage)
+	return figures, err
 }
 
 func (s pageState) areaAndStage(group *apiv1.InitiativeSummary) string {

@@ -7,7 +7,6 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tavolo/pkg/domain/influence"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -144,9 +143,9 @@ func thanksPage(loc doc.Locale, title string, decisions []*apiv1.DecisionRoles) 
 	}
 
 	for _, d := range decisions {
-		wording, role := typed.Isolate(d.Summary.GetWording()), loc.Say("role/"+d.Roles[0].Role)
+		wording, role := loc.Quoted(d.Summary.GetWording()), loc.MarkWord(d.Roles[0].Role)
 		page.Links = append(page.Links, doc.Link{
-			Text: "«" + wording + "»: " + role + ". " + loc.Say("page/influence-why"),
+			Text: wording + ": " + role + ". " + loc.Say("page/influence-why"),
 			Href: "/w/" + url.PathEscape(d.Workspace) + "/d/" + url.PathEscape(doc.FullID(d)) + "/why",
 		})
 	}

@@ -3,25 +3,19 @@ package people
 import (
 	"slices"
 	"testing"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/site/internal/tabs"
 )
 
 func agreed(n int) *apiv1.MarkCell {
 	return &apiv1.MarkCell{
 		Marks:  slices.Repeat([]*apiv1.RoleMark{{Kind: "decisive", Reason: "agreed"}}, n),
 		Counts: []*apiv1.MarkCount{{Kind: "decisive", Decisions: uint32(n)}},
-	}
-}
-
-func TestCell_MergesManyMarksIntoABar(t *testing.T) {
-	t.Parallel()
-
-	for decisions, want := range map[int][2]int{7: {7, 0}, 8: {8, 1}, 20: {20, 1}, 21: {0, 1}} {
-		drawn := newWriter("en").cell(column{}, agreed(decisions))
-		if got := [2]int{len(drawn.Marks), len(drawn.Bar)}; got != want {
-			t.Errorf("marks and parts of the bar for %d decisions = %v, want %v", decisions, got, want)
-		}
 	}
 }
 
@@ -40,11 +34,24 @@ func TestYear_FoldsAllButTheLatestTen(t *testing.T) {
 	}
 }
 
-func TestCell_StatesLeftOutBesideAbsences(t *testing.T) {
+func TestTable_CountsAndSortsByAttendance(t *testing.T) {
 	t.Parallel()
 
-	marks := &apiv1.MarkCell{Counts: []*apiv1.MarkCount{{Kind: "left_out", Decisions: 2}, {Kind: "absent", Decisions: 4}}}
-	if got := newWriter("en").cell(column{}, marks).Counts[1]; got.IsMinor {
-		t.Errorf("%q is hidden, want it shown", got.Text)
+	march := timestamppb.New(time.Date(2026, time.March, 5, 15, 0, 0, 0, time.UTC))
+	once := &apiv1.MarkCell{Counts: []*apiv1.MarkCount{{Kind: "decisive", Decisions: 1}, {Kind: "absent", Decisions: 3}}}
+	never := &apiv1.MarkCell{Counts: []*apiv1.MarkCount{{Kind: "left_out", Decisions: 1}, {Kind: "absent", Decisions: 3}}}
+	table := newWriter("en").groupTable(&apiv1.MarkTable{Columns: []*apiv1.MarkColumn{{}}, People: []*apiv1.MarkRow{
+		{Number: 1, Meetings: 4, Cells: []*apiv1.MarkCell{never}},
+		{Number: 2, Meetings: 4, Attended: 1, LastAttended: march, Cells: []*apiv1.MarkCell{once}},
+		{Number: 3, Cells: []*apiv1.MarkCell{{}}},
+	}}, nil, tabs.Links{})
+
+	var got [][3]string
+	for _, person := range table.People {
+		got = append(got, [3]string{person.Text, person.LastCame, person.Cells[0].Counts})
 	}
+	doctest.Want(t, "rows", got, [][3]string{
+		{"Person 2", "5 Mar 2026", "Decisive in 1 of 4, absent from 3"}, {"Person 1", "Never", "No say in 1 of 4, absent from 3"},
+		{"Person 3", "–", ""},
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
@@ -19,10 +20,6 @@ var Routes = []site.Route{
 }
 
 func loadTable(s *tabs.Selection, initiative string) (*apiv1.PeopleTable, error) {
-	if err := s.OpenOnLatestYear(); err != nil {
-		return nil, err
-	}
-
 	return rpc.GetPeopleTable.Call(s.Context(), s.API, &apiv1.GetPeopleTableRequest{
 		Workspace: s.Workspace(), Period: s.Filter.Period, Initiative: initiative, Matter: s.Matter,
 		Scope: s.Filter.Scope, Area: s.Filter.Area, Stage: s.Filter.Stage, Kind: s.Filter.Kind,
@@ -34,7 +31,25 @@ func showTab(s *tabs.Selection) error {
 	if err != nil {
 		return err
 	}
-	return s.ShowTab(tabs.People, tabTemplate, newWriter(s.Locale()).tab(table, s.Matters(), s.Links))
+
+	page := newWriter(s.Locale()).tab(table, s.Matters(), s.Links)
+	if page.Facts, err = loadFacts(s); err != nil {
+		return err
+	}
+	return s.ShowTab(tabs.People, tabTemplate, page)
+}
+
+func loadFacts(s *tabs.Selection) ([]doc.Fact, error) {
+	list, err := rpc.ListHeadlines.Call(s.Context(), s.API, &apiv1.ListHeadlinesRequest{
+		Workspace: s.Workspace(), Period: s.Filter.Period, Initiative: s.Filter.Initiative, Matter: s.Matter,
+		Scope: s.Filter.Scope, Area: s.Filter.Area, Stage: s.Filter.Stage, Kind: s.Filter.Kind, WithAttendance: true,
+	})
+	if err != nil || len(list.Headlines) == 0 {
+		return nil, err
+	}
+
+	words := overview.NewWriter(s.Locale(), list, s.Links.Query.Get("from"))
+	return overview.Figures{Words: words, Headline: list.Headlines[0]}.Facts(), nil
 }
 
 // A number that is refused, unknown or no service user's gets the same page.
@@ -48,7 +63,7 @@ func showPerson(s *tabs.Selection) error {
 	for _, group := range table.Groups {
 		for _, person := range group.Table.People {
 			if doc.Itoa(person.Number) == s.PathValue("number") {
-				status, page = http.StatusOK, newWriter(s.Locale()).personYear(table, group, person, s.Links)
+				status, page = http.StatusOK, newWriter(s.Locale()).personYear(group.Table, person, s.Links)
 			}
 		}
 	}

@@ -3,10 +3,9 @@ package people
 import (
 	"io"
 	"net/url"
+	"strings"
 
-	"tavolo/internal/peopletext"
 	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -21,7 +20,6 @@ const unfolded = 10
 type Year struct {
 	styled
 	Title, Lead string
-	Headline    []peopletext.Sentence
 	Matters     []matterPart
 	Notes       []string
 
@@ -36,9 +34,7 @@ type Year struct {
 }
 
 type matterPart struct {
-	Title           string
-	Basis           peopletext.Basis
-	Counts          []string
+	Title, Counts   string
 	Earlier, Latest []decisionRow
 }
 
@@ -64,48 +60,48 @@ func OwnYear(loc doc.Locale, workspace string, own *apiv1.OwnYear) Year {
 
 	var page Year
 	for _, person := range own.Table.GetPeople() {
-		page = w.year(&apiv1.PeopleTable{Workspace: workspace}, &apiv1.PeopleOfGroup{Table: own.Table}, person, nil)
+		page = w.year(workspace, own.Table, person, nil)
 	}
 	if len(page.Matters) == 0 {
-		page.Headline = []peopletext.Sentence{{Claim: loc.Say("page/year-nothing")}}
+		page.Lead = strings.TrimSpace(page.Lead + " " + loc.Say("page/year-nothing"))
 	}
 
 	page.Title = loc.Say("page/year-own", "year", own.Year)
 	return page
 }
 
-func (w writer) personYear(all *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, person *apiv1.MarkRow, links tabs.Links) Year {
-	page := w.year(all, group, person, proofQuery(links.Query, person))
+func (w writer) personYear(table *apiv1.MarkTable, person *apiv1.MarkRow, links tabs.Links) Year {
+	page := w.year(links.Workspace, table, person, proofQuery(links.Query, person))
 
 	seatKey := "page/marks-seat"
 	if links.Query.Get("who") == evidence.Broad {
 		seatKey = "page/marks-seat-broad"
 	}
-	page.Title, page.Lead = w.words.Name(person), w.Say(seatKey, "group", groupTitle(group.Table))+" "+page.Lead
+	page.Title, page.Lead = w.words.Name(person), w.Say(seatKey, "group", groupTitle(table))+" "+page.Lead
 	if person.NotAsked {
 		page.Notes = append(page.Notes, w.Say("page/marks-unasked-person"))
 	}
 	return page
 }
 
-func (w writer) year(all *apiv1.PeopleTable, group *apiv1.PeopleOfGroup, person *apiv1.MarkRow, proof url.Values) Year {
-	page := Year{Lead: w.words.CameTo(person), Headline: w.words.PersonHeadline(group.Table, person, group.Rows)}
-	if unmarked := w.words.Unmarked(group.Table); unmarked != "" {
+func (w writer) year(workspace string, table *apiv1.MarkTable, person *apiv1.MarkRow, proof url.Values) Year {
+	page := Year{Lead: w.words.CameTo(person)}
+	if unmarked := w.words.Unmarked(table); unmarked != "" {
 		page.Notes = []string{unmarked}
 	}
 
-	for i, column := range group.Table.Columns {
+	for i, column := range table.Columns {
 		var rows []decisionRow
 		for j, mark := range person.Cells[i].Marks {
 			if mark.Kind != "" {
-				rows = append(rows, w.decisionRow(all.Workspace, column.Decisions[j], mark, proof))
+				rows = append(rows, w.decisionRow(workspace, column.Decisions[j], mark, proof))
 			}
 		}
 
 		if folded := max(0, len(rows)-unfolded); len(rows) > 0 {
 			page.Matters = append(page.Matters, matterPart{
-				Title: w.words.Title(column.Matter), Basis: w.words.Basis(all, group, column.Matter, len(rows)),
-				Counts: w.words.Counts(person.Cells[i]), Earlier: rows[:folded], Latest: rows[folded:],
+				Title: w.words.Title(column.Matter), Counts: doc.CountsInOneLine(w.Locale, person.Cells[i].Counts),
+				Earlier: rows[:folded], Latest: rows[folded:],
 			})
 		}
 	}
@@ -119,13 +115,10 @@ func (w writer) decisionRow(workspace string, d *apiv1.MarkedDecision, mark *api
 		Href: doc.DecisionAddress(workspace, d.Id), Proof: proofAddress(workspace, d.Id, proof),
 	}
 	if wording := d.Summary.GetWording(); wording != "" {
-		row.Wording = "«" + typed.Isolate(wording) + "»"
+		row.Wording = w.Quoted(wording)
 	}
 	if tally := d.Summary.GetTally(); tally != nil {
-		row.Totals = w.Say("page/first-tally", "for", tally.For, "against", tally.Against)
-		if tally.Abstain > 0 {
-			row.Totals += ", " + w.Say("page/first-tally-abstained", "n", tally.Abstain)
-		}
+		row.Totals = w.Totals(tally)
 	}
 	return row
 }

@@ -3,7 +3,6 @@ package public
 import (
 	"cmp"
 	"io"
-	"strings"
 
 	"tavolo/internal/cautiontext"
 	"tavolo/internal/paths"
@@ -26,7 +25,6 @@ type figuresPage struct {
 	Basis     string
 	Path      []string
 	Cautions  []string
-	Limits    string
 }
 
 func (p figuresPage) Render(w io.Writer, frame doc.Frame) error {
@@ -64,15 +62,9 @@ func (p *figuresPage) describe(loc doc.Locale, result *result, department *apiv1
 	p.FirstPage = newFirstPage(loc, result)
 	p.FirstPage.Period = loc.Say("page/public-all-years")
 	p.Basis, p.Path = writer.DescribeSample(result.Basis), pathLines(loc, writer, result.Path.GetAll())
-	for _, entry := range cautiontext.Shown(result.Headline) {
-		p.Cautions = append(p.Cautions, writer.DescribeEntry(entry))
+	for _, caution := range cautiontext.Shown(result.Headline) {
+		p.Cautions = append(p.Cautions, writer.DescribeWarning(caution))
 	}
-
-	limits := append([]string{loc.Say("page/blind-spots") + ":"}, writer.DescribeBlindSpots(result.Headline)...)
-	if len(p.Cautions) == 0 {
-		limits = append([]string{writer.NoCautions(result.Headline)}, limits...)
-	}
-	p.Limits = strings.Join(limits, " ")
 }
 
 func pathLines(loc doc.Locale, writer headlinetext.Writer, steps []*apiv1.PathStep) (lines []string) {

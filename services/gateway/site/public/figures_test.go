@@ -35,13 +35,13 @@ func TestPublicFigures_HaveTheCautionsThatMembersRead(t *testing.T) {
 			FirstPage: decisiveOnPlans(), Basis: basis,
 			Cautions: []*apiv1.Caution{
 				{Code: "outvoted", Share: share},
-				{Code: "not_carried_out", Step: "carried_out", Share: share, Answer: "Ask Ada."},
+				{Code: "not_carried_out", Step: "carried_out", Share: share}, {Code: "totals_only", Share: share, Answer: "Ask Ada."},
 			},
 		}}})
 
 		page := server.Get("/public/dsm/figures", "Accept-Language", "en").WantOK()
-		page.WantBody("Based on 18 decisions in 6 meetings.", "have not been carried out", "Some cautions are withheld", "A night line")
-		page.WantBodyWithout("Service users lost", "Ask Ada", "attended", "17 times", "confirmed by")
+		page.WantBody("Based on 18 decisions in 6 meetings.", "more than 30 days later", "Some cautions are withheld", "A night line")
+		page.WantBodyWithout("Service users lost", "Ask Ada", "attended", "17 times", "carried out", "decided with", "confirmed by")
 		if hasRole := strings.Contains(page.Body, "Decisive"); hasRole != wantsRole {
 			t.Errorf("with %d service users the page has the role: %t", users, hasRole)
 		}

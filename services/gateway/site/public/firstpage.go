@@ -20,16 +20,19 @@ import (
 // firstPage is the role of service users in each matter, in a department's public groups. It has no counts by role,
 // because the list withholds the role in a decision in which only one service user took part.
 type firstPage struct {
-	Period   string
-	Headline firstpagetext.Headline
-	Rows     []matterRow
-	Answers  firstpagetext.Answers
+	Period string
+	Rows   []matterRow
+	// Notes explain the words that name no role, and say where peer support workers decided.
+	Notes   []string
+	Answers []firstpagetext.Stage
 	// Address is that of the figures of all years. It is empty on that page.
 	Address string
 }
 
 type matterRow struct {
-	firstpagetext.Row
+	Title, Word, Decisions string
+	// Kind is the role whose sign stands before the word, or "".
+	Kind string
 	// Latest is empty unless the row has a decision whose wording is public.
 	Latest doc.Line
 }
@@ -82,15 +85,26 @@ func saysNoUserAttended(caution *apiv1.Caution) bool {
 	return evidence.CautionCode(caution.Code) == evidence.UsersAbsent && caution.Share.GetN() == caution.Share.GetOf()
 }
 
+var explanationKeys = map[evidence.RowWord]string{
+	evidence.WordNotConfirmed: "page/group-role-unconfirmed", evidence.WordQuestioned: "page/group-role-questioned",
+}
+
 func newFirstPage(loc doc.Locale, result *result) *firstPage {
 	writer := firstpagetext.Writer{Language: string(loc), Now: time.Now()}
-	page := &firstPage{Answers: writer.Answers(result.FirstPage)}
+	page := &firstPage{Answers: writer.Answers(result.FirstPage).Stages}
 	for _, row := range result.FirstPage.GetRows() {
 		if result.tooFewAttended && row.Decisions > 0 {
 			row.Word = string(evidence.WordWithheld)
 		}
 
-		worded := matterRow{Row: writer.Row(row)}
+		words := writer.Row(row)
+		worded := matterRow{Title: words.Title, Word: words.Word, Decisions: words.Decisions}
+		if words.Sign.Kind != "" && !words.Sign.Hollow {
+			worded.Kind, worded.Word = words.Sign.Kind, loc.MarkWord(words.Sign.Kind)
+		}
+		if key := explanationKeys[evidence.RowWord(row.Word)]; key != "" && !slices.Contains(page.Notes, loc.Say(key)) {
+			page.Notes = append(page.Notes, loc.Say(key))
+		}
 		if quote := latestQuote(row); quote != nil {
 			address := doc.DecisionAddress(result.Workspace, quote.Decision)
 			worded.Latest = doc.Line{{Text: writer.Quote(quote).WithOutcome(), Href: address}}
@@ -98,7 +112,9 @@ func newFirstPage(loc doc.Locale, result *result) *firstPage {
 		page.Rows = append(page.Rows, worded)
 	}
 
-	page.Headline = writer.Headline(result.FirstPage)
+	if peers := writer.PeersSentence(result.FirstPage.GetRows()); peers != "" {
+		page.Notes = append(page.Notes, peers)
+	}
 	return page
 }
 

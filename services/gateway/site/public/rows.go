@@ -51,7 +51,7 @@ func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision, n
 		row.Chosen = loc.ListedOutcome(summary)
 	}
 	if entry.UsersRole != "" {
-		row.Role = loc.RoleName(entry.UsersRole)
+		row.Role = loc.RoleOnPage(entry.UsersRole)
 	}
 
 	return row

@@ -14,7 +14,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file makes one list of a department's cautions, findings and blind spots.
+// This file makes one list of a department's cautions and findings.
 
 // cautionsParameter unfolds the list in the tab Decisions, with the latest cases of each entry or with all.
 const cautionsParameter, openCautions, allCases = "cautions", "open", "all"
@@ -28,8 +28,7 @@ func (in *Input) maxCases() int {
 
 // sameAsFinding has the finding whose cases a caution sums up, so that the list says it once.
 var sameAsFinding = map[string]evidence.Code{
-	"not_carried_out": evidence.NotCarriedOut, "unrecorded": evidence.UnloggedDecision,
-	"unanswered": evidence.AdviceUnanswered, "side_changed": evidence.SideChanged,
+	"unrecorded": evidence.UnloggedDecision, "side_changed": evidence.SideChanged,
 }
 
 type cautionLinks struct {
@@ -48,59 +47,42 @@ func (r report) cautions(links cautionLinks) doc.Collapsible {
 	byFinding := r.casesByFinding()
 
 	var lines []doc.Line
-	for _, entry := range cautiontext.Shown(headline) {
-		line := doc.Strong(writer.EntryName(entry) + ".")
-		for _, caution := range entry {
-			behind, finding := r.casesOf(caution), cmp.Or(sameAsFinding[caution.Code], evidence.Code(caution.Subject))
-			if behind.total == 0 {
-				behind = byFinding[finding]
-			}
-			delete(byFinding, finding)
-			line = slices.Concat(line.Add(" "+writer.DescribeWarning(caution)), r.caseLinks(behind, links), r.answer(caution, links))
+	for _, caution := range cautiontext.Shown(headline) {
+		behind, finding := r.casesOf(caution), sameAsFinding[caution.Code]
+		if behind.total == 0 {
+			behind = byFinding[finding]
 		}
-		lines = append(lines, line)
+		delete(byFinding, finding)
+
+		line := doc.Strong(writer.CautionName(caution.Code) + ".").Add(" " + writer.DescribeWarning(caution))
+		lines = append(lines, slices.Concat(line, r.caseLinks(behind, links), r.answer(caution, links)))
 	}
 
 	for _, code := range evidence.Codes {
-		if behind, isFound := byFinding[code]; isFound {
+		if behind, isFound := byFinding[code]; isFound && cautiontext.ShowsFinding(code) {
 			lines = append(lines, append(r.Plain("finding/"+string(code)), r.caseLinks(behind, links)...))
 		}
 	}
-
-	var unknown doc.Line
-	if sentences := writer.DescribeBlindSpots(headline); len(sentences) > 0 {
-		unknown = doc.Plain(strings.Join(sentences, " "))
-		for _, caution := range headline.Cautions {
-			if caution.Inconclusive {
-				unknown = append(unknown, r.answer(caution, links)...)
-			}
-		}
-	}
-	return r.cautionList(lines, unknown, r.replacements()...)
+	return r.cautionList(lines, r.replacements()...)
 }
 
-// cautionList ends the entries with what the record cannot tell, which is not counted as a caution.
-func (r report) cautionList(entries []doc.Line, unknown doc.Line, details ...doc.Block) doc.Collapsible {
-	list := doc.Collapsible{Title: r.Say("page/cautions-n", "n", len(entries))}
-	closing := r.Note("page/cautions-what")
+// cautionList never says that there are no cautions, because most need more cases than a small group has.
+func (r report) cautionList(entries []doc.Line, details ...doc.Block) doc.Collapsible {
+	title, closing := r.Say("page/cautions-n", "n", len(entries)), r.Note("page/cautions-what")
 	if len(entries) == 0 {
-		list.Title, closing = r.Say("page/cautions"), doc.Note(r.textWriter(nil).NoCautions(r.input.MainResults.GetHeadlines()...))
-		if unknown != nil {
-			list.Title, closing = r.Say("page/blind-spots"), r.Note("page/cautions-none-found")
-		}
+		title, closing = r.Say("page/cautions"), r.Note("page/cautions-none-found")
 	}
+	return doc.Collapsible{Title: title, Blocks: append(r.cautionBlocks(entries, details...), closing)}
+}
 
-	if unknown != nil {
-		entries = append(entries, doc.Strong(r.Say("page/blind-spots")+":").Add(" ", unknown...))
-	}
+func (r report) cautionBlocks(entries []doc.Line, details ...doc.Block) (blocks []doc.Block) {
 	if len(entries) > 0 {
-		list.Blocks = append([]doc.Block{doc.Bullets(entries)}, details...)
+		blocks = append([]doc.Block{doc.Bullets(entries)}, details...)
 	}
 	if n := r.input.findings.GetWordingErasures(); n > 0 {
-		list.Blocks = append(list.Blocks, r.Paragraph("page/report-erasures", "n", n))
+		blocks = append(blocks, r.Paragraph("page/report-erasures", "n", n))
 	}
-	list.Blocks = append(list.Blocks, closing)
-	return list
+	return blocks
 }
 
 func (r report) decisionLink(id, wording string) doc.Piece {
@@ -134,7 +116,7 @@ func (r report) casesByFinding() map[evidence.Code]cases {
 
 // findingPages has the page of a group that shows a finding without a decision.
 var findingPages = map[evidence.Code]string{
-	evidence.UnloggedDecision: "/unlogged", evidence.AdviceUnanswered: "/items", evidence.ReplyMissing: questionnairesPage,
+	evidence.UnloggedDecision: "/unlogged", evidence.ReplyMissing: questionnairesPage,
 	evidence.AttendanceCorrected: string(doc.MeetingsTab),
 }
 
@@ -204,7 +186,7 @@ func (r report) replacements() (blocks []doc.Block) {
 		for _, roles := range change.Roles {
 			if roles.Who == r.input.Who {
 				blocks = append(blocks, r.Paragraph("page/report-replaced", "question", finding.Questions[finding.Decisions[0]],
-					"before", r.Say("role/"+roles.Before), "after", r.Say("role/"+roles.After),
+					"before", r.MarkWord(roles.Before), "after", r.MarkWord(roles.After),
 					"when", r.Moment(change.RecordedAt), "by", author, "reason", reason))
 			}
 		}

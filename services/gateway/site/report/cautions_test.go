@@ -8,6 +8,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/site/doc"
 )
 
 func reportWith(headline *apiv1.Headline) Input {
@@ -16,29 +17,20 @@ func reportWith(headline *apiv1.Headline) Input {
 	return input
 }
 
-func TestNoCautionsOnlyWhereOneCouldShow(t *testing.T) {
+func TestPagesOmitWhatTheCountsTell(t *testing.T) {
 	t.Parallel()
 
-	const none = "There are no cautions"
-	doctest.WantTexts(t, "complete record", reportIn(t, "en", reportWith(&apiv1.Headline{Path: &apiv1.Path{}})), none)
+	share := shareOf(9, 22, "")
+	input := reportWith(&apiv1.Headline{BlindSpots: []*apiv1.BlindSpot{{Code: "few_decisions"}}, Cautions: []*apiv1.Caution{
+		{Code: "no_role", Share: share}, {Code: "fragile", Subject: "planning", Role: "none", Share: share},
+		{Code: "vetoed", Step: "adopted", Share: share}, {Code: "frequent_finding", Subject: "rerun", Share: share},
+		{Code: "new_users", Share: share, Inconclusive: true},
+	}})
+	input.findings = &apiv1.ListFindingsResponse{Findings: []*apiv1.FindingView{{Code: "entitled_absent"}, {Code: "not_carried_out"}}}
 
-	for _, code := range evidence.BlindSpotCodes {
-		spots := []*apiv1.BlindSpot{{Code: string(code), Share: shareOf(1, 12, "")}}
-		input := reportWith(&apiv1.Headline{Path: &apiv1.Path{}, BlindSpots: spots})
-		doctest.WantTexts(t, string(code), reportIn(t, "en", input), "What the record cannot tell")
-		for _, lang := range doctest.Locales() {
-			doctest.WantNoTexts(t, string(code), reportIn(t, lang, input), none, "page/blind")
-		}
-	}
-}
-
-func TestAWardIsNotToldThatUsersStayAway(t *testing.T) {
-	t.Parallel()
-
-	newUsers := &apiv1.Caution{Code: "new_users", Share: shareOf(9, 9, ""), Inconclusive: true}
-	html := reportIn(t, "en", reportWith(&apiv1.Headline{Path: &apiv1.Path{}, Cautions: []*apiv1.Caution{newUsers}}))
-	doctest.WantTexts(t, "report", html, "as on a ward", "No caution appears here")
-	doctest.WantNoTexts(t, "report", html, "come back", "Read this with")
+	doctest.Want(t, "list", report{"en", input}.cautions(cautionLinks{}), doc.Collapsible{
+		Title: "Cautions", Blocks: []doc.Block{doc.Note("No caution appears here, but that does not rule one out.")},
+	})
 }
 
 func TestCautionsAndFindingsAreOneList(t *testing.T) {
@@ -46,10 +38,8 @@ func TestCautionsAndFindingsAreOneList(t *testing.T) {
 
 	share := shareOf(9, 22, "")
 	input := reportWith(&apiv1.Headline{Cautions: []*apiv1.Caution{
-		{Code: "no_role", Share: share}, {Code: "fragile", Subject: "planning", Role: "none", Share: share},
-		{Code: "vetoed", Step: "adopted", Share: share, Decisions: []string{"g:s:a"}, Wordings: map[string]string{"g:s:a": "A bus"}},
-		{Code: "reversed", Step: "adopted", Share: share, Answer: "The law changed.", AnsweredAt: march},
-		{Code: "frequent_finding", Subject: "rerun", Share: share},
+		{Code: "users_absent", Step: "discussed", Share: share, Decisions: []string{"g:s:a"}, Wordings: map[string]string{"g:s:a": "A bus"}},
+		{Code: "unrecorded", Share: share, Answer: "The law changed.", AnsweredAt: march},
 	}})
 	input.findings = &apiv1.ListFindingsResponse{
 		Counts: []*apiv1.FindingCount{{Code: "rerun", N: 9}},
@@ -61,9 +51,9 @@ func TestCautionsAndFindingsAreOneList(t *testing.T) {
 
 	html := reportIn(t, "en", input)
 	doctest.Want(t, "title", report{"en", input}.cautions(cautionLinks{}).Title, "3 cautions")
-	doctest.Want(t, "mentions of a finding that a caution sums up", strings.Count(html, "voted on again"), 1)
-	doctest.WantTexts(t, "report", html, `g:s:a/page">«A bus»`, "The law changed.", "«A garden»", "and 8 more", "/w/dsm/i/g/unlogged")
-	doctest.WantNoTexts(t, "report", html, "had no role", "overall role")
+	doctest.WantTexts(t, "report", html, "Service users were not there.", `g:s:a/page">“A bus”`, "The law changed.", "“A garden”",
+		"and 8 more", "/w/dsm/i/g/unlogged")
+	doctest.WantNoTexts(t, "a finding that a caution sums up", html, "A member says that a decision was taken")
 }
 
 func TestEveryCautionHasItsTexts(t *testing.T) {

@@ -73,7 +73,7 @@ func (r report) asKnown(d *apiv1.KnownDecision, missingKey string) doc.Line {
 	case decision.Kind(d.Kind) == decision.KindOutside:
 		outcome = r.Status(string(decision.LabelDecidedByOthers)).Text
 	}
-	return r.RoleName(cmp.Or(d.Role, "other")).Add(" · "+outcome+" ", doc.Piece{Text: r.ShortDate(d.ClosedAt), Quiet: true})
+	return r.RoleOnPage(cmp.Or(d.Role, "other")).Add(" · "+outcome+" ", doc.Piece{Text: r.ShortDate(d.ClosedAt), Quiet: true})
 }
 
 // cause names the first event that changed a decision. One that was only recorded late has no such event.

@@ -92,8 +92,8 @@ func (r report) downloads(s *tabs.Selection) doc.Block {
 	}
 
 	more := []doc.Line{
-		{r.Link("page/first-print", reportAddress(s.Links))}, {r.fileLink("page/file-xlsx", "tavolo.xlsx")},
-		{r.fileLink("page/file-zip", "tavolo-data.zip")}, r.Labelled("page/file-roles", r.formats("roles")...),
+		{r.fileLink("page/file-xlsx", "tavolo.xlsx")}, {r.fileLink("page/file-zip", "tavolo-data.zip")},
+		r.Labelled("page/file-roles", r.formats("roles")...),
 	}
 	notes := allMattersNote(s)
 	if s.Territory == nil {
@@ -101,7 +101,9 @@ func (r report) downloads(s *tabs.Selection) doc.Block {
 	} else {
 		notes = append(notes, r.Note("page/files-take-time"))
 	}
-	return r.Section("files", "page/downloads", append([]doc.Block{{Table: table}, doc.Bullets(more)}, notes...)...)
+
+	others := &doc.Collapsible{Title: r.Say("page/downloads-more"), Blocks: []doc.Block{doc.Bullets(more)}}
+	return r.Section("files", "page/downloads", append([]doc.Block{{Table: table}, {Fold: others}}, notes...)...)
 }
 
 // otherSources leads to what can confirm or contradict a department's record.

@@ -32,7 +32,7 @@ type decisionsTab struct {
 
 // roleFilterKeys has the values of the parameter "role".
 var roleFilterKeys = map[string]string{
-	"decisive": "role/decisive", "consultative": "role/consultative", "none": "page/mark-left-out", "other": "role/other",
+	"decisive": "role/decisive", "consultative": "role/consultative", "none": "page/no-say", "other": "role/other",
 	"counted": "page/only-counted", "left_out": "page/not-counted",
 }
 

@@ -13,7 +13,7 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// A department's report is its first page (firstpage.go), the lists and the method. Every report is for outsiders,
+// A department's report is its overview, the list of decisions and the method. Every report is for outsiders,
 // whoever prints it.
 
 // annexesParameter, with the value "all", makes a report list every decision, and every case of a caution.
@@ -32,7 +32,7 @@ func downloadDepartmentReport(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return download(r, r.Workspace(), departmentReport(r.Locale(), input).Document)
+	return download(r, r.Workspace(), departmentReport(r.Locale(), input))
 }
 
 func download(r *site.Request, name string, document doc.Document) error {
@@ -57,9 +57,7 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	if in.decisions, err = in.loadList(r, decisionsRequest(filter)); err != nil {
 		return in, err
 	}
-	onlyRequests := decisionsRequest(filter)
-	onlyRequests.OnlyRequests = true
-	if in.requests, err = in.loadList(r, onlyRequests); err != nil {
+	if err := in.loadLatest(r); err != nil {
 		return in, err
 	}
 
@@ -70,14 +68,17 @@ func loadDepartmentReport(r *site.Request) (in Input, err error) {
 	return in, err
 }
 
-func departmentReport(loc doc.Locale, input Input) printedReport {
-	r := report{loc, input}
-	first, points := r.fittedFirstPage()
-	annexes := r.annexesFold(r.annexes())
+// overviewPoints is the size of the type in which an overview fits two sheets.
+const overviewPoints = 10
 
-	document := r.document(append(first.blocks(), annexes))
-	document.OpeningPoints, document.Actions = points, r.reportActions()
-	return printedReport{Document: document, First: first, Annexes: []doc.Block{annexes}}
+func departmentReport(loc doc.Locale, input Input) doc.Document {
+	r := report{loc, input}
+	overview := r.figures().Overview()
+	overview.Visits = nil // an annex has all
+
+	document := r.document(append(r.dateLines(), doc.Block{Overview: overview}, r.annexesFold(r.annexes())))
+	document.OpeningPoints, document.Actions = overviewPoints, r.reportActions()
+	return document
 }
 
 func (r report) annexesFold(blocks []doc.Block) doc.Block {
@@ -96,25 +97,19 @@ func (r report) reportActions() doc.Line {
 }
 
 func (r report) annexes() []doc.Block {
-	wholeLists := reportAddress(r.input.links.With(annexesParameter, "all"))
-	list := func(id, titleKey string, table *doc.Table, total uint32) doc.Block {
-		section := r.Section(id, titleKey, r.tableOrEmpty(table))
-		if len(table.Rows) < int(total) {
-			note := r.Plain("page/report-shortened", "n", len(table.Rows), "all", total)
-			note = note.Add(" ", r.Link("page/report-whole-list", wholeLists+"#"+id))
-			section.Section.Blocks = append(section.Section.Blocks, doc.Paragraph(note))
-		}
-		return section
+	wholeLists := r.input.links.With(annexesParameter, "all").Report()
+	table := r.decisionsTable()
+	list := []doc.Block{r.tableOrEmpty(table)}
+	if total := r.input.decisions.GetTotal(); len(table.Rows) < int(total) {
+		note := r.Plain("page/report-shortened", "n", len(table.Rows), "all", total)
+		list = append(list, doc.Paragraph(note.Add(" ", r.Link("page/report-whole-list", wholeLists+"#decisions"))))
 	}
 
-	blocks := append(r.citedFigures(), list("decisions", "page/report-decisions", r.decisionsTable(), r.input.decisions.GetTotal()))
-	if total := r.input.requests.GetTotal(); total > 0 {
-		blocks = append(blocks, list("requests", "page/first-all-requests", r.requestsTable(), total))
-	}
-	if visits := r.headline().GetFirstPage().GetVisits(); len(visits) > maxPrintedVisits {
+	blocks := append(r.citedFigures(), r.Section("decisions", "page/report-decisions", list...))
+	if visits := r.headline().GetFirstPage().GetVisits(); len(visits) > 0 {
 		var lines []doc.Line
 		for _, visit := range visits {
-			lines = append(lines, doc.Emphasized(r.firstPageWriter().Visit(visit)))
+			lines = append(lines, doc.Emphasized(r.words().Visit(visit)))
 		}
 		blocks = append(blocks, r.Section("visits", "page/first-visits", doc.Bullets(lines)))
 	}

@@ -3,7 +3,6 @@ package report
 import (
 	"bytes"
 	"net/url"
-	"strings"
 	"testing"
 	"time"
 
@@ -44,17 +43,10 @@ func reportIn(t *testing.T, lang doc.Locale, input Input) string {
 	return doctest.HTML(t, lang, departmentReport(lang, input))
 }
 
-func overviewHTML(t *testing.T, content overview) string {
-	t.Helper()
-	var page strings.Builder
-	doctest.Want(t, "error", overviewTemplate["en"]().ExecuteTemplate(&page, "tab", content), nil)
-	return page.String()
-}
-
 func TestReportListsTheLatestDecisionsAndTheMethod(t *testing.T) {
 	t.Parallel()
 
-	doctest.WantTexts(t, "report", reportIn(t, "en", sampleReport()), "DSM &lt;di prova&gt;", "«Close &lt;north&gt;»",
+	doctest.WantTexts(t, "report", reportIn(t, "en", sampleReport()), "DSM &lt;di prova&gt;", "“Close &lt;north&gt;”",
 		"Rejected", "2 for, 8 against", "Plans", "latest 1 of 300", "/w/dsm/report?annexes=all&amp;from=2026-01-01#decisions", "roles/1")
 	for _, lang := range doctest.Locales() {
 		doctest.WantNoTexts(t, string(lang), reportIn(t, lang, sampleReport()), "style=", "<script", "{{", "%!", ">page/")

@@ -13,7 +13,7 @@ import (
 // successors has the tab that replaces each screen of an earlier release.
 var successors = map[string]string{
 	"details": tabs.Overview, "strength": tabs.Overview, "ledger": tabs.Decisions, "findings": tabs.Decisions,
-	"list": tabs.Decisions, "compare": tabs.Groups, "shares": tabs.Departments,
+	"list": tabs.Decisions, "compare": tabs.Groups, "shares": tabs.Overview, "departments": tabs.Overview,
 }
 
 // formerLedgerPage is the number of decisions on a page of the former ledger, whose pages began at 0.
@@ -33,7 +33,8 @@ func leadToSuccessor(r *site.Request) error {
 func successor(screen string, links tabs.Links) (address string, exists bool) {
 	tab, exists := successors[screen]
 	isTerritory := links.Workspace == ""
-	if !exists || tab == tabs.Groups && isTerritory || tab == tabs.Departments && !isTerritory {
+	wasOfTerritories := screen == "shares" || screen == "departments"
+	if !exists || tab == tabs.Groups && isTerritory || wasOfTerritories && !isTerritory {
 		return "", false
 	}
 
@@ -72,7 +73,7 @@ func successorOfComparison(links tabs.Links) string {
 	case against == "", against == "year", against == "view", against == links.Workspace:
 		return links.Page(tabs.Groups)
 	case strings.HasPrefix(against, "region/"):
-		return links.InTerritory(against).Page(tabs.Departments)
+		return links.InTerritory(against).Page(tabs.Overview)
 	}
-	return links.InTerritory("").With("ws", links.Workspace+","+against).Page(tabs.Departments)
+	return links.InTerritory("").With("ws", links.Workspace+","+against).Page(tabs.Overview)
 }

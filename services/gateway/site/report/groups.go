@@ -8,22 +8,24 @@ import (
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
 // groupsPerPage is small, because each group takes a query.
 const groupsPerPage = 12
 
-// showGroups shows the three rows of page 1 for each year and for each group.
+// showGroups shows the counts of the overview for each year and for each group.
 func showGroups(s *tabs.Selection) error {
 	r := newReport(s)
-	years := r.mattersTable("page/first-summary-caption", "page/report-period", s.Matters())
-	groups := r.mattersTable("page/first-summary-caption", "page/first-group", s.Matters())
+	years := r.mattersTable("page/report-period", s.Matters())
+	groups := r.mattersTable("page/first-group", s.Matters())
 
-	var drawn []*apiv1.MatterRow
+	var pages []*apiv1.FirstPage
 	add := func(table *doc.Table, name string, links tabs.Links) error {
 		page, err := loadFirstPage(s, links)
-		drawn = append(drawn, r.addMatters(table, doc.Line{{Text: name, Href: links.Page(tabs.Overview)}}, page, s.Matters())...)
+		pages = append(pages, page)
+		table.AddRow(append([]doc.Line{{{Text: name, Href: links.Page(tabs.Overview)}}}, r.countCells(page, s.Matters())...)...)
 		return err
 	}
 
@@ -48,13 +50,11 @@ func showGroups(s *tabs.Selection) error {
 		allYears := s.Links.With("from", "", "to", "", "period", tabs.WholeRecord).Page(tabs.Groups) + "#years"
 		byYear = append(byYear, doc.Block{Link: new(r.Link("page/group-all-years", allYears))})
 	}
-	first := newSheet(r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)))
-	second := newSheet(r.Section("years", "page/first-by-year", byYear...))
-	first.Pager, second.Key = pager, r.firstPageWriter().Key(drawn...)
-	return s.ShowTab(tabs.Groups, groupsTemplate, []sheet{first, second})
+	key := doc.Block{Key: overview.Key(r.Locale, pages...)}
+	content := newSheet(key, r.Section("groups", "page/first-by-group", r.tableOrEmpty(groups)))
+	content.Pager, content.After = pager, newSheet(r.Section("years", "page/first-by-year", byYear...)).Blocks
+	return s.ShowTab(tabs.Groups, sheetTemplate, content)
 }
-
-var groupsTemplate = tabs.NewTemplate(templates, "sheet.html", "groups.html")
 
 func selectedGroups(s *tabs.Selection) []*apiv1.InitiativeSummary {
 	groups := slices.DeleteFunc(slices.Clone(s.Department.Initiatives), func(group *apiv1.InitiativeSummary) bool {

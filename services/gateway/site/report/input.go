@@ -25,9 +25,11 @@ type Input struct {
 	// MainResults has each department's first page and cautions.
 	MainResults *apiv1.ListHeadlinesResponse
 
-	links               tabs.Links
-	findings            *apiv1.ListFindingsResponse
-	decisions, requests *apiv1.ListEvaluatedDecisionsResponse
+	links     tabs.Links
+	findings  *apiv1.ListFindingsResponse
+	decisions *apiv1.ListEvaluatedDecisionsResponse
+	// latest has the decisions that the overview can list.
+	latest []*apiv1.EvaluatedDecision
 	// cited is nil, except for a citation from before decisions had matters.
 	cited *apiv1.LedgerRow
 	// hasWholeLists is false if lists end after their latest entries, so that ten years are no longer than one.

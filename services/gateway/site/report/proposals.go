@@ -17,7 +17,7 @@ const proposalsPage, proposalsPerPage = "/proposals", 50
 
 var resultKeys = map[string]string{"passed": "page/first-result-passed", "failed": "page/first-result-failed"}
 
-// showProposals lists the items that service users proposed, of which the overview has five.
+// showProposals lists the items that service users proposed.
 func showProposals(s *tabs.Selection) error {
 	r, request := newReport(s), headlinesRequest(s.Filter)
 	request.WithRows = true

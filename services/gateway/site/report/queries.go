@@ -8,6 +8,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/internal/overview"
 )
 
 // Each request gets its own period, because the gateway changes it for an evaluator.
@@ -49,6 +50,7 @@ func (in *Input) loadCautions(r *site.Request) (err error) {
 	}
 	if in.Filter.Workspace != "" {
 		headlines.NamedCases, findings.Latest, findings.WithQuestions = cases, cases, true
+		headlines.WithAttendance, findings.PeopleAddedOnlyInVotes = true, true
 	}
 
 	if err := in.loadHeadlines(r, headlines); err != nil {
@@ -72,4 +74,12 @@ func (in *Input) loadList(
 		list.Decisions = append(list.Decisions, next.GetDecisions()...)
 	}
 	return list, err
+}
+
+// loadLatest follows loadHeadlines.
+func (in *Input) loadLatest(r *site.Request) (err error) {
+	for _, headline := range in.MainResults.GetHeadlines() {
+		in.latest, err = overview.LoadDecisions(r, decisionsRequest(in.Filter), headline.FirstPage)
+	}
+	return err
 }

@@ -52,7 +52,7 @@ func (r territoryReport) departmentName(id string) string {
 // departmentAddress leads to the report of a department on another server, because it has no tabs here.
 func (r territoryReport) departmentAddress(id string) string {
 	if r.isRemote(id) {
-		return reportAddress(r.input.links.InTerritory("").With("ws", id))
+		return r.input.links.InTerritory("").With("ws", id).Report()
 	}
 	return r.input.links.InDepartment(id).Page(tabs.Overview)
 }

@@ -37,7 +37,6 @@ var Routes = slices.Concat(territoryRoutes("/territory"), territoryRoutes("/terr
 func territoryRoutes(path string) []site.Route {
 	return []site.Route{
 		{Path: path, Get: tabs.Handle(showTerritoryOverview)},
-		{Path: path + tabs.Departments, Get: tabs.Handle(showDepartments)},
 		{Path: path + tabs.Decisions, Get: tabs.Handle(showDecisions), Post: tabs.Handle(showDecisions)},
 		{Path: path + tabs.Data, Get: tabs.Handle(showTerritoryData), Post: tabs.Handle(inviteEvaluator)},
 		{Path: path + "/{former}", Get: leadToSuccessor},

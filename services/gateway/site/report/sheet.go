@@ -4,7 +4,6 @@ import (
 	"net/url"
 	"strconv"
 
-	"tavolo/internal/firstpagetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -15,10 +14,10 @@ var sheetTemplate = tabs.NewTemplate(templates, "sheet.html")
 
 // sheet is the content of a tab that consists of sections and tables.
 type sheet struct {
-	// Key explains the bars in Blocks.
-	Key    []firstpagetext.KeyEntry
 	Blocks []doc.Block
 	Pager  *doc.Pager
+	// After follows the pager.
+	After []doc.Block
 }
 
 func newSheet(blocks ...doc.Block) sheet {

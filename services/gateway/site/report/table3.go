@@ -11,7 +11,9 @@ import (
 	"tavolo/internal/alphabet"
 	"tavolo/internal/citation"
 	"tavolo/internal/table3text"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/rpc"
@@ -77,6 +79,7 @@ func renderTable3(s *tabs.Selection) error {
 
 	input := TerritoryInput{
 		Input: newInput(s.Links, s.Filter), RemoteDepartments: table.Received, OmittedRemoteCount: table.ReceivedLeftOut,
+		Departments: s.Territory.Departments,
 	}
 	input.Rules = table.Rules
 	r := newTerritoryReport(s.Locale(), input)
@@ -95,7 +98,7 @@ func (r territoryReport) table3(table *apiv1.GetTable3Response) []doc.Block {
 	blocks := r.table3Basis(table)
 	for _, item := range questions {
 		rows := slices.DeleteFunc(slices.Clone(table.Rows), func(row *apiv1.Table3Row) bool { return row.Item != item })
-		blocks = append(blocks, r.Section("item-"+item, questionKeys[item], r.table3Question(rows, table.Population)...))
+		blocks = append(blocks, r.Section("item-"+item, questionKeys[item], r.table3Question(rows, table)...))
 	}
 
 	notes := r.Lines("page/table3-note-rounding", "page/table3-note-interval")
@@ -126,9 +129,6 @@ func (r report) table3Basis(table *apiv1.GetTable3Response) []doc.Block {
 	if table.Silent > 0 {
 		blocks = append(blocks, r.Notice("page/t3-silent", "n", table.Silent, "all", table.Departments))
 	}
-	if table.TooFew > 0 {
-		blocks = append(blocks, r.Notice("page/table3-too-few", "n", table.TooFew))
-	}
 	return blocks
 }
 
@@ -137,7 +137,7 @@ func (r report) isAnswered(row *apiv1.Table3Row) bool {
 	return row.Evidenced.GetOf() > 0 && (row.Answerable || citation.BeforeFifthVersion(r.input.Filter.GetPeriod()))
 }
 
-func (r report) table3Question(rows []*apiv1.Table3Row, population uint32) []doc.Block {
+func (r territoryReport) table3Question(rows []*apiv1.Table3Row, whole *apiv1.GetTable3Response) []doc.Block {
 	table := r.Table("page/t3-caption", "page/ask-option")
 	for _, row := range rows {
 		table.AddRow(doc.Plain(r.optionName(row)))
@@ -151,7 +151,7 @@ func (r report) table3Question(rows []*apiv1.Table3Row, population uint32) []doc
 
 	isRecorded := slices.ContainsFunc(rows, r.isAnswered)
 	if isRecorded {
-		addColumn("page/territory-record", r.recordedShare)
+		addColumn("page/territory-record", func(row *apiv1.Table3Row) doc.Line { return r.recordedShare(row, whole.TooFew) })
 	}
 	if slices.ContainsFunc(rows, func(row *apiv1.Table3Row) bool { return row.Declared != nil }) {
 		addColumn("page/t3-declared", func(row *apiv1.Table3Row) doc.Line { return r.surveyShare(row.Declared) })
@@ -168,27 +168,31 @@ func (r report) table3Question(rows []*apiv1.Table3Row, population uint32) []doc
 	if slices.ContainsFunc(rows, func(row *apiv1.Table3Row) bool { return row.NotConfirmed+row.Questioned > 0 }) {
 		blocks = append(blocks, r.Note("page/table3-apart"))
 	}
-	return append(blocks, r.table3Intervals(rows, population))
+	return append(blocks, r.table3Intervals(rows, whole.Population))
 }
 
 func (r report) optionName(row *apiv1.Table3Row) string {
 	switch row.Item {
 	case "role":
-		return r.Say("role/" + row.Option)
+		return r.MarkWord(row.Option)
 	case "areas":
 		return r.Say("area/" + row.Option)
 	}
 	return r.Say(optionKeys[row.Option])
 }
 
-func (r report) recordedShare(row *apiv1.Table3Row) doc.Line {
+func (r territoryReport) recordedShare(row *apiv1.Table3Row, tooFew uint32) doc.Line {
 	if !r.isAnswered(row) {
 		return doc.Line{{Text: r.Say("page/t3-not-here"), Quiet: true}}
 	}
 
 	line := doc.Plain(r.shareText(row.Evidenced))
 	if len(row.Departments) > 0 {
-		line[0].Href = r.input.links.With("answer", row.Item+"/"+row.Option).Page(tabs.Departments)
+		line[0].Href = r.input.links.With("answer", row.Item+"/"+row.Option).Page(tabs.Overview)
+		line = line.Add(" ", quiet(r.namesOf(row.Departments))...)
+	}
+	if row.Item == "role" && row.Option == string(evidence.WordOther) && tooFew > 0 {
+		line = line.Add(" ", doc.Strong(r.Say("page/table3-too-few", "n", tooFew))...)
 	}
 	if apart := table3text.Apart(string(r.Locale), row); apart != "" {
 		line = line.Add(" ", doc.Strong(apart)...)
@@ -198,6 +202,20 @@ func (r report) recordedShare(row *apiv1.Table3Row) doc.Line {
 		line = line.Add(" ", doc.Piece{Text: missing + " " + r.Say("page/t3-possible", "percent", r.interval(row.Possible)), Quiet: true})
 	}
 	return line
+}
+
+// namesOf leaves a long list to the figure's link, because naming only the first would single them out by the alphabet.
+func (r territoryReport) namesOf(departments []string) string {
+	if len(departments) > maxInOneList {
+		return ""
+	}
+
+	var names []string
+	for _, id := range departments {
+		names = append(names, typed.Isolate(r.departmentName(id)))
+	}
+	slices.SortFunc(names, alphabet.Compare)
+	return strings.Join(names, " · ")
 }
 
 func (r report) surveyShare(share *apiv1.TableShare) doc.Line {

@@ -33,7 +33,7 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	row := decisionRow{
 		Day: r.ShortDate(d.ClosedAt), Wording: r.quote(d.Summary.GetWording()), Href: r.rowAddress(d),
 		Status: r.StatusOf(d), Matter: tabs.ShortMatter(r.Locale, d.Matter), Mark: tabs.Mark{Word: r.Say("page/not-counted")},
-		Reason: r.Say("reason/" + d.Roles[0].Reason),
+		Reason: r.Say("reason/" + d.Roles[0].Reason), Result: r.Result(d),
 	}
 	if evaluated.Kind != "" {
 		row.Mark = tabs.NewMark(r.Locale, evaluated.Kind)
@@ -41,21 +41,11 @@ func (r report) decisionRow(evaluated *apiv1.EvaluatedDecision) decisionRow {
 	if evidence.RowWord(evaluated.Kind) == evidence.WordQuestioned {
 		row.Reason = r.Say("page/part-they-questioned")
 	}
-	if len(r.input.Workspace.GetInitiatives()) > 1 && r.input.Filter.GetInitiative() == "" {
+	if r.hasSeveralGroups() {
 		row.Where = r.groupTitle(d.Initiative)
 	}
 	if d.Summary.GetRequest().GetToOtherBody() {
 		row.Matter = r.Say("page/short-other-body")
-	}
-
-	switch tally := d.Summary.GetTally(); {
-	case tally != nil:
-		row.Result = r.Say("page/first-tally", "for", tally.For, "against", tally.Against)
-		if tally.Abstain > 0 {
-			row.Result += ", " + r.Say("page/first-tally-abstained", "n", tally.Abstain)
-		}
-	case len(d.Winners) > 0:
-		row.Result = typed.Isolate(r.List(apiv1.Titles(d.Winners, d.WinnerTitles)))
 	}
 	return row
 }
@@ -72,7 +62,7 @@ func (r report) quote(wording string) string {
 	if wording == "" {
 		return r.Say("page/group-text-gone")
 	}
-	return "«" + typed.Isolate(wording) + "»"
+	return r.Quoted(wording)
 }
 
 func (r report) progress(request *apiv1.EvaluatedDecision) string {
@@ -88,16 +78,11 @@ func (r report) decisionsTable() *doc.Table {
 	table := r.Table("page/report-decisions-caption", "page/decision", "page/marks-outcome", "page/filter-matter", "page/group-users-role")
 	for _, evaluated := range r.input.decisions.GetDecisions() {
 		row := r.decisionRow(evaluated)
-		table.AddRow(row.subject(), doc.Plain(r.DecisionState(evaluated.Decision)).Add(" ", doc.Piece{Text: row.Result, Quiet: true}),
+		if evaluated.Decision.Summary.GetRequest() != nil {
+			row.Result = strings.TrimSpace(row.Result + " " + r.progress(evaluated))
+		}
+		table.AddRow(row.subject(), doc.Plain(r.DecisionState(evaluated.Decision)).Add(" ", quiet(row.Result)...),
 			doc.Plain(row.Matter), doc.Strong(row.Mark.Word+".").Add(" ", doc.Piece{Text: row.Reason, Quiet: true}))
-	}
-	return table
-}
-
-func (r report) requestsTable() *doc.Table {
-	table := r.Table("page/first-requests-caption", "page/first-request", "page/marks-outcome")
-	for _, request := range r.input.requests.GetDecisions() {
-		table.AddRow(r.decisionRow(request).subject(), doc.Strong(r.DecisionState(request.Decision)+".").Add(" "+r.progress(request)))
 	}
 	return table
 }
@@ -110,32 +95,52 @@ func (r report) tableOrEmpty(table *doc.Table) doc.Block {
 }
 
 // mattersTable returns a table with a column for each matter.
-func (r report) mattersTable(captionKey, nameKey string, matters []eventv1.Matter) *doc.Table {
-	table := r.Table(captionKey, nameKey)
+func (r report) mattersTable(nameKey string, matters []eventv1.Matter) *doc.Table {
+	table := r.Table("page/first-summary-caption", nameKey)
+	table.Class = "by-matter"
 	for _, matter := range matters {
-		table.Columns = append(table.Columns, r.firstPageWriter().Title(matter))
+		table.Columns = append(table.Columns, r.words().Title(matter))
 	}
 	return table
 }
 
-// addMatters adds a row with the word and the bar of each matter, and returns what it drew.
-func (r report) addMatters(
-	table *doc.Table, name doc.Line, page *apiv1.FirstPage, matters []eventv1.Matter,
-) (drawn []*apiv1.MatterRow) {
-	cells := []doc.Line{name}
+// countCells returns the counts of each matter, with a line for each role.
+func (r report) countCells(page *apiv1.FirstPage, matters []eventv1.Matter) (cells []doc.Line) {
 	for _, matter := range matters {
-		row := rowOn(matter, page)
-		cells, drawn = append(cells, doc.MatterSummary(r.firstPageWriter().Row(row))), append(drawn, row)
+		var cell doc.Line
+		parts := partsOn(matter, page)
+		for i, text := range doc.Counts(r.Locale, parts) {
+			cell = stacked(cell, doc.Line{{Text: text, Role: "role-sign round " + parts[i].Kind}})
+		}
+		if cell == nil {
+			cell = quiet(r.Say("page/first-word-nothing"))
+		}
+		cells = append(cells, cell)
 	}
-	table.AddRow(cells...)
-	return drawn
+	return cells
 }
 
-func rowOn(matter eventv1.Matter, page *apiv1.FirstPage) *apiv1.MatterRow {
+func partsOn(matter eventv1.Matter, page *apiv1.FirstPage) []*apiv1.RowPart {
 	for _, row := range page.GetRows() {
 		if row.Matter == matter {
-			return row
+			return row.Parts
 		}
 	}
-	return &apiv1.MatterRow{Matter: matter, Word: string(evidence.WordNothing)}
+	return nil
+}
+
+func quiet(text string) doc.Line { return doc.Line{{Text: text, Quiet: true}} }
+
+// stacked puts the lines that have any text below each other, for a cell of a table.
+func stacked(lines ...doc.Line) (cell doc.Line) {
+	for _, line := range lines {
+		switch {
+		case doc.PlainText(line) == "":
+		case cell == nil:
+			cell = line
+		default:
+			cell = cell.Add("\n", line...)
+		}
+	}
+	return cell
 }

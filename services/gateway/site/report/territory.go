@@ -16,7 +16,7 @@ import (
 	"tavolo/services/gateway/site/internal/tabs"
 )
 
-// A territory is a region, a macro area or the country. Its report is its first page (territoryfirst.go), the lists and
+// A territory is a region, a macro area or the country. Its report is its overview (territorytable.go), the cautions and
 // the method.
 
 // TerritoryInput is what the pages and the report of a territory are built from.
@@ -84,7 +84,7 @@ func loadTerritoryReport(r *site.Request) (doc.Document, *files.Territory, error
 	if err := input.Load(r.Context(), rpc.Queries{API: r.API}); err != nil {
 		return doc.Document{}, nil, err
 	}
-	return Territory(r.Locale(), input), place, nil
+	return territoryDocument(r.Locale(), input), place, nil
 }
 
 // TerritoryQueries are the queries of the API that a territory's report needs.
@@ -120,24 +120,17 @@ func (in *TerritoryInput) loadSources(ctx context.Context, api TerritoryQueries)
 	return nil
 }
 
-// Territory builds the report of a territory.
-func Territory(loc doc.Locale, input TerritoryInput) doc.Document {
-	r, document := newTerritoryReport(loc, input), TerritoryFirstPage(loc, input)
-	annexes := append(r.remoteDepartmentsSection(), r.Section("cautions", "page/cautions", r.cautions().Blocks...), r.method())
-	document.Add(r.annexesFold(annexes))
-	document.Actions = r.reportActions()
-	doc.SetLevels(document.Blocks, 2)
-	return document
-}
-
-// TerritoryFirstPage returns the report of a territory without its annexes.
-func TerritoryFirstPage(loc doc.Locale, input TerritoryInput) doc.Document {
+func territoryDocument(loc doc.Locale, input TerritoryInput) doc.Document {
 	r := newTerritoryReport(loc, input)
-	document := doc.Document{Kind: r.subtitle("page/territory-report"), Title: doc.UserText(input.Name)}
-	document.Add(r.dateLines()...)
-	document.Add(r.reportFirstPage()...)
-	doc.SetLevels(document.Blocks, 2)
+	annexes := append(r.remoteDepartmentsSection(), r.Section("cautions", "page/cautions", r.cautions().Blocks...), r.method())
+	document := r.document(append(r.printedOverview(), r.annexesFold(annexes)))
+	document.Actions = r.reportActions()
 	return document
 }
 
-func (r territoryReport) method() doc.Block { return r.report.method(r.Plain("page/region-method")) }
+func (r territoryReport) document(blocks []doc.Block) doc.Document {
+	document := doc.Document{Kind: r.subtitle("page/territory-report"), Title: doc.UserText(r.input.Name)}
+	document.Add(append(r.dateLines(), blocks...)...)
+	doc.SetLevels(document.Blocks, 2)
+	return document
+}

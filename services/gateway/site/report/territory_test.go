@@ -3,10 +3,7 @@ package report
 import (
 	"testing"
 
-	"tavolo/internal/firstpagetext"
-	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/internal/tabs"
 )
@@ -26,7 +23,7 @@ func TestTerritoryCautionsLeadToTheirDepartments(t *testing.T) {
 	input.findings = &apiv1.ListFindingsResponse{Counts: []*apiv1.FindingCount{
 		{Workspace: "b", Code: "rerun", N: 2}, {Workspace: "a", Code: "rerun", N: 1},
 	}}
-	doctest.WantTexts(t, "report", doctest.HTML(t, "en", Territory("en", input)), "voted on again",
+	doctest.WantTexts(t, "report", doctest.HTML(t, "en", territoryDocument("en", input)), "voted on again",
 		`"/w/a/audit/decisions?cautions=open#cautions">DSM (Perugia)`, `"/report?departments=b&amp;place=nation#cautions">DSM (Terni)`)
 }
 
@@ -35,26 +32,7 @@ func TestCautionsOfOtherMachinesAreUnknownNotAbsent(t *testing.T) {
 
 	input := sampleTerritory()
 	input.MainResults = &apiv1.ListHeadlinesResponse{ReceivedLeftOut: 1, Headlines: []*apiv1.Headline{{Path: &apiv1.Path{}}}}
-	html := doctest.HTML(t, "en", Territory("en", input))
+	html := doctest.HTML(t, "en", territoryDocument("en", input))
 	doctest.WantTexts(t, "report", html, "are not known here")
 	doctest.WantNoTexts(t, "report", html, "no cautions")
-}
-
-func TestMapCountsEachMatterApart(t *testing.T) {
-	t.Parallel()
-
-	input, page := sampleTerritory(), headlineOf("a", "decisive").FirstPage
-	page.Rows[0].Word, page.Rows[1].Word = "consultative", "not_confirmed"
-	drawn, _ := newTerritoryReport("en", input).regionMaps(&files.Territory{Departments: input.Departments},
-		[]firstpagetext.Department{{ID: "a", Page: page}, {ID: "b"}}, decision.Matters())
-
-	var got []string
-	for _, ofMatter := range drawn {
-		for _, region := range ofMatter.Tiles {
-			if region.Href != "" {
-				got = append(got, region.Cells.Alt)
-			}
-		}
-	}
-	doctest.Want(t, "tiles", got, []string{"Umbria. Consultative: 1", "Umbria. Cannot tell: 1", "Umbria. Decisive: 1"})
 }

@@ -2,66 +2,56 @@ package report
 
 import (
 	"slices"
-	"strings"
 
 	"tavolo/internal/alphabet"
 	"tavolo/internal/cautiontext"
 	"tavolo/services/gateway/site/doc"
 )
 
+// caution is a kind of caution or finding in one department.
+type caution struct{ kind, department string }
+
 // cautions has an entry for each kind of caution and finding. It leads to the departments' own lists, which name the
 // decisions.
 func (r territoryReport) cautions() doc.Collapsible {
 	writer := r.textWriter(nil)
-	var kinds []string
-	var uncertain int
-	departments := map[string][]string{}
-	add := func(kind, department string) {
-		if departments[kind] == nil {
-			kinds = append(kinds, kind)
-		}
-		departments[kind] = append(departments[kind], department)
-	}
-
+	var found []caution
 	for _, headline := range r.input.MainResults.GetHeadlines() {
-		for _, entry := range cautiontext.Shown(headline) {
+		for _, shown := range cautiontext.Shown(headline) {
+			kind := writer.CautionName(shown.Code) + "."
 			if r.input.IsOneDepartment {
-				add(writer.DescribeEntry(entry), headline.Workspace)
-			} else {
-				add(writer.EntryName(entry)+".", headline.Workspace)
+				kind = writer.DescribeWarning(shown)
 			}
-		}
-		if len(writer.DescribeBlindSpots(headline)) > 0 {
-			uncertain++
+			found = append(found, caution{kind, headline.Workspace})
 		}
 	}
 	for _, count := range r.input.findings.GetCounts() {
-		add(r.Say("finding/"+count.Code), count.Workspace)
+		if cautiontext.ShowsCountOf(count.Code) {
+			found = append(found, caution{r.Say("finding/" + count.Code), count.Workspace})
+		}
 	}
 
-	var entries []doc.Line
+	list := r.cautionList(r.byKind(found))
+	if r.input.MainResults.GetReceivedLeftOut() > 0 {
+		list.Blocks = append(list.Blocks, r.Note("page/cautions-elsewhere"))
+	}
+	return list
+}
+
+func (r territoryReport) byKind(found []caution) (entries []doc.Line) {
+	var kinds []string
+	departments := map[string][]string{}
+	for _, c := range found {
+		if departments[c.kind] == nil {
+			kinds = append(kinds, c.kind)
+		}
+		departments[c.kind] = append(departments[c.kind], c.department)
+	}
+
 	for _, kind := range kinds {
 		entries = append(entries, append(doc.Strong(kind), r.departmentLinks(departments[kind])...))
 	}
-	return r.cautionList(entries, r.unknown(uncertain))
-}
-
-func (r territoryReport) unknown(uncertain int) doc.Line {
-	var sentences []string
-	switch {
-	case r.input.IsOneDepartment:
-		sentences = r.textWriter(nil).DescribeBlindSpots(r.headline())
-	case uncertain > 0:
-		sentences = []string{r.Say("page/blind-departments", "n", uncertain, "all", len(r.input.MainResults.Headlines))}
-	}
-	if r.input.MainResults.GetReceivedLeftOut() > 0 {
-		sentences = append(sentences, r.Say("page/cautions-elsewhere"))
-	}
-
-	if len(sentences) == 0 {
-		return nil
-	}
-	return doc.Plain(strings.Join(sentences, " "))
+	return entries
 }
 
 func (r territoryReport) departmentLinks(ids []string) doc.Line {

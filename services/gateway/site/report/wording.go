@@ -7,11 +7,14 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/firstpagetext"
+	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/export"
 	"tavolo/pkg/headlinetext"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/overview"
 )
 
 func (r report) textWriter(department *apiv1.WorkspaceView) headlinetext.Writer {
@@ -20,6 +23,17 @@ func (r report) textWriter(department *apiv1.WorkspaceView) headlinetext.Writer 
 		titlesByGroupID[group.Id] = group.Title
 	}
 	return headlinetext.Writer{Language: string(r.Locale), Groups: titlesByGroupID}
+}
+
+func (r report) words() firstpagetext.Writer {
+	writer := overview.NewWriter(r.Locale, r.input.MainResults, r.input.From)
+	writer.Groups, writer.Broad = r.textWriter(r.input.Workspace).Groups, r.input.Who == evidence.Broad
+	writer.Now = r.input.AsOf.AsTime()
+	return writer
+}
+
+func (r report) hasSeveralGroups() bool {
+	return len(r.input.Workspace.GetInitiatives()) > 1 && r.input.Filter.GetInitiative() == ""
 }
 
 func (r report) groupTitle(id string) string {

@@ -18,6 +18,13 @@ after(async () => {
 });
 
 test("An administrator answers a caution, and the report has the answer", async (t) => {
+  await tavolo.call("InitiativeService/DescribeInitiative", {
+    workspace: department,
+    initiative: "piano",
+    title: { clear: "Il piano" },
+    scope: "SCOPE_AREA",
+    area: "AREA_REHABILITATION",
+  });
   const { secret } = await tavolo.call("AccountService/Invite", { workspace: department, grant: "GRANT_ADMINISTER" });
   const context = await browser.newContext({ viewport: { width: 360, height: 740 } });
   await enterAs(context, tavolo.base, secret, "Lia");
@@ -38,7 +45,7 @@ test("An administrator answers a caution, and the report has the answer", async 
 
   await tavolo.call("InitiativeService/SetPublication", { workspace: department, initiative: "piano", public: true });
   await becomes(async () => (await page.goto(`${tavolo.base}/public/${department}`)).status(), 200);
-  assert.match(await page.locator(".matters").innerText(), /Lo dice solo chi scrive il verbale[\s\S]*Non confermato/);
+  assert.match(await page.locator(".matters").innerText(), /Non confermato[\s\S]*lo dice solo chi ha preso/);
   await photograph(page, "first page public");
   await page.getByRole("link", { name: /^Tutti gli anni/ }).click();
   await page.getByRole("heading", { name: /^Chi decide in/ }).waitFor();

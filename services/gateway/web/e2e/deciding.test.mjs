@@ -452,7 +452,7 @@ test("The roles on the screen are those of the exported minutes", async () => {
   }
   assert.deepEqual(shown, told);
   // And on the page of a decision. Under a rule that counts sides, only a facilitator reads everyone's role.
-  const id = decisions.find((d) => d.question === "Con quale regola?"), names = { none: "Nessuno", consultative: "Consultivo", decisive: "Decisionale", other: "Altro" };
+  const id = decisions.find((d) => d.question === "Con quale regola?"), names = { none: "Senza voce", consultative: "Consultivo", decisive: "Decisionale", other: "Altro" };
   const page = lead;
   await turn(page, `/w/${workspace}/d/${initiative}:${id.session}:${id.id}`);
   await page.getByRole("link", { name: "Perché questi ruoli?" }).click();

@@ -62,7 +62,7 @@ test("An evaluator adds another server's department, and finds it on every page"
     [`${place}/ledger${year}`, /Le decisioni di 1 dipartimento sono su un'altra macchina/],
     [`${place}/shares${year}`, /File del/],
     [`/table3${year}`, /Conta anche 1 dipartimento/],
-    [`${place}/findings${year}`, /\d+ avvertenz[ae]/],
+    [`${place}/findings${year}`, /\d+ avvertenz[ae]|^Avvertenze$/],
     [place + year, /File del/],
   ]) {
     await turn(page, address);

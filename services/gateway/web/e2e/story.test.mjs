@@ -177,14 +177,16 @@ test("An invited evaluator reads each role by matter, and a reason within three 
   const rows = await paola
     .locator(".everyone tbody tr")
     .evaluateAll((rows) =>
-      rows.map((row) => [...row.querySelectorAll("th, [role=img]")].map((cell) => cell.ariaLabel ?? cell.textContent)),
+      rows.map((row) =>
+        [...row.querySelectorAll("th, .came, .counts")].map((cell) => cell.textContent.replace(/.*: /, "")),
+      ),
     );
-  const present = ["Senza voce in 1", "Consultivo in 1", "Decisionale in 2"];
+  const present = ["3 su 3", "Senza voce in 1 su 1", "Consultivo in 1 su 1", "Decisionale in 2 su 2"];
   assert.deepEqual(rows, [
-    ["Persona 2 3 incontri su 3", ...present],
-    ["Persona 3 2 incontri su 3", "Senza voce in 1", "Assente in 1", "Decisionale in 2"],
-    ["Persona 4 3 incontri su 3", ...present],
-    ["Persona 5 3 incontri su 3", ...present],
+    ["Persona 2", ...present],
+    ["Persona 4", ...present],
+    ["Persona 5", ...present],
+    ["Persona 3", "2 su 3", "Senza voce in 1 su 1", "Assente in 1 su 1", "Decisionale in 2 su 2"],
   ]);
   await look(t, paola, "people");
 

@@ -23,8 +23,7 @@ const link = (name) => page.getByRole("link", { name, exact: true });
 
 test("From the start page, an evaluator goes down through an added area to a decision", async () => {
   await link("Il ruolo nelle regioni e in Italia").click();
-  await link("Dipartimenti").press("Enter");
-  await page.getByText("L'Italia in 2 aree").press("Enter");
+  await page.getByText("Regioni e aree").press("Enter");
   await link("Alpi e Po").press("Enter");
   await page.getByRole("heading", { level: 1, name: "Alpi e Po" }).waitFor();
   await link("DSM Esempio").press("Enter");
@@ -39,7 +38,7 @@ test("A filter applies at once, except under the arrow keys, and Back undoes it"
   const matter = page.getByRole("combobox", { name: "Che cosa riguarda" });
   await matter.selectOption("service");
   await page.waitForURL(/matter=service/);
-  assert.equal(await page.locator(".matter-row").count(), 1);
+  assert.equal(await page.locator(".subject").count(), 1);
 
   await matter.press("ArrowDown");
   await page.getByRole("button", { name: "Mostra", exact: true }).press("Enter");

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/audience"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
@@ -125,7 +126,7 @@ func (s *selection) describeDecisions(ctx context.Context, page []listedDecision
 		err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 			for i, d := range page {
 				if d.ws == ws && states[d.Decision] != nil {
-					described[i] = s.describeDecision(d, states[d.Decision].Decision, decrypt)
+					described[i] = s.describeDecision(ctx, d, states[d.Decision].Decision, decrypt)
 					if hasTotals[d.Decision] {
 						described[i].Decision.Summary.Tally = present.ReadableTally(ctx, ws.ID, states[d.Decision])
 					}
@@ -171,12 +172,21 @@ func (s *selection) decisionStates(
 	return states, nil
 }
 
-func (s *selection) describeDecision(d listedDecision, vote *decision.State, decrypt present.Decrypt) *apiv1.EvaluatedDecision {
+func (s *selection) describeDecision(
+	ctx context.Context, d listedDecision, vote *decision.State, decrypt present.Decrypt,
+) *apiv1.EvaluatedDecision {
+	// Evaluators get no reasons, and an earlier state can have one that was corrected since.
+	summarize := present.SummaryWithoutSteps
+	isInside := audience.From(ctx).IsInside(audience.Group{Workspace: d.ws.ID, Initiative: d.Initiative})
+	if isInside && s.Period.GetAsOf() == nil && s.Period.GetKnownAt() == nil {
+		summarize = present.Summary
+	}
+
 	message := &apiv1.DecisionRoles{
 		Workspace: d.ws.ID, Initiative: d.Initiative, Session: strings.TrimPrefix(d.Session, d.Initiative+":"),
 		Id: strings.TrimPrefix(d.Decision, d.Session+":"), ClosedAt: timestamppb.New(d.ClosedAt), Matter: d.Matter,
 		Outcome: vote.Final(), Options: uint32(len(vote.Options)), Winners: present.Winners(vote), Tied: vote.Tied,
-		Summary: present.SummaryWithoutSteps(vote, s.asOf, decrypt), Origin: present.Origin(d.HeldLive),
+		Summary: summarize(vote, s.asOf, decrypt), Origin: present.Origin(d.HeldLive),
 		Roles: []*apiv1.Judgement{{Who: s.stakeholders, Role: string(d.Role), Reason: string(d.Reason)}},
 	}
 	message.WinnerTitles, message.TiedTitles = present.SealedTitles(vote).Decrypt(len(message.Winners), decrypt)

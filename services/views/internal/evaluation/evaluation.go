@@ -123,6 +123,8 @@ type selection struct {
 	departments    []department
 	// onlyPublic limits departmentFacts to the public initiatives.
 	onlyPublic bool
+	// withAttendance adds who came to the headline of a single department.
+	withAttendance bool
 	// readsSince is zero unless the facts that have not changed since then are left out.
 	readsSince time.Time
 	// years is zero unless the facts of other years are left out.

@@ -56,6 +56,9 @@ func (q *Queries) listFindings(
 		if req.Code != "" {
 			findings = slices.DeleteFunc(findings, func(f evidence.Finding) bool { return string(f.Code) != req.Code })
 		}
+		if req.PeopleAddedOnlyInVotes {
+			findings = withoutPeopleAddedElsewhere(findings, factsPerDepartment[i].List(evidence.Strict, s.from, s.to, s.asOf))
+		}
 		if countsOnly || maxFindingsPerKind > 0 {
 			resp.Counts = append(resp.Counts, countFindings(d.ID, findings)...)
 		}
@@ -82,6 +85,18 @@ func (q *Queries) listFindings(
 	})
 
 	return resp, nil
+}
+
+func withoutPeopleAddedElsewhere(findings []evidence.Finding, decisions []evidence.ListedVote) []evidence.Finding {
+	isNoVote := map[string]bool{}
+	for i := range decisions {
+		traits := decisions[i].Traits
+		isNoVote[decisions[i].Decision] = traits.Has(evidence.WasAgreement) || traits.Has(evidence.WasDecidedElsewhere)
+	}
+
+	return slices.DeleteFunc(findings, func(f evidence.Finding) bool {
+		return f.Code == evidence.PeopleAdded && isNoVote[f.Decisions[0]]
+	})
 }
 
 // countErasures counts one command once, however many texts it erased.

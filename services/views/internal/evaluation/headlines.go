@@ -47,7 +47,7 @@ func (q *Queries) listHeadlines(
 		return nil, err
 	}
 
-	s.onlyPublic, s.matter = req.OnlyPublic, req.Matter
+	s.onlyPublic, s.matter, s.withAttendance = req.OnlyPublic, req.Matter, req.WithAttendance
 	s.skipOtherYears()
 	if req.FirstPageOnly && !s.from.IsZero() {
 		s.readsSince = s.from.Add(-longestMeeting)
@@ -122,6 +122,9 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 		apiResult.Cautions = append(apiResult.Cautions, cautionMessage(caution, requestsOneDepartment))
 	}
 
+	if requestsOneDepartment && s.withAttendance {
+		apiResult.Attendance = s.attendance(facts, periodData)
+	}
 	if requestsOneDepartment {
 		apiResult.Groups = map[string]*apiv1.Basis{}
 		for id, groupSampleSize := range periodData.BasisByGroup() {
@@ -149,7 +152,7 @@ func (s *selection) firstPage(facts *evidence.Reading, ofAllMatters evidence.Per
 
 func onlyFirstPage(headline *apiv1.Headline) *apiv1.Headline {
 	return &apiv1.Headline{
-		Workspace: headline.Workspace, FirstPage: headline.FirstPage, Basis: headline.Basis,
+		Workspace: headline.Workspace, FirstPage: headline.FirstPage, Basis: headline.Basis, Attendance: headline.Attendance,
 		Cautions: slices.DeleteFunc(slices.Clone(headline.Cautions), func(caution *apiv1.Caution) bool {
 			return caution.Code != string(evidence.UsersAbsent)
 		}),

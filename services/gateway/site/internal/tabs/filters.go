@@ -87,8 +87,6 @@ func (s *Selection) periodField() field {
 	period.Options = append(period.Options, option{WholeRecord, s.Say("page/report-ever")})
 
 	switch {
-	case s.defaultYear != 0:
-		period.Value = doc.Itoa(s.defaultYear)
 	case from == "" && to == "":
 		period.Value = WholeRecord
 	case period.Value == "":

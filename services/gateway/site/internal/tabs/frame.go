@@ -56,8 +56,7 @@ type tabLink struct {
 
 var tabKeys = map[string]struct{ long, short string }{
 	Overview: {long: "page/tab-overview"}, People: {long: "page/tab-people"}, Decisions: {long: "page/tab-decisions"},
-	Departments: {long: "page/territory-departments"},
-	Groups:      {"page/tab-groups-years", "page/tab-groups"}, Data: {"page/tab-data-method", "page/tab-data"},
+	Groups: {"page/tab-groups-years", "page/tab-groups"}, Data: {"page/tab-data-method", "page/tab-data"},
 }
 
 // ShowTab responds with a tab in its frame.
@@ -72,14 +71,14 @@ func (s *Selection) Page(tab string, template doc.Template, content any, own ...
 	page := Page{
 		Title: s.Name(), Filters: s.form(kept, s.mainFields()...),
 		More:   s.form(kept, append(s.recordFields(), s.labelFields()...)...),
-		Report: s.Links.File("report.docx", s.Locale()), Notices: s.notices(kept), Content: content, Access: s.accessNote(),
+		Report: s.Links.Report(), Notices: s.notices(kept), Content: content, Access: s.accessNote(),
 		TabsLabel: s.Say("page/first-pages"), Name: s.Say(tabKeys[tab].long), crumbs: s.territoryCrumbs(), template: template,
 		query: s.URL.RawQuery,
 	}
 
 	all := []string{Overview, People, Decisions, Groups, Data}
 	if s.Territory != nil {
-		all, page.TabsLabel = []string{Overview, Departments, Decisions, Data}, s.Say("page/region-pages")
+		all, page.TabsLabel = []string{Overview, Decisions, Data}, s.Say("page/region-pages")
 	}
 	for _, t := range all {
 		link := tabLink{TabLink: doc.TabLink{Link: s.tabLink(t), Current: t == tab}}

@@ -11,12 +11,11 @@ import (
 
 // The tabs, as suffixes of the address of a department or a territory.
 const (
-	Overview    = ""
-	People      = "/people"
-	Decisions   = "/decisions"
-	Groups      = "/groups"
-	Departments = "/departments"
-	Data        = "/data"
+	Overview  = ""
+	People    = "/people"
+	Decisions = "/decisions"
+	Groups    = "/groups"
+	Data      = "/data"
 )
 
 // Links builds the addresses of the pages about a department or a territory, which keep the filters.
@@ -83,6 +82,9 @@ func (l Links) ForFiles() Links {
 	}
 	return l.Without("matter", "period", "ws")
 }
+
+// Report returns the address of the printable report.
+func (l Links) Report() string { return l.ForFiles().At(doc.WorkspaceAddress(l.Workspace, "/report")) }
 
 // File returns the address of a download, such as "export/decisions.csv" or "report.docx".
 func (l Links) File(name string, loc doc.Locale) string {

@@ -11,13 +11,8 @@ type Mark struct {
 	Kind, Word string
 }
 
-var markKeys = map[string]string{
-	"decisive": "role/decisive", "consultative": "role/consultative", "other": "role/other",
-	"none": "page/mark-left-out", "absent": "page/mark-absent", "questioned": "page/first-word-questioned",
-}
-
 // NewMark returns the mark of a kind with its usual word.
-func NewMark(loc doc.Locale, kind string) Mark { return Mark{kind, loc.Say(markKeys[kind])} }
+func NewMark(loc doc.Locale, kind string) Mark { return Mark{kind, loc.MarkWord(kind)} }
 
 var shortMatterKeys = map[eventv1.Matter]string{
 	eventv1.Matter_MATTER_PLANS: "page/short-plans", eventv1.Matter_MATTER_SERVICE: "page/short-service",

@@ -21,11 +21,6 @@ func (s *Selection) notices(kept Links) (notices []doc.Line) {
 		add(s.Say("page/filters-turned"), "page/report-ever", "from", "to")
 	}
 
-	if s.defaultYear != 0 && len(s.Years) > 1 {
-		everywhere := loc.Link("page/filter-year-everywhere", kept.InYear(s.defaultYear).At(s.URL.Path))
-		notices = append(notices, loc.Plain("page/filter-latest-year").Add(" ", everywhere))
-	}
-
 	var names, choices []string
 	for _, field := range s.labelFields() {
 		if field.Value != "" {

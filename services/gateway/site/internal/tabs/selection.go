@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -40,9 +39,6 @@ type Selection struct {
 	Territory  *files.Territory
 	// Years has the years with decisions, whatever the period, the latest first.
 	Years []int
-
-	// defaultYear is the year that OpenOnLatestYear selected, or 0.
-	defaultYear int
 }
 
 // Handle returns the handler of a tab. The route has the wildcard {workspace} for a department, {list} and {code} for
@@ -141,20 +137,6 @@ func (s *Selection) loadYears() error {
 	for _, year := range list.GetYears() {
 		s.Years = append(s.Years, int(year))
 	}
-	return err
-}
-
-// OpenOnLatestYear selects the latest year with decisions, unless the reader chose a period or the whole record. The
-// links do not get that year, so that the other tabs show what they showed before.
-func (s *Selection) OpenOnLatestYear() error {
-	if len(s.Years) == 0 || slices.ContainsFunc([]string{"from", "to", "period"}, s.Links.Query.Has) {
-		return nil
-	}
-
-	inYear := *s
-	inYear.Links = s.Links.InYear(s.Years[0])
-	err := inYear.parseFilter()
-	s.Filter, s.defaultYear = inYear.Filter, s.Years[0]
 	return err
 }
 

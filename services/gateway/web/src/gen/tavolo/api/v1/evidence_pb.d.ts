@@ -1145,6 +1145,14 @@ export declare type ListFindingsRequestJson = {
    * @generated from field: bool with_questions = 622;
    */
   withQuestions?: boolean;
+
+  /**
+   * Reports people_added only for votes, and not for agreements or outside decisions. The counts of a signed file
+   * cannot tell these apart, and stay as they are.
+   *
+   * @generated from field: bool people_added_only_in_votes = 623;
+   */
+  peopleAddedOnlyInVotes?: boolean;
 };
 
 /**

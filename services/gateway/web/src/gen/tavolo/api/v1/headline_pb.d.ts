@@ -106,6 +106,13 @@ export declare type ListHeadlinesRequestJson = {
    * @generated from field: uint32 named_cases = 10;
    */
   namedCases?: number;
+
+  /**
+   * Fills Headline.attendance. It has no effect without a workspace.
+   *
+   * @generated from field: bool with_attendance = 11;
+   */
+  withAttendance?: boolean;
 };
 
 /**
@@ -201,7 +208,7 @@ export declare type HeadlineJson = {
 
   /**
    * The median role and the number of decisions by role. It adds all matters together, so no page shows it:
-   * `first_page.rows[].word` replaces it.
+   * `first_page.rows` replaces it.
    *
    * @generated from field: tavolo.api.v1.RoleCount roles = 2;
    */
@@ -325,6 +332,105 @@ export declare type HeadlineJson = {
    * @generated from field: tavolo.api.v1.Spread spread = 853;
    */
   spread?: SpreadJson;
+
+  /**
+   * Only with with_attendance: who came to the period's meetings. Absent: no meeting has an attendance list.
+   *
+   * @generated from field: tavolo.api.v1.MeetingAttendance attendance = 854;
+   */
+  attendance?: MeetingAttendanceJson;
+};
+
+/**
+ * MeetingAttendance counts the people at the meetings that have an attendance list, whether or not these decided
+ * anything. A working group is part of its meeting.
+ *
+ * @generated from message tavolo.api.v1.MeetingAttendance
+ */
+export declare type MeetingAttendanceJson = {
+  /**
+   * Number of meetings.
+   *
+   * @generated from field: uint32 meetings = 1;
+   */
+  meetings?: number;
+
+  /**
+   * Number of different people, counted in each group.
+   *
+   * @generated from field: uint32 people = 2;
+   */
+  people?: number;
+
+  /**
+   * Number of people at the smallest meeting.
+   *
+   * @generated from field: uint32 fewest_people = 3;
+   */
+  fewestPeople?: number;
+
+  /**
+   * Number of people at the largest meeting.
+   *
+   * @generated from field: uint32 most_people = 4;
+   */
+  mostPeople?: number;
+
+  /**
+   * Number of the initiatives that met.
+   *
+   * @generated from field: uint32 groups = 5;
+   */
+  groups?: number;
+
+  /**
+   * The service users among them. Absent: withheld.
+   *
+   * @generated from field: tavolo.api.v1.UsersAttendance users = 6;
+   */
+  users?: UsersAttendanceJson;
+};
+
+/**
+ * UsersAttendance counts the service users at meetings. Its last three fields leave out the uncertain meetings.
+ *
+ * @generated from message tavolo.api.v1.UsersAttendance
+ */
+export declare type UsersAttendanceJson = {
+  /**
+   * Number of different service users, counted in each group. With uncertain meetings it is a minimum.
+   *
+   * @generated from field: uint32 people = 1;
+   */
+  people?: number;
+
+  /**
+   * Number of meetings with people who are not named or whose side is unknown.
+   *
+   * @generated from field: uint32 uncertain_meetings = 2;
+   */
+  uncertainMeetings?: number;
+
+  /**
+   * Number of meetings without a service user.
+   *
+   * @generated from field: uint32 meetings_without = 3;
+   */
+  meetingsWithout?: number;
+
+  /**
+   * The lowest number at a meeting that had any.
+   *
+   * @generated from field: uint32 fewest = 4;
+   */
+  fewest?: number;
+
+  /**
+   * The highest number at a meeting.
+   *
+   * @generated from field: uint32 most = 5;
+   */
+  most?: number;
 };
 
 /**

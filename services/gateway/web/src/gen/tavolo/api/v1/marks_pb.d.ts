@@ -6,6 +6,7 @@
 
 import type { MatterJson } from "../../event/v1/decision_pb";
 import type { SummaryJson } from "../../feed/v1/summary_pb";
+import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 
 /**
  * MarkTable has a row for each person of one initiative, and a mark for each of its decisions.
@@ -138,6 +139,13 @@ export declare type MarkRowJson = {
    * @generated from field: repeated tavolo.api.v1.MarkCell cells = 6;
    */
   cells?: MarkCellJson[];
+
+  /**
+   * When the latest of the attended meetings began. Unset: the person attended none.
+   *
+   * @generated from field: google.protobuf.Timestamp last_attended = 7;
+   */
+  lastAttended?: TimestampJson;
 };
 
 /**

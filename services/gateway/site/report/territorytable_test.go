@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
@@ -19,7 +20,7 @@ func headlineOf(id, kind string) *apiv1.Headline {
 	return headline
 }
 
-func TestTerritoryTellsOneFirstPageEverywhere(t *testing.T) {
+func TestTerritoryCountsAndTheCommandKeepsItsWords(t *testing.T) {
 	t.Parallel()
 
 	input := sampleTerritory()
@@ -31,21 +32,28 @@ func TestTerritoryTellsOneFirstPageEverywhere(t *testing.T) {
 		LeftOut:   []*apiv1.ReceivedDepartment{{Id: "silent", Name: "Alba", AsOf: &timestamppb.Timestamp{}}},
 	}
 
-	screen := overviewHTML(t, newTerritoryReport("en", input).overview())
-	paper, _, _ := strings.Cut(doctest.HTML(t, "en", Territory("en", input)), `<details class="rest"`)
-	file, _, _ := strings.Cut(doctest.Markdown(t, Territory("en", input)), "\n---\n")
+	paper, _, _ := strings.Cut(doctest.HTML(t, "en", territoryDocument("en", input)), `<details class="rest"`)
+	file, _, _ := strings.Cut(doctest.Markdown(t, territoryDocument("en", input)), "\n---\n")
+	for name, page := range map[string]string{"paper": paper, "file": file} {
+		doctest.WantTexts(t, name, page, "Consultative in 6 of 6", "12 of 17 requests", "confirmed 12 decisions",
+			"9 March 2026: they contradict", "File without matters", "It has sent nothing")
+		doctest.WantNoTexts(t, name, page, "1 department of 4", "National survey", "To do now", "Cannot tell")
+	}
+	doctest.WantTexts(t, "paper", paper, "“A &lt;b&gt;coffee", `href="/w/Zocca/audit"`)
+
 	var terminal strings.Builder
 	doctest.Want(t, "error", doc.Text(&terminal, TerritoryFirstPage("en", input)), nil)
-
-	for name, page := range map[string]string{"screen": screen, "paper": paper, "file": file, "terminal": terminal.String()} {
+	out, _, _ := strings.Cut(doctest.Markdown(t, TerritoryFile("en", input)), "\n---\n")
+	for name, page := range map[string]string{"terminal": terminal.String(), "--out": out} {
 		doctest.WantTexts(t, name, page, "on plans in 1 department of 4", "1 with a file without matters", "57%", "12 of 17",
-			"12 decisions of 18", "Visit of 9 March 2026", "coffee", "It has sent nothing", "èboli: hear the group")
-		doctest.WantNoTexts(t, name, page, "half or more", "chance", "Not for the region", "Paola Neri", "Two seats")
+			"12 decisions of 18", "Visit of 9 March 2026", "«A ", "It has sent nothing", "èboli: hear the group")
+	}
 
+	for name, page := range map[string]string{"paper": paper, "file": file, "terminal": terminal.String(), "--out": out} {
+		doctest.WantNoTexts(t, name, page, "Not for the region", "Paola Neri", "Two seats")
 		positions := []int{strings.Index(page, "coffee"), strings.Index(page, "Fermo"), strings.Index(page, "Zocca")}
 		doctest.Want(t, name+" sorts by name", slices.IsSorted(positions), true)
 	}
-	doctest.WantTexts(t, "screen", screen, "&lt;b&gt;coffee", `href="/w/Zocca/audit"`)
 }
 
 func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
@@ -59,14 +67,14 @@ func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
 		input.MainResults.Headlines = append(input.MainResults.Headlines, headlineOf(id, "consultative"))
 	}
 
-	screen := overviewHTML(t, newTerritoryReport("en", input).overview())
-	doctest.WantTexts(t, "screen", screen, "in 135 departments of 135", "Consultative: 7", `href="/territory/region/10"`, "DSM 134")
-	doctest.Want(t, "folded regions", strings.Count(screen, `<details><summary><span class="region-line">`), 20)
-	doctest.Want(t, "open regions on paper",
-		strings.Count(doctest.HTML(t, "en", Territory("en", input)), `<details open><summary><span class="region-line">`), 20)
+	r := newTerritoryReport("en", input)
+	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters(), r.foldedRegion)})
+	doctest.WantTexts(t, "screen", screen, "Here, 135 departments", "Umbria: 7 departments", "DSM 134")
+	doctest.Want(t, "folded regions", strings.Count(screen, `<details class="rest">`), 20)
+	doctest.Want(t, "regions on paper", strings.Count(doctest.HTML(t, "en", territoryDocument("en", input)), `<h3 id="region-`), 20)
 }
 
-func TestReceivedDepartmentHasItsOwnFirstPage(t *testing.T) {
+func TestReceivedDepartmentHasItsOwnOverview(t *testing.T) {
 	t.Parallel()
 
 	headline := headlineOf("a", "consultative")
@@ -78,7 +86,7 @@ func TestReceivedDepartmentHasItsOwnFirstPage(t *testing.T) {
 	input := sampleTerritory()
 	input.IsOneDepartment, input.MainResults = true, &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 
-	page := doctest.HTML(t, "en", TerritoryFirstPage("en", input))
-	doctest.WantTexts(t, "report", page, "gave opinions on the department", "«Second plan»")
+	page := doctest.HTML(t, "en", territoryDocument("en", input))
+	doctest.WantTexts(t, "report", page, "Consultative in 6 of 6", "“Second plan”")
 	doctest.WantNoTexts(t, "report", page, "National survey", "Of 20 service users")
 }

@@ -53,47 +53,40 @@ func departmentWith(wording string, visits int, kinds ...string) Input {
 	return input
 }
 
-func TestPaperAndTerminalTellTheFirstPageOfTheScreen(t *testing.T) {
+func TestReportCountsAndConcludesNothing(t *testing.T) {
 	t.Parallel()
 
 	input := departmentWith("Open on Saturdays", 1, "consultative", "none")
-	screen := overviewHTML(t, report{"en", input}.overview())
+	input.latest = input.decisions.Decisions
 	paper, _, _ := strings.Cut(reportIn(t, "en", input), `<details class="rest"`)
-	word, _, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", input).Document), "\n---\n")
-	var terminal strings.Builder
-	doctest.Want(t, "error", doc.Text(&terminal, DepartmentFirstPage("en", input)), nil)
+	file, _, _ := strings.Cut(doctest.Markdown(t, departmentReport("en", input)), "\n---\n")
 
-	for name, page := range map[string]string{"screen": screen, "paper": paper, "file": word, "terminal": terminal.String()} {
-		doctest.WantTexts(t, name, page, "gave opinions on the department", "answered 12 of 17", "4 confirmed by them",
-			"«Open on Saturdays»", "Paola Neri", "4 decisions state no matter", "14 different", "9 proposals: 3 passed",
-			"5 are still waiting", "Management: hear «Consulta»", "(Rejected; 2 for, 8 against)", "Done: 2 of 5")
-		doctest.WantNoTexts(t, name, page, "half of the decisions", "approved minutes", "interval")
-		doctest.Want(t, name+" names a proposal", strings.Contains(page, "Two seats for us"), name == "screen")
+	for name, page := range map[string]string{"paper": paper, "file": file} {
+		doctest.WantTexts(t, name, page, "Consultative in 6 of 12 · No say in 6", "12 of 17 requests", "“Close", "2 for, 8 against",
+			"Paola Neri", "For 4 decisions, Tavolo assumes", "confirmed 12 decisions")
+		doctest.WantNoTexts(t, name, page, "gave opinions", "To do now", "Done:", "Two seats for us", "«")
 	}
 }
 
-func TestFullFirstPageShrinksToOneSheet(t *testing.T) {
+func TestCommandKeepsItsReleasedFirstPage(t *testing.T) {
 	t.Parallel()
 
-	_, points := report{"it", departmentWith("Aprire il sabato", 0, "consultative", "none")}.fittedFirstPage()
-	doctest.Want(t, "type of an ordinary page is at least 11 points", points >= 11, true)
+	var terminal strings.Builder
+	page := DepartmentFirstPage("en", departmentWith("Open on Saturdays", 4, "consultative", "none"))
+	doctest.Want(t, "error", doc.Text(&terminal, page), nil)
 
-	long := strings.Repeat("Aprire il Centro diurno anche il sabato. ", 20)
-	for _, lang := range doctest.Locales() {
-		builder := report{lang, departmentWith(long, 5, "decisive", "consultative", "none", "other", "questioned")}
-		page, points := builder.fittedFirstPage()
-		doctest.Want(t, "type of the fullest page", points, 9)
-		if height := page.height(builder.subtitle("page/report"), float64(points)); height > sheetHeight {
-			t.Errorf("the fullest page in %s is %.0f points high, want at most %d", lang, height, sheetHeight)
-		}
-	}
+	doctest.WantTexts(t, "terminal", terminal.String(), "gave opinions on the department", "answered 12 of 17",
+		"plans: Consultative (12 decisions, 4 confirmed by them)\n  – They gave an opinion 6 times: «Open on Saturdays»",
+		"4 service users of «Consulta»", "6 March 2026", "all 4 visits", "4 decisions state no matter", "14 different",
+		"9 proposals: 3 passed", "5 are still waiting", "Management: hear «Consulta»", "(Rejected; 2 for, 8 against)", "Done: 2 of 5")
+	doctest.WantNoTexts(t, "terminal", terminal.String(), "8 March 2026", "Two seats for us")
 }
 
 func TestPaperKeepsTheVisitThatContradicts(t *testing.T) {
 	t.Parallel()
 
 	first, annexes, _ := strings.Cut(reportIn(t, "en", departmentWith("Open", 4, "decisive")), `<details class="rest"`)
-	doctest.WantTexts(t, "first page", first, "6 March 2026", "9 March 2026", "all 4 visits")
-	doctest.WantNoTexts(t, "first page", first, "8 March 2026")
+	doctest.WantTexts(t, "overview", first, "6 March 2026")
+	doctest.WantNoTexts(t, "overview", first, "8 March 2026")
 	doctest.WantTexts(t, "annexes", annexes, "8 March 2026", "No software can know")
 }

@@ -1,0 +1,70 @@
+package firstpagetext
+
+import (
+	"testing"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+func TestWhoWasThere_NeverCountsUnknownAsNone(t *testing.T) {
+	t.Parallel()
+
+	for want, users := range map[string]*apiv1.UsersAttendance{
+		"": nil,
+		"Service users were *5 of 12* people who came. Between 2 and 5 of them came to each of the 9 meetings.": {
+			People: 5, Fewest: 2, Most: 5,
+		},
+		"Service users were *at least 5 of 12* people who came. 3 of them came to 6 of 9 meetings. " +
+			"*None came to 2 of 9 meetings.* For 1 meeting of 9, their number is not known.": {
+			People: 5, Fewest: 3, Most: 3, MeetingsWithout: 2, UncertainMeetings: 1,
+		},
+		"The record does not say which of those who came were service users.": {UncertainMeetings: 9},
+	} {
+		if got := marked(english.WhoWasThere(&apiv1.MeetingAttendance{Meetings: 9, People: 12, Users: users})); got != want {
+			t.Errorf("WhoWasThere = %q, want %q", got, want)
+		}
+	}
+}
+
+func TestWhoProposed_CallsUnknownProposersUnknown(t *testing.T) {
+	t.Parallel()
+
+	for want, items := range map[string]*apiv1.UsersProposals{
+		"": {},
+		"Service users proposed *8 of 14 items*. Of these, *5 went ahead*, *2 were turned down or dropped* and 1 has no result.": {
+			AllItems: 14, Raised: 8, Passed: 5, Failed: 2,
+		},
+		"Service users proposed *0 of 14 items*.":                                                    {AllItems: 14},
+		"For 14 of 14 items, the proposer or their side is unknown.":                                 {AllItems: 14, Unattributed: 14},
+		"Others proposed *5 of 14 items*. For 9 of 14 items, the proposer or their side is unknown.": {AllItems: 14, Unattributed: 9},
+	} {
+		if got := marked(english.WhoProposed(items)); got != want {
+			t.Errorf("WhoProposed = %q, want %q", got, want)
+		}
+	}
+}
+
+func TestManagement_OwesOnlyItsOwnWaits(t *testing.T) {
+	t.Parallel()
+
+	writer := english
+	writer.From = now.AddDate(-1, 0, 0)
+	since := func(months int, label string) *apiv1.Quote {
+		return &apiv1.Quote{At: timestamppb.New(now.AddDate(0, -months, 0)), Label: label}
+	}
+
+	for want, page := range map[string]*apiv1.FirstPage{
+		"": {},
+		"It answered *2 of 3 requests*: it accepted 1 and refused 1. One has been waiting *for 7 months*.": {
+			Requests:     &apiv1.RequestCounts{Sent: 3, Yes: 1, No: 1, Waiting: 1},
+			LongestWaits: []*apiv1.Quote{since(9, "passed_on"), since(7, "waiting")},
+		},
+		"An earlier request has been waiting *for 22 months*.": {LongestWaits: []*apiv1.Quote{since(22, "waiting")}},
+	} {
+		if got := marked(writer.Management(page)); got != want {
+			t.Errorf("Management = %q, want %q", got, want)
+		}
+	}
+}

@@ -1,0 +1,59 @@
+package doc
+
+import (
+	"strings"
+
+	"tavolo/pkg/typed"
+)
+
+// This file gives each role one word, and one way to be counted, on all pages.
+
+var markKeys = map[string]string{
+	"decisive": "role/decisive", "consultative": "role/consultative", "other": "role/other",
+	"none": "page/no-say", "left_out": "page/no-say", "absent": "page/mark-absent",
+	"did_not_vote": "page/mark-did-not-vote", "questioned": "page/first-word-questioned",
+}
+
+// MarkWord names a role, a part of a matter's decisions, or a person's mark.
+func (l Locale) MarkWord(kind string) string { return l.Say(markKeys[kind]) }
+
+// RoleOnPage returns the word of a role in bold. Web pages show the role's icon before it.
+func (l Locale) RoleOnPage(code string) Line {
+	return Line{{Text: l.MarkWord(code), Strong: true, Role: code}}
+}
+
+// Counted is a number of decisions with one kind of mark.
+type Counted interface {
+	GetKind() string
+	GetDecisions() uint32
+}
+
+// Counts returns texts such as "Decisive in 1 of 4" and "Absent from 3". Only the first has the total.
+func Counts[T Counted](l Locale, counts []T) (texts []string) {
+	var all uint32
+	for _, count := range counts {
+		key := "page/marks-count"
+		if count.GetKind() == "absent" {
+			key = "page/count-absent"
+		}
+		texts = append(texts, l.Say(key, "word", l.MarkWord(count.GetKind()), "n", count.GetDecisions()))
+		all += count.GetDecisions()
+	}
+
+	if len(texts) > 0 {
+		texts[0] = l.Say("page/count-of", "count", texts[0], "all", all)
+	}
+	return texts
+}
+
+// CountsInOneLine joins Counts, as in "Decisive in 1 of 4, absent from 3".
+func CountsInOneLine[T Counted](l Locale, counts []T) string {
+	texts := Counts(l, counts)
+	for i := 1; i < len(texts); i++ {
+		texts[i] = strings.ToLower(texts[i])
+	}
+	return strings.Join(texts, ", ")
+}
+
+// Quoted puts what a person typed between the quotation marks of the page's language.
+func (l Locale) Quoted(text string) string { return l.Say("page/quoted", "text", typed.Isolate(text)) }

@@ -1,0 +1,57 @@
+package group
+
+import (
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file words the two lines with which the year's sheet begins.
+
+func (req groupRequest) loadMeetingsLine(year uint32) (string, error) {
+	held, err := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_HELD, &apiv1.ListPage{Year: year, Size: 1})
+	if err != nil {
+		return "", err
+	}
+	list, err := rpc.ListHeadlines.Call(req.http.Context(), req.http.API, &apiv1.ListHeadlinesRequest{
+		Workspace: req.Workspace, Initiative: req.groupID, Period: calendarYear(int(year)), FirstPageOnly: true, WithAttendance: true,
+	})
+	if err != nil {
+		return "", err
+	}
+
+	var attendance *apiv1.MeetingAttendance
+	for _, headline := range list.Headlines {
+		attendance = headline.Attendance
+	}
+	return meetingsLine(req.Locale, held.Extent.GetTotal(), attendance), nil
+}
+
+// meetingsLine counts the people only if the attendance lists are those of the meetings that were held.
+func meetingsLine(loc doc.Locale, held uint32, attendance *apiv1.MeetingAttendance) string {
+	if held == 0 {
+		return ""
+	}
+
+	met, fewest, most := loc.Say("page/board-met", "n", held), attendance.GetFewestPeople(), attendance.GetMostPeople()
+	switch {
+	case attendance.GetMeetings() != held || fewest < 2:
+		return met + "."
+	case fewest == most:
+		return loc.Say("page/board-met-with", "met", met, "count", most)
+	}
+	return loc.Say("page/board-met-with", "met", met, "count", loc.Say("page/board-range", "fewest", fewest, "most", most))
+}
+
+// outcomesLine counts what the group decided itself, and the requests that left it.
+func outcomesLine(loc doc.Locale, decided, asked int) string {
+	switch own := loc.Say("page/board-we-decided", "n", decided); {
+	case decided > 0 && asked > 0:
+		return own + " " + loc.Say("page/board-and-asked", "n", asked)
+	case decided > 0:
+		return own + "."
+	case asked > 0:
+		return loc.Say("page/board-we-asked", "n", asked)
+	}
+	return ""
+}

@@ -1,0 +1,29 @@
+package overview
+
+import (
+	"tavolo/internal/firstpagetext"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// Figures is what an overview is built from.
+type Figures struct {
+	Words firstpagetext.Writer
+	// Headline may be nil. Only if it has its rows does a decision say that a service user proposed it.
+	Headline *apiv1.Headline
+	// Decisions has the latest ones on each matter, the latest first.
+	Decisions []*apiv1.EvaluatedDecision
+	// NamesGroups puts its group under each decision.
+	NamesGroups bool
+	Links       Links
+}
+
+// Links are the addresses to which an overview leads. All but Decision are optional.
+type Links struct {
+	Decision                    func(*apiv1.DecisionRoles) string
+	Matter                      func(eventv1.Matter) string
+	Requests, Proposals, Method string
+}
+
+func (f Figures) locale() doc.Locale { return doc.Locale(f.Words.Language) }

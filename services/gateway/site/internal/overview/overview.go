@@ -1,0 +1,189 @@
+// Package overview lays out what a department or a group decided: some lines of facts, and the latest decisions on each
+// matter (docs/rules/figures.md, "The overview"). It counts and quotes what the reader's responses have, and concludes
+// nothing.
+package overview
+
+import (
+	"slices"
+	"strings"
+
+	"tavolo/internal/firstpagetext"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/headlinetext"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// maxWarnings is the number of contradicting visits that stand at the top, so that the overview fits two sheets.
+const maxWarnings = 2
+
+var exampleKeys = map[eventv1.Matter]string{
+	eventv1.Matter_MATTER_PLANS: "page/overview-about-plans", eventv1.Matter_MATTER_SERVICE: "page/overview-about-service",
+	eventv1.Matter_MATTER_GROUP: "page/overview-about-group",
+}
+
+var meaningKeys = map[evidence.RowWord]string{
+	evidence.WordDecisive: "page/overview-key-decisive", evidence.WordConsultative: "page/overview-key-consultative",
+	evidence.WordNone: "page/overview-key-none", evidence.WordOther: "page/overview-key-other",
+	evidence.WordQuestioned: "page/overview-key-questioned",
+}
+
+// Overview words the figures.
+func (f Figures) Overview() *doc.Overview {
+	loc, page := f.locale(), f.Headline.GetFirstPage()
+	overview := &doc.Overview{
+		Facts: append(f.Facts(), f.furtherFacts()...), Closing: f.closing(),
+		Columns: []string{loc.Say("page/role"), loc.Say("page/decision"), loc.Say("page/marks-outcome"), loc.Say("page/date-day")},
+	}
+	overview.Warnings, overview.Visits = f.visits()
+
+	proposals := f.usersProposals()
+	for _, row := range page.GetRows() {
+		overview.Matters = append(overview.Matters, f.matter(row, proposals))
+	}
+	overview.Key = f.key(overview.Matters)
+	return overview
+}
+
+// Facts returns who was there, who proposed, and what the management answered.
+func (f Figures) Facts() []doc.Fact {
+	there, page := f.Words.WhoWasThere(f.Headline.GetAttendance()), f.Headline.GetFirstPage()
+	if f.Headline.GetAttendance() == nil {
+		there = f.Words.WhoWasAtDecisions(f.Headline.GetBasis())
+	}
+
+	proposals := f.Links.Proposals
+	if page.GetProposals().GetRaised() == 0 {
+		proposals = ""
+	}
+	return doc.Facts(
+		f.fact("page/overview-there", doc.Emphasized(there)),
+		f.fact("page/overview-proposed", linked(f.Words.WhoProposed(page.GetProposals()), proposals)),
+		f.fact("page/overview-management", linked(f.Words.Management(page), f.Links.Requests)),
+	).Facts
+}
+
+func (f Figures) furtherFacts() []doc.Fact {
+	return doc.Facts(
+		f.fact("page/overview-votes", doc.Plain(LostVotes(f.locale(), f.Headline))),
+		f.fact("page/overview-peers", doc.Emphasized(f.Words.PeersDecided(f.Headline.GetFirstPage()))),
+	).Facts
+}
+
+// LostVotes says that service users are regularly outvoted. It is "" unless the reader gets that caution.
+func LostVotes(loc doc.Locale, headline *apiv1.Headline) string {
+	for _, caution := range headline.GetCautions() {
+		if evidence.CautionCode(caution.Code) == evidence.Outvoted {
+			return headlinetext.Writer{Language: string(loc)}.DescribeWarning(caution)
+		}
+	}
+	return ""
+}
+
+func (f Figures) fact(labelKey string, line doc.Line) doc.Fact {
+	return f.locale().FactLines(labelKey, doc.OptionalLine(line))
+}
+
+// linked makes the first count of a text lead to what it counts.
+func linked(text firstpagetext.Text, address string) doc.Line {
+	line := doc.Emphasized(text)
+	if i := slices.IndexFunc(line, func(piece doc.Piece) bool { return piece.Strong }); i >= 0 {
+		line[i].Href = address
+	}
+	return line
+}
+
+func (f Figures) closing() doc.Line {
+	loc, page := f.locale(), f.Headline.GetFirstPage()
+	if page == nil {
+		return loc.Plain("page/first-list-empty")
+	}
+
+	sentences := []string{f.Words.Uncounted(page), loc.Say("page/overview-source"), f.Words.Confirmed(page)}
+	line := doc.Plain(strings.TrimSpace(strings.Join(sentences, " ")))
+	if f.Links.Method != "" {
+		line = line.Add(" ", loc.Link("page/overview-checked", f.Links.Method))
+	}
+	return line
+}
+
+func (f Figures) visits() (warnings []doc.Line, rest *doc.Collapsible) {
+	var others []doc.Line
+	var moreWarnings int
+	for _, visit := range f.Headline.GetFirstPage().GetVisits() {
+		line, contradicts := doc.Emphasized(f.Words.Visit(visit)), firstpagetext.Contradicts(visit)
+		if contradicts && len(warnings) < maxWarnings {
+			warnings = append(warnings, line)
+			continue
+		}
+
+		others = append(others, line)
+		if contradicts {
+			moreWarnings++
+		}
+	}
+
+	if moreWarnings > 0 {
+		warnings = append(warnings, doc.Strong(f.locale().Say("page/overview-more-visits", "n", moreWarnings)))
+	}
+	if len(others) > 0 {
+		rest = &doc.Collapsible{Title: f.locale().Say("page/first-visits"), Blocks: []doc.Block{doc.Bullets(others)}}
+	}
+	return warnings, rest
+}
+
+func (f Figures) matter(row *apiv1.MatterRow, proposals map[string]evidence.ProposalResult) doc.OverviewMatter {
+	loc := f.locale()
+	matter := doc.OverviewMatter{
+		ID: strings.ToLower(row.Matter.String()), Title: f.Words.Title(row.Matter), Examples: loc.Say(exampleKeys[row.Matter]),
+		Counts: strings.Join(doc.Counts(loc, row.Parts), " · "),
+	}
+	if row.Decisions == 0 {
+		matter.Counts = loc.Say("page/first-word-nothing")
+	}
+
+	for _, evaluated := range latestOn(row, f.Decisions) {
+		matter.Rows = append(matter.Rows, f.row(evaluated, proposals))
+	}
+	if len(matter.Rows) < int(row.Decisions) && f.Links.Matter != nil {
+		matter.More = doc.Link{
+			Text: loc.Say("page/overview-all", "n", row.Decisions, "on", f.Words.On(row.Matter)), Href: f.Links.Matter(row.Matter),
+		}
+	}
+	return matter
+}
+
+// key explains the three roles, and any other mark that occurs.
+func (f Figures) key(matters []doc.OverviewMatter) []doc.KeyEntry {
+	key := Key(f.locale(), f.Headline.GetFirstPage())
+	hasLost := slices.ContainsFunc(matters, func(matter doc.OverviewMatter) bool {
+		return slices.ContainsFunc(matter.Rows, func(row doc.OverviewRow) bool { return row.Lost != "" })
+	})
+	if hasLost {
+		key = slices.Insert(key, 1, doc.KeyEntry{Kind: "decisive lost on-screen", Meaning: f.locale().Say("page/overview-key-lost")})
+	}
+	return key
+}
+
+// Key explains the marks of some first pages. It is empty without decisions.
+func Key(loc doc.Locale, pages ...*apiv1.FirstPage) (key []doc.KeyEntry) {
+	occurs := map[evidence.RowWord]bool{}
+	for _, page := range pages {
+		for _, row := range page.GetRows() {
+			for _, part := range row.Parts {
+				occurs[evidence.RowWord(part.Kind)] = true
+			}
+		}
+	}
+	if len(occurs) == 0 {
+		return nil
+	}
+
+	for _, kind := range evidence.PartKinds() {
+		if occurs[kind] || kind != evidence.WordOther && kind != evidence.WordQuestioned {
+			key = append(key, doc.KeyEntry{Kind: string(kind), Word: loc.MarkWord(string(kind)), Meaning: loc.Say(meaningKeys[kind])})
+		}
+	}
+	return key
+}

@@ -1,0 +1,59 @@
+package report
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"tavolo/internal/firstpagetext"
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/internal/tabs"
+)
+
+func showTerritoryOverview(s *tabs.Selection) error {
+	r, err := loadTerritoryTab(s)
+	if err != nil {
+		return err
+	}
+
+	var blocks []doc.Block
+	departments, answer := r.departments(), s.URL.Query().Get("answer")
+	if answer != "" {
+		var notice doc.Line
+		if departments, notice, err = r.answering(s, departments, answer); err != nil {
+			return err
+		}
+		blocks = []doc.Block{{Para: &doc.Para{Line: notice, Class: "notice"}}}
+	}
+
+	blocks = append(blocks, r.overview(departments, s.Matters(), r.foldedRegion)...)
+	if len(departments) > 0 && answer == "" && !s.Links.Query.Has("ws") && !strings.HasPrefix(s.Links.Place, "region/") {
+		blocks = append(blocks, r.places(s.Territory, departments))
+	}
+	blocks = append(blocks, doc.Block{Link: new(r.Link("page/table3", table3Address(s.Links)))})
+	blocks = append(append(blocks, allMattersNote(s)...), r.dateLines()...)
+	return s.Show(http.StatusOK, s.Page(tabs.Overview, sheetTemplate, newSheet(blocks...), "answer", answer))
+}
+
+// answering keeps the departments that Table 3 counts under an answer, such as "role/none".
+func (r territoryReport) answering(
+	s *tabs.Selection, departments []firstpagetext.Department, answer string,
+) ([]firstpagetext.Department, doc.Line, error) {
+	table, err := loadTable3(s)
+	if err != nil {
+		return nil, nil, err
+	}
+	i := slices.IndexFunc(table.Rows, func(row *apiv1.Table3Row) bool { return row.Item+"/"+row.Option == answer })
+	if i < 0 {
+		return nil, nil, decider.Refuse("gateway/bad-parameter", "parameter", "answer")
+	}
+
+	row := table.Rows[i]
+	notice := r.Labelled("page/t3-answer-of", doc.Piece{
+		Text: r.Say(questionKeys[row.Item]) + " " + r.optionName(row), Href: table3Address(s.Links),
+	})
+	return slices.DeleteFunc(departments, func(d firstpagetext.Department) bool { return !slices.Contains(row.Departments, d.ID) }),
+		notice, nil
+}

@@ -1,0 +1,142 @@
+// A department's overview: on the screen without JavaScript, with the lists behind it, and on paper.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { inspectInItalian, photograph } from "./screens.mjs";
+import { enterAs, open, startBrowser, startTavolo } from "./tavolo.mjs";
+
+let tavolo;
+let browser;
+let evaluator;
+let department;
+
+before(async () => {
+  [tavolo, browser] = await Promise.all([startTavolo({ year: { departments: 1, decisions: 40 } }), startBrowser()]);
+  const { workspaces } = await tavolo.call("WorkspaceService/ListWorkspaces", {});
+  department = `/w/${workspaces[0].id}`;
+  const { secret } = await tavolo.call("AccountService/Invite", { workspace: workspaces[0].id, grant: "GRANT_READ" });
+  evaluator = await browser.newContext();
+  await enterAs(evaluator, tavolo.base, secret, "Paola");
+});
+after(async () => {
+  await browser?.close();
+  await tavolo?.end();
+});
+
+test("Without JavaScript, each matter of a year leads to as many decisions as it counts", async () => {
+  const plain = await browser.newContext({ javaScriptEnabled: false, storageState: await evaluator.storageState() });
+  const page = await plain.newPage();
+  await page.goto(`${tavolo.base}${department}/audit?lang=it&role=none&from=`);
+  await page.getByRole("combobox", { name: "Periodo" }).selectOption({ index: 0 });
+  await page.getByRole("button", { name: "Mostra", exact: true }).click();
+  await page.waitForURL(/period=\d/);
+
+  const links = await page.getByRole("link", { name: /^Tutte \(\d+\)/ }).all();
+  assert.ok(links.length > 0, "no matter has more decisions than it lists");
+  for (const link of links) {
+    const count = Number(/\d+/.exec(await link.innerText()));
+    await link.click();
+    await page.getByRole("table").waitFor();
+    assert.equal(await page.locator("tbody tr").count(), count);
+    await page.goBack();
+  }
+
+  await page.getByRole("link", { name: "Gruppi e anni" }).click();
+  await page.getByRole("link", { name: "La tua visita" }).first().waitFor();
+  await plain.close();
+});
+
+test("The overview reads well with a year of decisions", async (t) => {
+  const page = await open(evaluator, tavolo.base, `${department}/audit`, "it");
+  await inspectInItalian(page, (text) => t.diagnostic(text));
+  await photograph(page, "overview");
+});
+
+const wording = "Chiediamo di tenere aperto il centro diurno anche il sabato pomeriggio. ".repeat(3);
+
+// recordMeeting imports a meeting of service users, who vote on each matter in turn. Some of them have no vote.
+async function recordMeeting({ workspace, group, month, people, decisions }) {
+  const ids = Array.from({ length: people }, (_, n) => `m${n}`);
+  const items = Array.from({ length: decisions }, (_, n) => ({
+    id: `i${month}-${n}`,
+    proposed_by: "m0",
+    decision: {
+      id: `d${n}`,
+      question: wording,
+      charter: { matter: ["plans", "service", "group"][n % 3], rule: { method: "majority" } },
+      electorate: ids
+        .filter((_, person) => person === 0 || (person + n) % 2)
+        .map((participant) => ({ participant, standing: "binding_vote", ballot: n % 2 ? "for" : "against" })),
+    },
+  }));
+  const day = `2025-${String(month).padStart(2, "0")}-05`;
+  const minutes = {
+    format: "tavolo-minutes/1",
+    department: { id: workspace },
+    initiative: { id: `gruppo-di-lavoro-sulla-salute-mentale-${group}` },
+    session: { id: `s${month}`, opened_at: `${day}T16:00:00Z`, closed_at: `${day}T18:00:00Z` },
+    participants: ids.map((id) => ({ id, constituency: "user" })),
+    items,
+  };
+  const file = Buffer.from(JSON.stringify(minutes, null, 1)).toString("base64");
+  const response = await fetch(`${tavolo.base}/tavolo.api.v1.MinutesService/ImportMinutes`, {
+    method: "POST",
+    headers: { "Content-Type": "application/json", Authorization: `Bearer ${tavolo.token()}` },
+    body: JSON.stringify({ name: "minutes.yaml", file }),
+  });
+  assert.ok(response.ok, await response.text());
+}
+
+// print opens a page once it says `expected`, and counts its A4 sheets without the annexes.
+async function print(path, expected) {
+  const context = await browser.newContext();
+  const { secret } = await tavolo.call("AccountService/Invite", { workspace: path.split("/")[2], grant: "GRANT_READ" });
+  await enterAs(context, tavolo.base, secret, "Paola");
+  const page = await open(context, tavolo.base, path, "it");
+  await page.getByText(expected).first().waitFor();
+
+  await page.evaluate(() => document.querySelector(".overview + .rest")?.remove());
+  await page.emulateMedia({ media: "print" });
+  const pdf = (await page.pdf({ preferCSSPageSize: true })).toString("latin1");
+  const printed = { sheets: pdf.match(/\/Type\s*\/Page\b/g).length, text: await page.locator("main").innerText() };
+  await context.close();
+  return printed;
+}
+
+for (const [total, groups, meetings] of [
+  [10, 1, 2],
+  [70, 1, 10],
+  [300, 12, 1],
+]) {
+  test(`The overview of ${total} long decisions fits two sheets, which name no proposer's side`, async (t) => {
+    const workspace = `dsm-of-${total}`;
+    for (let n = 0; n < groups * meetings; n++) {
+      const [group, month] = [n % groups, 1 + Math.floor(n / groups)];
+      await recordMeeting({ workspace, group, month, people: 2, decisions: total / groups / meetings });
+    }
+
+    for (const name of ["audit", "report"]) {
+      const { sheets, text } = await print(`/w/${workspace}/${name}`, `${total} punti su ${total}`);
+      t.diagnostic(`${name}: ${sheets} sheets`);
+      assert.ok(sheets <= 2, `${name} takes ${sheets} sheets`);
+      assert.doesNotMatch(text, /Proposta da chi usa|persa|ha perso/);
+    }
+  });
+}
+
+test("Forty people fit two sheets, and those who stopped coming are last", async () => {
+  const workspace = "dsm-of-forty";
+  await recordMeeting({ workspace, group: 1, month: 3, people: 40, decisions: 6 });
+  await recordMeeting({ workspace, group: 1, month: 9, people: 4, decisions: 3 });
+
+  const { sheets, text } = await print(`/w/${workspace}/audit/people`, "Gli incontri sono stati 2");
+  assert.ok(sheets <= 2, `the people take ${sheets} sheets`);
+  assert.deepEqual(text.match(/5 (set|mar) 2025/g), [...Array(4).fill("5 set 2025"), ...Array(36).fill("5 mar 2025")]);
+});
+
+test("A signed-out reader returns to the cited figures", async () => {
+  const cited = `${department}/audit?asOf=2026-01-01`;
+  const stranger = await browser.newContext();
+  const response = await stranger.request.get(tavolo.base + cited, { maxRedirects: 0 });
+  assert.equal(new URL(response.headers().location, tavolo.base).searchParams.get("back"), cited);
+  await stranger.close();
+});
