@@ -45,7 +45,7 @@ func TestPeopleTable_FollowsTodaysConsentForEveryReader(t *testing.T) {
 		e.devices["Ada"].ExpectPage(fmt.Sprint(page, first.Number), nil, forMember)
 	}
 
-	evaluator.ExpectPage("/w/"+DSM+"/d/"+agreementID(0), nil, http.StatusOK, fmt.Sprint(proof, first.Number))
+	evaluator.ExpectPage("/w/"+DSM+"/d/"+agreementID(0), nil, http.StatusOK, "!"+proof)
 
 	// One person refuses, one turns out to be her, and two others are one.
 	e.send(e.operator, refuseResearch(people[14]))

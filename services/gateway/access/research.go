@@ -42,7 +42,7 @@ func (g *Guard) LeaveOutPeople(ctx context.Context, reader Reader, request, resp
 
 	leftOut, asked := map[string]bool{}, map[InitiativeRef]bool{}
 	for _, group := range Targets(request) {
-		if group.Initiative == "" || asked[group] {
+		if group.Workspace == "" || group.Initiative == "" || asked[group] {
 			continue
 		}
 		asked[group] = true
