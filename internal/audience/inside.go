@@ -35,7 +35,9 @@ func (a Audience) Withholds(text decider.Words, group *initiative.State) bool {
 // MarksErasures reports whether the reader gets gaptext.Erased for any text whose key or author is gone (see
 // WithErasureMarks). A MinutesFile does not, because importing it again would record the note. Outsiders' pages leave
 // out an empty text.
-func (a Audience) MarksErasures() bool { return a.wantsMarks && (a.place == Room || a.place == Minutes) }
+func (a Audience) MarksErasures() bool {
+	return a.wantsMarks && (a.place == Room || a.place == Minutes)
+}
 
 // InPlaceOfWithheld returns what the reader gets of a text for which Withholds holds.
 func (a Audience) InPlaceOfWithheld(text decider.Words, group *initiative.State) string {
