@@ -41,9 +41,7 @@ var influenceTemplate = doc.NewTemplate(templates, "influence.html")
 
 // Render writes the page.
 func (i SurveyPage) Render(w io.Writer, frame doc.Frame) error {
-	head := doc.Titled(i.Kind, i.Title)
-	head.Script = i.Answered != ""
-	return frame.Write(w, influenceTemplate, head, i)
+	return frame.Write(w, influenceTemplate, doc.Titled(i.Kind, i.Title), i)
 }
 
 // PeriodResult is the template data for the results of one survey period.

@@ -58,13 +58,6 @@ if (document.querySelector("[data-renews]")) {
   addEventListener("pageshow", (event) => { if (event.persisted) location.reload(); });
 }
 
-// Answers on perceived influence are secret, so the device notes that they were given (web/src/parts/influence.ts).
-const answered = document.querySelector("[data-answered]")?.dataset;
-if (answered) {
-  const key = `tavolo-influence:${answered.person}`;
-  localStorage.setItem(key, `${localStorage.getItem(key) ?? ""} ${answered.answered}`);
-}
-
 // A link in an e-mail has the code after "#", which browsers do not send to the server.
 const typed = document.querySelector("input.paper-code[name=code]");
 if (typed && location.hash.length > 1) {

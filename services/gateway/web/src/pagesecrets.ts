@@ -51,6 +51,20 @@ function show({ responseURL, responseXML }: XMLHttpRequest, action: URL): void {
   for (const form of content.querySelectorAll("form:not([action])")) form.setAttribute("action", action.href);
   document.getElementById(content.id)?.replaceWith(content);
   content.focus();
+  noteAnswered(content);
+}
+
+// Answers on perceived influence are secret, so only the device knows that they were given (parts/influence.ts).
+function noteAnswered(content: HTMLElement): void {
+  const { person, answered } = content.querySelector<HTMLElement>("[data-answered]")?.dataset ?? {};
+  if (!answered) return;
+
+  const key = `tavolo-influence:${person}`;
+  try {
+    localStorage.setItem(key, `${localStorage.getItem(key) ?? ""} ${answered}`);
+  } catch {
+    // The question returns with the next visit.
+  }
 }
 
 async function sendWaiting(): Promise<void> {

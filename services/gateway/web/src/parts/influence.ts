@@ -1,5 +1,5 @@
 // Which meetings the person here is no longer asked about. Their answers on perceived influence are secret, so only the
-// device remembers that they gave them; the page that thanks them notes it (services/gateway/site/public/pages.js).
+// device remembers that they gave them; the page that thanks them notes it (pagesecrets.ts).
 import { signal } from "@preact/signals";
 import { me } from "../me";
 
