@@ -42,9 +42,11 @@ const (
 	Outside Place = "outsider"
 	// Addressee is an outsider to whom the group has handed a link, such as the management.
 	Addressee Place = "addressee"
+	// ReportData is Outside for the figures that a program of the group's own reads, which keep their totals.
+	ReportData Place = "report-data"
 )
 
-func (p Place) isOutside() bool { return p == Outside || p == Addressee }
+func (p Place) isOutside() bool { return p == Outside || p == Addressee || p == ReportData }
 
 // Audience is the place of a reader, and the groups that she is inside. The zero value is an outsider.
 type Audience struct {
@@ -118,12 +120,17 @@ func ForMinutes(ctx context.Context) context.Context { return In(ctx, Minutes) }
 // ForOutsiders returns a context whose texts are fit to leave the group, whoever the caller is.
 func ForOutsiders(ctx context.Context) context.Context { return Audience{place: Outside}.into(ctx) }
 
-// ForReport is ForOutsiders if the period of a request asks for that.
+// ForReport is ForOutsiders if the period of a request asks for that. The reader keeps her totals, unless it also asks
+// for the evaluators' figures.
 func ForReport(ctx context.Context, request any) context.Context {
-	if query, ok := request.(interface{ GetPeriod() *apiv1.EvidencePeriod }); ok && query.GetPeriod().GetForOutsiders() {
+	query, ok := request.(interface{ GetPeriod() *apiv1.EvidencePeriod })
+	switch {
+	case !ok || !query.GetPeriod().GetForOutsiders():
+		return ctx
+	case query.GetPeriod().ForEvaluators:
 		return ForOutsiders(ctx)
 	}
-	return ctx
+	return In(ctx, ReportData)
 }
 
 // ForAddressee is ForOutsiders, but the wording does not wait for the close of the meeting, because the group has
@@ -136,7 +143,10 @@ func ForProgram(ctx context.Context) context.Context {
 }
 
 // IsInside reports whether the reader is inside a group.
-func (a Audience) IsInside(group Group) bool {
+func (a Audience) IsInside(group Group) bool { return !a.place.isOutside() && a.ReadsAllTotals(group) }
+
+// ReadsAllTotals reports whether the reader gets the totals of a group's votes even where they reveal ballots.
+func (a Audience) ReadsAllTotals(group Group) bool {
 	return slices.Contains(a.groups, Everywhere.String()) || slices.Contains(a.groups, group.String()) ||
 		slices.Contains(a.groups, Group{Workspace: group.Workspace}.String())
 }

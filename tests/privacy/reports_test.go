@@ -14,8 +14,9 @@ import (
 )
 
 var (
-	reportRoute = regexp.MustCompile(`/report(\.docx)?($|\?)`)
-	reportBody  = regexp.MustCompile(`(?s)<h1.*</main>|<w:body>.*</w:body>`)
+	reportRoute    = regexp.MustCompile(`/report(\.docx)?($|\?)`)
+	unanimousTotal = regexp.MustCompile(`"for":\s*"12"`)
+	reportBody     = regexp.MustCompile(`(?s)<h1.*</main>|<w:body>.*</w:body>`)
 )
 
 func TestReportIsForOutsidersWhoeverPrintsIt(t *testing.T) {
@@ -61,6 +62,9 @@ func TestReportIsForOutsidersWhoeverPrintsIt(t *testing.T) {
 		for _, format := range []string{"table", "json", "document"} {
 			printed := RunProgram(t, append([]string{"report", "--data", srv.Options.Dir, "--format", format}, args...)...)
 			ExpectHidden(t, "the terminal with a "+server, map[string]string{format: printed}, name, "presiede il comitato")
+			if format == "json" && !unanimousTotal.MatchString(printed) {
+				t.Errorf("the JSON from a %s lacks the totals of the unanimous vote, want programs to keep them", server)
+			}
 		}
 	}
 	expectNoNameInTerminal("running server", "--server", srv.URL)

@@ -206,8 +206,8 @@ type EvidencePeriod struct {
 	// Table 3 reads the decisions of planning groups, not those on plans. This reproduces figures that were cited under
 	// version 3 of their rules. earlier_roles implies it. Without effect if known_at is unset.
 	BeforeMatters bool `protobuf:"varint,850,opt,name=before_matters,json=beforeMatters,proto3" json:"before_matters,omitempty"`
-	// The response is for a report that leaves the groups, so it quotes texts and totals as outsiders read them. Together
-	// with for_evaluators, a caller who may read more gets only what evaluators read.
+	// The response is for a report that leaves the groups, so its texts are those that outsiders read. Together with
+	// for_evaluators, a caller who may read more gets only what evaluators read.
 	ForOutsiders  bool `protobuf:"varint,960,opt,name=for_outsiders,json=forOutsiders,proto3" json:"for_outsiders,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

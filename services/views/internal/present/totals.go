@@ -21,7 +21,7 @@ func ReadableTally(ctx context.Context, workspace string, d *aggregate.Aggregate
 	}
 
 	group, _, _ := decision.Split(d.ID)
-	if audience.From(ctx).IsInside(audience.Group{Workspace: workspace, Initiative: group}) {
+	if audience.From(ctx).ReadsAllTotals(audience.Group{Workspace: workspace, Initiative: group}) {
 		return tally
 	}
 

@@ -151,8 +151,8 @@ export declare type EvidencePeriodJson = {
   beforeMatters?: boolean;
 
   /**
-   * The response is for a report that leaves the groups, so it quotes texts and totals as outsiders read them. Together
-   * with for_evaluators, a caller who may read more gets only what evaluators read.
+   * The response is for a report that leaves the groups, so its texts are those that outsiders read. Together with
+   * for_evaluators, a caller who may read more gets only what evaluators read.
    *
    * @generated from field: bool for_outsiders = 960;
    */
