@@ -1,7 +1,9 @@
 package meetings
 
 import (
+	"fmt"
 	"net/http"
+	"regexp"
 	"testing"
 	"time"
 
@@ -13,6 +15,8 @@ import (
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
+
+var earlierWait = regexp.MustCompile(`An earlier request has been waiting <strong>for \d+ (months|weeks)`)
 
 func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 	t.Parallel()
@@ -60,6 +64,12 @@ func TestDemoYear_IsRecordedOnceWithItsStates(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"consultative", "consultative", "decisive"}, words); diff != "" || page.MatterAssumed > 0 {
 		t.Errorf("first page %v, want no assumed matter; words of its rows (-want +got):\n%s", page, diff)
+	}
+
+	// Two requests still wait when the next year begins, and the older one has waited for months.
+	nextYear := fmt.Sprintf("/w/%s/i/%s/roles?year=%d", demo.Workspace, demo.Initiative, time.Now().Year()+1)
+	if body, _, _ := server.Operator().Page(nextYear, nil); !earlierWait.MatchString(body) {
+		t.Errorf("the group's page of the next year lacks the longest wait, want %s in:\n%s", earlierWait, body)
 	}
 }
 

@@ -59,8 +59,9 @@ func calendarYear(year int) *apiv1.EvidencePeriod {
 }
 
 func (req groupRequest) loadFigures(period *apiv1.EvidencePeriod) (overview.Figures, error) {
+	// FirstPageOnly would miss a request that has waited since before the period.
 	list, err := rpc.ListHeadlines.Call(req.http.Context(), req.http.API, &apiv1.ListHeadlinesRequest{
-		Workspace: req.Workspace, Initiative: req.groupID, Period: period, FirstPageOnly: true,
+		Workspace: req.Workspace, Initiative: req.groupID, Period: period,
 	})
 	if err != nil {
 		return overview.Figures{}, err
