@@ -90,6 +90,10 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 	if got := MustCallAs[apiv1.ListHeadlinesResponse](member, request).Headlines[0].Attendance; got.GetPeople() != 10 || got.Users != nil {
 		t.Errorf("a member's attendance = %v, want 10 people, and nothing about service users", got)
 	}
+
+	invitation = MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{Workspace: DSM, Grant: apiv1.Grant_GRANT_READ})
+	MustCallAs[apiv1.MeView](member, &apiv1.EnterRequest{Secret: invitation.Secret, Id: NewID()})
+	member.ExpectPage(departmentPage, nil, http.StatusOK, "Who was there", "Plan 0", "!Proposed by", "! lost")
 }
 
 func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {

@@ -1,6 +1,9 @@
 package report
 
 import (
+	"slices"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/internal/overview"
 	"tavolo/services/gateway/site/internal/tabs"
@@ -18,6 +21,13 @@ func showOverview(s *tabs.Selection) error {
 	}
 	if err := r.input.loadLatest(s.Request); err != nil {
 		return err
+	}
+
+	if headline := r.headline(); headline != nil {
+		headline.Proposals = slices.DeleteFunc(headline.Proposals, func(proposal *apiv1.ProposalRow) bool {
+			group := s.InitiativeOf(proposal.Item) // a member who also evaluates knows who proposed what in her own group
+			return !s.Caller().Evaluates(group) && !s.Caller().Facilitates(group)
+		})
 	}
 
 	figures, links := r.figures(), addresses{s.Links}
