@@ -64,13 +64,13 @@ test("A step starts empty, and saves nothing unfinished", async () => {
 
 test("A wrong tap is corrected, and the next person cannot read the answers", async () => {
   await askInPrivate(lead, { Anna: ["Faccio supporto tra pari", "Lavoro anche per il dipartimento", "No"] });
-  await becomes(() => answersOf("Anna"), "psw employed, no to wording 4");
+  await becomes(() => answersOf("Anna"), "psw employed, no to wording 5");
 
   await follow(/Chiedi di nuovo ad .?Anna/);
   await becomes(() => text(lead), /2 di 4/);
   assert.equal(await chosen(lead), 0);
   await askInPrivate(lead, { Anna: ["Uso i servizi", "Sì"] });
-  await becomes(() => answersOf("Anna"), "user, yes to wording 4");
+  await becomes(() => answersOf("Anna"), "user, yes to wording 5");
 
   await lead.goBack();
   assert.equal(await chosen(lead), 0);
@@ -94,8 +94,8 @@ test("The reminder leads to the open questions, and ends with them", async () =>
   await askInPrivate(lead, { Bruno: ["Sì"] });
   assert.doesNotMatch(await text(lead), /Per chi sei qui/);
   await askInPrivate(lead, { Carla: ["No"] });
-  assert.equal(await answersOf("Bruno"), "-, yes to wording 4");
-  assert.equal(await answersOf("Carla"), "user, no to wording 4");
+  assert.equal(await answersOf("Bruno"), "-, yes to wording 5");
+  assert.equal(await answersOf("Carla"), "user, no to wording 5");
   await becomes(() => lead.locator("main .row", { hasText: "Carla" }).innerText(), /telefono/);
 
   await lead.goto(tavolo.base + ids.group);
@@ -122,7 +122,7 @@ test("A member who enters by herself gets the same step, and her answers win", a
   await phone.getByRole("button", { name: "Domande per te" }).waitFor({ state: "detached" });
 
   await askInPrivate(lead, { Dora: ["Sono un familiare", "Sì"] });
-  assert.equal(await answersOf("Dora"), "user, no to wording 4");
+  assert.equal(await answersOf("Dora"), "user, no to wording 5");
   await follow("Chiedi in privato");
   await lead.getByText("Hai già chiesto a tutti").waitFor();
 });
