@@ -13,11 +13,11 @@ func TestWhoWasThere_NeverCountsUnknownAsNone(t *testing.T) {
 
 	for want, users := range map[string]*apiv1.UsersAttendance{
 		"": nil,
-		"Service users were *5 of 12* people who came. Between 2 and 5 of them came to each of the 9 meetings.": {
+		"Service users were *5 of 12* people who came. At each of the 9 recorded meetings there were between 2 and 5.": {
 			People: 5, Fewest: 2, Most: 5,
 		},
-		"Service users were *at least 5 of 12* people who came. 3 of them came to 6 of 9 meetings. " +
-			"*None came to 2 of 9 meetings.* For 1 meeting of 9, their number is not known.": {
+		"Service users were *at least 5 of 12* people who came. At 6 of 9 meetings there were 3. " +
+			"*At 2 of 9 meetings there were none.* For 1 meeting of 9, their number is not known.": {
 			People: 5, Fewest: 3, Most: 3, MeetingsWithout: 2, UncertainMeetings: 1,
 		},
 		"The record does not say which of those who came were service users.": {UncertainMeetings: 9},

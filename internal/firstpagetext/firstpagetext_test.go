@@ -152,7 +152,7 @@ func TestVisitNamesTheEvaluatorAndStressesContradictions(t *testing.T) {
 		Denied: []eventv1.Matter{eventv1.Matter_MATTER_PLANS},
 	}))
 	want := "*Visit of 5 November 2026.* Paola (Region) asked 4 service users of “Council”. They confirm the record on " +
-		"the group's activities. *They do not confirm the record on the department's plans.* Rita gave the right to evaluate."
+		"the group's activities. *They say that the record is wrong on the department's plans.* Rita gave the right to evaluate."
 	if got != want {
 		t.Errorf("Visit = %q, want %q", got, want)
 	}

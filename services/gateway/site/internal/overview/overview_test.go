@@ -78,9 +78,9 @@ func TestRowsTellRoleWordingAndOutcome(t *testing.T) {
 	doctest.Want(t, "counts and rows", got, []string{
 		"Consultative in 3 of 4 · No say in 1",
 		"Consultative | “Hiring” | Refused | The management: “It is frozen.”",
-		"Consultative | “Draft” | No answer for 7 months | ",
-		"Consultative | “Lunch” | Accepted, not done yet | The answer, as written down: “Soon.”",
-		"No say | “Closing” | Decided by the management | ",
+		"Consultative | “Draft” | Waiting for management for 7 months | ",
+		"Consultative | “Lunch” | Accepted | The answer, as written down: “Soon.”",
+		"No say | “Closing” | Decided by others | The management decided.",
 		"Nothing recorded",
 	})
 }

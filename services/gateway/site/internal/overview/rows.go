@@ -11,7 +11,6 @@ import (
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -71,14 +70,8 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, proposals map[string]ev
 
 	words := loc.OutcomeWords(summary, outcometext.Names{})
 	row.Outcome, row.IsBadOutcome = words.Label, words.Tone == "stop" || label == decision.LabelRejected
-	switch request := summary.GetRequest(); {
-	case label == decision.LabelWaiting && request.GetSentAt() != nil:
-		row.Outcome, row.IsBadOutcome = loc.Say("page/overview-no-answer"), summary.Late
-		row.Detail = " " + f.Words.Waited(request.SentAt)
-	case label == decision.LabelDecidedByOthers && summary.Outside.GetByManagement():
-		row.Outcome = loc.Say("page/overview-by-management")
-	case isStillToDo(summary):
-		row.Detail = ", " + strings.ToLower(loc.Say("page/board-not-done-yet"))
+	if sentAt := summary.GetRequest().GetSentAt(); label == decision.LabelWaiting && sentAt != nil {
+		row.Detail, row.IsBadOutcome = " "+f.Words.Waited(sentAt), summary.Late
 	}
 	if result := loc.Result(d); result != "" {
 		row.Detail += "; " + result
@@ -95,17 +88,13 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, proposals map[string]ev
 	return row
 }
 
-// isStillToDo is false without a due day or a sending, because then no meeting may have asked whether it was done.
-func isStillToDo(summary *feedv1.Summary) bool {
-	label := outcometext.LabelOf(summary)
-	isGranted := label == decision.LabelAccepted || label == decision.LabelAcceptedInPart
-	return isGranted && (summary.Due != "" || summary.Request.GetSentAt() != nil)
-}
-
 func (f Figures) note(d *apiv1.DecisionRoles) string {
 	var sentences []string
 	if f.NamesGroups {
 		sentences = append(sentences, f.Words.GroupTitle(d.Initiative)+".")
+	}
+	if d.Summary.GetOutside().GetByManagement() {
+		sentences = append(sentences, f.locale().Say("page/overview-by-management"))
 	}
 	if _, followed := catalogue.EnumCode(d.Summary.GetOutside().GetFollowed()); followed != "" {
 		sentences = append(sentences, f.locale().Say("followed/"+followed)+".")
