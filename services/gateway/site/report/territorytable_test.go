@@ -36,7 +36,7 @@ func TestTerritoryCountsAndTheCommandKeepsItsWords(t *testing.T) {
 	file, _, _ := strings.Cut(doctest.Markdown(t, territoryDocument("en", input)), "\n---\n")
 	for name, page := range map[string]string{"paper": paper, "file": file} {
 		doctest.WantTexts(t, name, page, "Consultative in 6 of 6", "12 of 17 requests", "confirmed 12 decisions",
-			"9 March 2026: they contradict", "File without matters", "It has sent nothing")
+			"9 March 2026: service users say that the record is wrong", "File without matters", "It has sent nothing")
 		doctest.WantNoTexts(t, name, page, "1 department of 4", "National survey", "To do now", "Cannot tell")
 	}
 	doctest.WantTexts(t, "paper", paper, "“A &lt;b&gt;coffee", `href="/w/Zocca/audit"`)
