@@ -22,11 +22,13 @@ var (
 func TestReportIsForOutsidersWhoeverPrintsIt(t *testing.T) {
 	t.Parallel()
 
-	// Everyone votes alike, so the totals of the vote would tell outsiders each ballot.
 	group := prepareGroup(t)
-	secrets := drawSecrets(0, len(group.people))
-	secrets.openBallots = slices.Repeat([]eventv1.Choice{eventv1.Choice_CHOICE_FOR}, len(group.people))
-	srv := group.holdMeeting(t, secrets)
+	srv := group.holdMeeting(t, drawSecrets(0, len(group.people)))
+
+	// The totals of this vote would tell outsiders each ballot. It is the only one on its matter, so reports quote it.
+	srv.holdVote(exchangeSession+":unanime",
+		&eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Matter: eventv1.Matter_MATTER_SERVICE},
+		slices.Repeat([]eventv1.Choice{eventv1.Choice_CHOICE_FOR}, len(group.people)))
 
 	srv.stateName(group.people[len(group.people)-1])
 	MustCallAs[commandv1.Receipt](srv.Operator(), &commandv1.RecordAgreement{
