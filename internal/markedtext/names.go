@@ -67,6 +67,21 @@ func NewNames(people []Person) *Names {
 	return names
 }
 
+// ApprovedAt returns the names for minutes that were approved at a time. A person who joined later is recognised only by
+// her full name, because no one could dismiss a wrong mark.
+func (n *Names) ApprovedAt(approval time.Time) *Names {
+	joinedLater := func(person Person) bool { return person.since.After(approval) }
+	if !slices.ContainsFunc(n.people, joinedLater) {
+		return n
+	}
+
+	people := slices.Clone(n.people)
+	for i, person := range people {
+		people[i].OnlyFullName = joinedLater(person)
+	}
+	return NewNames(people)
+}
+
 func sortLongestFirst(forms []*Form) {
 	slices.SortStableFunc(forms, func(a, b *Form) int { return cmp.Compare(len(b.words), len(a.words)) })
 }

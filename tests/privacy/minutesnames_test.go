@@ -185,16 +185,48 @@ func TestRefusedNameLeavesAMergedSeatToo(t *testing.T) {
 			{Participant: second, Consent: "name_in_minutes", Given: true},
 		}},
 		&commandv1.SeatParticipants{Workspace: DSM, Session: wordingSession, Seats: []*eventv1.ParticipantSeated{{Participant: second}}},
-		agreeOn(firstOutcome, "Si apre il sabato"),
+		agreeOn(firstOutcome, "Si apre il sabato, con Mafi Corvi"),
 		closeWordingSession,
 	)
-	ExpectTexts(t, "the minutes", r.page("/w/"+DSM+"/s/"+wordingSession+"/minutes"), "Mafi Corvi")
+	r.approveMinutes()
 
 	MustCallAs[apiv1.MergeSeatsResponse](r.operator,
 		&apiv1.MergeSeatsRequest{Workspace: DSM, Initiative: Orari, Participant: second, With: first})
+	r.operator.SendAll(&commandv1.StateConsents{Workspace: DSM, Initiative: Orari, Participant: first, Consents: []*eventv1.ConsentStated{
+		{Participant: first, Consent: "name_in_minutes", Given: true},
+	}})
+	present, _, _ := strings.Cut(r.page("/w/"+DSM+"/s/"+wordingSession+"/minutes"), "Si apre il sabato")
+	ExpectTexts(t, "those present", present, "Corvi")
+
 	r.operator.SendAll(refuseName(DSM, Orari, first))
 	sources := readMinutes(r.NodeServer, r.operator.Client, DSM, wordingSession)
 	ExpectHidden(t, "the minutes", sources, AnyWordOf("Mafi Corvi"), "Si apre il sabato")
+}
+
+func (r *wordingRecord) approveMinutes() {
+	const next = Orari + ":dopo"
+	r.operator.SendAll(
+		&commandv1.PrepareSession{Workspace: DSM, Session: next, Kind: eventv1.SessionKind_SESSION_KIND_MEETING},
+		&commandv1.OpenSession{Workspace: DSM, Session: next},
+		&commandv1.AdoptMinutes{Workspace: DSM, Session: wordingSession, InSession: next},
+		&commandv1.CloseSession{Workspace: DSM, Session: next},
+	)
+}
+
+func TestNewcomerChangesNoApprovedContribution(t *testing.T) {
+	t.Parallel()
+	const said = "Massimo 50 euro a testa"
+	r := openWordingRecord(t, "Riunione", "Notizie")
+	r.operator.SendAll(
+		&commandv1.RecordContributions{Workspace: DSM, Item: wordingItem, Session: wordingSession, Contributions: []*commandv1.Contribution{
+			{By: r.people[0], Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Text: ClearText(said)},
+		}},
+		closeWordingSession,
+	)
+	r.approveMinutes()
+
+	r.operator.AddByName("Massimo Verdi", "user")
+	ExpectTexts(t, "the minutes", r.page("/w/"+DSM+"/s/"+wordingSession+"/minutes/annex"), said)
 }
 
 func TestPassageWithErasedNameCanBeRevised(t *testing.T) {

@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"slices"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -23,7 +24,7 @@ func (b builder) presence() (blocks []doc.Block) {
 
 	var excused []string
 	for _, seat := range view.GetSeats() {
-		if seat.Excused {
+		if seat.Excused && !hasAttended(view.Seats, seat) {
 			excused = append(excused, b.Name(seat.Participant))
 		}
 	}
@@ -53,12 +54,21 @@ func (b builder) presence() (blocks []doc.Block) {
 }
 
 func (b builder) attendees(seats []*apiv1.ParticipantView) (names []string) {
-	for _, seat := range seats {
-		if !seat.Absent && !seat.Excused && seat.MergedInto == "" {
+	for i, seat := range seats {
+		if attended(seat) && !hasAttended(seats[:i], seat) {
 			names = append(names, b.nameWithStay(seat))
 		}
 	}
 	return names
+}
+
+func attended(seat *apiv1.ParticipantView) bool { return !seat.Absent && !seat.Excused }
+
+// hasAttended reports whether a person attended on any of the seats, because two of them may have been merged since.
+func hasAttended(seats []*apiv1.ParticipantView, person *apiv1.ParticipantView) bool {
+	return slices.ContainsFunc(seats, func(seat *apiv1.ParticipantView) bool {
+		return attended(seat) && cmp.Or(seat.MergedInto, seat.Participant) == cmp.Or(person.MergedInto, person.Participant)
+	})
 }
 
 // nameWithStay gives no times for a person who is not named, because they would tell who it is.

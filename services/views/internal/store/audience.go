@@ -102,7 +102,7 @@ func (d *Decrypter) show(
 			return "", err
 		}
 		if isInside {
-			text, groupID = audience.MarkAll(text, members), group.Initiative
+			text, groupID = audience.MarkAll(text, d.searchedNames(members)), group.Initiative
 			continue
 		}
 
@@ -114,6 +114,17 @@ func (d *Decrypter) show(
 	}
 
 	return d.showInside(ctx, text, origins.rule(sealed), groupID)
+}
+
+// searchedNames keeps a newcomer called Rosa from changing approved minutes.
+func (d *Decrypter) searchedNames(members *markedtext.Names) *markedtext.Names {
+	if d.ws.ApprovalSeq() == 0 {
+		return members
+	}
+	if d.approvedNames == nil {
+		d.approvedNames = members.ApprovedAt(d.ws.approval.RecordedAt)
+	}
+	return d.approvedNames
 }
 
 // withConcernedGroups adds every group to the origins of a text that can name the members of any.

@@ -40,6 +40,8 @@ type Decrypter struct {
 
 	showByGroup  map[string]func(markedtext.Text, audience.Rule) string
 	namesByGroup map[string]*markedtext.Names
+	// approvedNames is what the approved minutes of the workspace are searched for. They belong to one group.
+	approvedNames *markedtext.Names
 
 	queued         []decider.Words
 	positions      map[textKey]int // the index of each text in encrypted and decrypted

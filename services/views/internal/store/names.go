@@ -100,7 +100,8 @@ func (d *Decrypter) showInside(
 
 	if d.showByGroup[groupID] == nil {
 		group := d.group
-		if group == nil || d.ws.Reader.IsPast() { // a consent that is withdrawn today also hides a name in earlier states
+		// Today's refusal also hides a name in earlier states, which may not know that two seats are one person.
+		if group == nil || d.ws.Reader.IsPast() || d.ws.ApprovalSeq() > 0 {
 			current, err := d.ws.Current().Get(ctx, aggregate.Initiative, groupID)
 			if err != nil {
 				return "", err
