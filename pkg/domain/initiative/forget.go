@@ -54,6 +54,7 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 	member := &s.Members[i]
 	if !member.Forgotten { // a repeated erasure keeps the first reason
 		member.ForgottenBecause = f.SealedText("reason", e.Reason)
+		s.passRefusalsOn(member)
 	}
 
 	destroyedKeys := map[string]bool{} // copy: other goroutines may be reading the previous state
@@ -80,6 +81,24 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 			task.noteChange(before, isAfterMeeting)
 		case slices.Contains(task.People(), e.Participant):
 			s.evolveTaskEnded(s.givenBack(task, e.Participant), f)
+		}
+	}
+}
+
+// passRefusalsOn gives a person's refusals to the seats that were merged into hers. If she never confirmed the merge,
+// these outlast her erasure, and their own earlier consents must not apply again.
+func (s *State) passRefusalsOn(erased *Member) {
+	for _, id := range s.IDsOf(erased.Participant)[1:] {
+		if s.CanonicalID(id) != erased.Participant {
+			continue
+		}
+
+		duplicate := &s.Members[s.indexByID[id]]
+		duplicate.Consents = slices.Clone(duplicate.Consents) // other goroutines may be reading the previous state
+		for _, consent := range erased.Consents {
+			if erased.SaysNo(consent.Code) {
+				duplicate.setConsent(&eventv1.ConsentStated{Consent: consent.Code, Version: consent.Version}, consent.Source)
+			}
 		}
 	}
 }

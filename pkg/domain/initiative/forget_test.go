@@ -57,6 +57,19 @@ func TestErasedSeatStaysInTheEvidence(t *testing.T) {
 	}
 }
 
+func TestRefusalOutlastsTheErasureOfTheFirstSeat(t *testing.T) {
+	t.Parallel()
+
+	s := scenario(t).Given(opened, u1, u2,
+		&eventv1.ConsentStated{Participant: "u2", Consent: initiative.WordsInMinutes, Given: true}, mergedTwo,
+		&eventv1.ConsentStated{Participant: "u1", Consent: initiative.WordsInMinutes},
+		&eventv1.ParticipantForgotten{Participant: "u1"},
+	).State()
+	if !s.SaysNo("u2", initiative.WordsInMinutes) {
+		t.Error("the second seat's words may be quoted again, want the refusal kept")
+	}
+}
+
 func TestForgetWordingNeedsTextsAndReason(t *testing.T) {
 	t.Parallel()
 
