@@ -219,6 +219,7 @@ func (srv *exchangeServer) readAsEvaluator(pseudonyms, numbers []string) map[str
 		for _, value := range values {
 			path := "/w/" + exchangeWorkspace + "/d/" + exchangeDecisions[0] + "/why?" + pattern + "=" + value
 			if text := srv.Read(client, "en", http.MethodGet, path, ""); pattern == "who" {
+				ExpectTexts(srv.T, path+", which leads to the tab People", text, "people-tab")
 				sources["/audit/people from "+path] = text
 			} else {
 				sources[path] = text

@@ -212,7 +212,16 @@ func buildMinutesList(req groupRequest) (doc.Page, error) {
 	return listPage{Title: req.Say("page/group-minutes"), Sections: []section{listSection}}, err
 }
 
+// withheldList stands in for a list that evaluators get empty, which would read as if there were nothing.
+func (s pageState) withheldList(titleKey string) listPage {
+	return listPage{Title: s.Say(titleKey), Introduction: s.Say("page/group-not-for-evaluators")}
+}
+
 func buildMeetingsWithFiles(req groupRequest) (doc.Page, error) {
+	if req.isEvaluator {
+		return req.withheldList("page/group-files"), nil
+	}
+
 	meetingsWithFiles, err := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES, req.requestedPage())
 	rows := mapRows(meetingsWithFiles.GetMeetings(), func(meeting *apiv1.GroupMeeting) doc.Row {
 		row := req.meetingRow(meeting.Session)

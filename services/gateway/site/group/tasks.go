@@ -48,6 +48,10 @@ func (req groupRequest) loadTasks(request *apiv1.ListGroupTasksRequest) (*apiv1.
 }
 
 func buildTaskList(req groupRequest) (doc.Page, error) {
+	if req.isEvaluator {
+		return req.withheldList("page/group-open-tasks"), nil
+	}
+
 	showEnded := req.http.URL.Query().Has("ended")
 	people, peopleErr := req.loadPeople()
 	tasks, tasksErr := req.loadTasks(&apiv1.ListGroupTasksRequest{Page: req.requestedPage(), Ended: showEnded})

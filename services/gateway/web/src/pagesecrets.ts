@@ -23,11 +23,17 @@ function setWaiting(secret: Secret | undefined): void {
   else removeEventListener("beforeunload", warn);
 }
 
-// post resolves to undefined unless Tavolo itself responds. The security policy lets only XMLHttpRequest parse a page.
+const passingFailures = [503, 504]; // not 429, which also refuses a guessed code
+
+// post resolves to undefined unless Tavolo itself gives a final response.
+// The security policy lets only XMLHttpRequest parse a page.
 function post({ action, body }: Secret): Promise<XMLHttpRequest | undefined> {
   return new Promise((resolve) => {
     const request = Object.assign(new XMLHttpRequest(), { responseType: "document", timeout: patience });
-    request.onloadend = () => resolve(request.getResponseHeader("Tavolo-Correlation") ? request : undefined);
+    request.onloadend = () => {
+      const isFinal = request.getResponseHeader("Tavolo-Correlation") && !passingFailures.includes(request.status);
+      resolve(isFinal ? request : undefined);
+    };
     request.open("POST", action);
     request.setRequestHeader("Accept", "text/html");
     request.send(body);

@@ -12,7 +12,7 @@ import (
 func getResearchNumbers(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ResearchNumbersRequest,
 ) (*apiv1.ResearchNumbers, error) {
-	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
+	group, err := ws.Loader(ctx)(aggregate.Key{Kind: aggregate.Initiative, ID: req.Initiative}) // an unknown group has no one
 	if err != nil {
 		return nil, err
 	}
