@@ -15,11 +15,14 @@ func (w Writer) WhoWasThere(attendance *apiv1.MeetingAttendance) Text {
 	if users == nil {
 		return nil
 	}
-	if users.People == 0 && users.UncertainMeetings > 0 {
+	if users.People == 0 && users.UncertainMeetings == attendance.Meetings {
 		return emphasized(w.say("page/overview-people-unknown"))
 	}
 
 	share := w.share("page/overview-people", users.People, attendance.People, users.UncertainMeetings > 0)
+	if users.People == 0 && users.UncertainMeetings > 0 {
+		share = w.say("page/overview-people-none-known", "all", attendance.People)
+	}
 	var byGroup string
 	if attendance.Groups > 1 {
 		byGroup = w.say("page/first-people-by-group")
@@ -134,6 +137,8 @@ func (w Writer) longestWait(page *apiv1.FirstPage) string {
 	switch {
 	case i < 0:
 		return count
+	case waits[i].Label == "": // a territory cannot tell whether that request was passed on
+		return join(" ", count, w.say("page/overview-waiting-longest", "wait", w.Waited(waits[i].At)))
 	case waits[i].At.AsTime().Before(w.From):
 		return join(" ", count, w.say("page/overview-waiting-earlier", "wait", w.Waited(waits[i].At)))
 	case waiting > 0:

@@ -20,6 +20,10 @@ func TestWhoWasThere_NeverCountsUnknownAsNone(t *testing.T) {
 			"*At 2 of 9 meetings there were none.* For 1 meeting of 9, their number is not known.": {
 			People: 5, Fewest: 3, Most: 3, MeetingsWithout: 2, UncertainMeetings: 1,
 		},
+		"No service user is recorded among the 12 people who came. " +
+			"*At 8 of 9 meetings there were none.* For 1 meeting of 9, their number is not known.": {
+			MeetingsWithout: 8, UncertainMeetings: 1,
+		},
 		"The record does not say which of those who came were service users.": {UncertainMeetings: 9},
 	} {
 		if got := marked(english.WhoWasThere(&apiv1.MeetingAttendance{Meetings: 9, People: 12, Users: users})); got != want {
@@ -61,7 +65,8 @@ func TestManagement_OwesOnlyItsOwnWaits(t *testing.T) {
 			Requests:     &apiv1.RequestCounts{Sent: 3, Yes: 1, No: 1, Waiting: 1},
 			LongestWaits: []*apiv1.Quote{since(9, "passed_on"), since(7, "waiting")},
 		},
-		"An earlier request has been waiting *for 22 months*.": {LongestWaits: []*apiv1.Quote{since(22, "waiting")}},
+		"The longest wait, here or at another body, has gone on *for 9 months*.": {LongestWaits: []*apiv1.Quote{since(9, "")}},
+		"An earlier request has been waiting *for 22 months*.":                   {LongestWaits: []*apiv1.Quote{since(22, "waiting")}},
 	} {
 		if got := marked(writer.Management(page)); got != want {
 			t.Errorf("Management = %q, want %q", got, want)

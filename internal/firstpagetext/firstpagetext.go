@@ -33,8 +33,8 @@ type Writer struct {
 	Now time.Time
 	// MaxQuote is the number of characters after which a wording ends in "…". 0: no limit.
 	MaxQuote int
-	// HasGuillemets quotes with « and » in every language, as the commands do.
-	HasGuillemets bool
+	// IsForCommand keeps the released words of `tavolo report`, and its « and » in every language.
+	IsForCommand bool
 }
 
 // Text is plain text of which some spans are emphasized.
@@ -100,7 +100,7 @@ func (w Writer) quoted(wording string) string {
 	if wording == "" {
 		return w.say("page/group-text-gone")
 	}
-	if w.HasGuillemets {
+	if w.IsForCommand {
 		return "«" + w.shortened(wording) + "»"
 	}
 	return w.say("page/quoted", "text", w.shortened(wording))

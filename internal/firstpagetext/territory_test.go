@@ -75,7 +75,7 @@ func TestDepartment_WaitEndsWhenTheFileWasSigned(t *testing.T) {
 
 	want := []string{
 		"File of 20 May 2026", "2 of 18, all 2 no", "16 are waiting, one for 4 months", "8 decisions of 10",
-		"Visit of 4 May 2026", "Visit of 3 February 2026: service users say that the record is wrong or incomplete",
+		"Visit of 4 May 2026", "Visit of 3 February 2026: they contradict the minutes",
 	}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("row (-want +got):\n%s", d)

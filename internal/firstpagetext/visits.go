@@ -32,7 +32,11 @@ func (w Writer) Visit(visit *apiv1.VisitView) Text {
 		add(w.say("page/first-visit-confirmed", "on", w.onMatters(visit.Confirmed)), false)
 	}
 	if len(visit.Denied) > 0 {
-		add(w.say("page/first-visit-denied", "on", w.onMatters(visit.Denied)), true)
+		key := "page/overview-visit-denied"
+		if w.IsForCommand {
+			key = "page/first-visit-denied"
+		}
+		add(w.say(key, "on", w.onMatters(visit.Denied)), true)
 	}
 	if visit.Missing != nil {
 		add(w.Missing(visit.Missing), len(visit.Missing.Matters) > 0)
@@ -58,7 +62,7 @@ func (w Writer) Visit(visit *apiv1.VisitView) Text {
 func (w Writer) Contradiction(page *apiv1.FirstPage) string {
 	for _, visit := range page.GetVisits() {
 		if Contradicts(visit) {
-			return w.say("page/region-visit-contradicts", "day", w.visitDay(visit)) + "."
+			return w.say("page/overview-visit-contradicts", "day", w.visitDay(visit))
 		}
 	}
 	return ""

@@ -13,7 +13,7 @@ import (
 )
 
 // This file builds the tables of each department's first page (docs/rules/figures.md, "The overview"). They have no
-// wording and no name, and confirmations only as totals. A signed file without matters gives no rows.
+// wording and name no person, and have confirmations only as totals. A signed file without matters gives no rows.
 
 func matterValues() (values []Value) {
 	for _, matter := range decision.Matters() {

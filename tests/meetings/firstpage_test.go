@@ -6,9 +6,12 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
+	"tavolo/internal/italy"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/node"
 	. "tavolo/tests/systemtest"
 )
@@ -94,6 +97,34 @@ func TestOnlyTheEvaluationsOverviewTellsWhoProposed(t *testing.T) {
 	invitation = MustCallAs[apiv1.InvitationMade](operator, &apiv1.InviteRequest{Workspace: DSM, Grant: apiv1.Grant_GRANT_READ})
 	MustCallAs[apiv1.MeView](member, &apiv1.EnterRequest{Secret: invitation.Secret, Id: NewID()})
 	member.ExpectPage(departmentPage, nil, http.StatusOK, "Who was there", "Plan 0", "!Proposed by", "! lost")
+}
+
+func TestMeetingsCountWithoutTheirParts(t *testing.T) {
+	t.Parallel()
+
+	operator, _ := publicPlans(t, "user", 3, 10)
+	group := MustCallAs[apiv1.InitiativeView](operator, &apiv1.GetInitiativeRequest{Workspace: DSM, Initiative: Orari})
+	whole, part := Orari+":whole", Orari+":part"
+	for _, meeting := range []*commandv1.PrepareSession{{Session: whole}, {Session: part, PartOf: whole}} {
+		meeting.Workspace, meeting.Title, meeting.Kind = DSM, ClearText("Orto"), eventv1.SessionKind_SESSION_KIND_WORKING_GROUP
+		seats := []*eventv1.ParticipantSeated{{Participant: group.Participants[0].Participant}, {Participant: group.Participants[1].Participant}}
+		MustCallAs[commandv1.Receipt](operator, meeting)
+		MustCallAs[commandv1.Receipt](operator, &commandv1.OpenSession{Workspace: DSM, Session: meeting.Session})
+		MustCallAs[commandv1.Receipt](operator, &commandv1.SeatParticipants{Workspace: DSM, Session: meeting.Session, Seats: seats})
+	}
+	for _, session := range []string{part, whole} {
+		MustCallAs[commandv1.Receipt](operator, &commandv1.CloseSession{Workspace: DSM, Session: session})
+	}
+
+	request := &apiv1.ListHeadlinesRequest{Workspace: DSM, Initiative: Orari, WithAttendance: true}
+	if got := MustCallAs[apiv1.ListHeadlinesResponse](operator, request).Headlines[0].Attendance.GetMeetings(); got != 2 {
+		t.Errorf("meetings = %d, want the imported one and the whole one", got)
+	}
+	thisYear := "We met once"
+	if strings.HasPrefix(italy.Day(time.Now()), "2026") { // the year of the imported meeting
+		thisYear = "We met 2 times"
+	}
+	operator.ExpectPage("/w/"+DSM+"/i/"+Orari+"/answers", nil, http.StatusOK, thisYear)
 }
 
 func TestPublicPageNamesPeersOnlyFromTheThreshold(t *testing.T) {

@@ -194,7 +194,7 @@ func TestRegion_ThreeServersCountLikeOne(t *testing.T) {
 	capital.evaluator.ExpectPage("/report?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
 		"4 departments on other machines are not counted here", "!no cautions")
 	capital.evaluator.ExpectPage("/territory?from=2025-02-01&to=2025-12-31", nil, http.StatusOK,
-		"Here, 5 departments", "Its file has no figures for this choice")
+		">5 departments<", "Its file has no figures for this choice")
 	capital.evaluator.ExpectPage("/report?departments="+ids[4], nil, http.StatusOK, "Includes 1 department", "File of")
 
 	t.Run("the report without a server", func(t *testing.T) {

@@ -48,7 +48,7 @@ type MatterRow struct {
 	AnswersDue AnswersDue
 }
 
-// RowWord is what pages call a row. Its values are part of the API and must not change.
+// RowWord sums up a row, for programs and the public page. Its values are part of the API and must not change.
 type RowWord string
 
 // The values of RowWord.
@@ -73,7 +73,7 @@ type RowPart struct {
 	Latest               []Quote
 }
 
-// PartKinds returns the kinds of a row's parts, in the order in which a bar draws them.
+// PartKinds returns the kinds of a row's parts, in the order in which pages count them.
 func PartKinds() []RowWord {
 	return []RowWord{WordDecisive, WordConsultative, WordNone, WordOther, WordQuestioned}
 }

@@ -58,7 +58,7 @@ func tokensPage(
 	for _, token := range tokens {
 		line := doc.Strong(token.Name).Add(": " + loc.Label(token.Right))
 		if token.Initiative != "" {
-			line = line.Add(" («" + groupTitlesByID[token.Initiative] + "»)")
+			line = line.Add(" (" + loc.Quoted(groupTitlesByID[token.Initiative]) + ")")
 		}
 
 		statusText := tokenLastUseText(loc, token)

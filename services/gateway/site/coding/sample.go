@@ -192,7 +192,7 @@ func decisionPage(
 	}
 	for _, code := range doc.RoleOrder {
 		page.Judge.Roles = append(page.Judge.Roles, RoleOption{
-			Code: code, Name: loc.Say("role/" + code), Hint: loc.Say(roleExplanations[code]),
+			Code: code, Name: loc.MarkWord(code), Hint: loc.Say(roleExplanations[code]),
 		})
 	}
 
@@ -224,7 +224,7 @@ func judgedRole(loc doc.Locale, role string) string {
 	if role == skippedMarker {
 		return loc.Say("page/coding-left-out")
 	}
-	return loc.Say("role/" + role)
+	return loc.MarkWord(role)
 }
 
 // A rater is whoever assigned a role to a decision: an evaluator or Tavolo's rules. Evaluators are numbered by their
@@ -333,11 +333,11 @@ func (s DecisionSample) compare(loc doc.Locale, raterA, raterB int) []doc.Block 
 		Columns: []string{raterName(loc, raterA)},
 	}
 	for _, code := range doc.RoleOrder {
-		matrixTable.Columns = append(matrixTable.Columns, raterName(loc, raterB)+": "+strings.ToLower(loc.Say("role/"+code)))
+		matrixTable.Columns = append(matrixTable.Columns, raterName(loc, raterB)+": "+strings.ToLower(loc.MarkWord(code)))
 	}
 
 	for i, code := range doc.RoleOrder {
-		row := []doc.Line{loc.Plain("role/" + code)}
+		row := []doc.Line{doc.Plain(loc.MarkWord(code))}
 		for j := range doc.RoleOrder {
 			row = append(row, doc.Number(matrix[i][j]))
 		}
@@ -372,7 +372,7 @@ func kappaText(loc doc.Locale, agreement evidence.Agreement) string {
 }
 
 func (decision SampledDecision) judgementLine(loc doc.Locale, rater int) doc.Line {
-	line := doc.Strong(loc.Say("role/" + decision.roleBy(rater)))
+	line := doc.Strong(loc.MarkWord(decision.roleBy(rater)))
 	if rater != tavoloRater {
 		return line.Add(". ", doc.UserText(decision.Judgements[rater].Reason)...)
 	}

@@ -198,7 +198,7 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 			judgement := b.Roles[i]
 			role := sidePanelRole{Label: b.Say(labelKey), Reason: doc.Plain(b.roleReason(judgement))}
 			if judgement.Role != "other" { // the word explains nothing, and its reason says what happened
-				role.Role = b.RoleOnPage(judgement.Role)
+				role.Role = b.RoleIn(b.Decision.Summary, judgement.Role)
 			}
 			roles = append(roles, role)
 		}

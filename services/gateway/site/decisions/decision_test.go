@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/catalogue"
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -236,5 +237,16 @@ func TestDecision_ExplainsAMissingResult(t *testing.T) {
 	text := pageText(t, Decision("en", input))
 	if n := strings.Count(text, "A tie: lots have not been drawn yet."); n != 2 {
 		t.Errorf("the reason stands %d times on the page, want it with the result and with the role", n)
+	}
+}
+
+func TestRoles_QuestionedAgreementIsNotCalledDecisive(t *testing.T) {
+	t.Parallel()
+
+	input := recordedDecision(t)
+	input.Roles = []*apiv1.Judgement{{Who: evidence.Strict, Role: "decisive", Reason: "agreed"}}
+	for label, want := range map[string]string{"decided": "Decisive", "questioned": "Questioned"} {
+		input.Decision.Summary = &feedv1.Summary{Kind: "decision", Label: label}
+		doctest.Want(t, "role if "+label, doc.PlainText(newBuilder("en", input).sidePanelRoles("")[0].Role), want)
 	}
 }

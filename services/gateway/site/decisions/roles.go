@@ -62,7 +62,7 @@ func (b Builder) roleTable(caption string, rows [][]doc.Line) doc.Block {
 }
 
 func (b Builder) roleRow(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
-	return []doc.Line{who, b.RoleOnPage(judgement.Role), doc.Plain(b.RoleReason(judgement))}
+	return []doc.Line{who, b.RoleIn(b.Decision.Summary, judgement.Role), doc.Plain(b.RoleReason(judgement))}
 }
 
 // isOwnAbsence reports whether the reader had no role because they missed the meeting. The rules have one reason for

@@ -3,7 +3,9 @@ package doc
 import (
 	"strings"
 
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/typed"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // This file gives each role one word, and one way to be counted, on all pages.
@@ -20,6 +22,14 @@ func (l Locale) MarkWord(kind string) string { return l.Say(markKeys[kind]) }
 // RoleOnPage returns the word of a role in bold. Web pages show the role's icon before it.
 func (l Locale) RoleOnPage(code string) Line {
 	return Line{{Text: l.MarkWord(code), Strong: true, Role: code}}
+}
+
+// RoleIn is RoleOnPage for one outcome. A questioned agreement reads as on the overview, and not by its role.
+func (l Locale) RoleIn(outcome *feedv1.Summary, code string) Line {
+	if decision.Label(outcome.GetLabel()) == decision.LabelQuestioned {
+		return Strong(l.MarkWord("questioned"))
+	}
+	return l.RoleOnPage(code)
 }
 
 // Counted is a number of decisions with one kind of mark.

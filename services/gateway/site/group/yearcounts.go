@@ -9,7 +9,7 @@ import (
 // This file words the two lines with which the year's sheet begins.
 
 func (req groupRequest) loadMeetingsLine(year uint32) (string, error) {
-	held, err := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_HELD, &apiv1.ListPage{Year: year, Size: 1})
+	held, err := req.countHeldMeetings(year)
 	if err != nil {
 		return "", err
 	}
@@ -24,7 +24,27 @@ func (req groupRequest) loadMeetingsLine(year uint32) (string, error) {
 	for _, headline := range list.Headlines {
 		attendance = headline.Attendance
 	}
-	return meetingsLine(req.Locale, held.Extent.GetTotal(), attendance), nil
+	return meetingsLine(req.Locale, held, attendance), nil
+}
+
+// countHeldMeetings leaves out the working groups into which a meeting split.
+func (req groupRequest) countHeldMeetings(year uint32) (count uint32, err error) {
+	const largestPage = 200
+	for number, pages := uint32(1), uint32(1); number <= pages; number++ {
+		page := &apiv1.ListPage{Year: year, Size: largestPage, Number: number}
+		held, err := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_HELD, page)
+		if err != nil {
+			return 0, err
+		}
+
+		pages = held.Extent.GetPages()
+		for _, meeting := range held.Meetings {
+			if meeting.Session.GetPartOf() == "" {
+				count++
+			}
+		}
+	}
+	return count, nil
 }
 
 // meetingsLine counts the people only if the attendance lists are those of the meetings that were held.

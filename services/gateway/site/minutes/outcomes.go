@@ -81,7 +81,7 @@ func (b builder) decisionOutcome(view *apiv1.DecisionView) doc.Fact {
 		summary, _ := b.atClose(view)
 		sentences = append(sentences, asSentence(b.laterState(summary)))
 	}
-	sentences = append(sentences, words.Whose, words.Course, quoted(words.Reason), words.Result)
+	sentences = append(sentences, words.Whose, words.Course, b.quoted(words.Reason), words.Result)
 	sentences = append(sentences, b.lateChangesOfOutcome(view))
 	if view.Contested {
 		sentences = append(sentences, b.Say("page/contested"))

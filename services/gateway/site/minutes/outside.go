@@ -71,7 +71,7 @@ func (b builder) outsideOutcome(view *apiv1.DecisionView, wording doc.Line) doc.
 		fact.Values = append(fact.Values, decisions.Builder{People: b.People, Decision: view}.Result())
 	}
 
-	sentences := []string{words.Whose, words.Course, quoted(words.Reason), words.Result}
+	sentences := []string{words.Whose, words.Course, b.quoted(words.Reason), words.Result}
 	if view.Contested {
 		sentences = append(sentences, b.Say("page/contested"))
 	}

@@ -11,7 +11,6 @@ import (
 
 	"tavolo/internal/daywords"
 	"tavolo/internal/sentence"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -134,11 +133,11 @@ func joinSentences(sentences ...string) string {
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
 
-func quoted(text string) string {
+func (b builder) quoted(text string) string {
 	if text == "" {
 		return ""
 	}
-	return "«" + typed.Isolate(text) + "»"
+	return b.Quoted(text)
 }
 
 func sessionPath(workspace string, session *apiv1.SessionSummary) string {

@@ -60,7 +60,7 @@ func newQuestion(loc doc.Locale, input Input, own ownAgreements, step questionSt
 	for _, agreement := range own.list {
 		value, wording := formValue(agreement), fillGaps(loc, agreement.Wording)
 		if isDenied(agreement) {
-			denied = append(denied, quoted(wording))
+			denied = append(denied, loc.Quoted(wording))
 		}
 		question.Outcomes = append(question.Outcomes, forms.Option{
 			Value: value, Text: wording, Hint: kindAndMatter(loc, agreement),

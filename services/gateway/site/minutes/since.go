@@ -42,7 +42,7 @@ func (b builder) sinceLastTime() []doc.Block {
 func (b builder) answerLine(summary *feedv1.Summary) doc.Line {
 	words := b.wordsAsApproved(summary, outcometext.Names{})
 	return reportLine(outcometext.Answer(string(b.Locale), summary.Request.Answer), summary.Wording,
-		words.Whose, words.Course, quoted(words.Reason), words.Result)
+		words.Whose, words.Course, b.quoted(words.Reason), words.Result)
 }
 
 func (b builder) stepLine(point *apiv1.OpenPoint, step *apiv1.ReportedStep) doc.Line {
@@ -61,7 +61,7 @@ func (b builder) stepLine(point *apiv1.OpenPoint, step *apiv1.ReportedStep) doc.
 		corrected = b.Say("page/since-corrected")
 	}
 	whose := b.OutcomeWords(point.Summary, outcometext.Names{}).Whose
-	return reportLine(what, point.Summary.GetWording(), whose, quoted(step.Reason), writer, corrected)
+	return reportLine(what, point.Summary.GetWording(), whose, b.quoted(step.Reason), writer, corrected)
 }
 
 func reportLine(what, wording string, details ...string) doc.Line {

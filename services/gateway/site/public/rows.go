@@ -51,7 +51,7 @@ func newDecisionRow(loc doc.Locale, origin string, entry *apiv1.GroupDecision, n
 		row.Chosen = loc.ListedOutcome(summary)
 	}
 	if entry.UsersRole != "" {
-		row.Role = loc.RoleOnPage(entry.UsersRole)
+		row.Role = loc.RoleIn(summary.Summary, entry.UsersRole)
 	}
 
 	return row

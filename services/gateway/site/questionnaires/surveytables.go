@@ -256,7 +256,7 @@ func compareAnonymousRoles(loc doc.Locale, view *apiv1.QuestionnaireView) *RoleC
 
 	for _, role := range doc.RoleOrder {
 		if countIndex(question.Options[0].Code, role) >= 0 { // the first row determines the columns
-			comparison.Columns = append(comparison.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
+			comparison.Columns = append(comparison.Columns, loc.Say("page/ask-record-says", "role", loc.MarkWord(role)))
 		}
 	}
 
@@ -281,7 +281,7 @@ func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, recordedRoles m
 	table := &RoleComparisonTable{}
 	table.Columns = []string{loc.Say("page/ask-declared")}
 	for _, role := range doc.RoleOrder {
-		table.Columns = append(table.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
+		table.Columns = append(table.Columns, loc.Say("page/ask-record-says", "role", loc.MarkWord(role)))
 	}
 
 	codes := slices.Clone(doc.RoleOrder)

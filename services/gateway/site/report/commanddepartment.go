@@ -50,7 +50,7 @@ func DepartmentFirstPage(loc doc.Locale, input Input) doc.Document {
 
 func (r report) commandWriter(maxQuote int) firstpagetext.Writer {
 	writer := r.words()
-	writer.MaxQuote, writer.HasGuillemets = maxQuote, true
+	writer.MaxQuote, writer.IsForCommand = maxQuote, true
 	return writer
 }
 

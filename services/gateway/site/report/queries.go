@@ -41,7 +41,8 @@ func (in *Input) loadHeadlines(r *site.Request, request *apiv1.ListHeadlinesRequ
 	return err
 }
 
-// loadCautions loads the headlines and the findings. For a department they name their cases.
+// loadCautions loads the headlines and the findings. For a department they name their cases. They lack the attendance
+// by meeting, because members read reports, and know who missed which meeting.
 func (in *Input) loadCautions(r *site.Request) (err error) {
 	headlines, findings := headlinesRequest(in.Filter), findingsRequest(in.Filter)
 	cases := uint32(in.maxCases())
@@ -50,7 +51,7 @@ func (in *Input) loadCautions(r *site.Request) (err error) {
 	}
 	if in.Filter.Workspace != "" {
 		headlines.NamedCases, findings.Latest, findings.WithQuestions = cases, cases, true
-		headlines.WithAttendance, findings.PeopleAddedOnlyInVotes = true, true
+		findings.PeopleAddedOnlyInVotes = true
 	}
 
 	if err := in.loadHeadlines(r, headlines); err != nil {

@@ -40,7 +40,7 @@ func (r territoryReport) overview(
 		notes = append(notes, r.Say("page/region-files-have-years"))
 	}
 	blocks = append(blocks, doc.Note(strings.TrimSpace(strings.Join(notes, " "))))
-	return []doc.Block{doc.NewSection("departments", r.Plain("page/region-here", "n", len(departments)), blocks...)}
+	return []doc.Block{doc.NewSection("departments", r.Plain("page/region-n-departments", "n", len(departments)), blocks...)}
 }
 
 func (r territoryReport) foldedRegion(region region, table doc.Block) doc.Block {
@@ -114,5 +114,10 @@ func (r territoryReport) printedOverview() (blocks []doc.Block) {
 		plans = append(plans, doc.Plain(quote.WithOutcome()).Add(" ", quiet(quote.Day)...))
 	}
 	figures.Words = figures.Words.AsOf(d)
-	return slices.Concat(blocks, []doc.Block{{Overview: figures.Overview()}}, r.OptionalList("plans", "page/region-plans", plans))
+	drawn := figures.Overview()
+	blocks = append(blocks, doc.Block{Overview: drawn})
+	if visits := drawn.Visits; visits != nil { // this report has no annex of visits
+		blocks, drawn.Visits = append(blocks, doc.NewSection("visits", doc.Plain(visits.Title), visits.Blocks...)), nil
+	}
+	return slices.Concat(blocks, r.OptionalList("plans", "page/region-plans", plans))
 }

@@ -69,7 +69,7 @@ func TestCountryFoldsItsDepartmentsByRegion(t *testing.T) {
 
 	r := newTerritoryReport("en", input)
 	screen := doctest.HTML(t, "en", doc.Document{Blocks: r.overview(r.departments(), decision.Matters(), r.foldedRegion)})
-	doctest.WantTexts(t, "screen", screen, "Here, 135 departments", "Umbria: 7 departments", "DSM 134")
+	doctest.WantTexts(t, "screen", screen, "135 departments", "Umbria: 7 departments", "DSM 134")
 	doctest.Want(t, "folded regions", strings.Count(screen, `<details class="rest">`), 20)
 	doctest.Want(t, "regions on paper", strings.Count(doctest.HTML(t, "en", territoryDocument("en", input)), `<h3 id="region-`), 20)
 }

@@ -2,28 +2,28 @@ package evaluation
 
 import (
 	"cmp"
+	"context"
+	"maps"
+	"slices"
 
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/tables"
 )
 
-// attendance leaves out working groups, which are part of another meeting, unless the request selects them.
-func (s *selection) attendance(facts *evidence.Reading, data evidence.PeriodData) *apiv1.MeetingAttendance {
-	const workingGroup = eventv1.SessionKind_SESSION_KIND_WORKING_GROUP
+// attendance leaves out a working group that is part of another of the selected meetings.
+func attendance(ctx context.Context, d department, data evidence.PeriodData) (*apiv1.MeetingAttendance, error) {
+	meetings := maps.Clone(data.AttendanceBySession)
+	maps.DeleteFunc(meetings, func(_ string, meeting evidence.Attendance) bool { return !meeting.InPeriod })
 
-	var parts map[string]evidence.Attendance
-	if s.Kind != workingGroup {
-		parts = facts.FilterBySessionKind(workingGroup).PeriodData(s.stakeholders, s.from, s.to, s.asOf).AttendanceBySession
+	parts, err := d.Linked(ctx, tables.BreakoutToPlenary, slices.Collect(maps.Keys(meetings))...)
+	if err != nil {
+		return nil, err
 	}
-
-	meetings := map[string]evidence.Attendance{}
-	for id, meeting := range data.AttendanceBySession {
-		if _, isPart := parts[id]; meeting.InPeriod && !isPart {
-			meetings[id] = meeting
-		}
+	for _, part := range parts {
+		delete(meetings, part.ID)
 	}
-	return countAttendance(meetings)
+	return countAttendance(meetings), nil
 }
 
 func countAttendance(meetings map[string]evidence.Attendance) *apiv1.MeetingAttendance {

@@ -123,7 +123,9 @@ func (s *selection) mainResult(ctx context.Context, d department) (departmentRes
 	}
 
 	if requestsOneDepartment && s.withAttendance {
-		apiResult.Attendance = s.attendance(facts, periodData)
+		if apiResult.Attendance, err = attendance(ctx, d, periodData); err != nil {
+			return departmentResult{}, err
+		}
 	}
 	if requestsOneDepartment {
 		apiResult.Groups = map[string]*apiv1.Basis{}

@@ -146,10 +146,14 @@ func (f Figures) matter(row *apiv1.MatterRow, proposals map[string]evidence.Prop
 	for _, evaluated := range latestOn(row, f.Decisions) {
 		matter.Rows = append(matter.Rows, f.row(evaluated, proposals))
 	}
-	if len(matter.Rows) < int(row.Decisions) && f.Links.Matter != nil {
+	switch listed := len(matter.Rows); {
+	case listed == int(row.Decisions):
+	case f.Links.Matter != nil:
 		matter.More = doc.Link{
 			Text: loc.Say("page/overview-all", "n", row.Decisions, "on", f.Words.On(row.Matter)), Href: f.Links.Matter(row.Matter),
 		}
+	case listed > 0:
+		matter.Counts += " (" + loc.Say("page/overview-listed", "n", listed) + ")"
 	}
 	return matter
 }

@@ -81,6 +81,9 @@ func (f Figures) row(evaluated *apiv1.EvaluatedDecision, proposals map[string]ev
 	result, isTheirs := proposals[doc.FullID(d)]
 	if isTheirs && decision.Kind(summary.GetKind()) != decision.KindOutside {
 		row.Proposer = loc.Say("page/overview-by-user")
+		if f.Words.Broad {
+			row.Proposer = loc.Say("page/overview-by-user-broad")
+		}
 	}
 	if result == evidence.ProposalFailed && label == decision.LabelRejected && evidence.RowWord(row.Kind) == evidence.WordDecisive {
 		row.Lost = loc.Say("page/overview-lost")
