@@ -160,16 +160,26 @@ func Make(dir string) (*Store, error) {
 		return nil, fmt.Errorf("backup: lock folder: %w", err)
 	}
 
-	temporaryFolders, err := filepath.Glob(filepath.Join(dir, contentFolder, temporaryPrefix+"*"))
-	for _, path := range temporaryFolders {
-		err = errors.Join(err, erase.RemoveAll(path)) // overwrites the files, which may contain keys
+	store := &Store{dir: dir, lock: lock}
+	for _, path := range store.Leftovers() {
+		_ = erase.RemoveAll(path) // overwrites the files, which may contain keys
 	}
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("backup: remove temporary files: %w", err), filelock.Release(lock))
-	}
-
-	return &Store{dir: dir, lock: lock}, nil
+	return store, nil
 }
+
+// Leftovers returns the temporary folders of interrupted backups. After Make, these are the ones that cannot be removed,
+// as when network storage failed during a rename. They stop no backup, but may contain keys.
+func (s *Store) Leftovers() (paths []string) {
+	entries, _ := os.ReadDir(filepath.Join(s.dir, contentFolder)) // the next write reports a folder that is out of reach
+	for _, entry := range entries {
+		if isTemporary(entry) {
+			paths = append(paths, filepath.Join(s.dir, contentFolder, entry.Name()))
+		}
+	}
+	return paths
+}
+
+func isTemporary(entry fs.DirEntry) bool { return strings.HasPrefix(entry.Name(), temporaryPrefix) }
 
 // Read opens the backup folder dir for restoring. It takes no lock, so the folder may be read-only.
 func Read(dir string) *Store { return &Store{dir: dir} }
@@ -476,6 +486,9 @@ func (s *Store) Prune(keep int) (removed int, err error) {
 
 	contentDir := filepath.Join(s.dir, contentFolder)
 	return removed, filepath.WalkDir(contentDir, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() && isTemporary(entry) {
+			return fs.SkipDir
+		}
 		if err == nil && !entry.IsDir() && !neededChecksums[entry.Name()] {
 			err = s.remove(path)
 		}

@@ -1,8 +1,11 @@
 package backup_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -48,5 +51,50 @@ func TestVerifyUntil_FindsMissingPartsAlsoAfterDeadline(t *testing.T) {
 				t.Errorf("VerifyUntil = %v, want the code %q", err, test.want)
 			}
 		})
+	}
+}
+
+func TestLeftoverStopsNeitherBackupNorPruning(t *testing.T) {
+	t.Parallel()
+
+	dir := t.TempDir()
+	removable, stuck := filepath.Join(dir, "parts", ".new-1"), filepath.Join(dir, "parts", ".new-2")
+	if err := errors.Join(os.MkdirAll(removable, 0o700), os.MkdirAll(stuck, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	nestBeyondPathLimit(t, stuck)
+
+	store, err := backup.Make(dir)
+	if err != nil {
+		t.Fatalf("Make = %v, want no error", err)
+	}
+	defer store.Close()
+	if got := store.Leftovers(); len(got) != 0 {
+		t.Errorf("Leftovers = %v, want none", got)
+	}
+
+	if err := os.MkdirAll(stuck, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	nestBeyondPathLimit(t, stuck)
+	for day := range 2 {
+		if err := store.Finish(backup.List{Name: backup.Name(time.Date(2026, 1, 1+day, 0, 0, 0, 0, time.UTC))}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if removed, err := store.Prune(1); removed != 1 || err != nil || !slices.Equal(store.Leftovers(), []string{stuck}) {
+		t.Errorf("Prune = %d, %v with the leftovers %v; want 1 and %s", removed, err, store.Leftovers(), stuck)
+	}
+}
+
+// nestBeyondPathLimit makes a walk of the folder fail, which permissions cannot do to root.
+func nestBeyondPathLimit(t *testing.T, dir string) {
+	t.Helper()
+	root, err := os.OpenRoot(dir)
+	if err == nil {
+		err = errors.Join(root.MkdirAll(strings.Repeat(strings.Repeat("x", 250)+"/", 20), 0o700), root.Close())
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/sqlite"
@@ -43,11 +44,9 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, entryPath string)
 			return err
 		}
 
-		// Skip SQLite's journal files.
-		isJournal := strings.HasSuffix(path, "-wal") || strings.HasSuffix(path, "-shm")
-		// Also skip the key-encryption keys (KEKs). copyKeys adds them after the key databases.
+		// copyKeys adds the key-encryption keys (KEKs) after the key databases.
 		isKEK := entryPath == datadir.KeysFolder && strings.HasPrefix(dirEntry.Name(), filepath.Base(datadir.KEKFile))
-		if !dirEntry.Type().IsRegular() || isJournal || isKEK {
+		if !dirEntry.Type().IsRegular() || isJournal(path) || isKEK {
 			return nil
 		}
 
@@ -62,7 +61,8 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, entryPath string)
 		}
 
 		file, err := a.addFile(ctx, backupPath, path)
-		mayBeDeleted := entryPath == datadir.FilesFolder || entryPath == datadir.AnswersFolder
+		mayBeDeleted := entryPath == datadir.FilesFolder || entryPath == datadir.AnswersFolder ||
+			atomicfile.IsTemporary(dirEntry.Name())
 		if mayBeDeleted && errors.Is(err, fs.ErrNotExist) && !localfile.Exists(path) { // the server has just deleted it
 			return nil
 		}
@@ -70,6 +70,11 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, entryPath string)
 		a.info.Files = append(a.info.Files, file)
 		return err
 	})
+}
+
+// isJournal reports whether SQLite keeps the file beside a database. The copy of the database needs none of them.
+func isJournal(path string) bool {
+	return strings.HasSuffix(path, "-wal") || strings.HasSuffix(path, "-shm") || strings.HasSuffix(path, "-journal")
 }
 
 // addFile stores a consistent snapshot of a SQLite database, even while it is being written. Any other file is written

@@ -71,6 +71,9 @@ func (b Backup) Run(ctx context.Context, t *terminal.Terminal) error {
 	data, keys := &archive{}, &archive{}
 	err := b.open(data, keys)
 	if err == nil {
+		for _, folder := range slices.Concat(data.store.Leftovers(), keys.store.Leftovers()) {
+			t.Warn("cli/backup-leftover", "folder", folder)
+		}
 		err = b.write(ctx, t, data, keys)
 	}
 	err = explainFullDisk(err, b.DataBackupDir, b.KeysDir)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 
+	"tavolo/internal/atomicfile"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/decider"
 	"tavolo/services/tavolo/terminal"
@@ -29,6 +30,9 @@ func giveTo(uid int, folder string, chown func(path string, uid, gid int) error)
 
 	var refused []string
 	err := filepath.WalkDir(folder, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil && path != folder && atomicfile.IsTemporary(filepath.Base(path)) { // left by an outage
+			return nil
+		}
 		if err == nil && datadir.Owner(path) != uid && chown(path, uid, -1) != nil && Exists(path) {
 			refused = append(refused, path)
 		}
