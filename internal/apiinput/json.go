@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"tavolo/internal/feedcursor"
 	"tavolo/pkg/decider"
 )
 
@@ -23,6 +24,11 @@ var (
 
 // DecodeJSON parses a request strictly. Its error is a *Fault.
 func DecodeJSON(data []byte, request proto.Message) error {
+	cursor := request.ProtoReflect().Descriptor().Fields().ByName("after")
+	if cursor != nil && cursor.Kind() == protoreflect.Uint64Kind {
+		data = feedcursor.Unpad(data)
+	}
+
 	err := protojson.Unmarshal(data, request)
 	if err == nil {
 		return nil

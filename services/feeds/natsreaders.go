@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"strconv"
 	"sync"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"golang.org/x/time/rate"
 
+	"tavolo/internal/feedcursor"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
@@ -181,13 +181,7 @@ func parseCursor(data []byte) (after uint64, err error) {
 		return 0, nil
 	}
 
-	var body struct {
-		After json.Number `json:"after"`
-	}
-	if err = json.Unmarshal(data, &body); err == nil && body.After != "" {
-		after, err = strconv.ParseUint(body.After.String(), 10, 63) // SQLite's integers are signed
-	}
-	if err != nil {
+	if after, err = feedcursor.Parse(data); err != nil {
 		return 0, decider.Refuse("query/unreadable")
 	}
 

@@ -18,6 +18,7 @@ import (
 
 	"tavolo/internal/call/announce"
 	"tavolo/internal/call/feedcall"
+	"tavolo/internal/feedcursor"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
@@ -296,16 +297,8 @@ func readCursor(conn *websocket.Conn) (after uint64, err error) {
 		return 0, err
 	}
 
-	var message struct {
-		After json.Number `json:"after"`
-	}
-	if err := json.Unmarshal(data, &message); err != nil {
+	if after, err = feedcursor.Parse(data); err != nil {
 		return 0, err
-	}
-	if message.After != "" {
-		if after, err = strconv.ParseUint(message.After.String(), 10, 63); err != nil {
-			return 0, err
-		}
 	}
 
 	extendDeadline := func(string) error { return conn.SetReadDeadline(time.Now().Add(4 * heartbeatInterval)) }

@@ -1,0 +1,25 @@
+// Package feedcursor reads the position that a follower of a feed sends back. A CloudEvent's sequence has leading zeros,
+// which a JSON number cannot have.
+package feedcursor
+
+import (
+	"encoding/json"
+	"regexp"
+	"strconv"
+)
+
+var paddedCursor = regexp.MustCompile(`("after"\s*:\s*")0+(\d+")`)
+
+// Unpad removes the leading zeros from the field "after" of a request in JSON.
+func Unpad(request []byte) []byte { return paddedCursor.ReplaceAll(request, []byte("$1$2")) }
+
+// Parse returns the cursor of a request such as {"after":"17"}, or 0 if it has none.
+func Parse(request []byte) (uint64, error) {
+	var body struct {
+		After json.Number `json:"after"`
+	}
+	if err := json.Unmarshal(Unpad(request), &body); err != nil || body.After == "" {
+		return 0, err
+	}
+	return strconv.ParseUint(body.After.String(), 10, 63) // SQLite's integers are signed
+}
