@@ -15,6 +15,8 @@ type Fault struct {
 	Field string
 	Form
 	IsMissing bool
+	// HasForm is set if the value has the form that the field takes, so that advice on its form would mislead.
+	HasForm bool
 	// StandsAlone is set if the refusal's own sentence, which is written for screens, would mislead or add nothing.
 	StandsAlone bool
 }
@@ -30,6 +32,9 @@ func (f *Fault) Sentence(general string, say func(key string, args map[string]st
 	var sentences []string
 	if !f.StandsAlone {
 		sentences = append(sentences, general)
+	}
+	if f.HasForm {
+		return strings.Join(append(sentences, say("input/check", args)), " ")
 	}
 	if f.IsMissing {
 		sentences = append(sentences, say("input/missing", args))

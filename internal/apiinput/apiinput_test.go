@@ -163,6 +163,28 @@ func TestExplain_FindsValuesOfAWrongForm(t *testing.T) {
 	}
 }
 
+func TestExplain_AdvisesOnlyOnAWrongForm(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range []struct {
+		request    proto.Message
+		code, want string
+	}{
+		{&commandv1.TakeNotes{Edits: []*commandv1.ParagraphEdit{{Paragraph: "p1"}}}, "session/notes-malformed", "input/check"},
+		{&commandv1.SendLetter{Letter: "l9"}, "initiative/letter-unknown", "input/check"},
+		{&commandv1.StateRetention{Months: 5}, "workspace/retention-months", "input/check"},
+		{&commandv1.RecordFollowUp{Day: "2026-03-19"}, "decision/step-day", "input/check"},
+		{&commandv1.RecordFollowUp{Day: "19/3"}, "decision/step-day", "input/day"},
+		{&commandv1.TakeNotes{}, "session/notes-malformed", "input/missing input/list"},
+	} {
+		fault := Explain(c.request, decider.Refuse(c.code)).(*Fault)
+		got := fault.Sentence(c.code, func(key string, _ map[string]string) string { return key })
+		if want := c.code + " " + c.want; got != want {
+			t.Errorf("sentences for %v = %q, want %q", c.request, got, want)
+		}
+	}
+}
+
 func TestTablesAgreeWithTheContract(t *testing.T) {
 	t.Parallel()
 
@@ -201,7 +223,8 @@ func TestGuideListsEveryForm(t *testing.T) {
 	}
 	for _, key := range catalogue.Codes("en") {
 		name, isInput := strings.CutPrefix(key, "input/")
-		if isInput && name != "missing" && name != "misspelt-side" && !strings.Contains(string(guide), "`"+name+"`") {
+		isForm := isInput && !slices.Contains([]string{"check", "missing", "misspelt-side", "other-title"}, name)
+		if isForm && !strings.Contains(string(guide), "`"+name+"`") {
 			t.Errorf("docs/api.md lacks the form %s", name)
 		}
 	}

@@ -35,7 +35,9 @@ type suspects struct {
 }
 
 func (s suspects) blame(p place) *Fault {
-	return &Fault{Refusal: s.refusal, Field: p.path(), Form: p.form(), IsMissing: !p.isSet()}
+	return &Fault{
+		Refusal: s.refusal, Field: p.path(), Form: p.form(), IsMissing: !p.isSet(), HasForm: p.isSet() && !p.isMalformed(),
+	}
 }
 
 func (s suspects) first(matches func(place) bool) *Fault {
@@ -155,7 +157,7 @@ func (s suspects) oversized() (longest *Fault) {
 				p.field = p.parent.Descriptor().Fields().ByName("text")
 			}
 			longest, greatest = s.blame(p), size
-			longest.Form = Form{Name: "shorter"}
+			longest.Form, longest.HasForm = Form{Name: "shorter"}, false
 		}
 	}
 	return longest
