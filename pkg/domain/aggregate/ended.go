@@ -53,7 +53,7 @@ func checkNothingRuns(group *Aggregate, c *commandv1.EndInitiative, load Load, n
 		if err != nil {
 			return err
 		}
-		if meeting.Session.Phase == session.Open {
+		if meeting.Session.PhaseAt(now) == session.Open {
 			return decider.Refuse("initiative/end-with-meeting")
 		}
 		hasPlannedMeeting = hasPlannedMeeting || meeting.Session.Phase == session.Prepared

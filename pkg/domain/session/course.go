@@ -89,7 +89,7 @@ func (s *State) Meeting() decision.Meeting { return decision.Meeting{Over: s.Has
 // long past, but the meeting was never opened or is still open.
 func (s *State) Forgotten(now time.Time) bool {
 	var start time.Time
-	switch s.Phase {
+	switch s.PhaseAt(now) {
 	case Prepared:
 		start = s.StartsAt
 	case Open:

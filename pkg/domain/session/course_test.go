@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/session"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -162,5 +163,43 @@ func TestCorrectionKeepsVotesAndEarlierDates(t *testing.T) {
 	s := scenario(t).Given(&eventv1.SessionPrepared{StartsAt: first}, &eventv1.SessionDescribed{}, opened, &eventv1.VoteBegun{Decision: "d"}, &eventv1.SessionCorrected{OpenedAt: first}).State()
 	if len(s.Votes) != 1 || len(s.MovedFrom) != 1 {
 		t.Errorf("got the votes %v and the earlier dates %v, want one of each", s.Votes, s.MovedFrom)
+	}
+}
+
+func TestImportWithoutEndIsPastAfterItsDay(t *testing.T) {
+	t.Parallel()
+
+	noon := time.Date(2026, time.March, 5, 11, 0, 0, 0, time.UTC)
+	midnight, later := noon.Add(12*time.Hour), noon.AddDate(0, 1, 0)
+	fact := func(by eventv1.Capacity, at time.Time, event proto.Message) decider.Fact {
+		return decider.Fact{Actor: &eventv1.Actor{Capacity: by}, Event: decidertest.At(at, event)}
+	}
+	const file, person = eventv1.Capacity_CAPACITY_IMPORT, eventv1.Capacity_CAPACITY_FACILITATOR
+	imported := fact(file, noon, &eventv1.SessionOpened{})
+	corrected := fact(file, noon, &eventv1.SessionCorrected{OpenedAt: timestamppb.New(noon)})
+	entry := fact(person, later, &eventv1.AgendaSet{})
+	reopened := []decider.Fact{imported, fact(file, noon, &eventv1.SessionClosed{}), fact(person, noon, &eventv1.SessionReopened{})}
+
+	for name, c := range map[string]struct {
+		facts []decider.Fact
+		now   time.Time
+		want  session.Phase
+	}{
+		"on its day":                {[]decider.Fact{imported}, midnight.Add(-time.Second), session.Open},
+		"at midnight in Italy":      {[]decider.Fact{imported}, midnight, session.Closed},
+		"an evening after midnight": {[]decider.Fact{fact(file, midnight.Add(-time.Hour), &eventv1.SessionOpened{})}, midnight, session.Open},
+		"corrected":                 {[]decider.Fact{imported, corrected}, later, session.Closed},
+		"on the day of an entry":    {[]decider.Fact{imported, entry}, later, session.Open},
+		"after that day":            {[]decider.Fact{imported, entry}, later.AddDate(0, 0, 1), session.Closed},
+		"held in Tavolo":            {[]decider.Fact{fact(person, noon, &eventv1.SessionOpened{}), corrected}, later, session.Open},
+		"reopened":                  {reopened, later, session.Open},
+	} {
+		s := &session.State{Phase: session.Prepared}
+		for _, f := range c.facts {
+			session.Evolve(s, f)
+		}
+		if got := s.PhaseAt(c.now); got != c.want || s.Phase != session.Open || got == session.Closed && s.Forgotten(c.now) {
+			t.Errorf("%s: shown as %v, phase %v, forgotten %t; want %v and open", name, got, s.Phase, s.Forgotten(c.now), c.want)
+		}
 	}
 }

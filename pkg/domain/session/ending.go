@@ -2,10 +2,12 @@ package session
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/italy"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -42,6 +44,27 @@ func (s *State) IsReleased() bool { return s.Phase == Closed && !s.End.Unconfirm
 // end.
 func (s *State) CanEndByItself() bool {
 	return s.Phase == Open && !s.isImported && !s.LastEntryAt.IsZero()
+}
+
+// PastFrom returns when imported minutes that state no end begin to count as past: after the day of the opening, or of
+// the last entry in Tavolo. It returns zero for any other meeting.
+func (s *State) PastFrom() time.Time {
+	const night = 12 * time.Hour // an evening may outlast its day
+
+	if s.Phase != Open || !s.isLeftOpenByImport {
+		return time.Time{}
+	}
+
+	last := slices.MaxFunc([]time.Time{s.OpenedAt, s.LastEntryAt}, time.Time.Compare)
+	return slices.MaxFunc([]time.Time{italy.EndOfDay(last), last.Add(night)}, time.Time.Compare)
+}
+
+// PhaseAt returns the phase that readers see; see PastFrom. Commands follow Phase, because no one has stated an end.
+func (s *State) PhaseAt(now time.Time) Phase {
+	if from := s.PastFrom(); !from.IsZero() && !now.Before(from) {
+		return Closed
+	}
+	return s.Phase
 }
 
 // IsIdleAt reports whether the meeting was over at that time, although no one closed it.

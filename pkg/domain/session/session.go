@@ -138,6 +138,8 @@ type State struct {
 	// poll.
 	Dates      *Dates
 	isImported bool
+	// isLeftOpenByImport is true if an import opened the meeting, and no one has reopened it. It outlasts a correction.
+	isLeftOpenByImport bool
 }
 
 // Approval records that a participant approved the minutes.
@@ -446,7 +448,7 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 		}
 		s.Phase, s.OpenedAt, s.OpenedSeq = Open, at, f.Seq
 		s.WholeDay, s.Unnamed = e.SessionOpened.WholeDay, e.SessionOpened.Unnamed
-		s.isImported = isImport(f.Actor)
+		s.isImported, s.isLeftOpenByImport = isImport(f.Actor), isImport(f.Actor)
 	case *eventv1.Event_ParticipantSeated:
 		s.evolveSeated(e.ParticipantSeated, f.Seq, at)
 	case *eventv1.Event_CapacityNoted:
@@ -463,6 +465,7 @@ func (s *State) evolveSessionRecord(f decider.Fact) bool {
 	case *eventv1.Event_ApprovalEnded:
 		s.Adoption, s.Lapse = Adoption{}, nil
 	case *eventv1.Event_SessionReopened:
+		s.isLeftOpenByImport = false
 		s.evolveReopened()
 	case *eventv1.Event_OpeningTakenBack:
 		s.Phase = Prepared
@@ -503,6 +506,7 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 	}
 	if e.OpenedAt != nil {
 		s.Phase, s.OpenedAt, s.OpenedSeq = Open, e.OpenedAt.AsTime(), f.Seq
+		s.isLeftOpenByImport = old.isLeftOpenByImport || old.OpenedAt.IsZero() && isImport(f.Actor)
 	}
 	if e.ClosedAt != nil {
 		s.Phase, s.ClosedAt, s.End.Unconfirmed = Closed, e.ClosedAt.AsTime(), old.End.Unconfirmed

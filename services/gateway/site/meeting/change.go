@@ -28,6 +28,9 @@ var (
 	actionConfirmEnd = forms.DeclareAct("confirm-end", forms.TextKeys{
 		Title: "page/do-confirm-end", Explanation: "page/do-confirm-end-what", Button: "page/do-confirm-end-yes",
 	})
+	actionStateEnd = forms.DeclareAct("state-end", forms.TextKeys{
+		Title: "page/do-state-end", Explanation: "page/do-state-end-what", Button: "page/do-confirm-end-yes",
+	})
 	// actionUndoCallOff announces a meeting again after it was called off.
 	actionUndoCallOff = forms.DeclareAct("announce",
 		forms.TextKeys{Title: "page/do-announce", Button: "page/do-announce-yes"})
@@ -35,6 +38,11 @@ var (
 		Title: "page/do-not-begun", Explanation: "page/do-not-begun-what", Button: "page/do-not-begun-yes",
 	})
 )
+
+// lacksEnd reports whether a past meeting comes from imported minutes that state no end.
+func lacksEnd(session *apiv1.SessionSummary) bool {
+	return session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CLOSED && session.GetClosedAt() == nil
+}
 
 func changePage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) forms.Page {
 	session := view.GetSession()
@@ -56,6 +64,8 @@ func changePage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) fo
 		addForm(actionCallOff, noInitialValue)
 	case phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && reader.Facilitates:
 		addForm(actionUndoCallOff, noInitialValue)
+	case lacksEnd(session) && reader.Facilitates:
+		addForm(actionStateEnd, noInitialValue)
 	case session.GetMayReopen() && reader.Facilitates:
 		if session.EndUnconfirmed {
 			addForm(actionConfirmEnd, noInitialValue)
@@ -73,7 +83,7 @@ func loadSessionFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 	workspace, session := reader.Workspace, view.GetSession()
 
 	var next string
-	if session.GetEndUnconfirmed() { // the minutes have the same form
+	if session.GetEndUnconfirmed() || lacksEnd(session) { // the facilitator comes from the minutes
 		next = "/w/" + workspace + "/s/" + session.Id + "/minutes"
 	}
 
@@ -97,6 +107,8 @@ func loadSessionFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 				return &commandv1.ReopenSession{Workspace: workspace, Session: session.GetId()}
 			case actionConfirmEnd:
 				return &commandv1.CloseSession{Workspace: workspace, Session: session.GetId()}
+			case actionStateEnd: // an unknown end is recorded as equal to the start
+				return &commandv1.CloseSession{Workspace: workspace, Session: session.GetId(), EndedAt: session.GetOpenedAt()}
 			case actionUndoStart:
 				return &commandv1.TakeBackOpening{Workspace: workspace, Session: session.GetId()}
 			}

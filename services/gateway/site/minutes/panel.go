@@ -115,7 +115,8 @@ func (b builder) reviewLinks() (links doc.Line) {
 func (b builder) formLinks() (links doc.Line) {
 	viewer, session := b.input.Reader, b.current().GetSession()
 
-	isOver := session.GetClosedAt() != nil || session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
+	isClosed := session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CLOSED
+	isOver := isClosed || session.GetClosedAt() != nil || session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
 	isParticipant := viewer.Me != ""
 	if !isOver && isParticipant {
 		links = append(links, b.Link("page/important", b.path("/important")))
@@ -134,6 +135,8 @@ func (b builder) formLinks() (links doc.Line) {
 	}
 	switch {
 	case !viewer.Leads || b.groupHasEnded():
+	case isClosed && session.GetClosedAt() == nil:
+		links = append(links, b.Link("page/do-state-end", b.path("/change")))
 	case session.GetClosedAt() == nil:
 		links = append(links, b.Link("page/to-change-session", b.path("/change")))
 	case session.MayReopen:

@@ -56,7 +56,8 @@ func publicMeetings(
 
 		meeting := &apiv1.PublicMeeting{
 			Session: id, StartsAt: timestamppb.New(state.StartsAt), Minutes: state.Minutes,
-			CalledOff: state.Phase == session.CalledOff, Over: state.Phase == session.Closed, Sequence: ws.Sequence(),
+			CalledOff: state.Phase == session.CalledOff, Over: state.PhaseAt(ws.Now()) == session.Closed,
+			Sequence: ws.Sequence(),
 		}
 		if group.Initiative.PublicPlaces {
 			encryptedPlaces[meeting] = state.Place

@@ -27,7 +27,7 @@ func (p *groupPage) addMeetings() {
 			if p.facilitates {
 				p.addMeetingTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_UNCONFIRMED_END, agg, noDeadline)
 			}
-		case meeting.Phase == session.Open:
+		case meeting.PhaseAt(p.now) == session.Open:
 			p.addMeeting(agg)
 		case meeting.Phase == session.CalledOff && next == nil: // it would have come before the next planned meeting
 			p.addMeeting(agg)

@@ -55,7 +55,7 @@ func (p *groupPage) recent(kind aggregate.Kind, id string) *aggregate.Aggregate 
 func (p *groupPage) isOfOpenMeeting(decisionID string) bool {
 	_, sessionID, _ := decision.Split(decisionID)
 	meeting := p.recent(aggregate.Session, sessionID)
-	return meeting != nil && meeting.Session.Phase == session.Open
+	return meeting != nil && meeting.Session.PhaseAt(p.now) == session.Open
 }
 
 func (p *groupPage) addOurRequests() {

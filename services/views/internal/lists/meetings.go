@@ -25,9 +25,11 @@ const lateStartGrace = 12 * time.Hour
 // meetings that have ended or were called off.
 func selectMeetings(req *apiv1.ListGroupMeetingsRequest, now time.Time) listFilter {
 	filter := listFilter{initiative: req.Initiative, kind: aggregate.Session}
+	const isPastSQL = "until BETWEEN 1 AND ?" // see State.PastFrom
 	switch req.Selection {
 	case apiv1.MeetingSelection_MEETING_SELECTION_AHEAD:
-		filter.where("state IN (?, ?, ?)", tables.SessionOpen, tables.SessionPrepared, tables.SessionUndated)
+		filter.where("state IN (?, ?, ?) AND NOT "+isPastSQL,
+			tables.SessionOpen, tables.SessionPrepared, tables.SessionUndated, now.UnixMilli())
 		cutoffMillis := now.Add(-lateStartGrace).Truncate(time.Hour).UnixMilli() // earlier start times have passed
 		// Open meetings come first, then planned meetings by date, then those without a date or whose date has passed.
 		// In SQL, false sorts before true.
@@ -35,11 +37,11 @@ func selectMeetings(req *apiv1.ListGroupMeetingsRequest, now time.Time) listFilt
 		undatedOrPassedSQL := fmt.Sprintf("state = '%s' OR at < %d", tables.SessionUndated, cutoffMillis)
 		filter.order = notOpenSQL + ", " + undatedOrPassedSQL + ", at, aggregate"
 	case apiv1.MeetingSelection_MEETING_SELECTION_HELD:
-		filter.where("state = ?", tables.SessionClosed)
+		filter.where("(state = ? OR "+isPastSQL+")", tables.SessionClosed, now.UnixMilli())
 	case apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES:
 		filter.where("files > 0")
 	default:
-		filter.where("state IN (?, ?)", tables.SessionClosed, tables.SessionCalledOff)
+		filter.where("(state IN (?, ?) OR "+isPastSQL+")", tables.SessionClosed, tables.SessionCalledOff, now.UnixMilli())
 	}
 
 	return filter

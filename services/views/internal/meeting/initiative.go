@@ -113,7 +113,7 @@ func getInitiative(
 
 func sessionSummary(id string, meeting *session.State, decrypt present.Decrypt, now time.Time) *apiv1.SessionSummary {
 	summary := &apiv1.SessionSummary{
-		Id: id, Kind: meeting.Kind, Phase: apiv1.SessionPhase(meeting.Phase),
+		Id: id, Kind: meeting.Kind, Phase: apiv1.SessionPhase(meeting.PhaseAt(now)),
 		Title: present.MeetingTitle(meeting, decrypt), Untitled: present.IsUntitled(meeting, decrypt),
 		Place: decrypt(meeting.Place), Minutes: meeting.Minutes, WholeDay: meeting.WholeDay,
 		StartsAt: present.Time(meeting.StartsAt), OpenedAt: present.Time(meeting.OpenedAt),

@@ -65,7 +65,7 @@ func (b *batch) writeListEntries(ctx context.Context) error {
 // listEntry describes how an aggregate appears in a paginated list, such as a group's list of decisions.
 type listEntry struct {
 	date      time.Time
-	overdueAt time.Time // when the implementation of a decision becomes overdue; otherwise zero
+	overdueAt time.Time // when a decision's implementation becomes overdue, or an open meeting past; otherwise zero
 	state     string
 	fileCount int
 	// label and labelOverdueAt are to a decision's label what state and overdueAt are to its state.
@@ -127,7 +127,7 @@ func decisionListEntry(vote *decision.State, changedAt time.Time) listEntry {
 // documents.
 func sessionListEntry(meeting *session.State) listEntry {
 	date := firstNonZero(meeting.OpenedAt, meeting.StartsAt, meeting.PreparedAt)
-	entry := listEntry{date: date, state: sessionStates[meeting.Phase]}
+	entry := listEntry{date: date, state: sessionStates[meeting.Phase], overdueAt: meeting.PastFrom()}
 	if meeting.Phase == session.Prepared && meeting.StartsAt.IsZero() {
 		entry.state = tables.SessionUndated
 	}

@@ -247,7 +247,7 @@ CREATE TABLE IF NOT EXISTS listed (
   key        TEXT NOT NULL,             -- its full id
   at         INTEGER NOT NULL,          -- unix ms; the date that lists show
   state      TEXT NOT NULL,             -- a code; that of a decision does not say whether it is overdue
-  until      INTEGER NOT NULL,          -- unix ms from which a decision is overdue, 0: never
+  until      INTEGER NOT NULL,          -- unix ms from which a decision is overdue or an open meeting past, 0: never
   label      TEXT NOT NULL,             -- of a decision; it does not say whether it is overdue
   due        INTEGER NOT NULL,          -- unix ms from which its label is overdue, 0: never
   part       TEXT NOT NULL,             -- of the public page that lists a decision, or empty
