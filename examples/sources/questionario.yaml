@@ -9,7 +9,7 @@ participants:
   - {id: p2, constituency: professional}
   - {id: p3, constituency: professional}
 items:
-  - id: i1
+  - id: 2026-04-09-i1
     title: L'orario del pranzo
     sources:
       - id: q1

@@ -507,7 +507,7 @@ func recordCodes(s *source) []string {
 	add("flag", "abstained", "recused", "dual_capacity", "weak", "outvoted", "agenda_others", "consensus_unverified", "zero_power", "power_by_participation",
 		"entitled_absent", "mandate_broken", "superseded_by_electorate", "overridden",
 		"implementation_refused", "quorum_critical", "not_implemented", "rule_rewritten", "can_stop")
-	add("remedy", "rule_recorded", "decision_reached", "binding_vote", "taking_part", "voters_recorded", "assent_recorded", "proxy_instructed", "another_rule",
+	add("remedy", "being_present", "rule_recorded", "decision_reached", "binding_vote", "taking_part", "voters_recorded", "assent_recorded", "proxy_instructed", "another_rule",
 		"no_ratification_on_merits", "objection_judged_by_group", "not_reversed", "not_refused", "minutes_settled")
 	add("why", "at-decision", "power", "in-the-way", "otherwise-decisive", "proof")
 	add("power", "explained", "no-charter", "users", "among-blocs", "proposals", "proposal-double_majority", "proposal-users_veto", "proposal-consent",

@@ -106,6 +106,9 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 			ID: localIDOf(item.ID), Title: decrypt(item.Title), ProposedBy: shortIDs[item.ProposedBy],
 			Documents: exportDocuments(item.State, shortIDs, decrypt),
 		}
+		for _, earlier := range replacedDescriptions(item, shortIDs, decrypt) {
+			appendToMap(&baseline.replacedDescriptions, localIDOf(item.ID), earlier)
+		}
 		r.markReadOnlyParts(baseline, item)
 	}
 

@@ -39,6 +39,8 @@ type Recorded struct {
 	Members map[string]Member
 	// Items holds the agenda items that the event log already has, by short id, without contributions and decisions.
 	Items map[string]Item
+	// replacedDescriptions holds the earlier descriptions of Items, oldest first.
+	replacedDescriptions map[string][]replacedDescription
 	// Session holds the minutes that the event log already has for this meeting, or nil if there are none. The
 	// participants have the constituency that they had at the meeting.
 	Session *File
@@ -396,7 +398,8 @@ func (p *importPlan) proposeOrUpdateItem(item Item, path string) {
 	}
 
 	if recorded, exists := p.baseline.Items[item.ID]; exists {
-		if item.Title != recorded.Title || item.ProposedBy != recorded.ProposedBy {
+		differs := item.Title != recorded.Title || item.ProposedBy != recorded.ProposedBy
+		if differs && !p.baseline.wasReplacedElsewhere(item) {
 			addUpdate(item.Title)
 		}
 		return

@@ -12,6 +12,7 @@ import (
 // informed it.
 type recordedDecision struct {
 	Decision
+	itemID  string
 	sources *eventv1.SourcesConsulted
 }
 
@@ -25,7 +26,7 @@ func (p *importPlan) correctSession(recorded *File) {
 	for _, item := range recorded.Items {
 		unmatchedItems[item.ID] = item
 		for _, d := range item.Decisions {
-			unmatchedDecisions[d.ID] = recordedDecision{Decision: d, sources: p.sourcesForDecision(&item, &d)}
+			unmatchedDecisions[d.ID] = recordedDecision{Decision: d, itemID: item.ID, sources: p.sourcesForDecision(&item, &d)}
 		}
 	}
 
@@ -126,8 +127,8 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	fileDecision.Disputes = recorded.Disputes // importing a file never changes recorded disputes
 	fileDecision.CorrectedBecause = recorded.CorrectedBecause
 	fileDecision.Acts = recorded.Acts // compared by mergeActs
-	isRestUnchanged := changedSources == nil && equalJSON(recorded.Decision, fileDecision) &&
-		p.sameVoterAffiliations(fileDecision)
+	isRestUnchanged := changedSources == nil && item.ID == recorded.itemID &&
+		equalJSON(recorded.Decision, fileDecision) && p.sameVoterAffiliations(fileDecision)
 
 	inFile := &item.Decisions[decisionIndex]
 	acts := mergeActs(inFile.Acts, recorded.Acts, p.baseline.Acts[inFile.ID])

@@ -36,6 +36,8 @@ type loggedStateJSON struct {
 	MarkedNames   []markedtext.Person            `json:",omitempty"`
 	MarkedTexts   []markedtext.Text              `json:",omitempty"`
 	AsApproved    *Recorded                      `json:",omitempty"`
+
+	Replaced map[string][]replacedDescription `json:",omitempty"`
 }
 
 // MarshalJSON encodes r, including its unexported fields, so that it can be sent to the importer. It copies the fields
@@ -46,7 +48,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided,
 		FixedSources: r.FixedSources, HeldHere: r.HeldHere, Places: r.regionHistory, Notes: r.Notes,
 		Acts: r.Acts, OnlyMentioned: r.OnlyMentioned, MarkedNames: r.MarkedNames, AsApproved: r.AsApproved,
-		MarkedTexts: r.MarkedTexts, MarkedNotes: r.MarkedNotes,
+		MarkedTexts: r.MarkedTexts, MarkedNotes: r.MarkedNotes, Replaced: r.replacedDescriptions,
 	}
 
 	if r.Session != nil {
@@ -74,7 +76,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		StandingRules: state.StandingRules, Decided: state.Decided, FixedSources: state.FixedSources,
 		HeldHere: state.HeldHere, regionHistory: state.Places, Notes: state.Notes, AsApproved: state.AsApproved,
 		Acts: state.Acts, OnlyMentioned: state.OnlyMentioned, MarkedNames: state.MarkedNames, MarkedTexts: state.MarkedTexts,
-		MarkedNotes: state.MarkedNotes,
+		MarkedNotes: state.MarkedNotes, replacedDescriptions: state.Replaced,
 	}
 
 	if len(state.Session) == 0 {

@@ -193,7 +193,7 @@ func TestExampleWithSourcesSurvivesExport(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	ids := strings.NewReplacer("dsm-esempio", "dsm", "id: mensa", "id: csm", "id: 2026-04-09", "id: s1")
+	ids := strings.NewReplacer("dsm-esempio", "dsm", "id: mensa", "id: csm", "id: 2026-04-09-", "id: ", "id: 2026-04-09", "id: s1")
 	f := parse(t, "questionario.yaml", []byte(ids.Replace(string(text))))
 	record := importFile(t, f)
 	record.mustSurviveExport()

@@ -94,7 +94,8 @@ type Turn struct {
 
 // Wording is an earlier wording of an agenda item's title, which has since been replaced.
 type Wording struct {
-	Title decider.Words
+	Title      decider.Words
+	ProposedBy string
 	// Until is when this title was replaced.
 	Until time.Time
 }
@@ -300,7 +301,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ItemDescribed:
 		edit := e.ItemDescribed
 		s.LateChanges = s.LateChanges.With(f, late.ItemChanged, "")
-		s.Wordings = append(s.Wordings, Wording{Title: s.Title, Until: at})
+		s.Wordings = append(s.Wordings, Wording{Title: s.Title, ProposedBy: s.ProposedBy, Until: at})
 		s.ProposedSeq, s.ProposedBy = f.Seq, edit.ProposedBy
 		s.Title, s.Minutes, s.Purpose = f.SealedText("title", edit.Title), edit.Minutes, edit.Purpose
 	case *eventv1.Event_AttachmentLinked:

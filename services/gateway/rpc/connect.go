@@ -83,6 +83,7 @@ func (api *API) serveConnect(
 	if receipt, ok := result.(*commandv1.Receipt); ok && method.isCommand() {
 		receipt.Warning = api.warnOfSides(req.Message, r.Header())
 	}
+	api.addSentences(result, r.Header())
 
 	response := connect.NewResponse(&envelope{Message: result})
 	setCommandID(response.Header(), cmdID)

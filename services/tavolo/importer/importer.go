@@ -173,8 +173,9 @@ func (im Importer) attemptImport(
 	if n := minutes.CountIgnoredTexts(file.Minutes, existing); n > 0 {
 		ignoredTextCount = proto.Uint32(uint32(n))
 	}
+	warning := warnOfTitles(file.Minutes, existing)
 	if len(steps) == 0 {
-		return &commandv1.Receipt{Sequence: sequence, WordsKept: ignoredTextCount}, nil
+		return &commandv1.Receipt{Sequence: sequence, WordsKept: ignoredTextCount, Warning: warning}, nil
 	}
 	if im.addSteps != nil {
 		steps = im.addSteps(steps, people.pseudonyms)
@@ -198,8 +199,19 @@ func (im Importer) attemptImport(
 	}
 
 	receipt.Correction = proto.Bool(existing.Session != nil)
-	receipt.WordsKept = ignoredTextCount
+	receipt.WordsKept, receipt.Warning = ignoredTextCount, warning
 	return receipt, nil
+}
+
+// warnOfTitles leaves the message to the gateway or the terminal, which know the reader's language.
+func warnOfTitles(file *minutes.File, existing *minutes.Recorded) *commandv1.Warning {
+	const maxFields = 10
+
+	paths := minutes.ItemsWithOtherTitle(file, existing)
+	if len(paths) == 0 {
+		return nil
+	}
+	return &commandv1.Warning{Code: "input/other-title", Fields: paths[:min(len(paths), maxFields)]}
 }
 
 func existingDataRequest(file *minutes.File) *apiv1.RecordedRequest {

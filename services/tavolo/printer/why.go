@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"tavolo/internal/roletext"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/minutes"
@@ -19,6 +20,7 @@ import (
 // was consulted or had no part in a decision.
 type roleExplanationJSON struct {
 	minutes.AnswerRole
+	Sentence string `json:"sentence"`
 	// RuleSays is the text of the rule that determined the role.
 	RuleSays  string                 `json:"rule_says"`
 	Proof     []supportingCommitJSON `json:"proof"`
@@ -47,7 +49,7 @@ type obstacleJSON struct {
 func WhyJSON(w io.Writer, why *apiv1.WhyResponse) error {
 	document := roleExplanationJSON{
 		AnswerRole: minutes.RoleOf(why.Judgement), RuleSays: why.RuleSays, DecisiveWithout: why.DecisiveWithout,
-		Strength: why.Strength, Proof: []supportingCommitJSON{}, Obstacles: []obstacleJSON{},
+		Sentence: reasonSentence(why), Strength: why.Strength, Proof: []supportingCommitJSON{}, Obstacles: []obstacleJSON{},
 	}
 	for _, commit := range why.Proof {
 		document.Proof = append(document.Proof,
@@ -68,7 +70,7 @@ func WhyJSON(w io.Writer, why *apiv1.WhyResponse) error {
 func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
 	judgement := why.Judgement
 	_, _ = fmt.Fprintf(w, "%s  %s: %s\n", decisionID, judgement.Who, roleLabel(judgement.Role))
-	_, _ = fmt.Fprintf(w, "R%d %s: %s\n", judgement.Rule, judgement.Reason, terminal.Sentence("reason/"+judgement.Reason))
+	_, _ = fmt.Fprintf(w, "R%d %s: %s\n", judgement.Rule, judgement.Reason, reasonSentence(why))
 
 	if why.Call == decision.SecondCall {
 		_, _ = fmt.Fprintln(w, terminal.Sentence("outcome_reason/second_call")+".")
@@ -97,6 +99,10 @@ func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
 	}
 
 	return table.Flush()
+}
+
+func reasonSentence(why *apiv1.WhyResponse) string {
+	return roletext.Reason(why, func(key string) string { return terminal.Sentence(key) })
 }
 
 func printCalculations(w io.Writer, explanation *apiv1.WhyResponse) {

@@ -2231,13 +2231,13 @@ type SessionSummary struct {
 	Untitled bool `protobuf:"varint,870,opt,name=untitled,proto3" json:"untitled,omitempty"`
 	// Kind of meeting.
 	Kind v1.SessionKind `protobuf:"varint,3,opt,name=kind,proto3,enum=tavolo.event.v1.SessionKind" json:"kind,omitempty"`
-	// Phase of the session.
+	// Phase of the session. Imported minutes that state no end count as closed once their day has passed.
 	Phase SessionPhase `protobuf:"varint,4,opt,name=phase,proto3,enum=tavolo.api.v1.SessionPhase" json:"phase,omitempty"`
 	// Planned start. Unset: not fixed.
 	StartsAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=starts_at,json=startsAt,proto3" json:"starts_at,omitempty"`
 	// When the session began. Unset: it has not begun.
 	OpenedAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=opened_at,json=openedAt,proto3" json:"opened_at,omitempty"`
-	// When the session ended. Unset: it has not ended.
+	// When the session ended. Unset: it has not ended, or its imported minutes state no end.
 	ClosedAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=closed_at,json=closedAt,proto3" json:"closed_at,omitempty"`
 	// Planned duration in minutes. 0: not planned.
 	Minutes uint32 `protobuf:"varint,8,opt,name=minutes,proto3" json:"minutes,omitempty"`
@@ -2258,7 +2258,7 @@ type SessionSummary struct {
 	DateFound bool `protobuf:"varint,14,opt,name=date_found,json=dateFound,proto3" json:"date_found,omitempty"`
 	// A date poll is open.
 	DatesOpen bool `protobuf:"varint,15,opt,name=dates_open,json=datesOpen,proto3" json:"dates_open,omitempty"`
-	// The state of the minutes. Absent: the session has not ended.
+	// The state of the minutes. Absent: the session has no `closed_at`.
 	Approval *MinutesView `protobuf:"bytes,530,opt,name=approval,proto3" json:"approval,omitempty"`
 	// Full id of the plenary of which this session is a working group. Empty: none.
 	PartOf *string `protobuf:"bytes,400,opt,name=part_of,json=partOf,proto3,oneof" json:"part_of,omitempty"`

@@ -912,8 +912,12 @@ type WhyResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The role.
 	Judgement *Judgement `protobuf:"bytes,1,opt,name=judgement,proto3" json:"judgement,omitempty"`
-	// Text of the rule that determined the role.
+	// Condition of the rule that determined the role, in the shorthand of `tavolo rules`. Show `sentence` to people.
 	RuleSays string `protobuf:"bytes,2,opt,name=rule_says,json=ruleSays,proto3" json:"rule_says,omitempty"`
+	// The reason for the role, in the language of Accept-Language.
+	Sentence string `protobuf:"bytes,1360,opt,name=sentence,proto3" json:"sentence,omitempty"`
+	// The person has no role, and the attendance list has her as absent. Never set for a group.
+	Absent bool `protobuf:"varint,1361,opt,name=absent,proto3" json:"absent,omitempty"`
 	// The commits that determine the role, in order.
 	Proof []*Proof `protobuf:"bytes,3,rep,name=proof,proto3" json:"proof,omitempty"`
 	// What prevented a decisive role, in the order of the rules. Empty: the role is decisive.
@@ -982,6 +986,20 @@ func (x *WhyResponse) GetRuleSays() string {
 		return x.RuleSays
 	}
 	return ""
+}
+
+func (x *WhyResponse) GetSentence() string {
+	if x != nil {
+		return x.Sentence
+	}
+	return ""
+}
+
+func (x *WhyResponse) GetAbsent() bool {
+	if x != nil {
+		return x.Absent
+	}
+	return false
 }
 
 func (x *WhyResponse) GetProof() []*Proof {
@@ -2109,10 +2127,14 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x03who\x18\x03 \x01(\tR\x03who\x12/\n" +
 	"\x05as_of\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12*\n" +
 	"\x11at_least_sequence\x18\x05 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xd5\x04\n" +
+	"\bknown_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x8b\x05\n" +
 	"\vWhyResponse\x126\n" +
 	"\tjudgement\x18\x01 \x01(\v2\x18.tavolo.api.v1.JudgementR\tjudgement\x12\x1b\n" +
-	"\trule_says\x18\x02 \x01(\tR\bruleSays\x12*\n" +
+	"\trule_says\x18\x02 \x01(\tR\bruleSays\x12\x1b\n" +
+	"\bsentence\x18\xd0\n" +
+	" \x01(\tR\bsentence\x12\x17\n" +
+	"\x06absent\x18\xd1\n" +
+	" \x01(\bR\x06absent\x12*\n" +
 	"\x05proof\x18\x03 \x03(\v2\x14.tavolo.api.v1.ProofR\x05proof\x125\n" +
 	"\tobstacles\x18\x04 \x03(\v2\x17.tavolo.api.v1.ObstacleR\tobstacles\x12)\n" +
 	"\x10decisive_without\x18\x05 \x01(\bR\x0fdecisiveWithout\x123\n" +

@@ -163,6 +163,11 @@ func explain(decisionFacts *role.Case, party role.Party) *apiv1.WhyResponse {
 	}
 
 	obstaclesToDeciding, isDecisiveWithoutThem := decisionFacts.Obstacles(party)
+	resp.Absent = judgement.Role == role.None && wasAbsent(decisionFacts, party.Who)
+	if resp.Absent && judgement.Reason == role.NotInvited { // the record cannot tell what say she would have had
+		obstaclesToDeciding = []role.Obstacle{{Rule: judgement.Rule, Reason: judgement.Reason, Remedy: "being_present"}}
+		isDecisiveWithoutThem = false
+	}
 	resp.DecisiveWithout = isDecisiveWithoutThem
 	for _, o := range obstaclesToDeciding {
 		resp.Obstacles = append(resp.Obstacles, &apiv1.Obstacle{
@@ -172,6 +177,11 @@ func explain(decisionFacts *role.Case, party role.Party) *apiv1.WhyResponse {
 
 	resp.Strength = influenceMessage(decisionFacts.Strength(party))
 	return resp
+}
+
+func wasAbsent(decisionFacts *role.Case, participant string) bool {
+	isAway := func(p role.Participant) bool { return p.ID == participant && p.Away }
+	return slices.ContainsFunc(decisionFacts.Participants, isAway) && !decisionFacts.Decision.ElectorOf(participant).GetPresent()
 }
 
 func influenceMessage(s role.Strength) *apiv1.Strength {

@@ -1070,7 +1070,7 @@ export declare type SessionSummaryJson = {
   kind?: SessionKindJson;
 
   /**
-   * Phase of the session.
+   * Phase of the session. Imported minutes that state no end count as closed once their day has passed.
    *
    * @generated from field: tavolo.api.v1.SessionPhase phase = 4;
    */
@@ -1091,7 +1091,7 @@ export declare type SessionSummaryJson = {
   openedAt?: TimestampJson;
 
   /**
-   * When the session ended. Unset: it has not ended.
+   * When the session ended. Unset: it has not ended, or its imported minutes state no end.
    *
    * @generated from field: google.protobuf.Timestamp closed_at = 7;
    */
@@ -1162,7 +1162,7 @@ export declare type SessionSummaryJson = {
   datesOpen?: boolean;
 
   /**
-   * The state of the minutes. Absent: the session has not ended.
+   * The state of the minutes. Absent: the session has no `closed_at`.
    *
    * @generated from field: tavolo.api.v1.MinutesView approval = 530;
    */

@@ -564,11 +564,25 @@ export declare type WhyResponseJson = {
   judgement?: JudgementJson;
 
   /**
-   * Text of the rule that determined the role.
+   * Condition of the rule that determined the role, in the shorthand of `tavolo rules`. Show `sentence` to people.
    *
    * @generated from field: string rule_says = 2;
    */
   ruleSays?: string;
+
+  /**
+   * The reason for the role, in the language of Accept-Language.
+   *
+   * @generated from field: string sentence = 1360;
+   */
+  sentence?: string;
+
+  /**
+   * The person has no role, and the attendance list has her as absent. Never set for a group.
+   *
+   * @generated from field: bool absent = 1361;
+   */
+  absent?: boolean;
 
   /**
    * The commits that determine the role, in order.
