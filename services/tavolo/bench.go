@@ -60,5 +60,5 @@ func (c *benchCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 }
 
 func queryDefaultReport(ctx context.Context, nc *nats.Conn) (*export.Evaluation, error) {
-	return (&scopeFlags{Who: evidence.Strict}).queryReportData(ctx, apiclient.OverNATS(nc))
+	return (&scopeFlags{Who: evidence.Strict}).queryReportData(ctx, apiclient.OverNATS(nc), "")
 }

@@ -18,13 +18,12 @@ import (
 const commandReferencePath = "../../docs/commands.md"
 
 const commandReferenceStart = "# Commands\n\n" +
-	"`tavolo COMMAND --help` and `man tavolo` print the same explanations, and name the variable that can set a flag,\n" +
-	"such as `TAVOLO_PUBLIC_URL` for `--public-url`.\n\n" +
+	"This page lists the commands, and the settings of `serve`. `tavolo help COMMAND` and `man tavolo` explain every\n" +
+	"flag, and name the variable that can set it, such as `TAVOLO_PUBLIC_URL` for `--public-url`.\n\n" +
 	"<!-- Written by: go test ./services/tavolo -run CommandReference -update -->\n"
 
 var documentInHelp = regexp.MustCompile(`[\w/-]+\.md`)
 
-// commandReference explains a flag that several commands share only under the first of them.
 func commandReference(t *testing.T) string {
 	program := kong.Must(&commands{}).Model.Node
 	fillHelp(program, func(key string, _ ...any) string { return catalogue.CommandLine.Template(catalogue.English, key) })
@@ -32,40 +31,27 @@ func commandReference(t *testing.T) string {
 	var page strings.Builder
 	page.WriteString(commandReferenceStart)
 
-	heading, explainedUnder := "", map[string]string{}
+	heading := ""
 	for _, leaf := range program.Leaves(true) {
 		if title := leaf.ClosestGroup().Title; title != heading {
 			heading = title
 			fmt.Fprintf(&page, "\n## %s\n", strings.TrimSuffix(title, ":"))
 		}
 		fmt.Fprintf(&page, "\n### %s\n%s\n", leaf.Path(), leaf.Help)
-		writeFlags(&page, leaf, explainedUnder)
+		if leaf.Path() == "serve" { // an operator sets these in a file, without the help at hand
+			writeFlags(&page, leaf)
+		}
 	}
 
 	return documentInHelp.ReplaceAllStringFunc(page.String(), func(path string) string { return linkByTitle(t, path) })
 }
 
-func writeFlags(page *strings.Builder, command *kong.Node, explainedUnder map[string]string) {
-	var rows, shared []string
-	for _, argument := range command.Positional {
-		rows = append(rows, helpRow(strings.ToUpper(argument.Name), argument))
-	}
-
-	for _, flag := range slices.DeleteFunc(slices.Clone(command.Flags), func(f *kong.Flag) bool { return f.Hidden }) {
-		row := helpRow("--"+flag.Name, flag.Value)
-		if anchor, ok := explainedUnder[row]; ok {
-			shared = append(shared, fmt.Sprintf("[`--%s`](#%s)", flag.Name, anchor))
-			continue
+func writeFlags(page *strings.Builder, command *kong.Node) {
+	page.WriteString("\n")
+	for _, flag := range command.Flags {
+		if !flag.Hidden {
+			fmt.Fprintln(page, helpRow("--"+flag.Name, flag.Value))
 		}
-		explainedUnder[row] = strings.ReplaceAll(command.Path(), " ", "-")
-		rows = append(rows, row)
-	}
-
-	if len(rows) > 0 {
-		fmt.Fprintf(page, "\n%s\n", strings.Join(rows, "\n"))
-	}
-	if len(shared) > 0 {
-		fmt.Fprintf(page, "\nIt shares these flags with a command above: %s.\n", strings.Join(shared, ", "))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"tavolo/internal/atomicfile"
@@ -117,7 +118,7 @@ type exportCmd struct {
 	scopeFlags
 	Format string `enum:"sav,xlsx,csv,csv-it,zip,popolo" required:""`
 	// Table names the table to export. For example, "table3" is the comparison with Table 3 of a national survey.
-	Table  string `enum:"roles,departments,table3,findings,decisions,strength,trends,cautions,checks,votes,proposals,ballots,people,spread,matters,requests,visits" default:"roles"`
+	Table  string `enum:"roles,departments,table3,findings,decisions,strength,trends,cautions,checks,votes,proposals,ballots,people,spread,matters,requests,visits,marks,events,path,months,blind_spots" default:"roles"`
 	Labels bool   `negatable:"" default:"true"`
 	// NoPeople omits all counts of people.
 	NoPeople bool
@@ -128,7 +129,7 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	var evaluation *export.Evaluation
 	var votes *export.Published
 	err := c.withClient(ctx, t, func(client apiclient.Client) (err error) {
-		if evaluation, err = c.queryReportData(ctx, client); err != nil {
+		if evaluation, err = c.queryReportData(ctx, client, c.separateTable()); err != nil {
 			return err
 		}
 
@@ -160,6 +161,14 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		terminal.Count("cli/n-decisions", len(evaluation.Roles.Decisions)),
 		terminal.Count("cli/n-departments", len(evaluation.Departments.Rows)))
 	return err
+}
+
+// separateTable returns the chosen table if it is the one that the data of all tables lack, and otherwise "".
+func (c *exportCmd) separateTable() string {
+	if c.Table == "marks" && !slices.Contains([]string{"xlsx", "zip", "popolo"}, c.Format) {
+		return c.Table
+	}
+	return ""
 }
 
 func (c *exportCmd) defaultName() string {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"io"
 	"os"
 	"runtime/debug"
@@ -88,7 +89,11 @@ func (f sourceFlags) withClientCreatingFolder(
 	}
 
 	options := localOptions(f.Data, t.Err, node.QueryServices...)
-	return node.With(ctx, options, func(nc *nats.Conn) error { return use(apiclient.OverNATS(nc)) })
+	err := node.With(ctx, options, func(nc *nats.Conn) error { return use(apiclient.OverNATS(nc)) })
+	if errors.Is(err, node.FolderInUse(f.Data)) {
+		return terminal.Refuse("cli/folder-in-use-or-server", "folder", f.Data)
+	}
+	return err
 }
 
 // The node logs only errors, to stderr.
@@ -126,10 +131,12 @@ func (f *scopeFlags) reportFilter() *apiv1.EvidencePeriod {
 	}
 }
 
-// The "role ledger" request only supplies the filter.
-func (f *scopeFlags) queryReportData(ctx context.Context, client apiclient.Client) (*export.Evaluation, error) {
-	return export.Gather(ctx, client.Queries,
-		&apiv1.ListRoleLedgerRequest{Workspace: f.Workspace, Period: f.reportFilter()})
+// queryReportData gathers one table, or all if table is "". The "role ledger" request only supplies the filter.
+func (f *scopeFlags) queryReportData(
+	ctx context.Context, client apiclient.Client, table string,
+) (*export.Evaluation, error) {
+	return export.GatherFor(ctx, client.Queries,
+		&apiv1.ListRoleLedgerRequest{Workspace: f.Workspace, Period: f.reportFilter()}, table)
 }
 
 // dateOrTime is a date or a date-time on the command line. A date means the end of that day, so that --as-of 2026-03-19

@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 
 	"github.com/alecthomas/kong"
@@ -92,6 +93,9 @@ func run(args []string, stdout, stderr io.Writer) (status int) {
 
 	if len(args) == 0 {
 		args = []string{"--help"}
+	}
+	if args[0] == "help" {
+		args = slices.Concat(args[1:], []string{"--help"})
 	}
 	if args[0] == "--version" { // not a kong flag, because the variable TAVOLO_VERSION would then set it
 		args = []string{"version"}

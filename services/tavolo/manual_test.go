@@ -50,7 +50,7 @@ func readManual(t *testing.T) map[string][]string {
 
 // flagsByCommand returns the flags of each command with those of its subcommands, and under "" those of all.
 func flagsByCommand() map[string][]string {
-	flags := map[string][]string{"": {"--version", "--man"}} // read before the command line is parsed
+	flags := map[string][]string{"": {"--version", "--man"}, "help": {}} // read before the command line is parsed
 	for _, leaf := range kong.Must(&commands{}).Model.Leaves(false) {
 		command := strings.Fields(leaf.Path())[0]
 		for _, flag := range slices.Concat(leaf.AllFlags(false)...) {

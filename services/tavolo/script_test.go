@@ -7,6 +7,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"tavolo/internal/filelock"
+	"tavolo/pkg/datadir"
 	. "tavolo/tests/systemtest"
 )
 
@@ -42,4 +44,25 @@ func TestTheCommandLine(t *testing.T) {
 func TestRun_WithoutArgumentsShowsHelp(t *testing.T) {
 	t.Parallel()
 	ExpectCommand(t, 0, "Usage: tavolo")
+}
+
+func TestHelp_IsACommandToo(t *testing.T) {
+	t.Parallel()
+	ExpectCommand(t, 0, "Usage: tavolo <command>", "help")
+	ExpectCommand(t, 0, "Usage: tavolo figures write", "help", "figures", "write")
+}
+
+func TestFolderInUse_RecommendsOnlyExistingFlags(t *testing.T) {
+	t.Parallel()
+
+	data := t.TempDir()
+	lock, err := filelock.Acquire(filepath.Join(data, datadir.LockFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer lock.Close()
+	WriteFile(t, filepath.Join(data, "releases.db"), nil)
+
+	ExpectCommand(t, 2, "--server", "roles", "--data", data)
+	ExpectTexts(t, "the refusal", ExpectCommand(t, 2, "Stop it first", "replay", "--data", data), "!--server")
 }

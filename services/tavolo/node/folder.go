@@ -38,6 +38,9 @@ func (n *Node) openFolder() (err error) {
 	return nil
 }
 
+// FolderInUse returns the refusal of a data folder that another process has open.
+func FolderInUse(dir string) error { return terminal.Refuse("cli/folder-in-use", "folder", dir) }
+
 // The lock prevents two processes from appending to the same event log.
 func lockFolder(o Options) (*os.File, error) {
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
@@ -52,7 +55,7 @@ func lockFolder(o Options) (*os.File, error) {
 
 	lock, err := filelock.Acquire(o.path("lock"))
 	if errors.Is(err, filelock.ErrInUse) {
-		return nil, terminal.Refuse("cli/folder-in-use", "folder", o.Dir)
+		return nil, FolderInUse(o.Dir)
 	}
 
 	return lock, err
