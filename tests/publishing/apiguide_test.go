@@ -2,7 +2,6 @@ package publishing
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"regexp"
 	"strings"
 	"sync"
@@ -40,7 +38,8 @@ func TestAPIGuide_RunsAndGivesTheExamples(t *testing.T) {
 	front := httptest.NewServer(recorder)
 	defer front.Close()
 
-	runGuide(t, front.URL, server.OperatorToken())
+	shell := guideShell{t: t, env: []string{"TAVOLO=" + front.URL, "TOKEN=" + server.OperatorToken()}}
+	printed := shell.run(append(guideBlocks(t, "api.md", "sh"), guideBlock{code: `echo "$feed_token" "$next"` + "\n"})...)
 	recorded := recorder.examples(t, server)
 	if *recordExamples {
 		if err := os.WriteFile(examplesFile, recorded, 0o644); err != nil {
@@ -53,35 +52,15 @@ func TestAPIGuide_RunsAndGivesTheExamples(t *testing.T) {
 	if diff := cmp.Diff(masked(ReadFile(t, examplesFile)), masked(recorded)); diff != "" {
 		t.Errorf("examples of /docs (-stored +run); renew them with -record-examples:\n%s", diff)
 	}
-}
 
-// runGuide runs the blocks marked sh in one shell. A block marked text has the output of the one before it.
-func runGuide(t *testing.T, url, token string) {
-	const endOfBlock = "end of block\n"
-	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```\n(?:```text\n(.*?)```)?").
-		FindAllStringSubmatch(string(ReadFile(t, "../../docs/api.md")), -1)
+	server.Stop()
+	server.Start()
+	feedToken, next, _ := strings.Cut(strings.TrimSpace(printed), " ")
+	_, page := server.Get(feedToken, next[strings.Index(next, "/v1/"):])
+	ExpectTexts(t, "the next page after a restart", string(page), `"entries":[]`)
 
-	var script strings.Builder
-	for _, block := range blocks {
-		script.WriteString(block[1] + "echo " + endOfBlock)
-	}
-
-	ctx, cancel := context.WithTimeout(t.Context(), TestTimeout)
-	defer cancel()
-
-	shell := exec.CommandContext(ctx, "sh", "-euc", script.String())
-	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "TAVOLO=" + url, "TOKEN=" + token}
-	output, err := shell.CombinedOutput()
-	if err != nil || bytes.Contains(output, []byte(`"warning"`)) {
-		t.Fatalf("the guide ended with %v, want success without warnings:\n%s", err, output)
-	}
-
-	printed := strings.Split(string(output), endOfBlock)
-	for i, block := range blocks {
-		if shown := block[2]; shown != "" && shown != printed[i] {
-			t.Errorf("%sprinted\n%swant\n%s", block[1], printed[i], shown)
-		}
-	}
+	_, why := server.Get(server.OperatorToken(), "/v1/workspaces/dsm-lago/decisions/centre:m1:d1/why/u1")
+	ExpectTexts(t, "the reason by GET, in the default language", string(why), "Il voto")
 }
 
 // requestRecorder keeps the calls that the gateway accepts.

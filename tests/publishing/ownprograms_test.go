@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -17,7 +18,6 @@ import (
 	"tavolo/internal/testport"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/tavolo/importer"
-	"tavolo/services/tavolo/natsconfig"
 	. "tavolo/tests/systemtest"
 )
 
@@ -80,7 +80,10 @@ func TestLog_FollowsTheFolderOfARunningServer(t *testing.T) {
 
 	server := StartWithRoom(t)
 	args := func(more ...string) []string { return append([]string{"log", "--data", server.Options.Dir}, more...) }
-	follower := StartInBackground(t, Program(t, args(DSM, "--follow")...)).Await("open ballots")
+	inGuide := func(start string) []string {
+		return args(strings.Fields(strings.Replace(guideLine(t, "events.md", start), "dsm-valle", DSM, 1))[2:]...)
+	}
+	follower := StartInBackground(t, Program(t, inGuide("./tavolo log dsm-valle --follow")...)).Await("open ballots")
 
 	server.Stop()
 	server.Start()
@@ -91,6 +94,13 @@ func TestLog_FollowsTheFolderOfARunningServer(t *testing.T) {
 
 	ExpectTexts(t, "the log", follower.Out.String(), "ballotCast", "ciphertext", "!Una gita", `!"Bruno"`)
 	expectEachCommitOnce(t, follower.Out.String())
+	cited := inGuide("./tavolo log dsm-valle --from")
+	for _, sequence := range []string{"7", "8"} {
+		cited[slices.Index(cited, "--from")+1] = sequence
+		if got := RunProgram(t, cited...); !strings.HasPrefix(got, `{"sequence":`+sequence+",") || strings.Count(got, "\n") != 1 {
+			t.Errorf("%v printed %s, want that one commit", cited, got)
+		}
+	}
 	ExpectCommand(t, 2, "ends at commit", args(DSM, "--from", "9999", "--follow")...)
 	ExpectCommand(t, 2, "no department", args("nowhere")...)
 }
@@ -116,13 +126,14 @@ func TestSeparateProcesses_ServeReadersAndStopTogether(t *testing.T) {
 	ExpectCode(t, "the first link", demo.open(t, NewPhone(), demoLink.FindString(services.Out.String())), "Chiara")
 
 	url, secretsFile := "nats://127.0.0.1:"+port, filepath.Join(dir, "secrets.yaml")
-	secrets, err := natsconfig.ReadSecrets(secretsFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	follower := StartInBackground(t, Program(t, "log", DSM, "--follow", "--nats", url, "--nats-secrets", secretsFile))
-	project, projectionDir := buildExample(t, "projection", "NATS_PASSWORD="+secrets["reader"])
-	_ = project("-nats", url, "-workspace", DSM).Await("up to date").Stop(os.Kill)
+	here := strings.NewReplacer("dsm-valle", DSM, "nats://127.0.0.1:4222", url, "tavolo-services/secrets.yaml", secretsFile)
+	inGuide := func(start string) string { return here.Replace(guideLine(t, "events.md", start)) }
+	password := guideShell{t: t}.run(guideBlock{code: inGuide("export NATS_PASSWORD") + `; printf %s "$NATS_PASSWORD"` + "\n"})
+
+	follower := StartInBackground(t, Program(t, append(strings.Fields(inGuide("./tavolo log dsm-valle --nats"))[1:], "--follow")...))
+	project, projectionDir := buildExample(t, "projection", "NATS_PASSWORD="+password)
+	flags := strings.Fields(inGuide("go run ./examples/projection"))[3:]
+	_ = project(append(flags, "-nats", url)...).Await("up to date").Stop(os.Kill)
 
 	receipt := &commandv1.Receipt{}
 	MustCall(t, OperatorClient(t, filepath.Join(dir, "gateway")), demo.base,

@@ -1,0 +1,141 @@
+package publishing
+
+import (
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/tavolo/node"
+	. "tavolo/tests/systemtest"
+)
+
+const march, april = "2026-03-05", "2026-04-09"
+
+// guideMinutes returns the guide's minutes file with some replacements.
+func guideMinutes(t *testing.T, oldNew ...string) []byte {
+	return []byte(strings.NewReplacer(oldNew...).Replace(guideBlocks(t, "minutes.md", "yaml")[0].code))
+}
+
+func (s guideShell) save(day string, file []byte) {
+	WriteFile(s.t, filepath.Join(s.dir, day+".yaml"), file)
+}
+
+func (s guideShell) importYear(texts ...string) {
+	s.t.Helper()
+	printed := s.run(guideBlock{code: guideLine(s.t, "minutes.md", "./tavolo import") + "\n"})
+	ExpectTexts(s.t, "the import", printed, texts...)
+}
+
+func TestMinutesGuide_RunsAlsoForASecondMeeting(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{})
+	shell := shellBeside(t, server)
+	shell.save(march, guideMinutes(t))
+	shell.run(append(guideBlocks(t, "api.md", "sh")[:1], guideBlocks(t, "minutes.md", "sh")...)...)
+	ExpectTexts(t, "the audit", string(ReadFile(t, filepath.Join(shell.dir, "roles.txt"))), "agreed")
+
+	options := strings.ReplaceAll(guideBlocks(t, "minutes.md", "yaml")[1].code, "\n", "\n      ")
+	aprilFile := guideMinutes(t, march, april, "Our weekends", "The next trip")
+	shell.save(april, regexp.MustCompile(`charter: .*`).ReplaceAllLiteral(aprilFile, []byte(options)))
+	shell.importYear("1 meeting recorded, 0 corrected, 1 unchanged", "!another title")
+
+	shell.save(march, guideMinutes(t, "Saturdays", "Sundays"))
+	shell.importYear("0 meetings recorded, 1 corrected, 1 unchanged")
+	shell.importYear("0 corrected, 2 unchanged")
+
+	operator := server.Operator()
+	operator.ExpectPage("/w/"+DSM+"/s/g1:"+march+"/minutes", nil, http.StatusOK, "Our weekends", "Sundays", "!The next trip")
+}
+
+func TestExampleMinutes_ImportTwiceWithoutChange(t *testing.T) {
+	t.Parallel()
+
+	files, _ := filepath.Glob("../../examples/*.yaml")
+	args := append([]string{"import", "--data", filepath.Join(t.TempDir(), "data"), exampleWithSources}, files...)
+	ExpectTexts(t, "the import", ExpectCommand(t, 0, "3 meetings recorded", args...), "!another title")
+	ExpectCommand(t, 0, "0 corrected, 3 unchanged", args...)
+}
+
+func TestReusedItemID_WarnsAndCanBeSeparated(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{})
+	shell, operator := shellBeside(t, server), server.Operator()
+	file := func(day, id, title string) []byte {
+		return guideMinutes(t, march+"-i1", id, march, day, "title: Our weekends", "title: "+title+"\n    notes: [About "+title+".]")
+	}
+
+	shell.save(march, file(march, "i1", "Walks"))
+	shell.save(april, file(april, "i1", "Lunch"))
+	shell.importYear("2 meetings recorded", april+`.yaml:9:5 The field "items[0].id"`, "!"+march+".yaml")
+	shell.importYear("0 corrected, 2 unchanged", march+".yaml:9:5")
+
+	receipt := MustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "m.yaml", File: file(march, "i1", "Walks")})
+	ExpectTexts(t, "the warning", receipt.Warning.GetCode()+receipt.Warning.GetMessage(), "input/other-title", `"items[0].id"`)
+
+	shell.save(march, file(march, march+"-i1", "Walks"))
+	shell.save(april, file(april, april+"-i1", "Lunch"))
+	shell.importYear("2 corrected", "!another title")
+	shell.importYear("0 corrected, 2 unchanged")
+	operator.ExpectPage("/w/"+DSM+"/s/g1:"+march+"/minutes", nil, http.StatusOK, "About Walks", "Saturdays", "!Lunch")
+}
+
+func TestImportWithoutEnd_IsPastAndCanBeEnded(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{})
+	operator, meeting := server.Operator(), "g1:"+march
+	request := &apiv1.ImportMinutesRequest{Name: "m.yaml", File: guideMinutes(t, ", closed_at: "+march, "")}
+	receipt := MustCallAs[commandv1.Receipt](operator, request)
+
+	summary := func() *apiv1.SessionSummary {
+		request := &apiv1.GetSessionRequest{Workspace: DSM, Session: meeting, AtLeastSequence: receipt.Sequence}
+		return MustCallAs[apiv1.SessionView](operator, request).Session
+	}
+	if got := summary(); got.Phase != apiv1.SessionPhase_SESSION_PHASE_CLOSED || got.ClosedAt != nil || got.Forgotten {
+		t.Errorf("the meeting = %v, want it closed without an end", got)
+	}
+	for selection, want := range map[apiv1.MeetingSelection]int{
+		apiv1.MeetingSelection_MEETING_SELECTION_AHEAD: 0, apiv1.MeetingSelection_MEETING_SELECTION_HELD: 1,
+		apiv1.MeetingSelection_MEETING_SELECTION_UNSPECIFIED: 1,
+	} {
+		list := &apiv1.ListGroupMeetingsRequest{Workspace: DSM, Initiative: "g1", Selection: selection}
+		if got := len(MustCallAs[apiv1.ListGroupMeetingsResponse](operator, list).Meetings); got != want {
+			t.Errorf("%v has %d meetings, want %d", selection, got, want)
+		}
+	}
+	if again := MustCallAs[commandv1.Receipt](operator, request); again.Commits != 0 || again.Sequence != receipt.Sequence {
+		t.Errorf("the second receipt = %v, want the log to stay at %d", again, receipt.Sequence)
+	}
+
+	operator.ExpectPage("/w/"+DSM+"/s/"+meeting+"/minutes", nil, http.StatusOK, "These minutes state no end")
+	change := "/w/" + DSM + "/s/" + meeting + "/change"
+	operator.ExpectPage(change, nil, http.StatusOK, "These minutes state no end")
+	operator.ExpectPage(change, url.Values{"do": {"state-end"}, "command": {NewID()}}, http.StatusOK)
+	receipt.Sequence++
+	if got := summary(); !got.ClosedAt.AsTime().Equal(got.OpenedAt.AsTime()) || got.Approval == nil {
+		t.Errorf("the meeting = %v, want a draft that ends on its own day", got)
+	}
+}
+
+func TestWhy_SaysThatAMemberWasAbsent(t *testing.T) {
+	t.Parallel()
+
+	server := StartServer(t, node.Options{})
+	shell := shellBeside(t, server)
+	shell.save(march, guideMinutes(t, "participants:\n", "participants:\n  - {id: u2, constituency: user, present: false}\n"))
+	shell.importYear("1 meeting recorded")
+
+	const sentence = "This person was not at the meeting."
+	printed := shell.run(guideBlock{code: "./tavolo why d1 u2\n"})
+	ExpectTexts(t, "the command", printed, sentence, "!the rule", "!would have been decisive")
+
+	_, why := server.Get(server.OperatorToken(), "/v1/workspaces/"+DSM+"/decisions/g1:"+march+":d1/why/u2", "Accept-Language", "en")
+	ExpectTexts(t, "the API", string(why), sentence, "being_present", "!binding_vote")
+}
