@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"sync"
 
+	"tavolo/pkg/domain/territory"
 	"tavolo/pkg/typed"
 	"tavolo/services/gateway/site/doc"
 )
@@ -124,8 +125,8 @@ func (s *Selection) territoryCrumbs() (crumbs []doc.Link) {
 	switch {
 	case s.Territory == nil && s.ReadsDepartment():
 		add(s.Say("page/first-nation"), "")
-		if code := s.Department.RegionCode; code != "" {
-			add(s.Department.Region, "region/"+code)
+		if region, isKnown := territory.Find(s.Department.Region); isKnown {
+			add(s.Locale().InLanguage(region.It, region.En), "region/"+region.Code)
 		}
 	case s.Links.Place != "":
 		add(s.Say("page/first-nation"), "")
